@@ -1,11 +1,9 @@
 /**
- * The entry point of the judge. It reads a *history*, the file with every event of a run, and
- * returns the verdict with its findings, explanation and advice. It needs nothing but those lines,
- * so it works the same for a run that has just ended and for a file that is a year old.
+ * The entry point of the judge. It needs nothing but the lines of a history, so it works the same
+ * for a run that has just ended and for a file that is a year old.
  *
- * Each line goes to all checkers, such as the one for mutual exclusion. Their results are then
- * joined with the *breaches* (violations of a rule, or *duty*, that every correct lock follows),
- * and compared with what the scenario expects.
+ * Each line goes to all checkers. Their results are then joined with the breaches, and compared
+ * with what the scenario expects.
  */
 
 import type { Damage } from '../history/damage.ts';
@@ -56,9 +54,8 @@ export interface Judged
 }
 
 /**
- * `begin.data` is set if the run checks the user's invariants on their data. With `trials`, that is
- * all it does: it does not record who holds the lock, so the checks of the lock are left out.
- * `begin.jobs` is set for a job queue, which must also deliver its jobs.
+ * A run that plays trials of the data does not record who holds the lock, so the checks of the lock
+ * are left out.
  */
 const checkersOf = (run: RunState): Checker[] => [
   ...(run.begin.data?.trials
@@ -74,11 +71,9 @@ const checkersOf = (run: RunState): Checker[] => [
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
-  // The evidence with which a failure is explained, and that with which a pass is.
   const facts = new Facts(run);
   const passFacts = new PassFacts(run);
   const inconclusiveReasons = new InconclusiveReasons(run);
-  // Notices when the test's proxy stops recording requests. Findings after that are unreliable.
   const blindSpot = new BlindSpot(run);
   const evidence = new Evidence(run);
   for (const { on } of [
@@ -137,14 +132,12 @@ export const checkHistory = async (
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
   const checks = observed.map((result) => {
-    // Discount the findings that a missing line or an unrecorded request could refute.
+    // Discount the findings that a missing line or an unrecorded query could refute.
     const reliable = blindSpot.limit(withoutRefutableFindings(result, reader.holes));
     const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
     return {
       ...check,
-      // What a failure of this check means for the run, such as `safety` or `availability`.
       decides: CHECKS[check.name].decides,
-      // Adds the cause of each overlap (two holders at once), and marks what no fault caused.
       findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
     };
   });
@@ -153,14 +146,11 @@ export const checkHistory = async (
     input,
     expectation ?? begin?.expectation ?? NOTHING_VIOLATED,
   );
-  // The reference is our own correct lock of the same kind. Mistakes are the failures that such a
-  // lock can avoid.
   const mistakes = failures &&
     begin?.reference && {
       mistakes: mistakesAmong(failures, checks, begin.reference.expectation, facts),
     };
   const narrator = new Narrator(facts);
-  // Of all overlaps, the explanation and the advice are about the most serious one.
   const decisive = decisiveOverlap(checks);
   const overlap = decisive && isDiagnosed(decisive) ? decisive : undefined;
   const judged = {

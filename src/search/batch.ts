@@ -1,6 +1,5 @@
 /**
- * A batch is the set of trials that one run plays, one after the other, on the same servers and
- * processes. A trial is one experiment, such as one fault at one request.
+ * Decides which trials a run plays.
  *
  * The steps of a run are fixed when it starts, but several runs work on the same queue. So each run
  * lists every trial that it could play, and claims a trial only when it reaches that step. For

@@ -1,7 +1,5 @@
 /**
- * A trial is one experiment, usually one fault at one request. This file adds what the search needs
- * to schedule it: its name, and which other trials may share its run, that is, the same servers and
- * processes.
+ * What the search needs to schedule a trial: its name, and which other trials may share its run.
  */
 
 import { createHash } from 'node:crypto';
@@ -17,11 +15,7 @@ export interface PlannedTrial {
   readonly ttl?: Millis;
   /** No other trial shares its run, for example because it changes the servers for good. */
   readonly isAlone?: true;
-  /**
-   * Trials with the same `series` form a sequence that needs fresh processes or a further
-   * contender. A run must therefore begin with the series, and may then go on with trials that have
-   * none.
-   */
+  /** The name of its series. Undefined if it belongs to none. */
   readonly series?: string;
   /** It must meet servers that nothing has used yet, so its run has no warm-up. */
   readonly isCold?: true;

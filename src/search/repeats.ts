@@ -1,8 +1,4 @@
-/**
- * Runs a story again to see whether a failure repeats, and counts how often it does. A story is the
- * list of steps that a run plays. The searches for bugs use this to confirm a suspected one. The
- * `hunt` command also uses it to compare smaller versions of a failing story.
- */
+/** Runs a story again to see whether a failure repeats, and counts how often it does. */
 
 import type { Story } from '../model/scenario.ts';
 import type { RunResult } from '../model/verdict.ts';
@@ -19,7 +15,6 @@ export interface Score {
 }
 
 interface RepeatsOptions {
-  /** `discard` deletes the folder of a run that is not needed as evidence. */
   readonly runner: Pick<StoryRunner, 'discard'>;
   /** How many repeats may run at once. */
   readonly jobs: number;
@@ -72,7 +67,6 @@ export class Repeats {
     let left = runs;
     let failed = 0;
     let passed = 0;
-    // Each worker calls this function until it returns false. `stop` aborts the other runs.
     await onWorkers(Math.min(jobs, runs), this.#options.signal, async (signal, stop) => {
       if (left === 0) return false;
       left -= 1;

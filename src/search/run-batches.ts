@@ -1,8 +1,7 @@
 /**
- * The loop that works off a queue of trials, which are single experiments. It starts a batch, which
- * is one run with several trials, whenever the queue needs one and the command's scheduler has a
- * free place. It ends when the queue is empty and no batch is running, since a running batch may
- * still give trials back.
+ * The loop that works off a queue of trials. It starts a batch whenever the queue needs one and the
+ * command's scheduler has a free place. It ends when the queue is empty and no batch is running,
+ * since a running batch may still give trials back.
  */
 
 import { type OnInternalError, reportingTo } from '../model/errors.ts';

@@ -1,11 +1,6 @@
 /**
- * Runs a list of trials, and decides which of their failures are bugs. A trial is one experiment,
- * usually one fault at one request. Several trials share a run, and are then called a batch.
- *
- * The search retries trials that get no answer (neither a pass nor a bug), confirms each suspected
- * bug once, applies `--ignore`, and stops at the time limit. The tests of a lock and of an
- * application's data both use it, and each supplies its own `SearchRules`. README.md in this folder
- * has an example.
+ * Runs a list of trials, and decides which of their failures are bugs. It retries trials that get
+ * no answer, confirms each suspected bug once, applies `--ignore`, and stops at the time limit.
  */
 
 import type { OnInternalError } from '../model/errors.ts';
@@ -32,7 +27,7 @@ export interface Suspicion<Trial> {
 export interface BatchOutcome<Trial, Suspected> {
   /** These have an answer: they passed, or showed a suspected bug. */
   readonly judged: readonly Trial[];
-  /** These turned out not to apply, for example because their request never comes. */
+  /** These turned out not to apply, for example because their query never comes. */
   readonly absent: readonly Trial[];
   /** These began and got no answer. Each has used up one of its tries. */
   readonly failed: readonly Trial[];
@@ -49,7 +44,7 @@ export interface BatchOutcome<Trial, Suspected> {
 /**
  * What became of a suspicion.
  * - `bug`: it is confirmed, by its own repeat or by an earlier one.
- * - `ignored-bug`: the same, for a bug that the user has chosen to ignore.
+ * - `ignored-bug`: it is confirmed, but the user has chosen to ignore it.
  * - `not-repeated`: it did not show again.
  * - `control-failed`: the control run (see `SearchRules.control`) fails too, so the program under
  *   test is not to blame.
@@ -69,8 +64,7 @@ export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;
 
 /**
  * What a workload supplies. The search calls `run`, `control` and `confirm` only while it holds a
- * place, which is the scheduler's permission for one run (`--jobs` sets their number). So they must
- * not ask for another place, and must make one run at a time.
+ * place. So they must not ask for another place, and must make one run at a time.
  *
  * `Run` is what a batch leaves behind. That is the result of a finished run, or else a run whose
  * servers are still up, so that a repeat can use them.
@@ -115,7 +109,6 @@ export interface SearchRules<Trial, Suspected, Run = RunResult> {
 }
 
 export interface SearchOptions<Trial, Suspected, Run = RunResult> {
-  /** Waits for a place of the command's scheduler. */
   readonly admit: Admit;
   /** Aborts at the time limit, and when the command ends. */
   readonly signal: AbortSignal;
@@ -237,8 +230,6 @@ export class Search<
     runsAtOnce: () => number,
   ): Promise<'done' | 'overloaded'> {
     const { signal, discard, onNoAnswer } = this.#options;
-    // The run lists all `planned` trials, but executes only those that it claims before another run
-    // does. Those are `batch.taken`.
     const result = await this.#rules.run(batch.planned, {
       onStep: () => onProgress?.({ waiting: queue.size, timeLeft: queue.timeLeft(runsAtOnce()) }),
       isWanted: this.#stepFilterOf(batch),
@@ -317,7 +308,7 @@ export class Search<
     return this.#options.ignored.includes(bug);
   }
 
-  /** Whether its group is settled. */
+  /** Whether the trial's group is settled. */
   isNeedless(trial: Trial | undefined): boolean {
     return this.#settledGroups.has(this.#groupOf(trial));
   }

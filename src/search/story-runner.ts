@@ -1,7 +1,7 @@
 /**
- * Runs the stories that a search makes up as it goes. A story is the list of steps of one run, such
- * as faults or trials. Every run leaves a folder with its history. A search makes hundreds of runs,
- * so the runner removes those folders unless they are kept as the evidence of a bug.
+ * Runs the stories that a search makes up as it goes. Every run leaves a folder with its history. A
+ * search makes hundreds of runs, so the runner removes those folders unless they are kept as the
+ * evidence of a bug.
  */
 
 import { rmSync } from 'node:fs';
@@ -22,7 +22,6 @@ export interface Subject {
   readonly topology: TopologyKind;
 }
 
-/** A scenario that consists of this one story. */
 const scenarioOf = (story: Story, topology: TopologyKind, name = 'hunt'): Scenario => ({
   name,
   sentence: '',

@@ -1,11 +1,10 @@
 /**
- * Deals trials, which are single experiments, to runs. Starting the servers and processes of a run
- * takes seconds, so a run keeps them and takes the next trial whenever it is free. The trials of
- * one run are its batch. The queue asks for another run only if that saves more time than it costs.
+ * Deals trials to runs. Starting the servers and processes of a run takes seconds, so a run keeps
+ * them and takes the next trial whenever it is free. The queue asks for another run only if that
+ * saves more time than it costs.
  *
  * Trials can share a run if they need the same lease, and are either all plain or all of one
- * series. A series is a sequence that needs fresh processes, and so must come first in its run. A
- * trial is plain if it has no series, and does not need a run to itself (`isAlone`).
+ * series. A trial is plain if it has no series, and does not need a run to itself (`isAlone`).
  */
 
 import { availableParallelism } from 'node:os';
@@ -21,7 +20,7 @@ export interface TimeEstimates<Trial> {
   readonly startTime: Millis;
   /** Whether a run of an earlier round is still up and free. It saves the start for plain trials. */
   readonly hasIdleRun?: () => boolean;
-  /** How long it then waits before its first trial. */
+  /** How long a run waits after its start, before its first trial. */
   readonly warmUp?: Millis;
   /** The most runs that work on the same trials, for trials that keep a processor busy. */
   readonly mostRuns?: number;
@@ -89,7 +88,6 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#waiting.size;
   }
 
-  /** How far each trial is. */
   get progress(): TrialProgress<Trial>[] {
     const taken = new Set(this.#batches.flatMap((batch) => batch.taken));
     const running = new Set(this.#batches.map((batch) => batch.current));

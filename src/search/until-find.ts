@@ -1,7 +1,7 @@
 /**
- * Ends a batch, which is a run with several trials (experiments), as soon as it has found a bug.
- * The user then learns of the bug early, and time is left to confirm it. A run is normally judged
- * only at its end, so this judges its unfinished history every few seconds, between two trials.
+ * Ends a batch as soon as it has found a bug. The user then learns of the bug early, and time is
+ * left to confirm it. A run is normally judged only at its end, so this judges its unfinished
+ * history every few seconds, between two trials.
  */
 
 import { checkHistory } from '../judge/check-history.ts';
@@ -17,14 +17,12 @@ export type RunFindings = Pick<RunResult, 'verdict' | 'mistakes' | 'checks' | 'f
 
 const SHORTEST_INTERVAL: Nanos = millisToNanos(4_000);
 
-/** A breach is a broken rule that the history proves, such as deleting another holder's key. */
 const hasBreach = ({ checks }: RunFindings): boolean =>
   checks.some(({ findings }) => findings.some(({ breach }) => breach));
 
 /**
- * Makes the function that a run asks before each step whether to play it. Several runs may list the
- * same trial, and the first to claim it plays it. The function claims the step's trial for the
- * batch, unless `hasFind` says that the findings so far should end the batch.
+ * Makes the function that a run asks before each step whether to play it. The function claims the
+ * step's trial for the batch, unless `hasFind` says that the findings so far should end the batch.
  */
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
@@ -34,7 +32,6 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
   let nextCheck = SHORTEST_INTERVAL;
   return async (step, history) => {
     const next = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
-    // A series is a sequence of related trials with which a run begins. Ordinary trials follow it.
     const endsSeries = next !== undefined && next.series !== batch.taken.at(-1)?.series;
     if (endsSeries || (next && now() >= nextCheck)) {
       // Each check reads the whole history, so checks get rarer as that grows.

@@ -1,7 +1,4 @@
-/**
- * Runs a task over and over in several concurrent loops, called workers. The `hunt` command uses it
- * to try random faults, and `Repeats` to repeat a failed run.
- */
+/** Runs a task over and over in several concurrent loops, called workers. */
 
 /**
  * Each worker calls `task` until that resolves to false. `stop` aborts the tasks of the others, and

@@ -8,7 +8,6 @@ import type { BaselineChange } from './baseline.ts';
 const includesName = (names: readonly string[], name: string): boolean =>
   names.some((known) => known.toLowerCase() === name.toLowerCase());
 
-/** The columns that are not among the known ones. */
 export const beyond = (known: readonly string[], columns: readonly string[]): string[] =>
   columns.filter((name) => !includesName(known, name));
 

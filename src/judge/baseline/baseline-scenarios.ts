@@ -1,8 +1,7 @@
 /**
- * Decides whether a user's baseline file covers a scenario. That file lists the known failures
- * which the user accepts, so that only new failures fail their CI job. An upgrade of this tool may
- * bring a new scenario, for which the file cannot have an entry yet. Such a scenario must not fail
- * the job, so the file records which scenarios existed when it was written.
+ * Decides whether a user's baseline file covers a scenario. An upgrade of this tool may bring a new
+ * scenario, for which the file cannot have an entry yet. Such a scenario must not fail the user's
+ * CI job, so the file records which scenarios existed when it was written.
  */
 import type { RunResult } from '../../model/verdict.ts';
 
@@ -83,7 +82,6 @@ const ADDED_BEFORE_RECORDS: ReadonlySet<string> = new Set([
   'waiter-dies-early',
 ]);
 
-/** The names of the built-in scenarios and locks. */
 export interface BuiltIns {
   readonly scenarios: readonly string[];
   readonly locks: readonly string[];

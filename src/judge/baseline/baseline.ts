@@ -1,13 +1,11 @@
 /**
- * The logic of the baseline: a file in which users list the known failures of their lock that they
- * accept, so that only new failures fail their CI job. For example, an entry may accept
+ * The logic of the baseline of `run`. For example, an entry may accept
  * `violated:mutual-exclusion:overrun` in the scenario `pause-holder`, because the jobs are
  * idempotent.
  *
  * Before a run, `withAccepted` widens the run's expected outcome by the matching entries. After the
  * runs, `obsoleteEntries` and `entriesWithUnknownNames` find entries to remove or correct, and
- * `baselineChanges` computes the new entries. The reference lock is our own correct lock of the
- * same kind as the user's.
+ * `baselineChanges` computes the new entries.
  */
 import { UsageError } from '../../model/errors.ts';
 import type { AcceptedByFault, Expectation, Violation } from '../../model/expectation.ts';
@@ -37,7 +35,6 @@ export interface Accepted {
 
 export type RunIdentity = Pick<RunResult, 'scenario' | 'lock' | 'topology'>;
 
-/** Names are compared without case. */
 const isSameName = (one: string, other: string): boolean =>
   one.toLowerCase() === other.toLowerCase();
 
@@ -54,7 +51,7 @@ const matchesEntry = ({ scenario, lock, topology }: RunIdentity, entry: Accepted
 
 /**
  * The expected outcome of a run, and that of the reference lock. The replay of an old run may lack
- * the latter. `story` is the scenario's plan for these servers.
+ * the latter.
  */
 interface PlannedOutcome {
   readonly expectation: Expectation;

@@ -1,10 +1,7 @@
 /**
- * Finds the bug that led to an overlap (two holders of one lock at once), so that the report can
- * tell them as cause and effect. A breach is a bug that the recorded requests prove, together with
- * the lines of that proof. It explains an overlap in one of two ways: a holder entered without a
- * grant, or the breach ended a holder's lock, as the deletion of its key does.
- *
- * A hold is one stay in the critical section, and its turn also covers the attempt before it.
+ * Finds the breach that led to an overlap, so that the report can tell them as cause and effect. A
+ * breach explains an overlap in one of two ways: a holder entered without a grant, or the breach
+ * ended a holder's lock, as the deletion of its key does.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -14,7 +11,6 @@ import { BREACHES } from '../../model/failures.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 
-/** Whether the bug is that a contender entered although the lock was not granted to it. */
 export const isUngranted = ({ name }: Breach): boolean =>
   BREACHES[name].duty === 'enter only on a grant';
 
@@ -32,21 +28,17 @@ const endedLockOf = (
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
   // A lock that was given up at shutdown needs no comparison of times.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
-  // Otherwise the faulty request must lie between the holder's attempt and the next entry. The
-  // lines of the proof that name a server (`node`) are its requests.
+  // Otherwise the faulty query must lie between the holder's attempt and the next entry. The lines
+  // of the proof that name a server (`node`) are its queries.
   const lastRequestAt = Math.max(
     ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );
-  // An application's attempt is inferred from its requests. Other holders record it in their grant,
+  // An application's attempt is inferred from its queries. Other holders record it in their grant,
   // or in `keylessSince` if they entered without one.
   const askedAt = isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt);
   return lastRequestAt >= askedAt && lastRequestAt <= next.enterAt;
 };
 
-/**
- * The first of `breaches` that explains the overlap, if any. `inside` is the hold that was under
- * way when `entering` began.
- */
 export const breachBehind = (
   { overlap: { inside, entering } }: OverlapFinding,
   breaches: readonly Finding[],

@@ -1,12 +1,9 @@
 /**
- * Finds the cause of an overlap: why two contenders held one lock at once. The result is plain
- * data, such as `{ kind: 'failover', … }`. The verdict uses it to tell a bug from a limit of the
- * lock's kind, and explain/overlap.ts puts it into words.
+ * Finds the cause of an overlap. The result is plain data, such as `{ kind: 'failover', … }`. The
+ * verdict uses it to tell a bug from a limit of the lock's kind, and explain/overlap.ts puts it
+ * into words.
  *
- * The search starts from the overlap's class, which the mutual-exclusion check has set. In an
- * `overrun` the earlier lease had ended, in `chained` another contender had touched a holder's key,
- * and in `split-brain` both leases were running. `earlier` and `later` follow the order of the
- * grants. A hold is one stay in the critical section, and a node is a server.
+ * The search starts from the overlap's class, which the mutual-exclusion check has set.
  */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
@@ -168,12 +165,10 @@ const causeWithoutGrants = (
   facts: Facts,
 ): CauseWithoutGrants => {
   for (const hold of [inside, entering]) {
-    // The proof, if there is one, that no server can have granted this holder the lock.
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
   if (name === 'overrun') return { kind: 'late-entry' };
-  // `keylessSince` is set for a holder that entered without a key, and is the start of its attempt.
   const { contender, keylessSince, enterAt } =
     inside.keylessSince === undefined ? entering : inside;
   return keylessSince === undefined
@@ -187,7 +182,6 @@ const causeWithoutGrants = (
  */
 const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | undefined => {
   if (facts.run.servers.isReplicatedQuorum) return undefined;
-  // The nodes that granted the lock to both holders.
   const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
   if (shared.length === 0) return failoverBetween(earlier, later, facts);
   const losses = shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
@@ -208,7 +202,6 @@ export const wasKeyLostByFault = ({ keyFate }: Holders): boolean =>
   (keyFate.kind === 'failover' ||
     keyFate.losses.some(({ how }) => how !== 'gone' && how !== 'missed'));
 
-/** Whether one of the holders entered with the grants of too few servers. */
 const hasMinority = ({ earlier, later }: Holders): boolean =>
   earlier.votes !== 'enough' || later.votes !== 'enough';
 
@@ -227,8 +220,7 @@ const causeWithGrants = (
   if (name === 'overrun') return overrunOf(holders, facts);
   if (name !== 'chained' && name !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
-  // A token is the value that identifies a holder in its key. Equal tokens are named as the cause
-  // only if nothing else explains the overlap.
+  // Equal tokens are named as the cause only if nothing else explains the overlap.
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
   if (token !== '' && token === later.grant.token && !isExplained) {
     return {
@@ -270,8 +262,8 @@ const overrunOf = ({ earlier, later }: Holders, { run }: Facts): Overrun => {
  */
 const freezeBefore = (lostAt: Nanos, grantedAt: Nanos, run: RunState): FaultSpan | undefined => {
   const { timeout, renews, lease, evidence } = run.lock;
-  // `timeout` is the length of the lease or session. A session that the servers show is always kept
-  // alive by heartbeats. Any other lock must have been seen to renew.
+  // A session that the servers show is always kept alive by heartbeats. Any other lock must have
+  // been seen to renew.
   const isVisibleSession = lease === undefined && evidence !== 'unseen';
   if (timeout === undefined || !(renews || isVisibleSession)) return undefined;
   const since = Math.max(grantedAt, lostAt - 2 * millisToNanos(timeout));
@@ -334,7 +326,6 @@ const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): Caus
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
-  // A reading of all servers that found no key during one of the leases.
   const observation = keyNowhere([earlier, later], facts);
   return observation
     ? { kind: 'key-never-set', observedAt: observation.at }

@@ -13,8 +13,7 @@ import { isDiagnosed } from './cause.ts';
 import type { Facts } from './facts.ts';
 
 /**
- * The line of the history (the run's event log) at which the failure was complete. A diagnosed
- * finding is an overlap of two holders, which is complete when the second one enters.
+ * The line at which the failure was complete. An overlap is complete when the second holder enters.
  */
 const failureLineOf = (finding: Finding): number =>
   isDiagnosed(finding) ? finding.overlap.entering.enterLine : Math.max(...finding.lines);
@@ -42,7 +41,7 @@ export const skewBehind = (
   const failures = checks.flatMap(({ name, findings }) =>
     isSafetyCheck(name) ? findings.filter(({ counts }) => counts) : [],
   );
-  // A `breach` is a bug that the recorded requests prove, whatever the clocks did.
+  // A breach is a bug whatever the clocks did.
   if (failures.length === 0 || failures.some(({ breach }) => breach)) return [];
   const first = Math.min(...failures.map(failureLineOf));
   if (failures.some((failure) => failureLineOf(failure) === first && sharesClock(failure, run))) {

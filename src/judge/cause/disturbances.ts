@@ -1,7 +1,7 @@
 /**
  * Finds the injected faults that can have ended a holder's lock even if that lock is correct, such
- * as the restart of its server or a long pause. An overlap (two holders at once) without any such
- * fault proves a bug. With one, the report must name it as a possible cause.
+ * as the restart of its server or a long pause. An overlap without any such fault proves a bug.
+ * With one, the report must name it as a possible cause.
  */
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
@@ -14,10 +14,7 @@ import { ASSUMED_LEASE, renewalInterval } from '../../model/tolerances.ts';
 import type { OverlapFinding } from '../checkers/hold-findings.ts';
 import type { Facts } from './facts.ts';
 
-/**
- * When the attempt began that led to this hold (a stay in the critical section), as far as is
- * known. A holder that entered without a grant has that time in `keylessSince`.
- */
+/** When the attempt that led to this hold began, as far as is known. */
 export const attemptedAt = ({ grant, keylessSince, enterAt }: Hold): Nanos =>
   grant?.start ?? keylessSince ?? enterAt;
 
@@ -38,7 +35,7 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
 const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
   lock.lease === undefined ? -1 : renewalInterval(Math.min(lock.lease, ASSUMED_LEASE));
 
-/** For the other faults: whether this one acted for long enough between `from` and `to`. */
+/** Whether a fault that changes no server or clock acted for long enough to end the lock. */
 const canEndLock = (fault: FaultSpan, from: Nanos, to: Nanos, facts: Facts): boolean => {
   const { killsContender, cancels, cutsReplication } = effectsOf(fault.kind);
   // A dead or cancelled client does not work on, and a primary without replication keeps its keys.
@@ -56,7 +53,6 @@ export const disturbancesOf = (
   // A replaced primary may go on granting long after its fault. So once a replica has been
   // promoted, such faults count from the start of the run.
   const since = facts.promotions.some(({ at }) => at <= to) ? 0 : from;
-  // The faults of these contenders, of their network links, or of the servers.
   const faultsNearby = contenders.flatMap((contender) =>
     facts.run.faults.disturbing(contender, 'servers', from, to),
   );
@@ -89,11 +85,7 @@ const hasSurvivedRestart = (
     .some((snapshot) => hasKey(snapshot, node, grant.token));
 };
 
-/**
- * The holds that may have been granted the lock first. `inside` was under way when `entering`
- * began, and `earlier` is the one with the earlier recorded grant. For a semaphore, `crowd` has all
- * holds that were under way.
- */
+/** The holds that may have been granted the lock first. */
 const firstGrantedOf = (
   { inside, entering, earlier, crowd }: OverlapFinding['overlap'],
   facts: Facts,

@@ -1,8 +1,7 @@
 /**
  * `Facts` wraps the record of a finished run, and adds the conclusions that several causes and
- * explanations share, such as whether the lock renews its lease. It is passed to nearly every
- * function in cause/ and explain/. Some answers are cached, so ask only after the whole history has
- * been read.
+ * explanations share, such as whether the lock renews its lease. Some answers are cached, so ask
+ * only after the whole history has been read.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -17,11 +16,11 @@ import { UngrantedEntries } from './ungranted-entries.ts';
 
 /**
  * A release or an extension that hit another contender's key. The record has one `Theft` for each
- * server, and this joins those of one request.
+ * server, and this joins those of one query.
  */
 export interface KeyTheft {
   readonly thief: string;
-  /** The request was an extension, and not a release. */
+  /** The query was an extension, and not a release. */
   readonly extended: boolean;
   readonly victim: Grant;
   readonly nodes: string[];
@@ -31,7 +30,6 @@ export interface KeyTheft {
 
 export class Facts {
   readonly run: RunState;
-  /** The holders that entered although no server can have granted them the lock. */
   readonly ungrantedEntries: UngrantedEntries;
   #keyThefts: KeyTheft[] | undefined;
   #renews: boolean | undefined;
@@ -41,7 +39,7 @@ export class Facts {
     this.ungrantedEntries = new UngrantedEntries(run);
   }
 
-  /** In the order of the history. The thefts of one request have the same line. */
+  /** In the order of the history. The thefts of one query have the same line. */
   get keyThefts(): readonly KeyTheft[] {
     if (this.#keyThefts) return this.#keyThefts;
     const joined: KeyTheft[] = [];
@@ -58,14 +56,12 @@ export class Facts {
     return this.run.faults.all;
   }
 
-  /** Each time that a replica became the primary. */
   get promotions(): readonly Promotion[] {
     return this.run.servers.promotions;
   }
 
   /**
-   * Whether the lock renews its lease during a hold, as far as this run or the preflight (a first
-   * run that learns the lock) has shown.
+   * Whether the lock renews its lease during a hold, as far as this run or the preflight has shown.
    */
   get renews(): boolean {
     const { run } = this;
@@ -89,8 +85,7 @@ export class Facts {
   }
 
   /**
-   * A fault of servers that began or ended between `from` and `to`. A fault begins between
-   * `injectAt` and `provedAt`, and ends between `healAt` and `healedAt`. A planned failover
+   * A fault of servers that began or ended between `from` and `to`. A planned failover
    * (`handsOver`) counts throughout, because the old primary stops at a moment that no line
    * records.
    */

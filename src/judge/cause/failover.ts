@@ -2,7 +2,7 @@
  * Decides whether a failover explains why two holders had the same lock, each from another server.
  * Typically the primary grants the lock and dies before it has replicated the key, and the promoted
  * replica grants the lock again. Or a replaced primary does not know that yet, and goes on
- * granting. cause.ts uses the result, and explain/failover.ts puts it into words.
+ * granting.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -28,7 +28,7 @@ export interface Failover {
 
 /**
  * Undefined if both grants came from the same server, a server is unknown, or the new primary had
- * the key. `earlier` and `later` are the holders in the order of their grants.
+ * the key.
  */
 export const failoverBetween = (
   earlier: Holder,
@@ -70,11 +70,7 @@ export const failoverBetween = (
 export const onlyNode = ({ nodes }: Holder): string | undefined =>
   nodes.size === 1 ? [...nodes.keys()][0] : undefined;
 
-/**
- * The fault that made the holder's server lose its role as primary: an outage (`deposesPrimary`) or
- * a planned failover (`handsOver`). It began before `until`, and was not healed before the holder's
- * grant.
- */
+/** The outage or planned failover after which the holder's server was no longer the primary. */
 export const deposingFault = (
   primary: string,
   holder: Holder,

@@ -1,8 +1,7 @@
 /**
- * Recognises overlaps (two holders of a lock at once) that came about because the test froze the
- * first holder's process until its lease had ended. A process that does not run can take no
- * precaution, so verdict/mistakes.ts counts such overlaps as a limit of every lease, and not as a
- * bug. Their class is `overrun`.
+ * Recognises overlaps that came about because the test froze the first holder's process until its
+ * lease had ended. A process that does not run can take no precaution, so verdict/mistakes.ts
+ * counts such overlaps as a limit of every lease, and not as a bug.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -13,19 +12,13 @@ import { faultsHoldingUp } from '../checkers/hold-ups.ts';
 import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
-/**
- * Whether the holder that was granted the lock first (`earlier`) froze during its work, and its
- * lock ended meanwhile.
- */
+/** Whether the earlier holder froze during its work, and its lock ended meanwhile. */
 const followsFreeze = (
   { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): boolean => {
-  // The server enforces a `timeout`. A `hiddenLease` is stored in the key's value, and only the
-  // clients enforce it.
   const { timeout, hiddenLease } = run.lock;
   const lease = timeout === undefined ? hiddenLease : millisToNanos(timeout);
-  // The faults that stopped or blocked the holder's own process between the two entries.
   const freezes = faultsHoldingUp(earlier.contender, run).filter(({ kind, injectAt }) => {
     const { hitsContender, stallsHolder } = effectsOf(kind);
     return hitsContender && stallsHolder && injectAt > earlier.enterAt && injectAt < later.enterAt;

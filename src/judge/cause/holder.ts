@@ -1,9 +1,6 @@
 /**
- * Describes one holder of a lock for the search for a failure's cause: its hold (its stay in the
- * critical section), its grant (the successful acquire), and the nodes (servers) that had its key.
- *
- * The nodes come from the answers that the lock reported. If it reports none, they come from
- * snapshots, the test's own readings of the key on all servers.
+ * Works out which nodes had a holder's key, and whether they were enough. The nodes come from the
+ * answers that the lock reported. If it reports none, they come from the readings of the key.
  */
 
 import { storesOf } from '../../history/entries.ts';
@@ -45,10 +42,7 @@ export const holderOf = (hold: Hold, grant: Grant, leaseEnd: Nanos, facts: Facts
   return { hold, grant, leaseEnd, nodes, votes: votesOf(grant, [...nodes.keys()], facts) };
 };
 
-/**
- * `token` is the value that identifies the holder in its key, and is empty if unknown. `okAt` is
- * when the acquire returned.
- */
+/** `token` is empty if it is unknown. */
 const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<string, Nanos> => {
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
@@ -61,7 +55,7 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   return seenSince;
 };
 
-/** Only recorded answers can prove a minority, since snapshots may be incomplete. */
+/** Only recorded answers can prove a minority, since readings may be incomplete. */
 const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['votes'] => {
   const { areIndependent, grantsNeeded } = facts.run.servers;
   if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) {
@@ -100,7 +94,7 @@ export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos =>
   nodes.get(node) ?? grant.okAt;
 
 /**
- * A snapshot that found the key on no node during a lease. It reveals a lock that never sets a key.
+ * A reading that found the key on no node during a lease. It reveals a lock that never sets a key.
  */
 export const keyNowhere = (holders: readonly Holder[], { run }: Facts): Snapshot | undefined =>
   holders

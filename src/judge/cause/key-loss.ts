@@ -1,11 +1,9 @@
 /**
- * Finds out why a node (a server) no longer had a holder's key although its lease was still
- * running. That loss is what lets a second holder in, so cause.ts needs it, and explain/key-loss.ts
- * puts it into words.
+ * Finds out why a node no longer had a holder's key although its lease was still running.
  *
- * There are two sources. Where the test can watch a node, it records each removal of the key, with
- * the request that did it. Snapshots, the test's occasional readings of the key, show only when it
- * was last there, and the first fault after that is then taken as the cause.
+ * There are two sources. The watch records each removal of the key, with the query that did it.
+ * Readings show only when the key was last there, and the first fault after that is then taken as
+ * the cause.
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
@@ -31,7 +29,7 @@ export interface KeyLoss {
   readonly node: string;
   readonly how: 'restarted' | 'stepped' | 'reset' | 'replaced' | 'missed' | 'gone';
   readonly at: Nanos;
-  /** The key was gone after the restart, but a request may have removed it. */
+  /** The key was gone after the restart, but a query may have removed it. */
   readonly isPresumed?: boolean;
   /** How a key that is `gone` was removed, if the node was watched. */
   readonly removal?: Removal | undefined;
@@ -42,7 +40,7 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
   const removal = removalsOf(earlier.hold, until, facts.run).find(
     (candidate) => candidate.node === node,
   );
-  // A client's request removed the key.
+  // A client's query removed the key.
   if (removal?.by !== undefined) {
     return (
       takeoverAfterStep(node, earlier, removal, facts) ?? {
@@ -54,7 +52,6 @@ export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Fa
     );
   }
   const lastSeenAt = lastSeen(node, earlier, until, facts);
-  // Otherwise the first restart or clock step after the key was last seen is taken as the cause.
   const [firstEvent] = facts.faults
     .filter(({ nodes }) => nodes.includes(node))
     .flatMap((fault) =>
@@ -99,9 +96,9 @@ const takeoverAfterStep = (
 };
 
 /**
- * Whether it is certain that the restart lost the key, and no request removed it. On Redis, the
- * watch would show such a request, and a lock that is tied to a connection cannot survive a
- * restart. Elsewhere the node must have been seen without the key before any contender reached it.
+ * Whether it is certain that the restart lost the key, and no query removed it. On Redis, the watch
+ * would show such a query, and a lock that is tied to a connection cannot survive a restart.
+ * Elsewhere the node must have been seen without the key before any contender reached it.
  */
 const hasRestartedWithout = (
   node: string,
@@ -166,14 +163,9 @@ interface RemovalEvent {
   readonly how: KeyLoss['how'];
   readonly from: Nanos;
   readonly to: Nanos;
-  /** The time to report. */
   readonly reportedAt: Nanos;
 }
 
-/**
- * A fault takes effect between `injectAt` and `provedAt`, and is undone between `healAt` and
- * `healedAt`.
- */
 const removalEventsOf = ({
   kind,
   injectAt,
@@ -181,7 +173,7 @@ const removalEventsOf = ({
   healAt,
   healedAt,
 }: FaultSpan): readonly RemovalEvent[] => {
-  // The fault kills the node. A snapshot just after `injectAt` may still show the key, because the
+  // The fault kills the node. A reading just after `injectAt` may still show the key, because the
   // kill has not arrived yet. So the loss is placed at the restart, and only reported with the time
   // of the kill.
   if (effectsOf(kind).losesKeys) {

@@ -1,13 +1,8 @@
 /**
- * Finds the precaution that would have prevented an overlap (two holders at once) of a lock that
- * has no proved bug. A precaution is an optional safeguard, and the report advises adding it:
+ * Finds the precaution that would have prevented an overlap of a lock that has no proved bug:
  * - `no-validity-check`: the holder began its work with little or nothing left of its lease.
  * - `no-renewal`: the work outlasted a lease that nobody renewed.
  * - `no-lost-signal`: the holder could not renew its lease, and was not told to stop in time.
- *
- * Most of these overlaps have the class `overrun`, which means that the earlier lease had ended.
- * `earlier` and `later` are the two holds (stays in the critical section), in the order of their
- * grants.
  */
 
 import { leaseOf } from '../../history/held-key.ts';
@@ -34,9 +29,8 @@ export const precautionBehind = (
   const { cause, overlap } = finding;
   // In both of these, the lease was over before the work began.
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
-  // A user's service records no grants. Its holds are read from a `witness`, such as its log, or it
-  // is an `application` that is judged by its work alone. A late entry then shows only in the lease
-  // that the test saw on the servers.
+  // A user's service records no grants, so a late entry shows only in the lease that the test saw
+  // on the servers.
   const { application, witness } = facts.run.begin;
   const isLateEntry = (hold: Hold): boolean =>
     (application ? hasWatchedLease(hold, facts.run) : witness !== undefined) &&
@@ -72,7 +66,6 @@ const precautionOfApplication = (
   { overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): PrecautionName | undefined => {
-  // The faults under which a holder may have lost its lock while it worked on.
   const holdUpFaults = holdUpsOf(earlier, later, run);
   if (holdUpFaults.length > 0) {
     return holdUpFaults.every(({ kind }) => effectsOf(kind).cutsLinks)
@@ -98,8 +91,6 @@ const hasLostRenewal = (
   { faults, pauses }: Facts['run'],
 ): boolean => {
   const instance = processOf(contender);
-  // The reach `links` covers faults of this instance and its network links, and `servers` adds
-  // those of the servers.
   const obstacles = faults
     .disturbing(instance, 'servers', enterAt, lostAt)
     .filter(({ kind }) => isBlocking(kind));
@@ -148,7 +139,6 @@ const precautionAfterLapse = (
   facts: Facts,
 ): PrecautionName | undefined => {
   const { timeout, hiddenLease } = facts.run.lock;
-  // The faults of the holder, its links or the servers during its work.
   const obstacles = facts.run.faults.disturbing(
     earlier.contender,
     'servers',

@@ -3,8 +3,8 @@
  * the report says "cause unknown" instead of blaming the lock. docs/verdicts.md states the rule.
  *
  * A failure is proved in one of two ways: the history shows the mistake itself, or no injected
- * fault could have made a correct lock fail like this. For example, an overlap (two holders at
- * once) after a server restart proves nothing, but the same overlap without any fault does.
+ * fault could have made a correct lock fail like this. For example, an overlap after a server
+ * restart proves nothing, but the same overlap without any fault does.
  */
 
 import { NEVER } from '../../history/time-span.ts';
@@ -67,8 +67,7 @@ const hasExpired = (cause: Cause): boolean =>
 /**
  * Whether an application's lease may simply have ended. No server shows that, so it is ruled out
  * only if the lock was granted recently, compared with the measured lease (`session`), and no fault
- * held a holder up. `overrun` is the class of overlaps in which the earlier lease seems to have
- * ended.
+ * held a holder up.
  */
 const mayHaveOutlivedLease = (
   { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
@@ -110,8 +109,7 @@ const hasIndependentJobs = ({ work: { attempts } }: Facts['run']): boolean =>
   );
 
 /**
- * For a time without grants: whether something other than a bug can have kept the contenders (the
- * competing processes) out.
+ * For a time without grants: whether something other than a bug can have kept the contenders out.
  */
 const mayBeHindered = (
   { lines }: Finding,
@@ -153,7 +151,6 @@ const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   if (mayBeExiting(finding, facts)) return false;
   if (isOwnMistake(finding.cause) || lacksQuorum(finding.cause, facts)) return true;
   return (
-    // No fault can have ended the first holder's lock, and it did not simply expire.
     disturbancesBefore(finding, facts).length === 0 &&
     !hasExpired(finding.cause) &&
     !mayHaveOutlivedLease(finding, facts)
@@ -161,9 +158,7 @@ const isOverlapProved = (finding: DiagnosedOverlap, facts: Facts): boolean => {
 };
 
 const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts): boolean => {
-  // A breach is a bug that comes with the requests that prove it.
   if (finding.breach) return true;
-  // Only overlaps are diagnosed, that is, given a cause.
   if (isDiagnosed(finding)) return isOverlapProved(finding, facts);
   switch (finding.check) {
     // These checks observe the mistake itself.

@@ -1,8 +1,7 @@
 /**
  * Finds a holder whose lock belonged to a connection, and that silently replaced this connection
  * and worked on. For example, a PostgreSQL advisory lock is free as soon as its connection closes,
- * and a client that reconnects does not get it back. cause.ts notes that as the holder's own
- * mistake when a second holder gets in.
+ * and a client that reconnects does not get it back.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -20,8 +19,7 @@ export interface Reconnection {
 /**
  * Undefined if the lock outlasts its connection, as a lease or a session does, or if the holder did
  * not reconnect. Also undefined if it left the critical section soon after reconnecting, since a
- * correct holder needs a moment to react. `certainAt` is the last time at which it was certainly
- * inside.
+ * correct holder needs a moment to react.
  */
 export const reconnectionOf = (
   { contender, enterAt, certainAt }: Hold,

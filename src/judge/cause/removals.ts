@@ -1,8 +1,6 @@
 /**
- * Lists how a holder's key ended on each server: it expired, was deleted or overwritten by a
- * request, or was dropped by the server. The source is the test's watch, which records every change
- * of the lock's entries (keys, rows or places in a queue). Reports use the list to say why a second
- * holder could get the lock.
+ * Lists how a holder's key ended on each server: it expired, was deleted or overwritten by a query,
+ * or was dropped by the server.
  */
 
 import { grantedEntriesOf } from '../../history/held-key.ts';
@@ -15,7 +13,7 @@ export interface Removal {
   /** Undefined where the servers keep one store by consensus. */
   readonly node: string | undefined;
   readonly what: ChangeKind;
-  /** The client whose request removed the key, if that is known. */
+  /** The client whose query removed the key, if that is known. */
   readonly by: string | undefined;
   readonly at: Nanos;
   /** The entry was tied to its owner's session, and had no lease of its own. */

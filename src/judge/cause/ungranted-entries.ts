@@ -2,9 +2,9 @@
  * Finds contenders that entered the critical section although no server can have granted them the
  * lock. That proves that their program treats an error as a grant.
  *
- * It looks at each holder that had no key on the servers (`keylessSince` is when it began to
- * acquire). A missing key alone proves nothing, since a failover may have lost a real grant. So the
- * class follows grants, promotions and demotions, to rule that out.
+ * It looks at each holder that had no key on the servers. A missing key alone proves nothing, since
+ * a failover may have lost a real grant. So the class follows grants, promotions and demotions, to
+ * rule that out.
  */
 
 import type { Grant, Hold } from '../../history/holds.ts';
@@ -33,9 +33,7 @@ const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
 export class UngrantedEntries {
   readonly #run: RunState;
   readonly #entries = new WeakMap<Hold, UngrantedEntry>();
-  /** The latest grant of any server. */
   #latestGrant: Grant | undefined;
-  /** The latest grant of a server that is no longer the primary. */
   #latestGrantOfOldPrimary: Grant | undefined;
   /**
    * The old primary still had a lock when it was demoted. Until then it refused all others, and
@@ -47,7 +45,6 @@ export class UngrantedEntries {
     this.#run = run;
   }
 
-  /** Called while the history is read. `opened` means that a holder has entered. */
   readonly on: Handlers = {
     granted: (grant) => {
       this.#latestGrant = grant;

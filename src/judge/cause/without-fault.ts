@@ -1,11 +1,10 @@
 /**
  * Separates violations that an injected fault caused from those that would have happened anyway.
- * The latter are marked `withoutFault`, and a user's list of accepted failures never covers them.
+ * The latter are marked `withoutFault`, and a baseline never covers them.
  *
- * Most findings count as caused by any earlier fault. An overlap (two holders at once) gets a
- * closer look, by its class: if a lease had ended (`overrun`, `expired-grant`), a fault must have
- * delayed the holder. If both leases were running (`split-brain`), a fault must have changed the
- * servers. In an overlap, the hold `inside` was under way when the hold `entering` began.
+ * Most findings count as caused by any earlier fault. An overlap gets a closer look, by its class:
+ * if a lease had ended (`overrun`, `expired-grant`), a fault must have delayed the holder. If both
+ * leases were running (`split-brain`), a fault must have changed the servers.
  */
 
 import type { Hold } from '../../history/holds.ts';

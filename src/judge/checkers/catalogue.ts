@@ -1,7 +1,5 @@
 /**
- * Lists the checks that judge a run of a lock, in the order in which reports show them. Each
- * checker follows the run's history (its event log) and gives one result, such as "no two holders
- * at once". check-history.ts creates them here for each run.
+ * Lists the checks that judge a run of a lock, in the order in which reports show them.
  *
  * The order matters, because each check can read the results of the checks before it.
  */
@@ -29,11 +27,9 @@ export const createCheckers = (
   jobCheckers: readonly Checker[] = [],
 ): readonly Checker[] => [
   new MutualExclusion(run),
-  // `periods` is set if the work is due once in each period, as a cron job is.
   ...(run.holds.periods ? [new OncePer(run, run.holds.periods)] : []),
   ...jobCheckers,
-  // The ledger is test data that each holder updates, so that a lost update shows. Holders of a
-  // semaphore (`permits`) may write at the same time, so they are counted instead.
+  // Holders of a semaphore may write to the ledger at the same time, so they are counted instead.
   run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
   // An application that is observed only by its work reports no grants, so its fencing tokens are
   // read from its calls to the test.
@@ -41,12 +37,9 @@ export const createCheckers = (
   new GrantCheck(run),
   new ContinuityCheck(run),
   new ReleaseCheck(run),
-  // Keys that are left behind.
   new Residue(run),
   new Liveness(run),
-  // How soon a holder is told that it has lost its lock.
   new LostSignal(run),
   new ThresholdsCheck(run),
-  // Whether the run tested what it was meant to.
   new Coverage(run),
 ];

@@ -1,7 +1,6 @@
 /**
- * The interface of all checkers. A checker judges one property of a run, such as mutual exclusion,
- * from the run's history: a file with one event on each line. It subscribes to the events that it
- * needs, as in `on = { 'ok acquire': …, closed: … }`, and gives its result after the last line.
+ * The interface of all checkers. A checker subscribes to the events that it needs, as in
+ * `on = { 'ok acquire': …, closed: … }`, and gives its result after the last line.
  *
  * Checkers are pure, with no clock and no I/O, so the same history always gets the same verdict.
  */
@@ -33,15 +32,14 @@ type Handler<T> = (subject: T, line: number) => void;
 
 /**
  * The subscriptions of a checker. Besides kinds of line, it can subscribe to what a line changes,
- * such as the start of a hold (a stay in the critical section). Handlers of changes are called
- * before the handler of the line itself, and `closed` is called before `opened`.
+ * such as the start of a hold. Handlers of changes are called before the handler of the line
+ * itself, and `closed` is called before `opened`.
  */
 export type Handlers = { readonly [K in LineKind]?: Handler<LineOf<K>> } & {
   /** A hold has ended. */
   readonly closed?: Handler<Hold>;
   /** A hold has begun. */
   readonly opened?: Handler<Hold>;
-  /** An acquire has succeeded. */
   readonly granted?: Handler<Grant>;
   /**
    * A contender stopped waiting for a lock. Waits that the file leaves open are dispatched after

@@ -1,7 +1,7 @@
 /**
- * Feeds the history of a run (its event log) to the checkers. For each line, it first updates the
- * shared `RunState`, and then calls the handlers that subscribed to that kind of line, or to what
- * the line changed, such as the start of a hold. checker.ts lists the possible subscriptions.
+ * Feeds the history of a run to the checkers. For each line, it first updates the shared
+ * `RunState`, and then calls the handlers that subscribed to that kind of line, or to what the line
+ * changed, such as the start of a hold. checker.ts lists the possible subscriptions.
  */
 import type { RunState, StateChange } from '../../history/run-state.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -53,7 +53,6 @@ export class EventDispatcher {
     this.lastAt = event.at;
     const change = this.#run.observe(event, line);
     if (change) this.#dispatchChange(change, line);
-    // `f` names the operation of a line: acquire, extend or release.
     this.#call('f' in event ? `${event.type} ${event.f}` : event.type, event, line);
   }
 

@@ -30,7 +30,6 @@ export class GuardedChecker {
     });
   }
 
-  /** `lastAt`: the time of the history's last line. `before`: the results of the earlier checks. */
   conclude(lastAt: Nanos, before: readonly CheckResult[]): CheckResult {
     const { name } = this.#checker;
     try {

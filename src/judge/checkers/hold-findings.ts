@@ -1,8 +1,7 @@
 /**
  * The kinds of finding that carry extra data from a checker to the later steps of the judge, which
- * work out the cause and explain it. Mostly that data is the holds concerned, where a hold is one
- * stay in the critical section. check-history.ts strips it, so a stored result has only the fields
- * of `Finding`.
+ * work out the cause and explain it. check-history.ts strips that data, so a stored result has only
+ * the fields of `Finding`.
  */
 
 import type { Grant, Hold } from '../../history/holds.ts';

@@ -1,8 +1,7 @@
 /**
  * Finds the injected faults that can keep a lock's holder from renewing its lease or from leaving
- * in time. The judge uses them to tell a holder that the test held up from one that outlived its
- * lease by itself. A contender is a process that competes for the lock, and its links are its
- * network paths to the servers.
+ * in time. The judge uses them to tell a holder that the test held up from a holder that outlived
+ * its lease by itself.
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
@@ -19,21 +18,17 @@ export const faultsHoldingUp = (contender: string, { faults }: RunState): readon
 /** Faults that froze all servers, so no holder could renew its lease. */
 export const serverFreezes = ({ faults, servers }: RunState): readonly FaultSpan[] =>
   faults.all.filter(({ kind, nodes }) => {
-    // A server that is stopped and keeps its keys is frozen. One that loses them was killed.
+    // A server that is stopped and keeps its keys is frozen. A server that loses them was killed.
     const { stopsNode, losesKeys } = effectsOf(kind);
     return stopsNode && !losesKeys && servers.nodes.every((node) => nodes.includes(node));
   });
 
-/**
- * Whether a fault hit the contender during its attempt at the lock or during its hold (its stay in
- * the critical section, which certainly lasted until `certainAt`).
- */
+/** Whether a fault hit the contender during its attempt at the lock or during its hold. */
 export const metFault = (
   { contender, grant, keylessSince, enterAt, certainAt }: Hold,
   { faults }: RunState,
 ): boolean => {
-  // `keylessSince` is the start of the attempt, and is set only if the contender entered without a
-  // running lease. A fault of a link may have delayed the grant's reply until the lease was over.
+  // A fault of a link may have delayed the grant's reply until the lease was over.
   if (keylessSince !== undefined) {
     return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
   }

@@ -1,6 +1,6 @@
 /**
- * A programming mistake that the recorded requests of a trial prove, such as releasing a lock
- * before the commit. The other files of this folder each recognise some of them.
+ * A programming mistake that the recorded queries of a trial prove, such as releasing a lock before
+ * the commit.
  */
 
 import type { Change, Exchange } from '../../history/traffic.ts';
@@ -15,7 +15,6 @@ export interface CallMistake {
   readonly title?: string;
   /** Replaces the general advice. It is empty if no remedy is known to fit. */
   readonly advice?: string;
-  /** The queries that prove it. */
   readonly remarks: readonly Remark[];
   /** The proof shows no other queries than these. */
   readonly isWholeProof?: true;
@@ -28,6 +27,6 @@ export interface Diagnosis extends Partial<CallMistake> {
   readonly name: DataBreach;
   /** What the test did, as a sentence. */
   readonly happened: string;
-  /** The expiry of the first call's lock, if that came while its request was held back. */
+  /** The expiry of the first call's lock, if that came while its query was held back. */
   readonly expiry?: Change | undefined;
 }

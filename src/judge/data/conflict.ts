@@ -18,7 +18,7 @@ import { type Interleaving, isUsual } from './interleaving.ts';
 
 export interface Conflict {
   readonly target: string | undefined;
-  /** The write that took effect last, and all requests of its call. */
+  /** The write that took effect last, and all queries of its call. */
   readonly write: Exchange;
   readonly call: readonly Exchange[];
   /** The reads before it that could not see `otherWrite`. */
@@ -74,7 +74,7 @@ export const conflictsOf = (
   });
 };
 
-/** Whether the calls have a conflict in the requests that they usually send. */
+/** Whether the calls have a conflict in the queries that they usually send. */
 export const hasUsualConflict = (calls: Interleaving): boolean =>
   [...conflictsOf(calls.first, calls.rival), ...conflictsOf(calls.rival, calls.first)].some(
     ({ write, staleReads }) =>

@@ -1,12 +1,12 @@
 /**
- * The check `data` of the judge. It reads the recorded answers of the user's invariants, such as
- * "the stock is not negative", and decides which failures are bugs of the application. The
- * serial check records its answers like those of an invariant.
+ * The check `data` of the judge. It reads the recorded answers of the user's invariants, and
+ * decides which failures are bugs of the application. The serial check records its answers like
+ * those of an invariant.
  *
  * Each answer is a `verify` event, whose field `after` says when the invariant was checked:
  * - `setup`: after the data was prepared.
  * - `turns`: after calls of the application that ran one after the other.
- * - `trial`: after two calls at once, during which the test held back one request to a server.
+ * - `trial`: after two calls at once, during which the test held back one query.
  * - `control`: after the calls of a failed trial were repeated one after the other.
  * - `run`: after a scenario that injected faults into the application's lock.
  *
@@ -42,7 +42,6 @@ import {
   warningFinding,
 } from './data-findings.ts';
 
-/** An event with the number of its line in the history. */
 type Numbered<T extends Body['type']> = EventOf<T> & { readonly line: number };
 
 /** A finding that proves no bug, but keeps the check from passing. */
@@ -57,8 +56,8 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
 /**
  * Selects the successful writes to the application's data, and leaves out those to its lock.
  *
- * The test's proxy gives a request the topic `lock` if it concerns the lock. An SQL statement gets
- * that topic whenever the proxy cannot rule the lock out, so SQL is sorted by its table instead.
+ * The proxy gives a query the topic `lock` if it concerns the lock. An SQL statement gets that
+ * topic whenever the proxy cannot rule the lock out, so SQL is sorted by its table instead.
  */
 const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
   const possibleWrites = requests.filter(
@@ -169,7 +168,7 @@ export class DataCheck implements Checker {
   readonly name = 'data';
   readonly #run: RunState;
   #answers: Numbered<'verify'>[] = [];
-  /** A step may have several rounds, so each is kept with the record of its own. */
+  /** A step may have several rounds, so each warning is kept with the record of its own round. */
   #warnings: { answer: WarningAnswer; race: Numbered<'race'> }[] = [];
   /**
    * The record of each trial, by the name of its step. The trial's answers have the same `step`.
@@ -177,7 +176,7 @@ export class DataCheck implements Checker {
   readonly #races = new Map<string, Numbered<'race'>>();
   readonly #calls: Numbered<'call'>[] = [];
   #profile: CallProfile | undefined;
-  /** The history is a snapshot that was taken before its failure had been repeated. */
+  /** The history is an excerpt that was saved before its failure had been repeated. */
   #isUnconfirmed = false;
   #code: EventOf<'end'>['code'];
 
@@ -197,7 +196,7 @@ export class DataCheck implements Checker {
     'call-profile': ({ profile }) => {
       this.#profile = profile;
     },
-    // A snapshot of a longer run names the steps that it is the evidence of.
+    // An excerpt of a longer run names the steps that it is the evidence of.
     end: ({ about, isUnconfirmed, code }) => {
       if (about) this.#answers = this.#answers.filter(({ step }) => about.includes(step));
       if (about) this.#warnings = this.#warnings.filter(({ race }) => about.includes(race.step));
@@ -206,7 +205,6 @@ export class DataCheck implements Checker {
     },
   };
 
-  /** `before` has the results of the other checks. */
   conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const discounted = failures.filter(isDiscounted);
@@ -241,8 +239,8 @@ export class DataCheck implements Checker {
   }
 
   /**
-   * `asked` counts the answers that can prove something. Discounted failures are in none of the
-   * arguments. A finding with `counts` is a proved bug, and any other is a doubt.
+   * `asked` counts the answers that can prove something. Discounted failures are in none of
+   * the arguments. A finding with `counts` is a proved bug, and any other is a doubt.
    */
   #verdictOf(
     findings: readonly Finding[],
@@ -297,7 +295,7 @@ export class DataCheck implements Checker {
     return { profile: this.#profile, inTurn: this.#secondCallInTurn(), starts };
   }
 
-  /** The requests of the last call of a control in which the invariants held. */
+  /** The queries of the last call of a control in which the invariants held. */
   #secondCallInTurn(): Exchange[] {
     const control = this.#answers.find(
       ({ after, result }) => after === 'control' && result === 'holds',

@@ -1,14 +1,6 @@
 /**
- * Turns a failure of a user's invariant or of the serial check into a finding: the
- * name of the bug, such as `data:race`, the advice, and a *proof*, which is a list of requests and
- * faults that fits one screen. data-check.ts decides which failures get one.
- *
- * A *call* is one unit of the application's work, and sends *requests* (each an `Exchange`) to the
- * servers. There is one exported function for each situation that can precede the failure:
- * - `inTurnFinding`: calls ran one after the other.
- * - `raceFinding`: a *trial*. The test held back one request of a first call (`held`), while
- *   another instance (the `rival`) made a call too.
- * - `scenarioFinding`: several instances worked while the test injected faults into their lock.
+ * Turns a failure of an invariant or of the serial check into a finding, with the name of the bug,
+ * the advice and a proof. The failure may follow calls in turn, a trial, or a scenario of the lock.
  */
 
 import { lastingWrites } from '../../history/call-effects.ts';
@@ -38,7 +30,6 @@ import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
 const LONGEST_INVARIANT = 100;
 
-/** The result of one check of an invariant, with the number of its line in the history. */
 type Answer = EventOf<'verify'> & { readonly line: number };
 export type WarningAnswer = Answer & Required<Pick<Answer, 'warning'>>;
 
@@ -113,7 +104,7 @@ const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
     ...line,
     actor: nameOf(line.actor),
     text: line.text.replace(SCRIPT_WITH_MANY_KEYS, '$1 …'),
-    // The lines of faults have no outcome. That of the user's invariant stays as it is.
+    // The lines of faults have no outcome. The line of the user's invariant stays as it is.
     ...(line.actor === 'test' &&
       line.outcome === undefined && {
         text: line.text.replace(faultTarget, (_, verb, instance) => verb + nameOf(instance)),
@@ -145,7 +136,7 @@ export const inTurnFinding = (answer: Answer, from: Nanos, run: RunState): Findi
 /** What a run's history says beside the trial itself. */
 export interface TrialEvidence {
   readonly profile: CallProfile | undefined;
-  /** The requests of a second call that ran after the first, in a control. Empty without one. */
+  /** The queries of a second call that ran after the first, in a control. Empty without one. */
   readonly inTurn: readonly Exchange[];
   /** The starts of the trial's calls. */
   readonly starts: readonly (EventOf<'call'> & { readonly line: number })[];
@@ -155,9 +146,12 @@ export interface TrialEvidence {
 const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine[] =>
   names?.[0] === names?.[1]
     ? []
-    : starts
-        .slice(0, 2)
-        .map(({ at, line, copy, request }) => ({ at, line, actor: copy, text: `gets ${request}` }));
+    : starts.slice(0, 2).map(({ at, line, copy, request: name }) => ({
+        at,
+        line,
+        actor: copy,
+        text: `gets ${name}`,
+      }));
 
 const holdInWords = (
   { fault, beforeCommit, beforeReply, releasedAt }: Race,
@@ -196,7 +190,7 @@ const labelOf = (
     : titleUnderFault(difference, title ?? BREACHES[name].title)),
 });
 
-/** The same proof, for a finding that fails nothing. */
+/** Keeps the proof, but makes the finding fail nothing. */
 export const asNotice = ({ breach, lines }: Finding, text: string): Finding => ({
   check: 'data',
   text,
@@ -236,7 +230,7 @@ export const warningFinding = (
   return asNotice(withRoleNames(finding, run), `Warning: ${answer.output}`);
 };
 
-/** The finding of a trial. Undefined if the history lacks the held request. */
+/** The finding of a trial. Undefined if the history lacks the held query. */
 export const raceFinding = (
   answer: Answer,
   race: Race,

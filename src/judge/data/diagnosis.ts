@@ -1,8 +1,6 @@
 /**
  * Names the bug that a trial has shown, such as `data:race`, and the mistake behind it where the
- * recorded requests prove one. In a trial, two calls of the application overlap: the first, of
- * which the test usually holds back one request (`held`), and the `rival`. A fault, such as a
- * pause, may hit the first call meanwhile. The fault `race` means that there was none.
+ * recorded queries prove one.
  */
 
 import { locksIn, useOf } from '../../history/call-requests.ts';
@@ -38,7 +36,7 @@ const rivalCallInWords = (race: Race, calls: Interleaving): string =>
     ? `${nameOf(race.rival, calls)} got the same request`
     : `${nameOf(race.rival, calls)} got "${race.names?.[1]}"`;
 
-/** A key that the first call had created as one does a lock, by SET NX or a script, has expired. */
+/** The expiry of a key that the first call had created like a lock, by SET NX or a script. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
   const changes = first
     .filter((request) => request.traits.takesLock === 'key' || useOf(request) === 'unknown')
@@ -50,7 +48,7 @@ const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunSta
 };
 
 /**
- * The first call went on after its lock had ended. `late` is its first write after the held request
+ * The first call went on after its lock had ended. `late` is its first write after the held query
  * was let through.
  */
 const staleHolder = (
@@ -61,7 +59,7 @@ const staleHolder = (
   expiry: Change | undefined,
 ): Diagnosis => {
   const { fault, barrier } = race;
-  // A key that no request releases may be a rate limit, or a marker, and is not called a lock.
+  // A key that no query releases may be a rate limit, or a marker, and is not called a lock.
   const isOnlyKey =
     expiry !== undefined && [calls.first, calls.rival].flatMap(locksIn).length === 0;
   const guard = isOnlyKey ? `the key ${expiry.key}` : 'its lock';
@@ -110,7 +108,7 @@ const interruptedCall = (race: Race, calls: Interleaving, held: Exchange): Diagn
 };
 
 /**
- * The bugs that need a request to be held back for long, or a lock to end. Undefined if none shows.
+ * The bugs that need a query to be held back for long, or a lock to end. Undefined if none shows.
  */
 const delayedCall = (
   race: Race,
@@ -121,7 +119,7 @@ const delayedCall = (
   const { fault, barrier, enteredAfter, isComplete: madeAllWrites } = race;
   const expiry = expiryOfLock(race, calls, run);
   // `barrier` is the server that refused the rival's first try. `enteredAfter` is set if a later
-  // try got in while the request was still held.
+  // try got in while the query was still held.
   const lostLock =
     enteredAfter !== undefined ||
     (expiry !== undefined && (fault === 'race' || barrier !== undefined));
@@ -223,7 +221,8 @@ export const titleOf = (race: Race, diagnosis: Diagnosis): string | undefined =>
 };
 
 /**
- * The name that the judge will give to a failure in this trial. It is asked while the run goes on.
+ * The name that the judge will give to a failure in this trial. The workload calls this while the
+ * run goes on.
  */
 export const bugOfTrial = (race: Race, run: RunState, profile: CallProfile): DataBreach =>
   diagnosisOf(race, interleavingOf(race, run, profile), run, { invariant: '', inTurn: [] }).name;

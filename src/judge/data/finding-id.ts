@@ -16,7 +16,7 @@ const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {
   return `${needsFault ? 'fault' : 'race'}-${digest.slice(0, 4)}`;
 };
 
-/** The default name of a request has its query and the start of its body. */
+/** The default name of a request has its query string and the start of its body. */
 const routeOf = (name: string): string => withoutIds(/^[A-Z]+ \/[^\s?]*/.exec(name)?.[0] ?? name);
 
 /**
@@ -39,7 +39,7 @@ export const causeQueriesOf = ({ cause }: RaceLine, { traffic }: RunState) => {
   };
 };
 
-/** Its table, or the pattern of its key. */
+/** The query's table, or the pattern of its key. */
 export const dataOf = (query: Exchange | undefined): string | undefined =>
   query && (keyFamilyOf(query) || targetOf(query));
 

@@ -1,8 +1,5 @@
 /**
- * Picks the requests of one trial out of a run's history, and sorts them by the call that sent
- * them. In a trial, two calls of the user's application overlap: the *first*, of which the test
- * usually holds back one request, and the *rival*. An `Exchange` is a request with its reply, and
- * `line` numbers the requests in the order in which they were sent.
+ * Picks the queries of one trial out of a run's history, and sorts them by the call that sent them.
  */
 
 import { backgroundBeside, withoutBackground } from '../../history/background.ts';
@@ -26,14 +23,17 @@ export type Race = RaceLine & { readonly at: Nanos };
 export interface Interleaving {
   readonly first: readonly Exchange[];
   readonly rival: readonly Exchange[];
-  /** The request of `first` that was held back. Undefined if the calls simply began at once. */
+  /** The query of `first` that was held back. Undefined if the calls simply began at once. */
   readonly held: Exchange | undefined;
-  /** Both calls went to one instance, so which call sent which request may be a guess. */
+  /** Both calls went to one instance, so which call sent which query may be a guess. */
   readonly isOneInstance: boolean;
-  /** In spite of that, the hold and the connections show which call has sent each request. */
+  /**
+   * Although both calls went to one instance, the delay and the connections show which call has
+   * sent each query.
+   */
   readonly areToldApart?: boolean;
   /**
-   * The signatures of the requests that the two calls usually send. Empty in the histories of older
+   * The signatures of the queries that the two calls usually send. Empty in the histories of older
    * versions.
    */
   readonly usual: readonly string[];
@@ -64,12 +64,17 @@ const splitByTime = (
   return { first: requests.filter((one) => !isOfRival(one)), rival: requests.filter(isOfRival) };
 };
 
+/** How many of the signatures belong to queries of this shape. */
+export const countOfShape = (signatures: readonly string[], shape: string): number =>
+  signatures.filter((signature) => signature.includes(` ${shape}: `)).length;
+
 const hasShapeOf = (signatures: readonly string[], { shape }: Exchange): boolean =>
-  signatures.some((signature) => signature.includes(` ${shape}: `));
+  countOfShape(signatures, shape) > 0;
 
 /**
- * Otherwise nothing on the wire says which of two calls in one process has sent a request. A shape
- * that only one of them usually sends is that call's. The requests of any other are dealt in turn.
+ * The fallback if nothing shows which of two calls in one process has sent a query. A shape that
+ * only one call usually sends belongs to that call. The queries of any other shape are dealt to the
+ * two calls alternately.
  */
 const dealInTurn = (
   requests: readonly Exchange[],
@@ -90,7 +95,7 @@ const dealInTurn = (
 };
 
 /**
- * The requests with which the two calls may have read or changed data. Background traffic, such as
+ * The queries with which the two calls may have read or changed data. Background traffic, such as
  * polls, is left out, and so are the commits of empty transactions.
  */
 export const interleavingOf = (
@@ -109,8 +114,8 @@ export const interleavingOf = (
   const held = traffic.exchange(race.request);
   const roles = begin.data?.roles ?? [];
   const firstInstance = race.home ?? race.first ?? held?.by ?? '';
-  // A request is selected by the time of its reply. In an application that works in a loop, the
-  // first request of a call was already sent when the previous call ended.
+  // A query is selected by the time of its reply. In an application that works in a loop, the first
+  // query of a call was already sent when the previous call ended.
   const requestsOf = (instance: string, since: Nanos): Exchange[] => {
     const isInTime = ({ reply }: Exchange): boolean =>
       reply !== undefined && reply.at >= since && reply.at <= race.at;
@@ -136,7 +141,7 @@ export const interleavingOf = (
         : dealInTurn(ofFirst, usual);
     }
     return {
-      // If the instance was killed, its call ended with the held request.
+      // If the instance was killed, its call ended with the held query.
       first: ofFirst.filter(({ line }) => race.fault !== 'kill' || line <= (held?.line ?? 0)),
       rival: requestsOf(race.rival, held?.at ?? race.from),
     };
@@ -161,10 +166,10 @@ export const interleavingOf = (
 const inOrder = (requests: readonly Exchange[]): Exchange[] =>
   requests.toSorted((one, other) => one.line - other.line);
 
-/** The requests of both calls, in the order in which they were sent. */
+/** The queries of both calls, in the order in which they were sent. */
 export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>
   inOrder([...first, ...rival]);
 
-/** Whether a usual call sends a request of this shape. */
+/** Whether a usual call sends a query of this shape. */
 export const isUsual = (request: Exchange, { usual }: Interleaving): boolean =>
   hasShapeOf(usual, request);

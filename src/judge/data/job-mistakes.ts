@@ -1,7 +1,7 @@
 /**
  * Recognises the mistakes by which a job is lost or done twice, from the recorded queries of a
  * trial. The `first` call includes its job, and `held` is the query at which the fault has hit. The
- * *profile* describes a usual call, and its `queues` are the keys and tables in which jobs wait.
+ * `queues` of a profile are the keys and tables in which jobs wait.
  */
 
 import { doneAt, effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
@@ -14,7 +14,7 @@ import { list } from '../../model/phrases.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { CallMistake, Diagnosis } from './call-mistake.ts';
-import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { bothCalls, countOfShape, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { requestInWords } from './proof-lines.ts';
 
 const USE_OUTBOX =
@@ -25,7 +25,7 @@ const namesQueue = (request: Exchange, { profile }: Interleaving): boolean =>
     (name) => name !== undefined && profile?.queues?.includes(name),
   );
 
-/** The writes of these requests that took effect. The server has carried out one without a reply. */
+/** The writes among these queries that took effect. That includes a write whose reply was lost. */
 const writesOf = (requests: readonly Exchange[], { fault }: Race, { held }: Interleaving) =>
   lastingWrites(requests, fault === 'lost-reply' ? held : undefined);
 
@@ -147,14 +147,14 @@ export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange):
       advice: `The job may still be stored in ${list(storedIn)}. Requeue the jobs of dead workers, or shorten the timeout after which your queue does that.`,
     };
   }
-  const done = writes.map(signatureOf).join('\n');
+  const signatures = writes.map(signatureOf);
   const isIncomplete = profile?.requests.some(
     (at) =>
       at.worker === worker &&
       at.writes &&
       at.role !== 'commit' &&
       !at.isQueue &&
-      !done.includes(` ${at.followedBy ?? at.shape}: `),
+      countOfShape(signatures, at.followedBy ?? at.shape) === 0,
   );
   // After a kill, only a second try can have acknowledged the job.
   if (isIncomplete && (doneAfter === undefined || race.fault !== 'kill')) {

@@ -1,7 +1,7 @@
 /**
  * Sorts the queries of an application's workers by the call whose job has sent them. Nothing on the
  * wire says that, but a trial's timing does: while the first call or its job is held back, any
- * further work must be that of the second call, the *rival*.
+ * further work must be that of the rival.
  */
 
 import { doneAt } from '../../history/call-effects.ts';

@@ -1,16 +1,7 @@
 /**
- * Names the mistake in the use of a lock that is behind a broken invariant, where the recorded
- * requests prove it.
- *
- * A call is one unit of the application's work, and an `Exchange` is one of its requests to a
- * server, with the reply. In a trial, the test holds back one request of a call, while a second
- * instance (the *rival*) makes the same call. From the order of their requests, this file
- * recognises three mistakes: the instances lock different keys, release the lock before they
- * commit, or read before they lock. It also finds the write of a holder that went on after its lock
- * had ended.
- *
- * `line` numbers the requests in the order in which they were sent, and `at` is the time of
- * sending.
+ * Names the mistake in the use of a lock that is behind a broken invariant, where the order of the
+ * queries proves it: the instances lock different keys, release the lock before they commit, or
+ * read before they lock. It also finds the write of a holder that went on after its lock had ended.
  */
 
 import { doneAt, effectOf, targetOf } from '../../history/call-effects.ts';
@@ -19,7 +10,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
 
-/** Whether both requests are about the same table or key, on the same server. */
+/** Whether both queries are about the same table or key, on the same server. */
 const isSameSubject = (one: Exchange, other: Exchange): boolean =>
   one.node === other.node && targetOf(one) !== undefined && targetOf(one) === targetOf(other);
 
@@ -38,7 +29,7 @@ const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
 const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
   requests.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
 
-/** Looks for one mistake in the requests of the call `own`. Each rule is tried both ways round. */
+/** Looks for one mistake in the queries of the call `own`. Each rule is tried both ways round. */
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
 
 /** Both calls took a lock, but they have no key in common, so neither kept the other out. */
@@ -128,7 +119,7 @@ const readBeforeLock: Rule = (own, other) =>
     }),
   );
 
-/** Undefined if the requests prove none of the known mistakes. */
+/** Undefined if the queries prove none of the known mistakes. */
 export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | undefined =>
   [differentKeys, releaseBeforeCommit, readBeforeLock].flatMap((rule) => [
     ...rule(first, rival),
@@ -137,16 +128,16 @@ export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | und
 
 /**
  * Whether this write certainly changes data, and not the lock. A table in which the rival's write
- * was refused may hold the lock, so a write to it may be the release. So may a request of unknown
+ * was refused may hold the lock, so a write to it may be the release. So may a query of unknown
  * use, such as a script.
  */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
   useOf(write) !== 'unknown' &&
   !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
 
-/** The first write of the first call that took effect after the held request was let through. */
+/** The first write of the first call that took effect after the held query was let through. */
 export const lateWrite = ({ first }: Interleaving, held: Exchange): Exchange | undefined => {
-  // A write before the held request takes effect only with its commit, which may come after it.
+  // A write before the held query takes effect only with its commit, which may come after it.
   const writes = dataWrites(first).map((one) =>
     one.line < held.line ? effectOf(one, first) : one,
   );
@@ -159,7 +150,6 @@ export const lateWrite = ({ first }: Interleaving, held: Exchange): Exchange | u
 /**
  * A conditional write, such as one with a fencing token, that worked for the rival and changed
  * nothing for the first call. That call ignored the refusal, and went on to the write `late`.
- * The two writes are matched by their `shape`, which is the statement without its values.
  */
 export const ignoredRefusal = (
   { first, rival }: Interleaving,

@@ -24,7 +24,7 @@ export interface ConflictEvidence {
    * The text of the invariant that failed, and the names of what the serial check found different.
    */
   readonly invariant: string;
-  /** The requests of a second call that ran after the first. Empty if there was none. */
+  /** The queries of a second call that ran after the first. Empty if there was none. */
   readonly inTurn: readonly Exchange[];
 }
 
@@ -156,7 +156,7 @@ export const decidingRequests = (
 const ADVICE_WITHOUT_SQL =
   'Let no other request come between a read and the write that depends on it. Use an atomic or conditional write of your store, a unique index, or a lock around both.';
 
-/** The most specific mistake that the requests of two overlapping calls prove. */
+/** The most specific mistake that the queries of two overlapping calls prove. */
 export const mistakeOfOlderRace = (
   race: Race,
   calls: Interleaving,
@@ -164,7 +164,7 @@ export const mistakeOfOlderRace = (
   evidence: ConflictEvidence,
 ): Partial<CallMistake> | undefined =>
   sharedConnection(race, run) ??
-  // The rules on locks must know which call has sent each request.
+  // The rules on locks must know which call has sent each query.
   (calls.isOneInstance ? undefined : mistakeOfLock(calls)) ??
   announcedBeforeCommit(calls) ??
   checkInOneStatement(calls) ??

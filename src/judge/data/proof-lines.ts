@@ -1,7 +1,7 @@
 /**
- * Chooses and words the lines of a *proof*: the few requests and faults that show how an invariant
- * came to fail. A call of a real application sends hundreds of requests, and a proof must fit one
- * screen. The requests that have a remark, such as "the conflicting write", are always shown.
+ * Chooses and words the lines of a proof. A call of a real application sends hundreds of queries,
+ * and a proof must fit one screen. The queries that have a remark, such as "the conflicting write",
+ * are always shown.
  */
 
 import {
@@ -30,8 +30,8 @@ import type { CallMistake, Remark } from './call-mistake.ts';
 
 export const REQUESTS_SHOWN = 16;
 /**
- * Which requests a proof keeps first. `readAndWrite` is a write together with the last read of the
- * same table or key before it. An unrelated read is one of data that no request writes.
+ * Which queries a proof keeps first. `readAndWrite` is a write together with the last read of the
+ * same table or key before it. An unrelated read is one of data that no query writes.
  */
 const RANK = {
   withRemark: 0,
@@ -66,7 +66,7 @@ export const requestInWords = (request: Exchange): string => {
   return `SELECT ${aggregate ? `${aggregate}(…)` : '…'} ${from}`;
 };
 
-/** A request that takes, tries or releases a lock, or a script, which may do so. */
+/** A query that takes, tries or releases a lock, or a script, which may do so. */
 const concernsLock = ({ traits }: Exchange): boolean =>
   traits.takesLock !== undefined || traits.releasesLock === true || traits.verb === 'script';
 
@@ -146,9 +146,9 @@ const rankerOf = (requests: readonly Exchange[], remarks: Remarks) => {
 };
 
 /**
- * The lines for these requests. Repeated failed attempts are shown once, with their number. If the
- * remarks explain the failure, unrelated reads are left out. If the requests are also too many,
- * only those with a remark and the locks are shown.
+ * The lines for these queries. Repeated failed attempts are shown once, with their number. If the
+ * remarks explain the failure, unrelated reads are left out. If the queries are also too many, only
+ * the locks and the queries with a remark are shown.
  */
 export const requestLines = (
   all: readonly Exchange[],
@@ -167,13 +167,12 @@ export const requestLines = (
     .flatMap((own) => locksIn(own))
     .flatMap(({ key, release }) => (key === undefined ? [] : (release ?? [])));
   const rankOf = rankerOf(requests, remarks);
-  // A signature is equal for requests that do the same thing with the same outcome.
   const groups = [
     ...grouped(requests, (one) =>
       hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
     ).values(),
   ].map((group) => ({ group, rank: rankOf(group[0]) }));
-  // One remark is that on the held request, which explains nothing.
+  // The held query always has a remark, which explains nothing.
   const isExplained = remarks.size > 1;
   const lowestRank = groups.length > REQUESTS_SHOWN ? RANK.lock : RANK.repeat;
   const shown = groups

@@ -1,7 +1,7 @@
 /**
- * Explains a trial in which a call to the work address (`{work}`, the test's stand-in for an API)
- * took effect more often than when the same requests run one after the other. For example, an
- * instance charges a card and dies before its COMMIT, and the retry charges the card again.
+ * Explains a trial in which a call to the work address took effect more often than when the same
+ * requests run one after the other. For example, an instance charges a card and dies before its
+ * COMMIT, and the retry charges the card again.
  */
 
 import type { RunState } from '../../history/run-state.ts';

@@ -1,11 +1,6 @@
 /**
- * Recognises mistakes in the use of transactions and retries from the recorded requests of a trial.
- * In a trial, two calls of the application overlap: the `first`, of which the test may hold back
- * one request (`held`), and the `rival`. Each function returns undefined unless the requests prove
- * its mistake.
- *
- * An `Exchange` is a request with its reply, and `line` numbers the requests in the order of
- * sending. A request's *shape* is its text without values. Its *signature* adds the kind of reply.
+ * Recognises mistakes in the use of transactions and retries from the recorded queries of a trial.
+ * Each function returns undefined unless the queries prove its mistake.
  */
 
 import {
@@ -21,7 +16,7 @@ import { isSqlWork, signatureOf, useOf } from '../../history/call-requests.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
-import { bothCalls, type Interleaving, isUsual, type Race } from './interleaving.ts';
+import { bothCalls, countOfShape, type Interleaving, isUsual, type Race } from './interleaving.ts';
 
 /** One connection got a second BEGIN while its transaction was still open. */
 export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
@@ -142,7 +137,7 @@ export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake
   const write = writes.findLast((one) => effectOf(one, first) === held);
   if (!held || !write) return undefined;
   const alike = writes.filter(({ shape }) => shape === write.shape);
-  const usualCount = usual.filter((signature) => signature.includes(` ${write.shape}: `)).length;
+  const usualCount = countOfShape(usual, write.shape);
   const repeat = alike.find(({ line }) => line > held.line);
   if (!repeat || usualCount === 0 || alike.length <= usualCount) return undefined;
   return {
@@ -154,7 +149,7 @@ export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake
 };
 
 /**
- * The first call died inside its transaction, so all that remained of it were its requests to a
+ * The first call died inside its transaction, so all that remained of it were its queries to a
  * server whose protocol the test cannot read, such as an HTTP API. The retry sent those again.
  */
 export const repeatedOutsideTransaction = (calls: Interleaving): CallMistake | undefined => {

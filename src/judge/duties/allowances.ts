@@ -1,10 +1,7 @@
 /**
- * Helpers that keep the rules in this folder from accusing a correct lock. The history (the event
- * log of a run) is not exact: changes on the servers are recorded late, processes pause, and faults
- * hold requests back. Each helper says what is still certain despite that.
- *
- * Changes come from a "watch", the test's own observer of the lock's keys on a server. A "store" is
- * one server, or a whole cluster that replicates by consensus.
+ * Helpers that keep the rules in this folder from accusing a correct lock. The history is not
+ * exact: changes on the servers are recorded late, processes pause, and faults hold queries back.
+ * Each helper says what is still certain despite that.
  */
 
 import { storesOf } from '../../history/entries.ts';
@@ -25,7 +22,7 @@ export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
   if (at + RECORDING_LAG <= entries.end) return true;
   if (at > entries.end) return false;
   // The time is just before the end. A store reports its changes in order, so its record is
-  // complete if it shows that a later request created or ended an entry (a key of the lock).
+  // complete if it shows that a later query created or ended an entry.
   const isByLaterRequest = (change: Change | undefined): boolean =>
     (change?.exchange?.at ?? 0) > at;
   const completeStores = storesOf(
@@ -37,8 +34,8 @@ export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
 };
 
 /**
- * Whether this request may have got a lock that the watch missed. The watch of PostgreSQL looks for
- * a connection's lock after each statement, so it misses a lock whose connection ended first.
+ * Whether this query may have got a lock that the watch missed. The watch of PostgreSQL looks for a
+ * connection's lock after each statement, so it misses a lock whose connection ended first.
  */
 export const mayHideGrant = (
   { by, connection, at, reply }: Exchange,
@@ -54,19 +51,19 @@ export const mayHideGrant = (
 };
 
 /**
- * The earliest time at which a request can have reached its server. That is when it was sent,
- * unless the test had cut the sender's link to that server: the request then waited until the cut
- * was undone (`healAt`).
+ * The earliest time at which a query can have reached its server. That is when it was sent, unless
+ * the test had cut the sender's link to that server: the query then waited until the cut was undone
+ * (`healAt`).
  */
 export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
   const links = linksOf(by, [node]);
   const hasHeldRequest = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
-    // A cut begins at `injectAt`, but may still pass requests until a check shows its effect at
-    // `provedAt`. The direction `upstream` holds back requests, and lets replies pass.
+    // A cut begins at `injectAt`, but may still pass queries until a check shows its effect at
+    // `provedAt`. The direction `upstream` holds back queries, and lets replies pass.
     const holdsRequests = direction === 'upstream' || direction === 'both';
     if (holdsRequests && provedAt <= at) return true;
-    // The request was sent before that check. Had it slipped through, its reply would have come
-    // long before the cut was undone.
+    // The query was sent before that check. Had it slipped through, its reply would have come long
+    // before the cut was undone.
     return (
       direction === 'upstream' &&
       injectAt <= at &&
@@ -95,7 +92,7 @@ export const workedOnAfter = (
   // If the report of the exit was read late, `since` is the earliest time at which it was written.
   const earliestExit = leftAtUnknownTime ? confirmedAt : (exited?.since ?? exited?.at ?? NEVER);
   const end = Math.min(earliestExit, entries.end);
-  // While the process or the test's proxy was paused, the holder could not react.
+  // While the process or the proxy was paused, the holder could not react.
   const pausedFor = pauses.timePausedWithProxy(process, moment, end);
   return end - moment - pausedFor;
 };

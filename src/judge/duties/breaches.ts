@@ -1,6 +1,5 @@
 /**
- * The entry point of this folder. A duty is a rule that every correct lock keeps under any fault,
- * such as "do not delete another holder's key". A breach is a broken duty, and so always a bug.
+ * The entry point of this folder.
  *
  * `breachesIn` runs all the rules over the record of a finished run. `withBreaches` then adds each
  * breach to the check that its name begins with: `release:foreign-delete` fails the check
@@ -32,9 +31,9 @@ import { useMajority } from './unused-majority.ts';
 import { wakeUp } from './wake-up.ts';
 
 /**
- * Whether a fault had moved the wall clock of the accused contender (the process at fault) before
- * the breach ended. With a wrong clock, even a correct lock may take a valid lease for expired, or
- * write a lease that is already over. So such a breach is not reported.
+ * Whether a fault had moved the wall clock of the accused contender before the breach ended. With a
+ * wrong clock, even a correct lock may take a valid lease for expired, or write a lease that is
+ * already over. So such a breach is not reported.
  */
 const hasWrongClock = (
   { contenders: [accused = ''], to = NEVER }: Finding,
@@ -44,26 +43,21 @@ const hasWrongClock = (
     .disturbing(accused, 'process', 0, to)
     .some(({ kind }) => effectsOf(kind).movesContenderClock);
 
-/**
- * The results of one duty's rules. An `Accusation` names a breach and the events that prove it. A
- * rule that found nothing gives undefined.
- */
+/** A rule that found nothing gives undefined. */
 type DutyResults = Iterable<Accusation | undefined>;
 
 /**
- * The duties that need a record of the changes on the servers. Their breaches name the request
- * at fault.
+ * The duties that need a record of the changes on the servers. Their breaches name the query at
+ * fault.
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
   // If a program's lock was not found on the servers, the keys that change there are other data.
   const isLockElsewhere = run.begin.notFound && !run.begin.work;
   if (!run.entries.wereWatched || isLockElsewhere) return [];
-  // The holders whose key ended while they were in the critical section.
   const losses = lossesIn(run);
-  // The times in which a contender waited although the lock had room and no fault was active.
   const stalls = stallsIn(run);
-  // A PostgreSQL connection that kept its lock after the release. If there is one, it stands for
-  // the whole duty "let go", whose other rules also look for locks that were left behind.
+  // A connection that kept its lock stands for the whole duty "let go", whose other rules also look
+  // for locks that were left behind.
   const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),
@@ -86,7 +80,7 @@ export const breachesIn = (run: RunState): Finding[] => {
     // Bugs that the test provoked on purpose, so that their cause is known.
     [keepNamesApart(run), takeOverInTime(run), keepThroughShutdown(run), letGoAfterFailure(run)],
     recordedDuties(run),
-    // Bugs that are inferred from behaviour, where the servers' record shows no request at fault.
+    // Bugs that are inferred from behaviour, where the servers' record shows no query at fault.
     [sharedSession(run), stayHealthy(run), stepDownInTime(run)],
   ];
   const breaches =

@@ -4,9 +4,6 @@
  * - `keptByConnection`: the program has finished its release, but an open connection keeps the
  *   lock.
  * - `sharedSession`: PgBouncer lends one session to two clients, and both are granted the lock.
- *
- * A turn is one attempt at the lock with its hold and release. An entry is the lock as it was seen
- * on the server. An `Accusation` is a bug with the history lines that prove it.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -26,13 +23,11 @@ const STATEMENTS_SHOWN = 3;
 const hasKnownEndOfRelease = ({ asked, release }: Turn): boolean => Boolean(asked || release);
 
 /**
- * Accuses the turn's holder if its entry stayed on the server well after its release. The holder
- * (`asker`) is a process, or one thread of it. It left the critical section at `exited.at`, and had
- * finished its release at `turn.to`.
+ * Accuses the turn's holder if its entry stayed on the server well after its release. The release
+ * had finished at `turn.to`.
  */
 const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation | undefined => {
   const { asker, process, key, exited } = turn;
-  // The request that took the lock.
   const grant = entry.created.exchange;
   // Only a holder that finished both its work and its release must be rid of the lock.
   const wasReleaseCutShort = turn.gaveUpRelease || turn.died;
@@ -65,7 +60,7 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
   );
   if (isStillBusy) return undefined;
   // The lock is not to blame for the time of a fault that hit this process or the server, nor for a
-  // pause of the process or of the test's proxy.
+  // pause of the process or of the proxy.
   const undisturbedSince = Math.max(
     turn.to,
     ...run.faults
@@ -105,7 +100,7 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
       other.to > turn.to &&
       other.from < keptUntil - BUSY_DELAY,
   );
-  // An application does not report its releases, so one of its requests must show the release.
+  // An application does not report its releases, so one of its queries must show the release.
   const isReleaseUnseen = turn.isInferred && !turn.release;
   if (!rivalAsked || isReleaseUnseen) return undefined;
   return {
@@ -143,9 +138,7 @@ export const keptByConnection = (run: RunState): Accusation | undefined => {
   return undefined;
 };
 
-/**
- * Matches the shape (the text without values) of a statement that takes a session's advisory lock.
- */
+/** Matches the shape of a statement that takes a session's advisory lock. */
 const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
 
 /**

@@ -1,10 +1,7 @@
 /**
- * Finds a deadlock during a stall, which is a time in which a contender waits although nobody holds
- * the lock and no fault is active. wake-up.ts calls it for each stall.
- *
- * An entry is what a contender has put on a server: a key, or a place in a queue. In a deadlock,
- * each waiter keeps an entry that another waiter needs. For example, c1 has the key on one server
- * and c2 on another, and each waits for the rest of a majority without giving its key back.
+ * Finds a deadlock during a stall: each waiter keeps an entry that another waiter needs. For
+ * example, c1 has the key on one server and c2 on another, and each waits for the rest of a
+ * majority without giving its key back.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -17,26 +14,23 @@ import { type Accusation, changeLine, exchangeLine } from './proof.ts';
 import type { Stall } from './stalls.ts';
 
 interface Waiter {
-  /**
-   * Its pending attempt at the lock, which was made by `turn.asker`, a thread of `turn.process`.
-   */
   readonly turn: Turn;
   /** What its present attempt has put on the servers, and kept throughout the stall. */
   readonly entries: readonly Entry[];
-  /** Its last request to be notified of a change, such as a watch on the entry ahead of it. */
+  /** Its last query to be notified of a change, such as a watch on the entry ahead of it. */
   readonly watch: Exchange | undefined;
 }
 
 /** The server and key of an entry. Entries with the same location compete with each other. */
 const locationOf = ({ node, created }: Entry): string => `${node} ${created.key}`;
 
-/** The deadlock with the history lines that prove it, or undefined if the waiters form no cycle. */
+/** Undefined if the waiters form no cycle. */
 export const deadlockIn = (
   { from, to, turns: [{ key, process }] }: Stall,
   run: RunState,
 ): Accusation | undefined => {
   // A correct waiter may leave a free lock alone for `longestWait`, and for as long as its process
-  // or the test's proxy is paused. A deadlock must fill a window of that length at the stall's end.
+  // or the proxy is paused. A deadlock must fill a window of that length at the stall's end.
   const pausedFor = run.pauses.timePausedWithProxy(process, from, to);
   const since = to - run.lock.longestWait - pausedFor;
   // The changes of the last moment may not be recorded yet.

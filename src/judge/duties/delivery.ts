@@ -4,8 +4,7 @@
  * `--delivery`. For example, a job that ran twice breaks `at-most-once`, but not `at-least-once`.
  *
  * If the user stated no promise, or a server's loss of data explains the violation, it is reported
- * as a caveat, which fails nothing. A "copy" is one instance of the application, and a job's
- * `tries` are the attempts of copies to do its work.
+ * as a caveat.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -24,7 +23,6 @@ import type { Finding } from '../../model/verdict.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
 import { type Accusation, exchangeLine, faultLine, findingOf } from './proof.ts';
 
-/** A job that was lost or repeated, with the history lines that prove it. */
 interface DeliveryViolation extends Accusation {
   readonly harm: keyof typeof HARMS;
   /** A restart or failover in which the servers may have lost data. It excuses the violation. */
@@ -56,7 +54,6 @@ const OUTCOME_VERBS = {
   interrupted: 'abandons',
 } as const;
 
-/** The beginning and the end of one attempt at a job, as lines of a proof. */
 export const attemptLines = (attempt: JobAttempt, noun = 'job'): ProofLine[] => {
   const { copy: actor, key, began, ended, outcome, isUnanswered } = attempt;
   const text = isUnanswered
@@ -127,8 +124,8 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
   const [first, second] = withEffect(tries);
   if (!first || !second) return [];
   const hasKeys = first.idempotency !== undefined && second.idempotency !== undefined;
-  // The faults that may have provoked the repeat: by delaying a copy before it took its lock, or by
-  // losing an answer.
+  // The faults that may have provoked the repeat: by delaying an instance before it took its lock,
+  // or by losing an answer.
   const causes = run.faults.all.filter(
     ({ kind }) =>
       effectsOf(kind).slowsApproach || (first.isUnanswered && effectsOf(kind).failsWork),
@@ -189,10 +186,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
   );
 };
 
-/**
- * Turns a violation that happened to `count` jobs into a failure, a caveat, or nothing. A caveat
- * has `counts: false`, and its `why` tells the user why it fails nothing.
- */
+/** Turns a violation that happened to `count` jobs into a failure, a caveat, or nothing. */
 const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
   const { name, harm, dataLoss, isUnanswered } = violation;
   const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];

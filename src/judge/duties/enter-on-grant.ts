@@ -1,14 +1,8 @@
 /**
  * Checks the duty "enter only on a grant": a contender may enter the critical section only if the
  * servers have given it the lock. At some moment of its attempt, enough servers must have had its
- * entry (its key, or its place in a queue), with no other entry ahead of it. A typical bug is a
- * lock that takes a timeout for a success.
- *
- * A turn is one attempt (which begins at `from`) with its hold (which begins at `entered`). Its
- * `asker` is a `process`, or one thread of it. A store is one server, or a cluster that replicates
- * by consensus. An entry was recorded from `from` to `to`. Changes are recorded late, so a change's
- * `earliestAt` is the earliest time at which it can have happened. Each rule returns an
- * `Accusation` (a bug with the history lines that prove it), or undefined if nothing is proved.
+ * entry, with no other entry ahead of it. A typical bug is a lock that takes a timeout for a
+ * success.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -63,7 +57,7 @@ const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
 /**
  * Whether the waiter cannot have seen its entry at the head of the queue. `freed` is the removal of
  * the entry ahead of it. The waiter could learn of that only from a later reply, but each of those
- * requests reached the servers after the waiter's own entry was gone too.
+ * queries reached the servers after the waiter's own entry was gone too.
  */
 const missedItsTurn = (
   entry: Entry,
@@ -100,7 +94,7 @@ const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
 
 /**
  * Whether the contender may have had a grant that the record does not show, because some stores
- * were not watched or the record ends too early. `exchanges` are the requests of its attempt.
+ * were not watched or the record ends too early. `exchanges` are the queries of its attempt.
  */
 const mayHaveUnrecordedGrant = (
   { key, from, entered }: HeldTurn,
@@ -109,7 +103,7 @@ const mayHaveUnrecordedGrant = (
   run: RunState,
 ): boolean => {
   const { stores } = run.entries;
-  // On PostgreSQL, the record misses a lock whose connection closed right after the last request.
+  // On PostgreSQL, the record misses a lock whose connection closed right after the last query.
   if (exchanges.slice(-1).some((last) => mayHideGrant(last, key, run))) return true;
   // `STORE` is the name of a consensus cluster, whose replies come under the names of its members.
   const hasAnswered = (store: string): boolean =>
@@ -148,7 +142,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
   const exchanges = run.traffic.lockRequestsOf(process, from, entered.at);
   if (mayHaveUnrecordedGrant(turn, exchanges, grantingStores, run)) return undefined;
 
-  // A successful COMMIT or ROLLBACK says nothing about the lock, so show the request before it.
+  // A successful COMMIT or ROLLBACK says nothing about the lock, so show the query before it.
   const lastAnswer =
     exchanges.findLast(
       ({ reply, shape }) => reply && (reply.error || !/^(?:COMMIT|ROLLBACK)$/.test(shape)),
@@ -199,8 +193,8 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
 };
 
 /**
- * Whether the entry can have ended without its owner's knowledge: it expired, or a request on
- * another connection removed it, such as a release that a client has sent again.
+ * Whether the entry can have ended without its owner's knowledge: it expired, or a query on another
+ * connection removed it, such as a release that a client has sent again.
  */
 const wasTakenAway = (entry: Entry): boolean =>
   endedWithoutRequest(entry) ||

@@ -1,12 +1,7 @@
 /**
  * Checks the duty "enter only on a grant" for a semaphore or a read-write lock, where several
  * contenders may hold the lock at once. It finds a contender that entered although the present
- * holders (its `blockers`) left no room for it, and names the request at fault.
- *
- * A turn is one attempt at the lock (which begins at `from`) with its hold (from `entered` to
- * `exited`). Its `asker` is a `process`, or one thread of it. An entry is what a contender has
- * stored on the server, from `from` to `to`. Each rule returns an `Accusation` (a bug with its
- * proof), or undefined.
+ * holders (its `blockers`) left no room for it, and names the query at fault.
  */
 
 import { storesOf } from '../../history/entries.ts';
@@ -78,8 +73,7 @@ const withoutRoom = (
         .ofTurn(holder, entered.at)
         .findLast(({ created }) => created.earliestAt >= holder.from) ?? [],
   );
-  // `session` is the measured lease. A hold counts as unexpired for half of that
-  // (`leastRemaining`).
+  // A hold counts as unexpired for half of the measured lease.
   const isYoung = ({ from }: HeldTurn): boolean =>
     entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
   const hasEachOwnEntry = new Set(entries).size >= holders.length;
@@ -87,8 +81,8 @@ const withoutRoom = (
   if (!hasEachOwnEntry || !areOnOneServer || !holders.every(isYoung)) return undefined;
   // If a grant needs several servers, the entries on one of them prove nothing.
   if (run.servers.grantsNeeded > 1) return undefined;
-  // A fault that only hits one request, or only holds a contender up, does not explain the entry.
-  // Any other fault might, such as a clock that jumps.
+  // A fault that only hits one query, or only holds a contender up, does not explain the entry. Any
+  // other fault might, such as a clock that jumps.
   const mayBeDueToFault = run.faults
     .between(0, entered.line)
     .some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder);
@@ -142,8 +136,7 @@ const afterLostPlace = (turn: HeldTurn, run: RunState): Accusation | undefined =
  */
 export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefined> {
   let inside: HeldTurn[] = [];
-  // A hold can be judged only if its attempt (`asked`) and the changes of its key are recorded. The
-  // exit `left` means that the holder left at an unknown time.
+  // A hold can be judged only if its attempt (`asked`) and the changes of its key are recorded.
   const judgeableTurns = run.turns.held.filter(
     ({ asked, key, exited }) => asked && isWatched(key, run) && exited?.how !== 'left',
   );

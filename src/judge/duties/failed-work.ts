@@ -1,11 +1,10 @@
 /**
  * Finds an application that keeps its lock after its work has failed, as when a `finally` is
- * missing. The test makes the work of one copy (one instance of the application) fail, and this
- * file checks that the lock is given up. A leak is returned as an `Accusation`, which
- * is a named bug with the lines of the run's history that prove it.
+ * missing. The test makes the work of one instance fail, and this file checks that the lock is
+ * given up.
  *
- * A copy may keep its lock while it waits to retry the work, so only a long wait without a retry
- * proves a leak.
+ * An instance may keep its lock while it waits to retry the work, so only a long wait without a
+ * retry proves a leak.
  */
 
 import { expiryOf, renewalsOf, storedEndOf } from '../../history/entries.ts';
@@ -29,8 +28,8 @@ const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
 });
 
 /**
- * Proves the leak from the record of the server: the copy's entry (its key or row) stayed, and no
- * expiry was about to end it.
+ * Proves the leak from the record of the server: the instance's entry stayed, and no expiry was
+ * about to end it.
  */
 const keptEntry = (
   failure: WorkFailure,
@@ -64,8 +63,8 @@ const keptEntry = (
 };
 
 /**
- * Proves the leak without a record of the server. The test kills the copy in the end, and if only
- * that lets a rival in, the copy had the lock.
+ * Proves the leak without a record of the server. The test kills the instance in the end, and if
+ * only that lets a rival in, the instance had the lock.
  */
 const keptUntilKilled = (
   failure: WorkFailure,
@@ -73,12 +72,12 @@ const keptUntilKilled = (
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { copy, at } = failure;
   const kill = turns.deaths.find((death) => death.contender === copy && death.at > at);
-  // The first work that another copy began after the failure.
+  // The first work that another instance began after the failure.
   const next = work.successorOf(failure);
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
     return undefined;
   }
-  // If the copy has worked again meanwhile, it may have released the lock and won it back each
+  // If the instance has worked again meanwhile, it may have released the lock and won it back each
   // time, because its timer fires before those of its rivals.
   const hasWorkedAgain = work.attempts.some(
     ({ key, began }) => key === next.key && began.at > at && began.at < kill.at,
@@ -99,7 +98,7 @@ export function* letGoAfterFailure(run: RunState): Generator<Accusation> {
   const failure = run.work.failures.at(-1);
   const mayBeHindered = run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock);
   if (!failure || mayBeHindered) return;
-  // If another copy worked later, the lock did become free, and only the kill can prove a leak.
+  // If another instance worked later, the lock did become free, and only the kill can prove a leak.
   const hasOtherCopyWorked = run.work.successorOf(failure) !== undefined;
   const evidence =
     (hasOtherCopyWorked ? undefined : keptEntry(failure, run)) ?? keptUntilKilled(failure, run);

@@ -2,12 +2,6 @@
  * Checks the duty "heed a refusal": a lock whose key is gone must tell its holder. It must not
  * silently set the key again (`silentRetake`), or go on as if its refused renewals had succeeded
  * (`ignoredRefusal`).
- *
- * A turn is one attempt at the lock with its hold, made by an `asker` (a `process`, or one thread
- * of it). An application does not report its attempts, so its turns are inferred from its requests
- * (`isInferred`). An entry is the holder's key on one server or cluster (a store), and an exchange
- * is a request with its reply and the `changes` that it made. Each rule returns an `Accusation` (a
- * bug with the history lines that prove it), or undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -97,7 +91,7 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
 /**
  * Two of these renewals on one server that show that the holder ignored their replies: it sent the
  * second well after the first reply, and worked on after the second reply. Pauses of the holder or
- * of the test's proxy do not count, since the holder sees nothing during them.
+ * of the proxy do not count, since the holder sees nothing during them.
  */
 const twoIgnoredRenewals = (
   exchanges: readonly Exchange[],
@@ -119,9 +113,9 @@ const twoIgnoredRenewals = (
 type IsRenewal = (exchange: Exchange) => boolean;
 
 /**
- * Returns a function that recognises renewals by their shape (their text without the values). The
- * shapes are learnt from renewals that succeeded. If none did in this run, a renewal is a refused
- * request that sets an expiry, and whose shape never created or removed an entry.
+ * Returns a function that recognises renewals by their shape. The shapes are learnt from renewals
+ * that succeeded. If none did in this run, a renewal is a refused query that sets an expiry, and
+ * whose shape never created or removed an entry.
  */
 const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
   // The shapes that acquire the lock are excluded. Such a script may also set an expiry, and
@@ -230,11 +224,7 @@ const ignoredRefusal = (
   };
 };
 
-/**
- * Judges each lost lock, unless the lock reported a failed extension or removed the key itself. For
- * a `watched` loss, the change that ended the key is recorded. For an `unreported` one, the key was
- * only found to be missing on the servers in `without`.
- */
+/** Judges each lost lock, unless the lock reported a failed extension or removed the key itself. */
 export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,

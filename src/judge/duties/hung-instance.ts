@@ -6,8 +6,8 @@
  * - It neither worked nor exited, although it was alone twice.
  * - A fresh instance worked between those two times, so there was work to do.
  * - A fresh instance of its own name then kept working, and did more than the survivor ever had.
- * - That one took over in less time than the survivor had at first. So no lock of a killed instance
- *   can have kept the survivor out.
+ * - That successor took over in less time than the survivor had at first. So no lock of a killed
+ *   instance can have kept the survivor out.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';

@@ -1,12 +1,8 @@
 /**
  * The rules about renewals in the duty "keep it": while a holder works, the renewals of its lease
- * must neither stop nor fall behind. keep.ts applies them to each `WatchedLoss`, which is the
- * recorded end of a holder's entry (its key on a server) during its hold.
+ * must neither stop nor fall behind.
  *
- * A turn is one attempt at the lock with its hold, and an exchange is a request with its reply. A
- * turn with `isExtendedOnDemand` is exempt, because the test decides when its lease is renewed. A
- * pause is a time in which the holder's process, or the test's proxy, did not run. Each rule
- * returns an `Accusation` (a bug with the history lines that prove it), or undefined.
+ * A turn with `isExtendedOnDemand` is exempt, because the test decides when its lease is renewed.
  */
 
 import { type Entry, renewalsOf } from '../../history/entries.ts';
@@ -22,8 +18,8 @@ import type { WatchedLoss } from './losses.ts';
 import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from './proof.ts';
 
 /**
- * The requests that kept an entry alive during a hold: its renewals, and for an entry that ends
- * with its session (`ephemeral`), the heartbeats of that session.
+ * The queries that kept an entry alive during a hold: its renewals, and for an entry that ends with
+ * its session (`ephemeral`), the heartbeats of that session.
  */
 const keepAliveRequests = (
   entry: Entry,
@@ -43,7 +39,7 @@ const keepAliveRequests = (
 };
 
 /**
- * A request that a holder sent by itself after its key had expired, and that changed nothing: a
+ * A query that a holder sent by itself after its key had expired, and that changed nothing: a
  * renewal that came too late.
  */
 const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | undefined => {
@@ -51,8 +47,8 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   if (entry.ended?.what !== 'expired' || exited?.how !== 'done' || turn.isExtendedOnDemand) {
     return undefined;
   }
-  // The request can be taken for a renewal only if nothing else explains it, such as another
-  // attempt or a reconnect. That needs a program that reports its attempts.
+  // The query can be taken for a renewal only if nothing else explains it, such as another attempt
+  // or a reconnect. That needs a program that reports its attempts.
   const reportsAttempts = turn.asked !== undefined && !turn.isInferred;
   const isOnlyTurn = run.turns.ofOwner(entry, entered.at, exited.at).length === 1;
   const wasDisconnected = run.traffic.disconnectsOf(process, entered.at, exited.at).length > 0;
@@ -82,7 +78,7 @@ const renewalOfEarlierHold = (
     if (!entry) continue;
     // If this hold had two renewals, the earlier hold must have had a third.
     const timelyRenewal = keepAliveRequests(entry, earlier, run)[renewalCount];
-    // A late renewal shows a difference only if this hold sent no request at all.
+    // A late renewal shows a difference only if this hold sent no query at all.
     const isThisHoldSilent =
       run.traffic.lockRequestsOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
     const renewal =
@@ -146,7 +142,7 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
 
 /**
  * The holder's last attempt to renew, if it got an error or met a fault. An attempt may have
- * several requests.
+ * several queries.
  */
 const failedLastRenewal = (
   { turn: { process, entered, exited }, entry }: WatchedLoss,
@@ -156,14 +152,14 @@ const failedLastRenewal = (
   const sent = run.traffic
     .sentBy(process, entered.at, end)
     .filter(({ topic }) => topic === 'lock' || (topic === 'heartbeat' && entry.created.ephemeral));
-  // The last attempt consists of the requests that were sent within a moment of the very last one.
+  // The last attempt consists of the queries that were sent within a moment of the very last one.
   const attempt = sent.filter(({ at }) => at > (sent.at(-1)?.at ?? 0) - REACTION_TIME);
-  // A client may have given up a request that a fault has delayed.
+  // A client may have given up a query that a fault has delayed.
   const hasFailed = ({ at, reply }: Exchange): boolean =>
     reply?.error === true ||
     run.faults.disturbing(process, 'links', at, reply?.at ?? entry.to).length > 0;
   const failed = attempt.findLast(hasFailed);
-  // A later heartbeat, or a later request that changed the key, on the same server.
+  // A later heartbeat, or a later query that changed the key, on the same server.
   const makesUpForFailure = ({ node, line, topic, changes }: Exchange): boolean =>
     node === failed?.node && line > failed.line && (topic === 'heartbeat' || changes.length > 0);
   return attempt.some(makesUpForFailure) ? undefined : failed;
@@ -205,7 +201,7 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
     return undefined;
   }
   const silence = workedOnAfter(turn, failed.at, run);
-  // Each fault hit only a single request and was over before the expiry, so a retry would have
+  // Each fault hit only a single query and was over before the expiry, so a retry would have
   // worked.
   const wereFaultsBrief = run.faults
     .disturbing(process, 'servers', entered.at, turn.exited?.at)
@@ -245,8 +241,7 @@ export const shrinkingLease = (
   );
   const first = writes[0];
   const last = writes.at(-1);
-  // The key expired, or a renewal itself ended it. Requests of one `shape` differ only in their
-  // values.
+  // The key expired, or a renewal itself ended it.
   const hasRunOut =
     change.what === 'expired' ||
     (change.by === process && change.exchange?.shape === last?.write.exchange?.shape);

@@ -1,11 +1,6 @@
 /**
  * Checks the duty "keep it": a holder must not lose its lock by the lock's own doing. This file
  * finds a lock that deletes its own key too early. keep-renewing.ts has the rules about renewals.
- *
- * A `WatchedLoss` is the recorded change that ended a holder's entry (its key on a server) during
- * its hold. A turn is one attempt at the lock with its hold, made by an `asker` (a `process`, or
- * one thread of it). A change was recorded at `at`, and happened at `earliestAt` or later. Each
- * rule returns an `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import { lastWrite, renewalsOf } from '../../history/entries.ts';
@@ -55,8 +50,8 @@ const metMinorityFault = ({ turn, entry, change }: WatchedLoss, run: RunState): 
     ),
   );
   // The holder was held up by a fault that was aimed at it, or by a pause of its process or of the
-  // test's proxy. Any pause since the last renewal can make the next one time out. Earlier pauses
-  // matter only if they took more than a tenth of the lease.
+  // proxy. Any pause since the last renewal can make the next one time out. Earlier pauses matter
+  // only if they took more than a tenth of the lease.
   const lastRenewedAt = Math.max(turn.from, lastWrite(entry, change.at).earliestAt - RECORDING_LAG);
   const wasHeldUp =
     faults.some(({ targets }) => targets.some(isContenderName)) ||
@@ -146,13 +141,13 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const isFromEarlierAttempt = entry.created.earliestAt < from;
   const hasOtherTurn = run.turns.ofOwner(entry, from, entered.at).length > 1;
   if (!deletedAllEntries || isFromEarlierAttempt || hasOtherTurn) return undefined;
-  // The lock must cope with a fault that hits a single request. Any larger fault excuses it.
+  // The lock must cope with a fault that hits a single query. Any larger fault excuses it.
   const isExcusedByFault = run.faults
     .disturbing(process, 'servers', from, entered.at)
     .some(({ kind }) => !effectsOf(kind).atRequest);
   if (isExcusedByFault) return undefined;
-  // If an earlier release (a request of the same `shape`) got no reply, the deletion was its retry,
-  // and the server has counted both.
+  // If an earlier release got no reply, the deletion was its retry, and the server has counted
+  // both.
   const unansweredReleases = run.traffic
     .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
@@ -176,7 +171,7 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   };
 };
 
-/** Applies the rules to each loss. The first rule that finds a bug names it. */
+/** The first rule that finds a bug names it. */
 export function* keepIt(
   run: RunState,
   losses: readonly WatchedLoss[],

@@ -2,13 +2,6 @@
  * Checks the duty "let go": after a contender's release, refusal or death, nothing that it left on
  * the servers may keep the others out for longer than the servers need to clean up. Typical bugs
  * are a renewal timer that outlives the hold, and a key without an expiry.
- *
- * An entry is what a contender has stored on a server: a key, or a place in a queue. An `ephemeral`
- * entry ends with its owner's session. A turn is one attempt at the lock with its hold (from
- * `entered` to `exited`) and release, and lasts from `from` to `to`. For an application, turns are
- * inferred from its requests (`isInferred`). A stall is a time in which a contender waits although
- * the lock has room and no fault is active. Each rule returns an `Accusation` (a bug with its
- * proof), or undefined.
  */
 
 import {
@@ -44,13 +37,13 @@ import { unnoticedGrant } from './unnoticed-grant.ts';
 const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
   run.turns.ofOwner(entry, entry.created.earliestAt);
 
-/** The lines of a proof that show how the turn ended: its last request, and its exit or death. */
+/** The lines of a proof that show how the turn ended: its last query, and its exit or death. */
 const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
   const last = run.traffic
     .lockRequestsOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
-  // After finished work, only a request of the release is of interest.
+  // After finished work, only a query of the release is of interest.
   return [
     ...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0)
       ? [exchangeLine(last)]
@@ -126,7 +119,8 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
         other.created.key === entry.created.key &&
         other.from > entry.from,
     );
-  // In a lock with several holders, the entry may belong to one that was inside during the stall.
+  // In a lock with several holders, the entry may belong to a holder that was inside during the
+  // stall.
   const isHeld =
     !hasOneHolder(run.contract) &&
     creatingTurns.some(
@@ -157,7 +151,6 @@ const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunSt
 const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const { from, to, turns } = stall;
   const [waiter] = turns;
-  // The time in which the waiter's process, or the test's proxy, did not run.
   const pausedFor = run.pauses.timePausedWithProxy(waiter.process, from, to);
   if (to - from - pausedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
   const lasting = run.entries
@@ -293,14 +286,13 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const released = own.find(
     ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
   )?.ended;
-  // A request is a renewal if one of the same `shape` (its text without values) has renewed a key.
   const isRenewal = ({ shape }: Exchange): boolean =>
     shape !== released?.exchange?.shape &&
     run.entries.all.some((entry) =>
       renewalsOf(entry).some(({ exchange }) => exchange?.shape === shape),
     );
-  // The entries that were created after the release, and stayed until they expired. The request
-  // must be too late to belong to the acquire, and the process must not have begun another attempt.
+  // The entries that were created after the release, and stayed until they expired. The query must
+  // be too late to belong to the acquire, and the process must not have begun another attempt.
   const revived = own.filter((entry) => {
     const { exchange, line } = entry.created;
     if (
@@ -365,7 +357,6 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
   };
 };
 
-/** Applies each rule of this file to the entries, holds or stalls that it is about. */
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
   for (const entry of run.entries.all)
     yield stillRenewed(entry, run) ?? failedAttempt(entry, run) ?? unnoticedGrant(entry, run);

@@ -1,6 +1,5 @@
 /**
  * Lists the holders that lost their key on the servers before they had left the critical section.
- * The rules in this folder ask whether the lock caused such a loss, and whether it told its holder.
  * history/loss.ts decides what counts as a loss; this file sorts the losses by their evidence.
  */
 import type { Entry } from '../../history/entries.ts';
@@ -9,9 +8,8 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Change } from '../../history/traffic.ts';
 import type { HeldTurn } from '../../history/turns.ts';
 
-/** A loss for which the test's watch on the server recorded the change that removed the key. */
+/** A loss for which the watch recorded the change that removed the key. */
 export interface WatchedLoss {
-  /** The holder's attempt and hold. */
   readonly turn: HeldTurn;
   /** The holder's key on the server whose end decided the loss. */
   readonly entry: Entry;
@@ -29,7 +27,6 @@ export interface Losses {
 }
 
 export const lossesIn = (run: RunState): Losses => {
-  // A hold is one stay in the critical section. Its turn also covers the attempt before it.
   const losses = run.holds.all.flatMap((hold) => {
     const loss = lossOf(hold, run);
     return loss ? [{ ...loss, hold, turn: run.turns.of(hold) }] : [];

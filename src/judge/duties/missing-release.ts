@@ -1,10 +1,6 @@
 /**
  * Finds a holder that finished its work and sent no release, so that the others had to wait out its
  * lease. That breaks the duty "let go", whose other rules are in let-go.ts.
- *
- * An entry is what a contender has stored on a server, such as a key or a row. A turn is one attempt
- * at the lock with its hold (from `entered` to `exited`) and release. For an application, turns are
- * inferred from its requests (`isInferred`).
  */
 
 import { type Entry, lastWrite, releaseOf, storesOf, wasTakenOver } from '../../history/entries.ts';
@@ -41,7 +37,10 @@ const mayReleaseLater = (turn: HeldTurn, { turns, entries }: RunState): boolean 
   return next ? !next.asked : turn.to + BACKOFF > entries.end;
 };
 
-/** Whether something may have kept the holder from its release. `sent` are its requests since. */
+/**
+ * Whether something may have kept the holder from its release. `sent` are its queries since it
+ * left.
+ */
 const wasHindered = (
   { process, entered, exited }: HeldTurn,
   entry: Entry,
@@ -53,7 +52,7 @@ const wasHindered = (
     ({ at, reply }) => at > leftAt && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
   );
   // Two kinds of fault do not excuse a missing release: a cancellation, after which the program
-  // repeats its release, and a slow link that has carried a later request in time.
+  // repeats its release, and a slow link that has carried a later query in time.
   const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
     !cancels && !(delaysLinks && isLinkWorking);
   // A connection that the client has closed by itself, without any fault, is no excuse.
@@ -72,8 +71,8 @@ const wasHindered = (
 };
 
 /**
- * The holder left and sent no release, so its key stayed until its lease was over. `releaseShapes` are the
- * forms of the requests that released the lock in other holds.
+ * The holder left and sent no release, so its key stayed until its lease was over. `releaseShapes`
+ * are the shapes of the queries that released the lock in other holds.
  */
 const neverReleased = (
   turn: HeldTurn,

@@ -1,12 +1,6 @@
 /**
- * Turns a bug that a rule in this folder has found into a finding for the report. The rule states
- * an `Accusation` with a proof: the few events of the history that show the bug, such as "c1
- * enters" or "orders expires". The `…Line` functions word those events, and `findingOf` adds the
- * relevant faults and the advice.
- *
- * An exchange is a request with its reply, a change is what happened to a key on a server, and a
- * turn is one attempt at the lock with its hold, made by an `asker`. Each event has a time (`at`)
- * and the number of its line in the history (`line`).
+ * Turns an accusation into a finding. The `…Line` functions word the events of its proof, such as
+ * "c1 enters" or "orders expires", and `findingOf` adds the relevant faults and the advice.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -34,14 +28,13 @@ const nameOf = ({ key, entry }: Change): string =>
   entry === undefined ? keyInWords(key) : `${entry} in ${key}`;
 
 /**
- * A request with its reply, and with its delay if it was slow. `remark` is appended to the outcome.
+ * A query with its reply, and with its delay if it was slow. `remark` is appended to the outcome.
  */
 export const exchangeLine = (
   { at, line, by, node, text, reply, changes: [change] }: Exchange,
   remark?: string,
 ): ProofLine => {
-  // The change shows when the request reached the server. So it tells a slow request from a slow
-  // reply.
+  // The change shows when the query reached the server. So it tells a slow query from a slow reply.
   const arrival =
     change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
   const delivery =
@@ -62,7 +55,7 @@ export const exchangeLine = (
   };
 };
 
-/** The first word of the error that a request got. */
+/** The first word of the error that a query got. */
 export const errorInWords = ({ reply }: Exchange): string | undefined => reply?.text.split(' ')[0];
 
 /** Highlights the write that breaks the rule. */
@@ -77,12 +70,10 @@ const CHANGES_IN_WORDS: Readonly<Record<Change['what'], string>> = {
   dropped: 'is dropped by the server',
 };
 
-/**
- * The line of the request that made the change. If no request did, the line of the change itself.
- */
+/** The line of the query that made the change. If no query did, the line of the change itself. */
 export const changeLine = (change: Change, remark?: string): ProofLine => {
   const { exchange, command, at, line, node = 'servers', what } = change;
-  // If the request was a script, `command` is what the script did to the key, such as `DEL orders`.
+  // If the query was a script, `command` is what the script did to the key, such as `DEL orders`.
   if (exchange) {
     return exchangeLine(
       { ...exchange, text: command ? `${exchange.text}: ${command}` : exchange.text },
@@ -111,11 +102,10 @@ export const healLine = ({ healedAt, healedLine, words }: FaultSpan, by: Nanos):
     ? [{ at: healedAt, line: healedLine, actor: 'test', text: `has undone "${words}"` }]
     : [];
 
-/** Empty if the turn has no recorded request for the lock. */
+/** Empty if the turn has no recorded attempt. */
 export const askLine = ({ asker, asked }: Turn): ProofLine[] =>
   asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : [];
 
-/** Empty if the turn never entered the critical section. */
 export const enterLine = ({ asker, entered }: Turn): ProofLine[] =>
   entered ? [{ ...entered, actor: asker, text: 'enters the critical section' }] : [];
 
@@ -144,9 +134,9 @@ export const endLine = (
 };
 
 /**
- * Whether this process shares a session with the owner of the entry (a key or a place in a queue).
- * A place in a queue is named after its owner's session. So the two share a session if this process
- * has sent the same kind of request (`shape`) for a place of the same name.
+ * Whether this process shares a session with the owner of the entry. A place in a queue is named
+ * after its owner's session. So the two share a session if this process has sent a query of the
+ * same shape for a place of the same name.
  */
 export const sharesSession = (
   process: string,
@@ -167,7 +157,7 @@ export const sharesSession = (
 export const OWN_IDENTITY =
   'Give each holder its own identity on the server: a unique token, or a session or connection that no other holder uses.';
 
-/** A breach (a broken duty of the lock), as a rule states it. */
+/** A breach, as a rule states it. */
 export interface Accusation {
   readonly name: BreachName;
   /** The contender at fault, followed by its victims. */
@@ -191,9 +181,7 @@ export interface Accusation {
   readonly faultsSince?: Nanos;
 }
 
-/**
- * If the line is a request in a transaction: the line of its commit, whose reply has the result.
- */
+/** If the line is a query in a transaction: the line of its commit, whose reply has the result. */
 const commitLineOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
   const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
   const request = sent.find((exchange) => exchange.line === line);
@@ -227,7 +215,6 @@ export const findingOf = (accusation: Accusation, run: RunState): Finding => {
   const times = lines.map(({ at }) => at);
   const from = Math.min(...times);
   const to = Math.max(...times);
-  // The faults that hit the culprit's process, its links or any server.
   const faults = run.faults
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)

@@ -3,9 +3,6 @@
  * because its shutdown handler closes the lock's connection first. A holder may die at once, or
  * finish its work under its lock, but it must not work on without the lock. That is part of the
  * duty "keep it".
- *
- * A hold is one stay in the critical section, and its turn also covers the attempt before it. An
- * entry is the holder's key on a server. An `Accusation` is a bug with the events that prove it.
  */
 
 import type { Hold } from '../../history/grant.ts';
@@ -49,7 +46,6 @@ const wasLeaseSecure = (
   const lease = lock.lease ?? lock.session;
   if (lease === undefined) return false;
   const isYoung = at - from < leastRemaining(lock.earliestExpiry);
-  // The time in which the holder's process or the test's proxy did not run, during the last lease.
   const pausedFor = pauses.timePausedWithProxy(process, at - lease, at);
   return isYoung || (lock.renews && pausedFor < renewalInterval(lease));
 };
@@ -60,7 +56,7 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
   if (!entry?.ended) return undefined;
   const end = { at, line: changeLine(entry.ended, 'and the lock is free') };
-  // `ended.by` is the process whose request ended the entry, and is absent if no request did.
+  // `ended.by` is the process whose query ended the entry, and is absent if no query did.
   if (entry.ended.by === turn.process && how === 'removed') {
     return { ...end, words: 'released its lock' };
   }
@@ -115,7 +111,8 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     // Another fault, of this process or of the servers, may have ended the lock.
     if (faults.disturbing(process, 'servers', turn.from, end.at).length > 0) continue;
     // Work that SIGTERM has stopped may never report its end. So the holder must either have
-    // finished, or do its work as an HTTP call to the test, which sees how long that call is open.
+    // finished, or do its work as a call to the work address, which sees how long that call is
+    // open.
     const hasFinished = exited?.how === 'done';
     const isWorkAnHttpCall = begin.witness === 'work';
     if (!hasFinished && !isWorkAnHttpCall) continue;

@@ -1,7 +1,6 @@
 /**
  * Words the advice for a bug of a lock on PostgreSQL as SQL, with the lock's own table and column.
- * It replaces the general advice of model/failures.ts in the bug's report. The keys of the tables
- * below are the names of the bugs.
+ * It replaces the general advice of model/failures.ts in the bug's report.
  */
 import type { BreachName } from '../../model/failures.ts';
 import { type LockName, lockNameOf } from '../../model/postgres-lock.ts';

@@ -1,11 +1,6 @@
 /**
- * Finds the stalls of a run: the times in which a contender waited for the lock, although the lock
- * had room for it and no fault was active. A stall is not yet a bug. let-go.ts and wake-up.ts look
- * for its cause, such as a leftover key or a missed notification.
- *
- * A turn is one attempt at the lock with the hold that may follow, and its asker is the contender,
- * or the thread of a contender, that made it. An application does not report its attempts, so its
- * turns are inferred from its requests (`isInferred`).
+ * Finds the stalls of a run. A stall is not yet a bug. let-go.ts and wake-up.ts look for its cause,
+ * such as a leftover key or a missed notification.
  */
 
 import type { RunState } from '../../history/run-state.ts';

@@ -31,7 +31,9 @@ const startOf = ({ enterAt, enterLine }: Hold): Moment => ({ at: enterAt, line: 
 const claimOf = (hold: Hold, run: RunState): Moment =>
   showsOnlyElections(run) ? { at: hold.certainAt, line: hold.certainLine } : startOf(hold);
 
-/** Whether one began well before the other ended, which a handover between them cannot explain. */
+/**
+ * Whether one hold began well before the other ended, which a handover between them cannot explain.
+ */
 const areSideBySide = (one: Hold, other: Hold): boolean => {
   const [first, second] = one.enterAt < other.enterAt ? [one, other] : [other, one];
   return one.key === other.key && first.certainAt - second.enterAt > RECORDING_LAG;

@@ -1,6 +1,6 @@
 /**
- * A test helper that builds a history with the requests, replies and key changes that the proxy (the
- * test's recording proxy) would write, and then names the duties that the lock broke in it.
+ * A test helper that builds a history with the queries, replies and key changes that the proxy
+ * would write, and then names the duties that the lock broke in it.
  *
  * For example, `new Talk().take('c1').give('c1').breaches` is empty: c1 sets its key, enters,
  * leaves and deletes its key. The `writer` or `by` of a method is the contender that acts.
@@ -41,7 +41,7 @@ export class Talk extends HistoryBuilder {
   }
 
   /**
-   * A request, its effect on the key, and its reply. A reply in capitals, such as `NOSCRIPT`, is an
+   * A query, its effect on the key, and its reply. A reply in capitals, such as `NOSCRIPT`, is an
    * error.
    */
   send(
@@ -70,7 +70,7 @@ export class Talk extends HistoryBuilder {
     return this;
   }
 
-  /** A late reply to the last request. */
+  /** A late reply to the last query. */
   answer(by: string, text: string): this {
     return this.line(PROXY, {
       type: 'reply',
@@ -139,7 +139,7 @@ export class Talk extends HistoryBuilder {
     const run = new RunState(this.events[0] as Begin);
     const dispatcher = new EventDispatcher(run);
     this.wait(300).line('conductor', { type: 'end', counts: {} });
-    // Tests state a request by its text, as older histories do.
+    // Tests state a query by its text, as older histories do.
     for (const [index, event] of this.events.map(createLineUpgrader()).entries()) {
       dispatcher.dispatch(event, index + 1);
     }

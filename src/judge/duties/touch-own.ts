@@ -1,12 +1,10 @@
 /**
- * Checks the duty "touch only your own": no request may delete, overwrite or prolong the entry (the
- * key, field or row) of another holder. In the classic bug, c1's lease expires, c2 takes the lock,
- * and c1's release deletes c2's key without comparing the token.
+ * Checks the duty "touch only your own": no query may delete, overwrite or prolong the entry of
+ * another holder. In the classic bug, c1's lease expires, c2 takes the lock, and c1's release
+ * deletes c2's key without comparing the token.
  *
  * `accuse` judges each recorded change of an entry. Most helpers rule out legitimate changes, such
- * as the takeover of an expired record. A change was made by the process `by`. Its request
- * (`exchange`) was sent at `earliestAt`, and it was recorded at `at`. A change with `adds` adds to
- * a count or a list. A turn is one attempt at the lock with its hold, and `ttl` is a time to live.
+ * as the takeover of an expired record. A change with `adds` adds to a count or a list.
  */
 
 import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';
@@ -50,7 +48,7 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
     .ofOwner(entry, at)
     .filter(wasHeld)
     .find((turn) => {
-      // The hold depends on its newest entry on that server, and on any other that the same request
+      // The hold depends on its newest entry on that server, and on any other that the same query
       // created.
       const latest = run.entries
         .ofTurn(turn, entry.from, Math.max(at, turn.entered.at))
@@ -72,7 +70,6 @@ const isRecord = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record'
 const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
   const hasTimeInValue = stored?.isDated;
   if (!stored || !hasTimeInValue) {
-    // `hiddenLease`: the lock keeps a lease of its own, which the server does not enforce.
     const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
     return isTtlTheLease ? leastRemaining(millisToNanos(ttl)) : RECORDING_LAG;
   }
@@ -92,7 +89,7 @@ const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): 
 const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
-  // A `self-driven` program does not report its attempts, so any request may belong to one.
+  // A `self-driven` program does not report its attempts, so any query may belong to one.
   const hasUnknownPurpose =
     run.lock.evidence === 'self-driven' && !turns.some(({ asked }) => asked);
   const isAcquiring =
@@ -181,7 +178,7 @@ const storesResult = (
     .findLast(wasHeld)?.exited;
   if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
   // Only the first write after the work can be its result. If the process has since had another
-  // write answered, or has sent a request that acquires the lock, it has begun its next turn.
+  // write answered, or has sent a query that acquires the lock, it has begun its next turn.
   const beginsNextTurn = (request: Exchange): boolean =>
     request.changes.some(({ key }) => key === entry.key)
       ? request.reply !== undefined
@@ -216,10 +213,9 @@ const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
   );
 };
 
-/** The line of the proof that shows the change at fault. */
 const offendingLine = (change: Change, entry: Entry, victim: HeldTurn): ProofLine => {
   const { exchange } = change;
-  // A proof lists requests in the order in which they were sent. The request at fault may have been
+  // A proof lists queries in the order in which they were sent. The query at fault may have been
   // sent before the victim's, and have arrived after it. If the two were almost simultaneous, the
   // line gets the time of its arrival, so that the proof shows the order in which the server ran
   // them.
@@ -246,14 +242,13 @@ const lossOfOwnEntry = (turn: Turn, victimsEntry: Entry, { entries }: RunState):
   const { ended } = own ?? {};
   if (!own || !ended || ended.by === turn.process || ended.at > victimsEntry.from) return [];
   const loss = changeLine(ended, `so ${turn.asker} has lost it`);
-  // Redis may notice an expiry only when the victim's request touches the key. The proof lists that
-  // request at the time of its sending, which would put it before the expiry that it depends on.
+  // Redis may notice an expiry only when the victim's query touches the key. The proof lists that
+  // query at the time of its sending, which would put it before the expiry that it depends on.
   const askedAt = victimsEntry.created.exchange?.at ?? loss.at;
   const isNoticedLate = askedAt < loss.at && loss.at - askedAt < CLOCK_ERROR;
   return [changeLine(own.created), { ...loss, ...(isNoticedLate && { at: askedAt }) }];
 };
 
-/** The bug with its proof, if the change wronged another holder; otherwise undefined. */
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
   const { by: culprit, what, exchange } = change;
   if (culprit === undefined || culprit === entry.owner) return undefined;
@@ -266,7 +261,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   const phaseStart = [turn?.exited?.at, turn?.entered?.at, turn?.from].find(
     (at) => at !== undefined && at <= change.earliestAt,
   );
-  // The culprit may have checked whose key it is in a separate request, which the proof then shows.
+  // The culprit may have checked whose key it is in a separate query, which the proof then shows.
   const check = run.traffic
     .lockRequestsOf(culprit, phaseStart ?? change.at, change.earliestAt)
     .findLast(

@@ -43,7 +43,7 @@ const outageOf = (process: string, { from, to }: TimeSpan, run: RunState): Outag
     : undefined;
 };
 
-/** Whether the server answered the request for this key at once, and the key then expired. */
+/** Whether the server answered the query for this key at once, and the key then expired. */
 const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
   const { exchange } = created;
   const isPrompt = exchange?.reply !== undefined && exchange.reply.at - exchange.at < REACTION_TIME;

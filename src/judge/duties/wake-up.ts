@@ -1,13 +1,7 @@
 /**
  * Checks the duty "wake up": a waiter that is running and connected must get a lock that is free.
- * The rules look at each stall, a time in which a contender waited although the lock had room and
- * no fault was active. They find a deadlock, an endless error, a missing reconnect, or a missed
+ * In each stall, the rules look for a deadlock, an endless error, a missing reconnect, or a missed
  * notification. Backoff, lock delays and fair queues are legitimate reasons to wait.
- *
- * An entry is a contender's key or place in a queue on the server, and lasts from `from` to `to`. A
- * turn is one attempt at the lock, and a stall's `turns` are those of its waiter. A request that
- * `listens` asks the server to announce a change, as SUBSCRIBE does. Each rule returns an
- * `Accusation` (a bug with the history lines that prove it), or undefined.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -126,9 +120,10 @@ const allowedWaitOf = (
 ): Nanos => {
   const { process, from } = stall.turns[0];
   const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
-  // A waiter that was certainly notified of the release gets less time than one that must poll.
+  // A waiter that was certainly notified of the release gets less time than a waiter that must
+  // poll.
   const wasNotified =
-    // Another contender's entry was deleted by a request.
+    // Another contender's entry was deleted by a query.
     lastBlocker?.ended?.what === 'deleted' &&
     lastBlocker.ended.by !== undefined &&
     lastBlocker.owner !== process &&
@@ -168,7 +163,7 @@ const neverGranted = (
   // An `unready` server, such as one that is loading its data, can grant the lock to nobody.
   const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
-  // The asker has recovered from an error if the same request has worked since.
+  // The asker has recovered from an error if the same query has worked since.
   const workedAt = new Map(
     sent.flatMap(({ shape, at, reply }) =>
       reply && !reply.error && at < (last?.at ?? 0) ? [[shape, at]] : [],
@@ -229,7 +224,7 @@ const neverReconnects = (
   const { asker, process, key } = turn;
   const faults = run.faults.disturbing(process, 'servers', turn.from, to);
   const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
-  // Only faults that hit a single request (`atRequest`) are brief enough for this rule.
+  // Only faults that hit a single query (`atRequest`) are brief enough for this rule.
   if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < allowedWait + outage) {
     return undefined;
   }
@@ -246,7 +241,7 @@ const neverReconnects = (
   };
 };
 
-/** Advice that names the cause of a missed wake-up. Undefined if the requests show no cause. */
+/** Advice that names the cause of a missed wake-up. Undefined if the queries show no cause. */
 const adviceOnSleep = (
   seen: Readonly<Record<'isSilentSinceCut' | 'hasUndone' | 'listens', boolean>>,
 ): string | undefined => {
@@ -263,7 +258,7 @@ const adviceOnSleep = (
 };
 
 /**
- * An application does not report its attempts, which are only inferred from its requests. So it may
+ * An application does not report its attempts, which are only inferred from its queries. So it may
  * have stopped waiting, unless it still has a place in the queue.
  */
 const mayHaveGivenUp = ({ isInferred }: Turn, { place }: Opening): boolean =>
@@ -297,7 +292,7 @@ const lostWakeUp = (
   const { from, place } = opening;
   const turn = turns.findLast((attempt) => attempt.from <= from + RECORDING_LAG) ?? turns[0];
   const { asker, process, key } = turn;
-  // After a lost connection, the waiter's sleep counts only from its first answered request.
+  // After a lost connection, the waiter's sleep counts only from its first answered query.
   // `connectedAt` is undefined if there was none.
   const cutOffAt = run.traffic.disconnectsOf(process, turn.from, to - RECORDING_LAG).at(-1);
   const connectedAt =
@@ -306,7 +301,7 @@ const lostWakeUp = (
       : run.traffic.sentBy(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
   const sent = run.traffic.lockRequestsOf(process, asleepSince, to - RECORDING_LAG);
-  // It waited until the end of the stall, and sent requests only at the beginning.
+  // It waited until the end of the stall, and sent queries only at the beginning.
   const isAsleep =
     (turn.entered?.at ?? turn.to) >= to &&
     sent.every(({ at }) => at < asleepSince + BUSY_DELAY / 2);
@@ -326,7 +321,7 @@ const lostWakeUp = (
   if (!missedRelease && run.stallWaits.mayBeSlow(process, from)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, allowedWait, run);
   const lastRequests = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
-  // A request with which the waiter took back the key of a failed attempt.
+  // A query with which the waiter took back the key of a failed attempt.
   const undoing = lastRequests.find(
     ({ changes }) => !place && changes.some(({ what }) => what === 'deleted'),
   );
@@ -376,7 +371,6 @@ export function* wakeUp(
     const [{ process }] = stall.turns;
     // A starting ZooKeeper may accept a connection and never answer it. The lock is not to blame.
     if (awaitsHandshake(process, opening.from, stall.to, run)) continue;
-    // The time in which the waiter's process, or the test's proxy, did not run.
     const pausedFor = run.pauses.timePausedWithProxy(process, opening.from, stall.to);
     const allowedWait = allowedWaitOf(stall, opening, handovers, run) + pausedFor;
     yield neverGranted(stall, opening, allowedWait, run) ??

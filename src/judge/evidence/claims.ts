@@ -1,10 +1,10 @@
 /**
- * Finds the requests with which an instance claimed a job, so that a report can show how a job came
+ * Finds the queries with which an instance claimed a job, so that a report can show how a job came
  * to run twice, or who had it when it got stuck.
  *
- * If the lock of the job is known, the claim is the request that took it. Otherwise the history does
+ * If the lock of the job is known, the claim is the query that took it. Otherwise the history does
  * not say which reply had the job, because it has none of the user's values. The claim is then
- * among the last requests that got an answer before the work began, and those are shown.
+ * among the last queries that got an answer before the work began, and those are shown.
  */
 
 import type { RunState } from '../../history/run-state.ts';
@@ -16,7 +16,7 @@ import type { Nanos } from '../../model/time.ts';
 import { BUSY_DELAY } from '../../model/tolerances.ts';
 import { exchangeLine } from '../duties/proof.ts';
 
-/** A claim may need several requests, such as a SELECT … FOR UPDATE and an UPDATE. */
+/** A claim may need several queries, such as a SELECT … FOR UPDATE and an UPDATE. */
 const MOST_REQUESTS = 3;
 /** These commands frame a claim, and say nothing about it. */
 const FRAMING =
@@ -27,7 +27,7 @@ const ENQUEUES = /^(?:[LR]PUSHX?|XADD|S?PUBLISH)\b/;
 
 const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
 
-/** The request that took the lock for this attempt. Empty if the lock is not known. */
+/** The query that took the lock for this attempt. Empty if the lock is not known. */
 const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): ProofLine[] => {
   if (!begin.foundLock) return [];
   const turn = turns.of({ enterLine: began.line });
@@ -38,16 +38,16 @@ const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): Pr
   return request ? [exchangeLine(request, `and it has ${keyInWords(entry.created.key)}`)] : [];
 };
 
-/** Whether the server may have handed out a job in its reply to this request. */
+/** Whether the server may have handed out a job in its reply to this query. */
 const mayClaim = ({ topic, text, reply }: Exchange): boolean =>
   (topic === 'lock' || topic === 'other') &&
   !FRAMING.test(text) &&
   !ENQUEUES.test(text) &&
   !reply?.error;
 
-/** The last requests that were answered before the attempt began, one of each shape. */
+/** The last queries that were answered before the attempt began, one of each shape. */
 const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState): ProofLine[] => {
-  // A request that blocks until there is a job may have been sent long before its reply.
+  // A query that blocks until there is a job may have been sent long before its reply.
   const answered = traffic
     .sentBy(copy, 0, began.at)
     .filter((request) => mayClaim(request) && answeredAt(request) <= began.at)
@@ -66,7 +66,7 @@ const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState):
     .map((request) => exchangeLine(request));
 };
 
-/** Empty if the test cannot read the requests to these servers. */
+/** Empty if the test cannot read the queries to these servers. */
 export const claimOf = (attempt: JobAttempt, run: RunState): ProofLine[] => {
   const grant = grantOf(attempt, run);
   return grant.length > 0 ? grant : lastAnsweredBefore(attempt, run);

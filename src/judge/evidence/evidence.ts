@@ -1,5 +1,5 @@
 /**
- * Adds to a finding what the recorded requests say about it. A finding about a job gets the requests
+ * Adds to a finding what the recorded queries say about it. A finding about a job gets the queries
  * with which each instance claimed that job. It also gets the errors that a server kept returning
  * meanwhile, and so does a stall. Any failure without a proof gets the faults, and each instance's
  * last commands and last printed error.
@@ -69,7 +69,7 @@ export class Evidence {
   }
 
   /**
-   * @param findings those of one check
+   * @param findings the findings of one check
    * @param zero the moment from which reports count the times
    * @param isExplained the run's failure has a proof, or is a limit or a missing precaution
    */
@@ -97,7 +97,7 @@ export class Evidence {
       ...(needsLastSteps || breach ? this.#lastErrors(finding, to) : []),
     ];
     if (claims.length + repeatedErrors.length + circumstances.length === 0) return finding;
-    // The line of a repeated error replaces a plain line about the same request.
+    // The line of a repeated error replaces a plain line about the same query.
     const proof = inOrder([
       ...repeatedErrors.map(errorLine),
       ...(breach?.proof ?? []),

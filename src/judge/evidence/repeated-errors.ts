@@ -3,8 +3,8 @@
  * error is often the whole explanation: after a restart of Redis, a worker that does not load its
  * scripts again gets NOSCRIPT for ever.
  *
- * A streak is a series of errors that one instance got for one kind of request, without a success
- * in between. So a client that answers each NOSCRIPT by sending the script has no streak.
+ * A streak is a series of errors that one instance got for one kind of query, without a success in
+ * between. So a client that answers each NOSCRIPT by sending the script has no streak.
  */
 
 import type { RunState } from '../../history/run-state.ts';
@@ -30,11 +30,11 @@ interface ErrorReply {
 
 interface Streak {
   readonly from: Nanos;
-  /** When the same kind of request first succeeded again. */
+  /** When the same kind of query first succeeded again. */
   endedAt?: Nanos;
 }
 
-/** A short streak that a success has ended did no harm, such as a burst of pipelined requests. */
+/** A short streak that a success has ended did no harm, such as a burst of pipelined queries. */
 const wasLong = ({ from, endedAt = from }: Streak): boolean => endedAt - from > BUSY_DELAY;
 
 const kindOf = ({ text }: EventOf<'reply'>, request: Exchange | undefined): string =>
@@ -49,7 +49,7 @@ const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedErro
   return {
     error: first.text,
     count: errors.length,
-    // The test records only a sample of frequent requests that do not concern the lock.
+    // The test records only a sample of frequent queries that do not concern the lock.
     ...(errors.some(({ request }) => request?.omitted) && { isSample: true }),
     contenders: [...new Set(errors.map(({ reply }) => reply.by))],
     from: first.at,
@@ -68,7 +68,7 @@ export class RepeatedErrors {
   readonly on: Handlers = { reply: (reply, line) => this.#see(reply, line) };
   readonly #run: RunState;
   readonly #errors: ErrorReply[] = [];
-  /** The streaks that have not ended, by instance, server and shape of the request. */
+  /** The streaks that have not ended, by instance, server and shape of the query. */
   readonly #streaks = new Map<string, Streak>();
 
   constructor(run: RunState) {
@@ -110,8 +110,8 @@ export class RepeatedErrors {
   }
 
   /**
-   * The errors that came again and again in this time. Those that lasted to its end come first, and
-   * then the most frequent.
+   * The errors that came again and again in this time. The errors that lasted to its end come
+   * first, and then the most frequent.
    */
   between(from: Nanos, to: Nanos): RepeatedError[] {
     const lasts = ({ streak }: ErrorReply): boolean => (streak.endedAt ?? to) >= to;

@@ -1,13 +1,10 @@
 /**
- * Chooses the advice for a lock that failed although no breach (a bug with the requests that prove
- * it) was found. A breach has its own advice. The result is one of:
- * - a missing precaution, which is an optional safeguard such as renewal, with advice on adding it;
+ * Chooses the advice for a lock that failed although no breach was found. A breach has its own
+ * advice. The result is one of:
+ * - a missing precaution, with advice on adding it;
  * - advice on a mistake that the history proves, such as an error that was taken for a grant;
  * - `causeUnknown`, if a correct lock might have failed in the same way; or
  * - nothing.
- *
- * An overlap is two holders in the critical section at once. A finding with `counts` is one that
- * counts against the lock.
  */
 
 import {
@@ -35,7 +32,6 @@ const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work 
 
 /** Words the advice for a missing precaution so that it fits this kind of lock and program. */
 const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
-  // The servers may end the lock (`timeout`), or a time in the key's value may (`hiddenLease`).
   const expires = lock.timeout !== undefined || lock.hiddenLease !== undefined;
   // For an application, `session` only holds its measured lease, so the advice says "lease".
   const wordForTimer = lock.session === undefined || begin.application ? 'lease' : 'session';
@@ -88,13 +84,16 @@ const isIntendedFailure = ({ asExpected, accepted }: Judged, { run }: Facts): bo
   if (!asExpected) return false;
   // A failure that the user puts up with is still the lock's mistake.
   if (accepted !== undefined) return false;
-  // So is a failure that the scenario allows, but does not require.
+  // A failure that the scenario allows, but does not require, is the lock's mistake too.
   const { expectation } = run.begin;
   const requiresNoFailure = expectation.kind === 'violations' && expectation.required.length === 0;
   return !requiresNoFailure;
 };
 
-/** The findings that count as the lock's own mistakes. A missed performance threshold is none. */
+/**
+ * The findings that count as the lock's own mistakes. A missed performance threshold is not a
+ * mistake.
+ */
 const findingsChargedToLock = (judged: Judged, facts: Facts): Finding[] => {
   if (isIntendedFailure(judged, facts)) return [];
   const { mistakes = [], checks } = judged;
@@ -103,7 +102,7 @@ const findingsChargedToLock = (judged: Judged, facts: Facts): Finding[] => {
     .filter((finding) => finding.counts && mistakes.includes(violationInWords(finding)));
 };
 
-/** `overlap`: the overlap of two holders that the report explains, if the run had one. */
+/** `overlap`: the overlap that the report explains, if the run had one. */
 export const remedyOf = (
   judged: Judged,
   overlap: DiagnosedOverlap | undefined,
@@ -125,10 +124,7 @@ const precautionOfRun = (
   checks: readonly CheckResult[],
   facts: Facts,
 ): PrecautionName | undefined => {
-  // The lock failed only after the test had moved the clocks of its contenders, so it relies on
-  // them.
   if (skewBehind(checks, facts).length > 0) return 'no-server-clock';
-  // Nobody got the lock, because a holder whose work had failed left its lease to expire.
   if (mistake === 'liveness' && waitedOutLease(facts.run)) return 'no-release-on-failure';
   if (mistake === 'once-per' && areRepeatsOfCutOffWork(checks, facts)) return 'no-lost-signal';
   return undefined;
@@ -149,7 +145,6 @@ const adviceOn = (
   const ofWholeRun = precautionOfRun(mistake, checks, facts);
   if (ofWholeRun) return { precaution: ofWholeRun, advice: precautionAdvice(ofWholeRun, facts) };
   const leadingOverlap = overlap && mistake === violationInWords(overlap) ? overlap : undefined;
-  // The first holder's lock ended with its connection, and it worked on with a new connection.
   if (leadingOverlap && reconnectionIn(leadingOverlap.cause)) return { advice: NO_RECONNECTION };
   // The check `grant` fails if the lock was granted with a lease that was already over.
   const precaution =

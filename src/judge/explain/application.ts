@@ -1,9 +1,7 @@
 /**
- * Writes the sentences that explain a run of an application: why it failed with an overlap (two
- * instances doing the same work at once), or what a pass has shown. The test does not control an
- * application's lock, so the sentences speak only of its work. The messages call a stay in the
- * critical section a "hold". The `Narrator` has the facts of the run, and
- * formats its times.
+ * Writes the sentences that explain a run of an application: why it failed with an overlap, or what
+ * a pass has shown. The test does not control an application's lock, so the sentences speak only of
+ * its work.
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -16,7 +14,6 @@ import { absorptionOf } from '../checkers/safety/safeguards.ts';
 import type { Narrator } from './narrator.ts';
 import { faultsBefore } from './self-driven.ts';
 
-/** `entering` is the hold that began while the hold `inside` still lasted. */
 export const describeApplicationOverlap = (
   { inside, entering }: Overlap,
   narrator: Narrator,
@@ -25,7 +22,6 @@ export const describeApplicationOverlap = (
   const first = processOf(inside.contender);
   const second = processOf(entering.contender);
   const delay = span(inside.enterAt, entering.enterAt);
-  // An application shows its work either by an HTTP call to the test, or by lines that it writes.
   const isWorkAnHttpCall = begin.witness === 'work';
   const evidence = isWorkAnHttpCall
     ? `${first} was still working: its call to $WORK_URL was open`
@@ -35,7 +31,6 @@ export const describeApplicationOverlap = (
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
       : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${delay} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
-    // `session` is the lease that a first, exploring run (the preflight) has measured.
     ...(lock.session === undefined
       ? []
       : [
@@ -49,7 +44,7 @@ export const describeApplicationOverlap = (
  * `coverage`:
  * - `holder`, `key`, `line`: whose hold it was, on which key, and its first line in the history.
  * - `end`, `stayMillis`: how it ended (see `sentenceByEnd`), and how long it lasted.
- * - `takeoverMillis`: the time from its end until another copy entered, if one did.
+ * - `takeoverMillis`: the time from its end until another instance entered, if one did.
  * - `grants`: the number of all holds in the run.
  */
 export const describeApplicationPass = (
@@ -105,7 +100,7 @@ export const describeApplicationPass = (
     return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
   }
   // A second instance did enter, and an idempotency key or a fencing token made that harmless
-  // (`absorptionOf`). The usual sentence, that no other copy entered, would then be false.
+  // (`absorptionOf`). The usual sentence, that no other instance entered, would then be false.
   const hadHarmlessOverlap = holds.all.some(
     (other) =>
       hold &&

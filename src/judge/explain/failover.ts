@@ -2,9 +2,6 @@
  * Writes the sentences that explain how a failover let two holders in. For example: "Replication
  * was cut at 0.50 s, so the key never reached redis-2. redis-1 went down at 0.90 s. redis-2 became
  * the primary without the key, and gave the lock to c2 at 3.10 s."
- *
- * cause/failover.ts has found what happened. The `Narrator` has the facts of the run, and its `at`
- * formats a time, as in "at 0.50 s".
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
@@ -14,13 +11,6 @@ import { deposingFault, type Failover, onlyNode } from '../cause/failover.ts';
 import { grantedOn, type Holder } from '../cause/holder.ts';
 import type { Narrator } from './narrator.ts';
 
-/**
- * The server `first` granted the lock to the `earlier` holder, and `second` granted it to the
- * `later` one, at `okAt`. `how` says how both could:
- * - `first-stale`, `second-stale`: that server had already been replaced as the primary.
- * - `promoted`: `second` replaced `first`, and did not have the key.
- * - `unrecorded`: that probably happened too, but the history lacks the promotion.
- */
 export const describeFailover = (
   { first, second, how, earlier, later }: Failover & Holders,
   narrator: Narrator,
@@ -75,7 +65,6 @@ const describeReplication = (
   { facts, at }: Narrator,
 ): string[] => {
   const grantedAt = grantedOn(primary, holder);
-  // A fault certainly acts from `provedAt`, when a check showed its effect, until `healAt`.
   const cut = facts.faults.findLast(
     ({ kind, nodes, provedAt, healAt }) =>
       effectsOf(kind).cutsReplication &&
@@ -87,8 +76,6 @@ const describeReplication = (
   if (cut) {
     return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
   }
-  // The test reads the key from each server now and then. `null` means that a server did not have
-  // it.
   const observation = facts.run.snapshots
     .within(holder.grant.key, grantedAt, until)
     .findLast((snapshot) => snapshot.nodes[successor] === null);

@@ -1,11 +1,6 @@
 /**
  * Writes the sentences about one holder of a lock, from which the explanation of a failure is
- * built: when and on which nodes (servers) it got the lock, and what was wrong with that grant. The
- * `Narrator` formats times and lists of nodes.
- *
- * A grant is a successful acquire. Its attempt began at `start`, and returned at `okAt` with a
- * lease until `firstLeaseEnd`. The holder's `leaseEnd` includes later extensions, and is `Infinity`
- * for a lock without a lease.
+ * built: when and on which nodes it got the lock, and what was wrong with that grant.
  */
 
 import { duration, list } from '../../model/phrases.ts';

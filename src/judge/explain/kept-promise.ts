@@ -1,7 +1,7 @@
 /**
  * Writes the explanation of a passed run for locks that promise something other than one holder at
  * a time: semaphores, read-write locks, and locks for work that is due once in each period. For
- * example: "40 holds, and never more than 3 at once." A hold is one stay in the critical section.
+ * example: "40 holds, and never more than 3 at once."
  */
 import type { Contract } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
@@ -10,18 +10,13 @@ interface Counts {
   readonly holds: number;
   /**
    * Attempts that found the lock full. For work that is due once in each period: the periods in
-   * which a second copy (another instance of the application) asked too.
+   * which a second instance asked too.
    */
   readonly contended: number;
-  /** How many faults the test injected. */
   readonly faults: number;
 }
 
-/**
- * The `Contract` says what the lock promises: a number of `permits`, `readWrite` access, or a
- * period (`oncePer`) with its length in `words`. The result is undefined for an ordinary lock with
- * one holder, which pass.ts describes.
- */
+/** Undefined for an ordinary lock with one holder. */
 export const describeKeptPromise = (
   { permits, readWrite, oncePer }: Contract,
   { holds, contended, faults }: Counts,

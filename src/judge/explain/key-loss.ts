@@ -1,8 +1,6 @@
 /**
- * Writes the sentences that say how nodes (servers) lost a holder's key while its lease was
- * running, such as "redis-1 went down at 1.60 s, and came back without c1's key." They explain why
- * a second holder could get the lock. cause/key-loss.ts has found each loss and its kind, and the
- * `Narrator` formats times and lists of nodes.
+ * Writes the sentences that say how nodes lost a holder's key while its lease was running, such as
+ * "redis-1 went down at 1.60 s, and came back without c1's key."
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -38,7 +36,6 @@ export const describeLostLock = (
       : `while ${hold.contender} was inside`;
   return [
     describeGrant(holder, narrator),
-    // Says so if the test itself kept the holder in the critical section.
     ...describeDetention(holder, at, narrator),
     ...(promoted && primary !== undefined
       ? [
@@ -50,14 +47,7 @@ export const describeLostLock = (
   ];
 };
 
-/**
- * One or two sentences for each way (`how`) in which nodes lost the key:
- * - `restarted`: the node came back without it. With `isPresumed`, a request may have removed it.
- * - `stepped`, `reset`: it expired because the test moved the node's clock, or moved it back.
- * - `replaced`: the node copied its data from another primary, which lacked the key.
- * - `missed`: it expired because a renewal had not reached the node.
- * - `gone`: no fault explains it. `removal` says what ended the key, if that was recorded.
- */
+/** One or two sentences for each way in which nodes lost the key. */
 export const describeKeyLosses = (
   losses: readonly KeyLoss[],
   { grant: { contender } }: Holder,
@@ -119,10 +109,7 @@ const describeMovedClocks = (
   return `${clocks} ${whenEach(losses, verb, narrator)}, and there ${owner}'s lease was over.`;
 };
 
-/**
- * Such as `c2 deleted c1's key`. `by` is the process whose request ended the key, if one did. An
- * ephemeral key is one that ends with its owner's session.
- */
+/** Such as `c2 deleted c1's key`. */
 const describeRemoval = ({ what, by, wasEphemeral }: Removal, owner: string): string => {
   const key = `${owner}'s key`;
   if (what === 'expired') {

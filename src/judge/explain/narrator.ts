@@ -1,7 +1,7 @@
 /**
  * The context that every function in this folder gets to write its sentences about a run. It has
- * the facts of the run, and formats times and lists of nodes (servers) in one way everywhere. Times
- * are nanoseconds in the history, and seconds since the first attempt at the lock in a sentence.
+ * the facts of the run, and formats times and lists of nodes in one way everywhere. Times are
+ * nanoseconds in the history, and seconds since the first attempt at the lock in a sentence.
  */
 
 import { list } from '../../model/phrases.ts';
@@ -17,8 +17,7 @@ export class Narrator {
   constructor(facts: Facts) {
     const { turns, lock } = facts.run;
     this.facts = facts;
-    // A turn is one attempt at the lock with its hold, and has `asked` if the attempt is recorded.
-    // A `self-driven` program reports only its holds, so its first turn counts even without that.
+    // A self-driven program records no attempts, so its first hold marks the start.
     const reportsOnlyHolds = lock.evidence === 'self-driven';
     const firstTurn = turns.all.find(({ asked }) => asked || reportsOnlyHolds);
     this.start = firstTurn?.from ?? 0;

@@ -1,13 +1,8 @@
 /**
- * Writes the sentences that explain an overlap (two holders of one lock at once): how each holder
- * got the lock, and why the second one could. cause/cause.ts has found the `Cause`, and this file
- * has the wording for each kind. For example: "c1 got lock:orders at 0.10 s. Its lease ran to 2.10
- * s. c1 was paused from 0.20 s to 3.00 s, and its lease ended meanwhile. So c2 rightly got the lock
- * at 2.15 s."
- *
- * `earlier` and `later` are the holders in the order of their grants, and `inside` and `entering`
- * in the order in which they entered. A grant is a successful acquire, which returned at `okAt`. In
- * an overrun, the earlier holder worked on after its lease had ended.
+ * Writes the sentences that explain an overlap: how each holder got the lock, and why the second
+ * one could. cause/cause.ts has found the `Cause`, and this file has the wording for each kind. For
+ * example: "c1 got lock:orders at 0.10 s. Its lease ran to 2.10 s. c1 was paused from 0.20 s to
+ * 3.00 s, and its lease ended meanwhile. So c2 rightly got the lock at 2.15 s."
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -85,8 +80,8 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
 };
 
 /**
- * For an overlap that follows from a breach (a proved bug), whose own text tells most of the story.
- * Only a failover or a shared token adds to that.
+ * For an overlap that follows from a breach, whose own text tells most of the story. Only a
+ * failover or a shared token adds to that.
  */
 export const describeBreachedOverlap = (
   finding: DiagnosedOverlap,
@@ -172,8 +167,7 @@ const describeCause = (
 ): string[] => {
   const { earlier, later } = cause;
   const { at } = narrator;
-  // In a `split-brain`, both leases ran at once. The test may have kept the first holder inside to
-  // provoke that, and the explanation then says so.
+  // The test may have kept the first holder inside to provoke a split brain.
   const detention =
     finding.class === 'split-brain' ? describeDetention(earlier, later.grant.okAt, narrator) : [];
   const gotItToo = `${grantClause(later, narrator, 'the lock')}.`;
@@ -272,7 +266,6 @@ const describeServerFreeze = (
 ): string[] => {
   if (!serverFreeze) return [];
   const { injectAt, healAt } = serverFreeze;
-  // A fault that was never undone has an infinite `healAt`.
   const until = Number.isFinite(healAt) ? `to ${time(healAt)}` : 'on';
   return [
     `${earlier.grant.contender} could not renew its lock while ${nodes(serverFreeze.nodes)} froze, from ${time(injectAt)} ${until}.`,
@@ -315,7 +308,7 @@ const describePause = (
     : `${paused}, and was still inside when its lease ended.`;
 };
 
-/** Explains an overrun without a pause. `lostAt` is when the first holder's lock ended. */
+/** Explains an overrun without a pause. */
 const describeLongHold = (
   { earlier: { hold, grant }, later, lostAt, reconnection }: CauseOfKind<'overrun'>,
   narrator: Narrator,
@@ -323,7 +316,6 @@ const describeLongHold = (
   const { facts, time } = narrator;
   const { contender, firstLeaseEnd, start } = grant;
   const { hiddenLease, evidence } = facts.run.lock;
-  // The test cannot see this lock on its servers, so it knows little of the lease.
   if (evidence === 'unseen') return describeUnseenOverrun(grant, lostAt, facts);
   // A lock may end with its connection. If the holder reconnected, `describeReconnection` tells
   // that.
@@ -391,9 +383,6 @@ const describeWithoutGrants = (
 ): string[] => {
   switch (cause.kind) {
     case 'self-driven': {
-      // These programs take their locks by themselves, and the test sees only their holds. An
-      // `application` is judged by its work. Any other service has a `witness` of its holds, such
-      // as its log. The remaining programs report their holds to the test.
       const { application, witness } = narrator.facts.run.begin;
       if (application) return describeApplicationOverlap(overlap, narrator);
       return witness
@@ -449,7 +438,6 @@ const describeMissingKey = (
   const { facts } = narrator;
   const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.run);
   if (removals.length > 0) return describeRemovals(removals, contender, narrator);
-  // A fault of the servers that began or ended during the attempt.
   const change = facts.changeOfServers(from, to);
   return change && mayLoseGrants(change, facts.run)
     ? [`"${change.words}" was under way, in which a server can lose a grant.`]

@@ -1,8 +1,7 @@
 /**
  * Collects what a lock has survived during a run, so that pass.ts can say why a pass means
  * something. For example, a holder left in time when its server died. The class follows the events
- * of the run's history, because these facts depend on the state at the moment of each fault. A hold
- * is one stay in the critical section.
+ * of the run's history, because these facts depend on the state at the moment of each fault.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -14,11 +13,8 @@ import { SurvivedFaults } from './survived-faults.ts';
 
 export class PassFacts {
   readonly #run: RunState;
-  /**
-   * Looks for a holder that kept its lock through a fault of its servers. It has its own handlers.
-   */
+  /** Its handlers are not part of `on`, and must be subscribed separately. */
   readonly survivedFaults: SurvivedFaults;
-  /** Measures how long the places of dead waiters blocked the lock's queue. */
   readonly deadWaiters: DeadWaiters;
   /** The first holder that left after a fault because the lock reported its loss. */
   leftInTime: Hold | undefined;
@@ -36,25 +32,19 @@ export class PassFacts {
     this.deadWaiters = new DeadWaiters(run);
   }
 
-  /** The judge calls these while it reads the history. */
   readonly on: Handlers = {
-    // An acquire has succeeded, at the time `okAt`.
     granted: ({ okAt }) => this.deadWaiters.granted(okAt),
-    // A hold has ended.
     closed: (hold) => {
       if (hold.lossReported && this.#run.faults.all.length > 0) this.leftInTime ??= hold;
     },
     fault: ({ phase, step }) => {
-      // A fault has one event for each phase. `inject` is its beginning.
       if (phase !== 'inject') return;
       const isLockHeld = this.#run.holds.unfinished().holds.length > 0;
       if (isLockHeld) this.stepsWithHolder.add(step);
     },
-    // A step of the scenario reports the result of something that it waited for.
     milestone: (event) => {
       if (event.what === 'refused') this.refusals.push(event);
     },
-    // The test has read the lock's key, with its queue, from the servers.
     observed: (event) => this.deadWaiters.observed(event),
   };
 }

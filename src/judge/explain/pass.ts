@@ -4,7 +4,7 @@
  * grants, and never two inside at once. Others asked for the lock 40 times while it was held."
  *
  * What can be said depends on how much the history shows of the lock, so `describePass` chooses the
- * wording by the kind of run. A hold is one stay in the critical section.
+ * wording by the kind of run.
  */
 
 import type { EventOf } from '../../model/event.ts';
@@ -31,7 +31,6 @@ export const describePass = (
   narrator: Narrator,
 ): string[] => {
   const { facts } = narrator;
-  // Each check stores some figures by name. A missing figure counts as 0.
   const value = (check: CheckName, name: string): number =>
     Number(checks.find((result) => result.name === check)?.values[name] ?? 0);
   const grants = value('coverage', 'grants');
@@ -41,7 +40,7 @@ export const describePass = (
   // The run has passed, so any overlap of two holders was excused, and its `why` gives the reason.
   const [excusedOverlap] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
-  // The run of an application, which is judged by its work alone. Only such a run has this figure.
+  // Only the run of an application has this figure.
   if (coverage?.values['stayMillis'] !== undefined) {
     return [
       ...describeApplicationPass(coverage.values, narrator),
@@ -55,7 +54,6 @@ export const describePass = (
       excusedOverlap.why === undefined ? '' : ` That does not count: ${excusedOverlap.why}.`;
     return [`${plural(grants, 'grant')}. ${excusedOverlap.text}${excuse}`];
   }
-  // A semaphore, a read-write lock, or a lock for work that is due once in each period.
   const specialLockSentences = describeKeptPromise(facts.run.contract, {
     holds,
     contended,
@@ -68,12 +66,10 @@ export const describePass = (
       `${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other instances.`,
     ];
   }
-  // A service whose holds were read from a `witness`, such as its log or its requests.
   if (facts.run.begin.witness) {
     return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
   }
-  // Copies (instances) of a program that takes its locks by itself, and reports its holds. Either
-  // each copy chooses its keys (`lockPer` is `key`), or a queue hands out jobs.
+  // Either each instance chooses its keys, or a queue hands out jobs.
   if (facts.run.lock.evidence === 'self-driven') {
     const rival =
       facts.run.begin.lockPer === 'key' ? 'was waiting for the key' : 'was at work meanwhile';
@@ -96,12 +92,8 @@ export const describePass = (
 /** What the lock did under the faults. */
 const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
   const { facts, at } = narrator;
-  // A holder that kept its lock through a fault of its servers, while others made `attempts`.
   const { survived } = passFacts.survivedFaults;
-  // The longest time in which the places of dead waiters blocked the lock's queue.
   const { longest: blocked } = passFacts.deadWaiters;
-  // A holder that left because its lock reported a loss, and the times when the lock refused
-  // everybody.
   const { leftInTime, refusals } = passFacts;
   // Only for servers whose protocol the test cannot read. Its sentences cover the refusals too.
   const kills = survivedKills(passFacts, facts);
@@ -143,7 +135,7 @@ const describeRefusal = ({ at, detail }: EventOf<'milestone'>, { facts }: Narrat
 
 /**
  * Such as "c1 held orders on all 3 nodes when redis-1 went down. redis-2 and redis-3 still had its
- * key, and refused others 12 times." `nodes` had the holder's key at first, and `lostOn` lost it.
+ * key, and refused others 12 times."
  */
 const describeSurvivedFault = (survived: SurvivedFault, narrator: Narrator): string[] => {
   const { grant, nodes, hits, attempts, unanswered, refused, refusedBy, lostOn, ended } = survived;

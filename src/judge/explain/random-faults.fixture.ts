@@ -1,8 +1,8 @@
 /**
- * Generates a random history (the event log of a run) from a seed, for property tests of the
- * explanations. It takes a random history of contenders, and mixes in faults, promotions of
- * replicas and readings of the key, in any order. The result need not be realistic: whatever
- * happens, every sentence of an explanation must be backed by an event.
+ * Generates a random history from a seed, for property tests of the explanations. It takes a random
+ * history of contenders, and mixes in faults, promotions of replicas and readings of the key, in
+ * any order. The result need not be realistic: whatever happens, every sentence of an explanation
+ * must be backed by an event.
  */
 import { randomHistory } from '../../history/random-history.fixture.ts';
 import type { Begin, Body, HistoryEvent } from '../../model/event.ts';

@@ -1,8 +1,7 @@
 /**
- * Writes the sentences that explain an overlap (two holders of one lock at once) of self-driven
- * programs. Such programs report only when they enter and leave the critical section, and not how
- * they got the lock. So the explanation can only name the faults that came before, such as a pause
- * of the first holder. The `Narrator` has the facts of the run, and formats its times.
+ * Writes the sentences that explain an overlap of self-driven programs. The history does not show
+ * how they got the lock, so the explanation can only name the faults that came before, such as a
+ * pause of the first holder.
  */
 
 import { processOf } from '../../model/life.ts';
@@ -13,13 +12,9 @@ import type { Narrator } from './narrator.ts';
 
 const FAULTS_SHOWN = 3;
 
-/**
- * The last faults and promotions (a server became the primary) before a moment, as a sentence. Each
- * fault began at `injectAt`, and describes itself in `words`.
- */
+/** The last faults and promotions before a moment, as a sentence. */
 export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   const { facts } = narrator;
-  // A consensus cluster, such as etcd, calls its primary the leader.
   const role = facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary';
   const faults = facts.faults
     .filter(({ injectAt }) => injectAt <= moment)
@@ -32,10 +27,6 @@ export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   return last.length === 0 ? 'No fault came before it.' : `Faults before that: ${last.join('; ')}.`;
 };
 
-/**
- * The overlap's `earlier` and `later` are its two holders in the order in which they got the lock.
- * `entering` is whichever entered while the other was inside, which began the overlap.
- */
 export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string[] => {
   const { facts } = narrator;
   const earlier = overlap.earlier.contender;
@@ -48,7 +39,6 @@ export const describeSelfDriven = (overlap: Overlap, narrator: Narrator): string
       injectAt <= overlapAt && targets.includes(processOf(earlier)) && healedAt >= overlapAt,
   );
   if (holderFault) {
-    // A fault that was never undone has an infinite `healedAt`.
     const when = Number.isFinite(holderFault.healedAt)
       ? `from ${narrator.time(holderFault.injectAt)} to ${narrator.time(holderFault.healedAt)}`
       : narrator.at(holderFault.injectAt);

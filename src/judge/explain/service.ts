@@ -1,11 +1,9 @@
 /**
- * Writes the sentences that explain a run of a service: why it had an overlap (two holders of one
- * lock at once), or what a pass has shown.
+ * Writes the sentences that explain a run of a service: why it had an overlap, or what a pass has
+ * shown.
  *
- * A service does not report its holds (stays in the critical section) to the test. They are read
- * from a "witness", such as its log or its requests to Redis, and the sentences claim only what
- * that witness proves. For example, requests show a lost lock, but not whether the work still went
- * on. The messages call an instance of the service a "copy".
+ * The sentences claim only what the witness proves. For example, queries show a lost lock, but not
+ * whether the work still went on.
  */
 
 import { leaseOf } from '../../history/held-key.ts';
@@ -24,13 +22,12 @@ import { faultsBefore } from './self-driven.ts';
 const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | undefined => {
   const { run } = narrator.facts;
   const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
-  // The process whose request ended the key. Undefined if the server ended the key by itself.
+  // The process whose query ended the key. Undefined if the server ended the key by itself.
   const by = entry?.ended?.by;
   if (how === 'removed' && at <= moment) {
     if (by === undefined) return `the server dropped the key ${narrator.at(at)}`;
     return `${by === entry?.owner ? 'its own instance' : by} removed the key ${narrator.at(at)}`;
   }
-  // The key `expired` on the server, or a lease that is stored in its value `lapsed`.
   const ranOutAt = how === 'lapsed' || how === 'expired' ? at : NEVER;
   const leaseEnd = Math.min(leaseOf(hold, run)?.end ?? NEVER, ranOutAt);
   // A lease is seen up to one round trip after it began, so it may have ended that much sooner.
@@ -39,11 +36,7 @@ const describeLoss = (hold: Hold, moment: Nanos, narrator: Narrator): string | u
     : undefined;
 };
 
-/**
- * The hold `entering` began while the hold `inside` lasted. The sentences follow the order of their
- * grants, which may differ. A hold's `certainAt` is the last time at which it certainly still
- * lasted.
- */
+/** The sentences follow the order of the grants, which may differ from the order of entering. */
 export const describeServiceOverlap = (
   { inside, entering }: Overlap,
   narrator: Narrator,
@@ -65,7 +58,7 @@ export const describeServiceOverlap = (
       `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
     ];
   }
-  // Where requests are the witness, a hold lasts from the grant until the release is sent.
+  // Where queries are the witness, a hold lasts from the grant until the release is sent.
   return [
     start,
     faults,
@@ -74,10 +67,7 @@ export const describeServiceOverlap = (
   ];
 };
 
-/**
- * `holds` is the number of holds. `value` returns a figure of the check `coverage` by its name.
- * `Begin` has the settings of the run, in which `ttl` is the length of the lease.
- */
+/** `value` returns a figure of the check `coverage` by its name. */
 export const describeServicePass = (
   holds: number,
   value: (name: string) => number,

@@ -1,10 +1,7 @@
 /**
- * Collects the evidence that a lock survived a fault of its nodes (servers), for the explanation of
- * a passed run. It follows the events of the history, picks a holder whose key was on a node that a
- * fault hit, and counts the failed attempts of other contenders until that holder left.
- *
- * pass.ts then writes, for example: "c1 held orders on all 3 nodes when redis-1 went down. redis-2
- * and redis-3 still had its key, and refused others 12 times."
+ * Collects the evidence that a lock survived a fault of its nodes, for the explanation of a passed
+ * run. It follows the events of the history, picks a holder whose key was on a node that a fault
+ * hit, and counts the failed attempts of other contenders until that holder left.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -26,7 +23,6 @@ export const describeHit = (kind: string, nodes: readonly string[]): string =>
     : `${list(nodes)} ${effectsOf(kind).silencesNode ?? 'was cut off from the others'}`;
 
 export interface SurvivedFault {
-  /** The holder's successful acquire. */
   readonly grant: Grant;
   /** When the first fault was proved to act. */
   readonly since: Nanos;
@@ -53,9 +49,8 @@ export interface SurvivedFault {
 }
 
 /**
- * Whether the node had an unexpired key of this grant at the time `when`. `answers` are the nodes'
- * replies to the acquire. In a consensus cluster (`isReplicatedQuorum`), what one node has granted
- * or extended holds on all of them.
+ * Whether the node had an unexpired key of this grant at the time `when`. In a consensus cluster
+ * (`isReplicatedQuorum`), what one node has granted or extended holds on all of them.
  */
 const hadKey = (
   { answers, extensions, firstLeaseEnd }: Grant,
@@ -108,11 +103,6 @@ export class SurvivedFaults {
     this.#run = run;
   }
 
-  /**
-   * The judge calls these while it reads the history. A fault is `proved` once a check has shown
-   * its effect. An acquire ends as `fail` if it was refused, and as `info` if its outcome is
-   * unknown.
-   */
   readonly on: Handlers = {
     fault: ({ step, phase }) => {
       const fault = this.#run.faults.of(step);
@@ -175,7 +165,8 @@ export class SurvivedFaults {
     for (const { node, said, at: when } of answers) {
       if (said === 'granted' && when >= since) lostOn.add(node);
     }
-    // Only refusals that the holder's key has caused count. One with a `detail` was a server error.
+    // Only refusals that the holder's key has caused count. A refusal with a `detail` was a server
+    // error.
     const refusals = answers.filter(
       ({ node, said, at: when, detail }) =>
         said === 'refused' &&
@@ -188,7 +179,6 @@ export class SurvivedFaults {
     for (const { node } of refusals) refusedBy.add(node);
   }
 
-  /** `certainAt` is the last time at which the holder was certainly inside. */
   #noteEndOfHold({ contender, grant, certainAt, endAt, end }: Hold): void {
     if (!this.survived || grant !== this.survived.grant) return;
     const { leaseEnd } = grant;

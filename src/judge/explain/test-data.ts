@@ -1,6 +1,5 @@
 /**
- * Writes the sentences that say what an overlap (two holders of one lock at once) did to the test's
- * own data, the "ledger", which each holder reads and updates. Updates may have been lost, a
+ * Writes the sentences that say what an overlap did to the ledger. Updates may have been lost, a
  * fencing token or a transaction may have kept the data right, or it may have been mere luck.
  */
 
@@ -28,7 +27,7 @@ const describeLostUpdates = (
 /**
  * Describes the state of the data, from the results of the check `ledger`. Empty if nothing was
  * written. The last argument has the settings of the run:
- * - `fenced`: the ledger refuses requests with an old fencing token.
+ * - `fenced`: the ledger refuses queries with an old fencing token.
  * - `stores`: the data is in the lock's own database, which can reject a stale holder's write.
  */
 export const describeTestData = (
@@ -38,14 +37,14 @@ export const describeTestData = (
 ): string[] => {
   const ledger = checks.find(({ name }) => name === 'ledger');
   const [misuse] = ledger?.findings ?? [];
-  // The check can fail (its finding `counts`) without a lost update, for example if the data
-  // changed under a reader. That finding's own text then says what happened.
+  // The check can fail without a lost update, for example if the data changed under a reader. That
+  // finding's own text then says what happened.
   if (misuse?.counts && !ledger?.values['lost']) return [misuse.text];
   const {
     // Updates that the ledger confirmed, and those of them that were lost afterwards.
     acknowledged = 0,
     lost = 0,
-    // Requests that were refused because of an old fencing token, or with their transaction.
+    // Queries that were refused because of an old fencing token, or with their transaction.
     fencedOff = 0,
     rolledBack = 0,
     // Updates whose outcome is unknown.

@@ -1,12 +1,10 @@
 /**
  * Writes the sentences about a lock that the test cannot see on its servers, for example because it
  * does not know their protocol. Only the order and the times of grants and faults are known, so the
- * sentences say what happened around the lock and which readings remain possible.
+ * sentences say what happened around the lock and which explanations remain possible.
  *
- * The first two functions explain why a second holder got in. The others say what a passed run has
- * shown about killed servers. `session` is the lock's lease, as it was measured before the run, and
- * is undefined if the lock was not seen to expire. A grant is a successful acquire, which returned
- * at `okAt`. A fault began at `injectAt`, and was undone at `healAt`.
+ * `session` is the lock's lease, as it was measured before the run, and is undefined if the lock
+ * was not seen to expire.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -19,7 +17,7 @@ import { mayHaveExpired } from '../checkers/overlap/inferred-class.ts';
 import type { Narrator } from './narrator.ts';
 import type { PassFacts } from './pass-facts.ts';
 
-/** The faults that killed servers. Only a kill has the effect `losesKeys`. */
+/** Only the kill of a server has the effect `losesKeys`. */
 const killsOf = ({ faults }: Facts): readonly FaultSpan[] =>
   faults.filter(({ kind }) => effectsOf(kind).losesKeys);
 
@@ -30,7 +28,6 @@ export const describeUnseenOverrun = (
   facts: Facts,
 ): string => {
   const { session } = facts.run.begin;
-  // The last fault since the grant that hit this holder, its links or any server.
   const fault = facts.run.faults.disturbing(contender, 'servers', okAt, until).at(-1);
   if (session === undefined) {
     return `${contender} lost the lock${fault ? ` after "${fault.words}"` : ''}, and worked on.`;

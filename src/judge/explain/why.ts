@@ -2,13 +2,7 @@
  * The entry point of this folder: explains a run's verdict to the user in plain sentences. It
  * chooses what to tell and in which order, and the other files supply the wording.
  *
- * If two holders had the lock at once, `explainOverlap` tells how that overlap came about and what
- * it did to the test's data. `explainWithoutOverlap` covers other failures, passes and inconclusive
- * runs.
- *
- * A finding `counts` if it is held against the lock, and only informs otherwise. Its `breach` is a
- * bug that the recorded requests prove, such as deleting another holder's key. Such a bug is told
- * before its effects.
+ * A breach is told before its effects.
  */
 
 import { hasOneHolder } from '../../model/contract.ts';
@@ -41,9 +35,6 @@ export interface Explanation {
   readonly inShort?: string;
 }
 
-/**
- * The verdict with its checks. `unexpected` has the violations that the scenario does not allow.
- */
 type JudgedChecks = Judgement & Pick<RunResult, 'checks' | 'causeUnknown'>;
 
 const findingsOf = (checks: readonly CheckResult[], name: CheckName): readonly Finding[] =>
@@ -69,7 +60,6 @@ const describeSkew = (
   ];
 };
 
-/** `narrator` has the facts of the run, and puts its times and names into words. */
 export const explainOverlap = (
   overlap: DiagnosedOverlap,
   judged: JudgedChecks,
@@ -118,10 +108,7 @@ export const explainOverlap = (
   };
 };
 
-/**
- * The verdict `holds` is a pass, and `unavailable` means that the lock was safe but did not keep
- * working. The "doubts" in the messages are the report's list of reasons why a run proves nothing.
- */
+/** The "doubts" in the messages are the report's list of reasons why a run proves nothing. */
 export const explainWithoutOverlap = (
   judged: JudgedChecks,
   passFacts: PassFacts,
@@ -136,7 +123,6 @@ export const explainWithoutOverlap = (
     return [...causes, ...effectsShown];
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
-  // Such a run checks the user's invariants about the data, and does not watch a lock.
   if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) {
     return ['The data was correct after every request.'];
   }
@@ -177,8 +163,7 @@ const worseThan = (overlap: Finding, judged: JudgedChecks): string[] => {
   // Nothing is worse than an unexpected overlap, unless its holder merely outlived its lease (an
   // overrun), which can happen with any lock.
   if (isOverlapUnexpected && overlap.class !== 'overrun') return [];
-  // `ofOverlap` marks a consequence of an overlap, such as a lost update. After an unexpected
-  // overlap, further overlaps add nothing.
+  // After an unexpected overlap, further overlaps add nothing.
   const isOtherMistake = ({ ofOverlap, check }: Finding): boolean =>
     !ofOverlap && !(isOverlapUnexpected && check === overlap.check);
   return mostImportant(

@@ -1,11 +1,10 @@
 /**
- * Withdraws findings that rest on requests which the test failed to record. The proxy, the proxy that
- * records all requests to the servers, can go blind: its record is full, it is overloaded, or it
- * cannot read the traffic. A missing request could then make a correct lock look broken.
+ * Withdraws findings that rest on queries which the test failed to record. The proxy can go blind:
+ * its record is full, it is overloaded, or it cannot read the traffic. A missing query could then
+ * make a correct lock look broken.
  *
  * So only the findings that were complete before that moment are kept. If one is dropped, or if the
- * holds (stays in the critical section) themselves were read from the requests, the run is
- * inconclusive.
+ * holds themselves were read from the queries, the run is inconclusive.
  */
 import type { RunState } from '../../history/run-state.ts';
 import { type Blindness, blindnessInWords, hidesHolds } from '../../model/conversation.ts';
@@ -19,16 +18,14 @@ export class BlindSpot {
   readonly #run: RunState;
   /** The event from which on findings are unreliable. Undefined while all of them can be kept. */
   #start: BlindnessEvent | undefined;
-  /** The run's holds come from its requests, so some of them are missing too. */
+  /** The run's holds come from its queries, so some of them are missing too. */
   #hidesHolds = false;
-  /** A finding has been dropped. */
   #hasDropped = false;
 
   constructor(run: RunState) {
     this.#run = run;
   }
 
-  /** The judge calls these handlers for the events of the run, by their type. */
   readonly on: Handlers = {
     'tap-full': (event) => this.#begin(event),
     'tap-overloaded': (event) => this.#begin(event),
@@ -37,10 +34,9 @@ export class BlindSpot {
 
   #begin(event: BlindnessEvent): void {
     if (this.#hidesHolds) return;
-    // `witness` says how we learn the holds of a service, for example from its log or its requests.
-    // It is undefined if the lock reports them itself, and then no hold can be missed.
+    // Without a witness, the lock reports its holds itself, and none can be missed.
     this.#hidesHolds = hidesHolds(event, this.#run.begin.witness);
-    // A full record alone withdraws nothing: the search for bugs in the requests simply stops where
+    // A full record alone withdraws nothing: the search for bugs in the queries simply stops where
     // the record ends.
     const isHarmless = event.type === 'tap-full' && !this.#hidesHolds;
     if (!isHarmless) this.#start ??= event;
@@ -60,8 +56,7 @@ export class BlindSpot {
 
   /**
    * The check's result without what the blind spot makes unreliable. Call it after `before` has
-   * seen the breaches (the bugs found in the requests). If the holds come from the requests, so
-   * does everything that the checks find.
+   * seen the breaches. If the holds come from the queries, so does everything that the checks find.
    */
   limit<C extends CheckResult>(check: C): C {
     // The check `coverage` says whether the run tested anything, so it is the one that makes the

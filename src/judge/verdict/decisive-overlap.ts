@@ -1,13 +1,13 @@
 /**
- * Chooses the one overlap (two holders of a lock at once) that a report explains and draws, since a
- * broken lock may have thousands of them.
+ * Chooses the one overlap that a report explains and draws, since a broken lock may have thousands
+ * of them.
  */
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
 /**
- * Undefined if no overlap counts against the lock. An overrun, in which a holder outlives its
- * lease, comes last: it is possible with every lease, so the lock's own mistakes matter more.
- * Within each group, overlaps that happened without a fault come first.
+ * Undefined if no overlap counts against the lock. An overrun comes last: it is possible with every
+ * lease, so the lock's own mistakes matter more. Within each group, overlaps that happened without
+ * a fault come first.
  */
 export const decisiveOverlap = (checks: readonly CheckResult[]): Finding | undefined =>
   checks

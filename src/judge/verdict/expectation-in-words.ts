@@ -8,17 +8,11 @@ import type { Expectation, Violation } from '../../model/expectation.ts';
 /** Separates whole outcomes. A plain ` or `, without the comma, stays inside one of them. */
 const OR = ', or ';
 
-/** The name of the failed check, followed by the way in which it failed (`class`), if known. */
 export const violationInWords = ({ check, class: name }: Violation): string =>
   name === undefined ? check : `${check}:${name}`;
 
 /**
- * An expectation of the kind `violations` has three lists: the violations that must appear
- * (`required`), the violations that may appear (`allowed`), and the violations that the user has
- * accepted, as with `--accept` (`accepted`).
- *
- * The flag `anyOf` demands some violation, no matter which. The flag `orUnavailable`
- * also allows the lock to stop granting. If none is demanded, the text lists the alternatives:
+ * If no violation is demanded, the text lists the alternatives:
  * `holds, or unavailable, or violated:fencing`.
  */
 export const expectationInWords = (expectation: Expectation): string => {

@@ -1,13 +1,7 @@
 /**
- * Decides whether a violation that a check found was expected. An `Expectation` names the
- * violations that a run must show (`required`), may show (`allowed`), or may show if a fault caused
- * them (`accepted`). For example, a paused holder is expected to overlap with the next one, and the
- * lost update that follows from that overlap is then expected too.
- *
- * An overlap is two holders of a lock at once. A breach is a proved bug, such as the deletion of
- * another holder's key. A violation is named by its check and an optional class, as in
- * `mutual-exclusion:overrun`: an overlap in which the first holder worked on after its lease had
- * ended.
+ * Decides whether a violation that a check found was expected. For example, a paused holder is
+ * expected to overlap with the next one, and the lost update that follows from that overlap is then
+ * expected too.
  */
 import {
   type AcceptedByFault,
@@ -86,10 +80,9 @@ const concernsHolderOf = (
   (overlap.class !== 'overrun' || to <= (overlap.to ?? Number.POSITIVE_INFINITY));
 
 /**
- * The failures that faults cause in every lock of a kind. They are derived from `reference`, the
- * expectation for our own correct lock of that kind. An `expired-grant` is an overlap whose lease
- * was over before the grant arrived. If a lock does not report its grants, that looks like an
- * overrun, so overruns are then included too.
+ * The failures that faults cause in every lock of a kind, derived from the expectation for the
+ * reference lock. If a lock does not report its grants, an `expired-grant` looks like an overrun,
+ * so overruns are then included too.
  */
 export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => {
   if (reference.kind === 'any') return { violations: SAFETY_VIOLATIONS, unavailable: true };

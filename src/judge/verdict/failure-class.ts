@@ -17,10 +17,7 @@ import { mistakesOf } from './mistakes.ts';
 export const FAILURE_CLASSES = ['bug', 'cause-unknown', 'too-slow', 'precaution', 'limit'] as const;
 export type FailureClass = (typeof FAILURE_CLASSES)[number];
 
-/**
- * Whether the run failed in a way that its scenario does not expect. The verdict is `violated` if
- * the lock was unsafe, and `unavailable` if it was safe but did not keep working.
- */
+/** Whether the run failed in a way that its scenario does not expect. */
 export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean => {
   if (asExpected) return false;
   // A violation is real even if an error cut the run short and set the exit code. The code
@@ -32,7 +29,6 @@ export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean
 
 /** The lock went on working, and only missed a threshold. */
 export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
-  // A finding that does not count only informs.
   const failed = checks.filter(({ findings }) => findings.some(({ counts }) => counts));
   return (
     verdict === 'unavailable' &&
@@ -61,11 +57,8 @@ export const isUnprovedOverlap = ({ causeUnknown, checks }: RunResult): boolean 
 export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   const { verdict, asExpected, causeUnknown } = result;
   const isAcceptedByUser = result.accepted !== undefined;
-  // The failures that our own correct lock of this kind avoids. Undefined if there is no such lock
-  // to compare with.
+  // Undefined if there is no reference lock to compare with.
   const avoidableFailures = result.mistakes;
-  // The mistake that the report names first. Its `breach` is set if the recorded requests prove a
-  // bug.
   const [mainMistake] = mistakesOf(result);
 
   // Many scenarios make every lock unavailable, so an expected outage is a failure only in these

@@ -1,6 +1,6 @@
 /**
  * Collects the signs that the test itself went wrong, which make a run inconclusive whatever its
- * checks say. It follows the events of the run's history, and judge.ts gets the result:
+ * checks say:
  * - A fault was not proved (seen to have its effect), or could not be healed.
  * - A step of the scenario was missed, because the event that it waited for never came.
  * - The machine's wall clock moved.
@@ -23,7 +23,6 @@ export class InconclusiveReasons {
     this.#run = run;
   }
 
-  /** The judge calls these handlers for the events of the run, by their type. */
   readonly on: Handlers = {
     fault: ({ phase, step, detail }) => {
       if (phase === 'unproved' || phase === 'unhealed') {
@@ -32,7 +31,6 @@ export class InconclusiveReasons {
         );
       }
     },
-    // A milestone records how one of the test's waits ended.
     milestone: (event, line) => {
       const hasWaitedInVain = event.what === 'missed' || event.what === 'stuck';
       if (!hasWaitedInVain) return;
@@ -61,9 +59,7 @@ export class InconclusiveReasons {
    */
   conclude(): Pick<JudgeInput, 'unproved' | 'missed' | 'overlong'> {
     const { faults, lock } = this.#run;
-    // How long the lock lasts without a sign of life from its holder.
     const { timeout } = lock;
-    // `healedAt` is infinite for a fault that never ended.
     const healed = faults.all.filter(({ healedAt }) => Number.isFinite(healedAt));
     const overlong =
       timeout === undefined

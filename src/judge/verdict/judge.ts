@@ -7,9 +7,7 @@
  * - `unavailable`: the lock was safe, but stalled, left keys behind or missed a threshold.
  * - `holds`: nothing went wrong.
  *
- * A failure that the scenario expects has exit code 0. A finding's `breach` is a bug that the
- * recorded requests prove, such as deleting another holder's key. The check `coverage` says whether
- * the faults came while the lock was in use.
+ * A failure that the scenario expects has exit code 0.
  */
 
 import type { Damage } from '../../history/damage.ts';
@@ -31,7 +29,7 @@ export interface MissedStep {
 
 export interface JudgeInput {
   readonly checks: readonly CheckResult[];
-  /** Missing or unreadable lines in the history, which is the run's event log. */
+  /** Missing or unreadable lines in the history. */
   readonly damage: readonly Damage[];
   /** In words: faults that were not seen to take effect or to end, and a moved wall clock. */
   readonly unproved: readonly string[];
@@ -76,12 +74,6 @@ interface Observations {
   readonly inconclusive: readonly string[];
 }
 
-/**
- * @param stated What the scenario expects. The kind `any` allows every outcome, and `unavailable`
- *   demands an outage. The kind `violations` lists the violations that must appear (`required`),
- *   those that may appear (`allowed`), and the failures that the user tolerates after a fault
- *   (`accepted`).
- */
 export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
   const expectation = input.damage.length === 0 ? stated : ofAnyClass(stated);
   const observed = observationsOf(input, expectation);
@@ -132,8 +124,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   const wasEverGranted = (figureIn(checks, ['coverage', 'grants']) ?? 0) > 0;
   // An unexpected stall fails the run, even if it kept the scenario from completing.
   const failsByStall = (hasStopped || (wasEverGranted && stalls.length > 0)) && !mayBeUnavailable;
-  // The recorded requests prove a breach, so a scenario that is meant to show one needs no
-  // coverage.
+  // The recorded queries prove a breach, so a scenario that is meant to show one needs no coverage.
   const breaches = violations.filter(({ breach }) => breach);
   const showsItsBreach =
     expectation.kind === 'violations' &&
@@ -320,8 +311,8 @@ const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
 };
 
 /**
- * Whether these outages are expected. The user's acceptance covers only those that a fault caused,
- * and no breach.
+ * Whether these outages are expected. The user's acceptance covers only outages that a fault
+ * caused, and no breach.
  */
 const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): boolean =>
   expectation.kind !== 'violations' ||
@@ -345,9 +336,8 @@ const reasonsOfChecks = (
     );
 
 /**
- * Whether this is a lost update (a finding of the check `ledger`) that happened within an overlap
- * of two holders, while no overlap of those two counts against the lock. The lost update then does
- * not count either.
+ * Whether this is a lost update that happened within an overlap of two holders, while no overlap of
+ * those two counts against the lock. The lost update then does not count either.
  */
 const isOfDoubtfulOverlap = (
   { check, ofOverlap, key, contenders }: Finding,
@@ -361,7 +351,6 @@ const isOfDoubtfulOverlap = (
   return overlapsOfPair.length > 0 && overlapsOfPair.every(({ counts }) => !counts);
 };
 
-/** Whether every violation that the expectation requires has appeared. */
 const requiredMet = (violations: readonly Finding[], expectation: Expectation): boolean => {
   if (expectation.kind !== 'violations') return expectation.kind === 'any';
   if (expectation.anyOf) return violations.length > 0;

@@ -1,8 +1,6 @@
 /**
- * Separates a lock's mistakes from the limits of its kind. A limit is a failure that every correct
- * lock of that kind has: for example, any lock with a lease lets a second holder in while the first
- * is paused. The yardstick is the `reference`, the expected outcome for our own lock of that kind.
- * A breach (a bug that the recorded requests prove) is always a mistake.
+ * Separates a lock's mistakes from the limits of its kind. The yardstick is the expected outcome
+ * for the reference lock. A breach is always a mistake.
  *
  * `mistakesAmong` finds the mistakes while a run is judged, and the result stores their names.
  * `mistakesOf` and `harmOf` later choose from a stored result what the reports show.
@@ -52,8 +50,6 @@ export const mistakesAmong = (
     .map(violationInWords);
   const overlap = decisiveOverlap(checks);
   const hasBreach = findings.some(({ breach }) => breach);
-  // A diagnosed overlap is one with a `cause`: our analysis of how two holders came to have the
-  // lock at once.
   const mistakes =
     overlap && isDiagnosed(overlap) && !hasBreach
       ? correctedByCause(avoidable, overlap, findings, facts)
@@ -94,10 +90,8 @@ const isLimit = (
 };
 
 /**
- * Corrects the mistakes by the cause of the main overlap (two holders at once). The reference knows
- * only an overlap's class, such as `overrun` (the first holder outlived its lease) or `split-brain`
- * (both leases ran at once). The cause says more, and can turn a limit into a mistake, or a mistake
- * into a limit.
+ * Corrects the mistakes by the cause of the main overlap. The reference knows only an overlap's
+ * class. The cause says more, and can turn a limit into a mistake, or a mistake into a limit.
  */
 const correctedByCause = (
   mistakes: readonly string[],
@@ -174,7 +168,6 @@ export const leadingMistake = (mistakes: readonly string[]): string | undefined 
 };
 
 export interface Mistake {
-  /** `precaution`: the lock only lacks an optional safeguard, such as renewing its lease. */
   readonly kind: 'bug' | 'precaution' | 'cause-unknown';
   /** The name of a breach, of a precaution, or else of a violation. */
   readonly name: string;
@@ -183,7 +176,7 @@ export interface Mistake {
   /** Absent if the cause is not known. */
   readonly advice?: string;
   readonly breach?: Breach;
-  /** Without a breach: the claims of a job, and the requests that kept failing. */
+  /** Without a breach: the claims of a job, and the queries that kept failing. */
   readonly evidence?: Proof;
   /** Its proof or evidence shows an error that a server kept returning. */
   readonly hasRepeatedError?: true;

@@ -1,8 +1,8 @@
 /**
- * Keeps a damaged history (the event log of a run) from convicting a lock. Each process numbers the
- * lines that it writes, so missing lines ("holes") can be detected. A finding does not count if
- * such a line could refute it, as a missing `exit` would refute an overlap of two holders. A check
- * that is left without any finding that counts gets the verdict `unknown`.
+ * Keeps a damaged history from convicting a lock. Each process numbers the lines that it writes, so
+ * missing lines ("holes") can be detected. A finding does not count if such a line could refute it,
+ * as a missing `exit` would refute an overlap of two holders. A check that is left without any
+ * finding that counts gets the verdict `unknown`.
  */
 import type { Holes } from '../../history/holes.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';

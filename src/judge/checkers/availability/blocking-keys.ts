@@ -3,7 +3,7 @@
  * the key of a killed holder stays until its lease ends, and an election among the servers starts
  * that lease anew. The liveness check asks this before it blames a lock for a time without grants.
  *
- * Each reason needs evidence in the history (the run's event log), and each has an end.
+ * Each reason needs evidence in the history, and each has an end.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -20,7 +20,7 @@ export class BlockingKeys {
   readonly #run: RunState;
   /**
    * The times at which the servers may have started every lease and session anew. A consensus
-   * cluster (a replicated quorum, such as etcd) does that when it elects a leader.
+   * cluster does that when it elects a leader.
    */
   readonly #leaseRestarts: Nanos[] = [];
   /** The last death of a contender, apart from the kills that end the run. */
@@ -83,10 +83,7 @@ export class BlockingKeys {
     }
   }
 
-  /**
-   * Applies a reading of the key. Each server gives `null` (no key), an `error`, or a `value` with
-   * its time to live (`pttl`), which the key of a session lacks.
-   */
+  /** The key of a session has no time to live (`pttl`). */
   #observed({ nodes, from, at }: EventOf<'observed'>): void {
     const keys = Object.values(nodes);
     // Servers that do not answer show no change.
@@ -107,7 +104,6 @@ export class BlockingKeys {
    * before that end may have restarted its lease.
    */
   endAfter(lastSign: Nanos): Nanos {
-    // The longest time for which the servers keep a key after its owner has vanished.
     const { outlivesOwner } = this.#run.lock;
     const endAfterElection = (end: Nanos, election: Nanos): Nanos =>
       election < end ? Math.max(end, election + outlivesOwner + SERVER_DELAY) : end;

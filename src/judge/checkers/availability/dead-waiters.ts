@@ -1,7 +1,7 @@
 /**
  * Tracks the queue entries of contenders that died while they waited for a fair lock. Such an entry
  * can keep everybody out although the lock itself is free. The test finds these entries when it
- * reads the servers (`observed` events), and reports name them as the cause of a long wait.
+ * reads the servers, and reports name them as the cause of a long wait.
  */
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, QueueEntry } from '../../../model/event.ts';
@@ -27,10 +27,6 @@ export class DeadWaiters {
     this.#run = run;
   }
 
-  /**
-   * Call it with each reading of the servers. `nodes` has the lock's key on each server, or `null`
-   * if it is absent.
-   */
   observed({ from, nodes, deadInQueue = [] }: EventOf<'observed'>): void {
     // The test kills the remaining contenders at the end of the run, and their entries mean
     // nothing.
@@ -41,7 +37,7 @@ export class DeadWaiters {
     }
   }
 
-  /** Call it with the time of each grant, which ends a blockade. */
+  /** A grant ends a blockade. */
   granted(to: Nanos): void {
     const from = this.#freeAt;
     this.#freeAt = undefined;

@@ -9,7 +9,6 @@ import type { Millis } from '../../../model/time.ts';
 const LOG_BUCKET_WIDTH = Math.log(1.01);
 
 interface Bucket {
-  /** The number of exact durations. */
   exact: number;
   /** The number of lower bounds. */
   atLeast: number;

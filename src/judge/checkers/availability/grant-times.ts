@@ -1,7 +1,7 @@
 /**
- * Measures how long a lock went without a grant (a successful acquire): at any time, after the
- * healing of each fault, and after a replica was promoted to primary. The liveness check reports
- * these figures, and the user's thresholds can limit them. This file judges nothing itself.
+ * Measures how long a lock went without a grant: at any time, after the healing of each fault, and
+ * after a replica was promoted to primary. The liveness check reports these figures, and the user's
+ * thresholds can limit them. This file judges nothing itself.
  */
 import type { Grant } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -36,10 +36,6 @@ export class GrantTimes {
     this.#run = run;
   }
 
-  /**
-   * Called for the events of the run. An acquire begins with `invoke`, and ends as `ok`, `fail` or
-   * `info` (outcome unknown). One that never ends is `unanswered`.
-   */
   readonly on: Handlers = {
     granted: (grant) => this.#granted(grant),
     'invoke acquire': ({ at }) => {
@@ -47,7 +43,7 @@ export class GrantTimes {
     },
     'ok acquire': ({ at }) => {
       this.#measureWait(at);
-      // If other contenders (competing processes) still want the lock, a new wait begins at once.
+      // If other contenders still want the lock, a new wait begins at once.
       this.#waitingSince = this.#run.acquires.any ? at : undefined;
     },
     'fail acquire': (event) => this.#failed(event),

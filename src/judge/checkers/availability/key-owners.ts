@@ -4,8 +4,7 @@
  *
  * A contender becomes the owner of a value (its token) with a grant, and is done with it after its
  * release or a refused attempt. A value that nobody was granted is a "stray", such as the key of an
- * attempt that reached too few servers. An incarnation is one run of a contender's process: a
- * restart begins a new one.
+ * attempt that reached too few servers.
  */
 
 import type { Grant } from '../../../history/holds.ts';
@@ -17,7 +16,7 @@ import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../mod
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-/** After such an answer, the request may still have been applied, or be applied later. */
+/** After such an answer, the query may still have been applied, or be applied later. */
 const UNANSWERED: ReadonlySet<string> = new Set(['timeout', 'error', 'unsent']);
 
 interface OwnershipEvent extends Stamp {
@@ -64,12 +63,11 @@ interface StrayKey {
 }
 
 /**
- * A stray key may stem from a request of any earlier time, since clients may queue requests while a
+ * A stray key may stem from a query of any earlier time, since clients may queue queries while a
  * server is down.
  */
 const ANY_TIME: Nanos = 0;
 
-/** An observed key value. */
 export interface ObservedValue {
   readonly node: string;
   readonly value: string;
@@ -115,7 +113,6 @@ export class KeyOwners {
     this.#run = run;
   }
 
-  /** A contender was granted the lock, and so owns the grant's token. */
   granted(grant: Grant): void {
     const { contender, token, key, invokedAt } = grant;
     const incarnation = holderIncarnation(grant);
@@ -170,7 +167,6 @@ export class KeyOwners {
     if (owner) owner.doneAt = undefined;
   }
 
-  /** A release got its outcome: `ok`, `fail`, or `info` if it is unknown. */
   released(event: Outcome): void {
     // The line with which this release began. It has the token and the start time.
     const invoked = this.#run.holds.endedOperation;
@@ -226,7 +222,7 @@ export class KeyOwners {
     }
   }
 
-  /** Call it with every reading of a key from the servers. It starts and stops tracking strays. */
+  /** Starts and stops tracking strays. */
   observed({ key, from }: EventOf<'observed'>, values: readonly ObservedValue[]): void {
     const ids = new Set(values.map(({ value }) => idOf(key, value)));
     for (const [id, stray] of this.#strays) {
@@ -309,7 +305,7 @@ export class KeyOwners {
   }
 
   /**
-   * Whether a request for this key was unanswered at `moment`, so that it may have been applied
+   * Whether a query for this key was unanswered at `moment`, so that it may have been applied
    * later.
    */
   wasUnanswered(key: string, moment: Nanos): boolean {

@@ -1,8 +1,8 @@
 /**
  * Finds an application that does not release its lock when its work fails, so that the other
- * instances must wait until the lease expires. The test causes the failure itself, in one "copy"
- * (instance) of the application. The liveness check reports the finding as a missing precaution and
- * not as a bug, since the lock does become free in the end.
+ * instances must wait until the lease expires. The test causes the failure itself, in one instance.
+ * The liveness check reports the finding as a missing precaution and not as a bug, since the lock
+ * does become free in the end.
  */
 
 import {
@@ -23,14 +23,14 @@ import { BACKOFF, CLEANUP_TIME, CLOCK_ERROR, nearlyAll } from '../../../model/to
 import type { Finding } from '../../../model/verdict.ts';
 
 /**
- * A copy may keep its lock for this long before it tries the work again. It is a little less than
- * the test's longest wait for work (`WORK_LIMIT`).
+ * An instance may keep its lock for this long before it tries the work again. It is a little less
+ * than the test's longest wait for work (`WORK_LIMIT`).
  */
 export const LONGEST_RETRY_WAIT = nearlyAll(millisToNanos(WORK_LIMIT));
 
 /**
- * The entry (the lock's key or row on the server) that the copy had when its work failed. It must
- * belong to a use of the lock (a turn) that was under way then.
+ * The entry that the instance had when its work failed. It must belong to a turn that was under way
+ * then.
  */
 export const entryUnder = (
   { copy, at }: WorkFailure,
@@ -48,14 +48,14 @@ const endOfLeftEntry = (
   const isReleasedAfterWork = hasPhases(run.begin.foundLock);
   const entry = isReleasedAfterWork ? entryUnder(failure, run) : undefined;
   if (!entry) return undefined;
-  // A copy that still renews its lock some seconds (`BACKOFF`) after the failure keeps it on
+  // An instance that still renews its lock some seconds (`BACKOFF`) after the failure keeps it on
   // purpose.
   const isStillRenewed =
     !entry.ended && renewalsOf(entry).some(({ at }) => at > failure.at + BACKOFF);
   if (isStillRenewed) return undefined;
   // The lease is the key's time to live, or an end that is written in its value.
   const end = Math.min(expiryOf(entry), storedEndOf(entry) ?? NEVER);
-  // The copy never released the entry. Either the entry ended in another way, or it stayed for
+  // The instance never released the entry. Either the entry ended in another way, or it stayed for
   // longer than any retry may take.
   const isLeft =
     !releaseOf(entry) && (entry.ended !== undefined || entry.to - failure.at > LONGEST_RETRY_WAIT);
@@ -66,20 +66,19 @@ const endOfLeftEntry = (
 };
 
 /**
- * When the lease that a failure left behind ended, or will end. Undefined if the copy released it,
- * still renews it, or tried again.
+ * When the lease that a failure left behind ended, or will end. Undefined if the instance released
+ * it, still renews it, or tried again.
  */
 const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => {
   const { begin, work, lock } = run;
   const nextWorkAt =
     work.attempts.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
       ?.began.at ?? NEVER;
-  // `foundLock` is set if the test has detected the application's lock on the servers.
   if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
   // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.
   // The lease must be too long to be mistaken for the application's usual pause between attempts.
   // `session` is the measured lease, and `earliestExpiry` is the least that it can really be. In a
-  // job queue (`begin.jobs`), a break is not taken as evidence.
+  // job queue, a break is not taken as evidence.
   const { interval = 0, backOff = interval } = begin.application ?? {};
   const isLeaseLong =
     lock.session !== undefined && lock.earliestExpiry > 2 * millisToNanos(backOff) + CLEANUP_TIME;

@@ -6,8 +6,8 @@
  *   lost-schedule.ts.
  * - A semaphore that has lost permits, or a lease that failed work left to expire.
  *
- * A finding with another possible cause, such as a slow machine, has `counts: false` and gives that
- * excuse in `why`. It makes the run inconclusive instead of failing the lock.
+ * A finding with another possible cause, such as a slow machine, makes the run inconclusive instead
+ * of failing the lock.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -40,8 +40,6 @@ import { stoppedWork } from './stopped-work.ts';
  */
 const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
   holds.reduce((sum, { grant, enterAt, end, certainAt }) => {
-    // A hold (a stay in the critical section) is still `open`, or certainly lasted until
-    // `certainAt`.
     const until = Math.min(to, end === 'open' ? to : certainAt, grant?.leaseEnd ?? to);
     return sum + Math.max(0, until - Math.max(from, grant?.okAt ?? enterAt));
   }, 0);
@@ -75,9 +73,7 @@ export class Liveness implements Checker {
   readonly name = 'liveness';
   readonly on: Handlers;
   readonly #run: RunState;
-  /** Knows how long the key of a dead holder may rightly block the lock. */
   readonly #blockingKeys: BlockingKeys;
-  /** Knows when the servers did not answer, which excuses missing grants. */
   readonly #silentServers: SilentServers;
   readonly #stalls: Stalls;
   readonly #grantTimes: GrantTimes;
@@ -124,11 +120,9 @@ export class Liveness implements Checker {
         death: (event) => {
           this.#deaths.push(event);
         },
-        // An application has stopped with work left, before any fault.
         standstill: (event, line) => {
           this.#missedRecovery = stoppedWork(event, line);
         },
-        // A milestone reports whether something that the test waited for has come.
         milestone: (event, line) => {
           if (event.step === RECOVERY && this.#mayRecoverYet) this.#missedRecovery = undefined;
           const missed = missedRecovery(event);
@@ -238,7 +232,7 @@ export class Liveness implements Checker {
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
-    // Beside a stall that lasted, one that ended is not worth a word.
+    // A stall that ended is not worth reporting beside a stall that lasted.
     const hasFailed = findings.some(({ counts }) => counts);
     const caveat = hasFailed ? undefined : (schedule ?? this.#slowRecovery.conclude(slow));
     const standstillLengths = standstills

@@ -1,8 +1,7 @@
 /**
  * Finds a semaphore that has lost permits for good, such as the permit of a killed holder. At the
  * end of a run, the scenario's step `all permits` tries to fill the semaphore. If it keeps refusing
- * contenders although fewer holders are inside than it has permits, some permits are lost. The
- * liveness check reports the finding.
+ * contenders although fewer holders are inside than it has permits, some permits are lost.
  */
 import { ALL_PERMITS } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -17,7 +16,6 @@ import { PolledRefusals } from './polled-refusals.ts';
 
 export class LostPermits {
   readonly #run: RunState;
-  /** Knows until when the key of a dead or cut-off holder may rightly stay on the servers. */
   readonly #blockingKeys: BlockingKeys;
   /** Only for programs that do not report their refused attempts, which must then be inferred. */
   readonly #polls: PolledRefusals | undefined;
@@ -41,7 +39,6 @@ export class LostPermits {
       reportsOnlyEntryAndExit && run.contract.permits ? new PolledRefusals(run) : undefined;
   }
 
-  /** `opened` and `closed`: a holder has entered or left the critical section. */
   readonly on: Handlers = {
     opened: (hold) => {
       this.#polls?.opened(hold);

@@ -17,8 +17,7 @@ import { FirstFindings } from '../first-findings.ts';
 /**
  * A lock is lost when its lease ends during the hold, or when another contender is granted the
  * lock. The holder is told by a refused extension, or by a signal of the lock (`lossReported`),
- * which ends its hold. A hold is one stay in the critical section, and its grant is the successful
- * acquire before it.
+ * which ends its hold.
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
@@ -57,8 +56,6 @@ export class LostSignal implements Checker {
   #takenAt({ grant, key, enterLine }: Hold): Nanos {
     const { holds, contract } = this.#run;
     if (!grant || !hasOneHolder(contract)) return NEVER;
-    // Positions in the history give the order: `okLine` is where an acquire succeeded, and
-    // `invokeLine` where it began.
     const laterGrants = holds.grants.slice(
       holds.grants.findLastIndex(({ okLine }) => okLine < enterLine) + 1,
     );

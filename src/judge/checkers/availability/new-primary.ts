@@ -44,8 +44,7 @@ export class NewPrimary {
       if (this.#run.servers.primary === undefined) this.unused = undefined;
       this.#serversChanged(at);
     },
-    // The test has read the key from each node. A reading is null if the key is absent, and has no
-    // `value` if the node did not answer.
+    // A node that did not answer has no `value`.
     observed: ({ nodes, from }) => {
       const reading = this.unused && nodes[this.unused.node];
       if (this.unused && reading === null) this.unused.freeAt = from;
@@ -61,7 +60,6 @@ export class NewPrimary {
       }
     },
     'fail acquire': (event) => this.#refused(event),
-    // `info`: the outcome of the attempt is unknown.
     'info acquire': (event) => this.#refused(event),
   };
 

@@ -1,9 +1,8 @@
 /**
  * Infers when a semaphore has refused a program that reports only when it enters and leaves the
- * critical section. lost-permits.ts needs those refusals. The inference uses the requests of each
- * copy (instance) of the program, compared by their shape, which is their text without the values:
- * 1. The acquire is the request that most often comes last before a copy enters.
- * 2. A copy that holds nothing and keeps repeating that request is waiting.
+ * critical section. The inference compares the queries of each instance by their shape:
+ * 1. The acquire is the query that most often comes last before an instance enters.
+ * 2. An instance that holds nothing and keeps repeating that query is waiting.
  * 3. It waits for a permit, and not for work, if most holds begin right after another has ended.
  */
 import type { Hold } from '../../../history/holds.ts';
@@ -22,15 +21,15 @@ export class PolledRefusals {
   readonly #run: RunState;
   /**
    * The lock's key. It is undefined before the first hold. It is null if the programs use several
-   * keys: nothing is inferred then, because a request need not show its key.
+   * keys: nothing is inferred then, because a query need not show its key.
    */
   #key: string | null | undefined;
-  /** By copy: the shape of its latest request. */
+  /** By instance: the shape of its latest query. */
   readonly #latestShapes = new Map<string, string>();
   /** By shape: how often it came last before an `enter`. */
   readonly #entriesAfterShape = new Map<string, number>();
   #acquireShape: string | undefined;
-  /** By copy: its acquires since it last entered. */
+  /** By instance: its acquires since it last entered. */
   readonly #attempts = new Map<string, number>();
   /** A hold that begins before this time is prompt: it follows right after the latest exit. */
   #promptUntil: Nanos = Number.NEGATIVE_INFINITY;
@@ -41,7 +40,6 @@ export class PolledRefusals {
     this.#run = run;
   }
 
-  /** Call it when a holder enters the critical section, which begins its hold. */
   opened({ contender, key, enterAt }: Hold): void {
     const copy = processOf(contender);
     this.#key = this.#key === undefined || this.#key === key ? key : null;
@@ -57,15 +55,12 @@ export class PolledRefusals {
     this.#entriesAfterShape.set(shape, entries);
   }
 
-  /**
-   * Call it when a hold ends. "Right after" a regular exit means within a quarter of that hold's
-   * length.
-   */
+  /** "Right after" a regular exit means within a quarter of that hold's length. */
   closed({ end, enterAt, endAt }: Hold): void {
     if (end === 'exit') this.#promptUntil = endAt + (endAt - enterAt) / 4;
   }
 
-  /** @returns the key, if this request shows that the copy was refused it */
+  /** @returns the key, if this query shows that the instance was refused it */
   requested({ by: copy, shape }: EventOf<'request'>): string | undefined {
     const { holds, contract } = this.#run;
     const key = this.#key;
@@ -81,7 +76,7 @@ export class PolledRefusals {
     const attempts = (this.#attempts.get(copy) ?? 0) + 1;
     this.#attempts.set(copy, attempts);
     // A few acquires without an entry need not have been refused. The test reads a program's
-    // reports late, and meanwhile the threads of one copy may release and take every permit.
+    // reports late, and meanwhile the threads of one instance may release and take every permit.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
     const waitsAreForPermits = this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount;
     return isWaiting && waitsAreForPermits ? key : undefined;

@@ -1,8 +1,8 @@
 /**
  * The check `residue`: a lock must not leave its key behind on a server, where it keeps others out.
  *
- * The test reads the lock's key from every server from time to time (`observed` events). For each
- * copy of the key that it sees, key-owners.ts says whose value that is. The check fails if:
+ * The test reads the lock's key from every server from time to time. For each copy of the key that
+ * it sees, key-owners.ts says whose value that is. The check fails if:
  * - the owner had released the lock or was refused, and has had time to clean up;
  * - a contender died while acquiring, and its key lasts much longer than a lease; or
  * - the key has no TTL at the end of the run.
@@ -34,7 +34,6 @@ interface ObservedCopy extends ObservedValue {
   readonly pttl?: Millis;
 }
 
-/** One reading of a key from all servers. */
 interface KeyObservation {
   readonly copies: readonly ObservedCopy[];
   /** When the reading began. */
@@ -65,7 +64,7 @@ export class Residue implements Checker {
   readonly #ttl: Millis | undefined;
   /**
    * Findings about keys that were never granted, by key and value. They do not count, since a fault
-   * may have delayed the request that set them.
+   * may have delayed the query that set them.
    */
   readonly #strays = new Map<string, Finding>();
   /** If the servers have a primary: the node that granted the lock last, or was promoted since. */
@@ -78,7 +77,6 @@ export class Residue implements Checker {
     this.#staysWhenFree = run.begin.staysWhenFree === true;
   }
 
-  /** An operation begins with `invoke`, and ends with `ok`, `fail` or `info` (outcome unknown). */
   readonly on: Handlers = {
     granted: (grant) => {
       this.#keyOwners.granted(grant);
@@ -106,8 +104,7 @@ export class Residue implements Checker {
     const { key, from } = observed;
     const copies = copiesIn(observed);
     this.#keyOwners.observed(observed, copies);
-    // Replicas may lag behind, so the primary decides whether the key is free. A reading of null
-    // means that the node does not have the key.
+    // Replicas may lag behind, so the primary decides whether the key is free.
     const isFreed =
       this.#run.servers.needs === 'primary' &&
       this.#primaryNodes.some((node) => observed.nodes[node] === null);
@@ -158,14 +155,11 @@ export class Residue implements Checker {
     { node, value, pttl }: ObservedCopy,
     from: Nanos,
   ): string | undefined {
-    // The owner began its attempt at `done.since`, and had released the key or been refused by
-    // `done.at`.
     const done = this.#keyOwners.doneWith(key, value);
     if (!done || from - done.at <= CLEANUP_TIME || !this.#isHealthySince(node, done.since)) {
       return undefined;
     }
-    // If the machine starved the test's proxy (the proxy), a request may have arrived after its
-    // release.
+    // If the machine starved the proxy, a query may have arrived after its release.
     if (this.#run.pauses.starvedProxy(done.since, from) || this.#lackedLeader(done.at)) {
       return undefined;
     }

@@ -3,8 +3,8 @@
  * the machine was too slow or the lock's timeout is too short. The history cannot tell which, so
  * the liveness check does not count that time against the lock.
  *
- * A built-in lock reports its timeouts. A user's lock shows a timeout only at the proxy (the test's
- * recording proxy), as a connection that closes before its reply.
+ * A built-in lock reports its timeouts. A user's lock shows a timeout only at the proxy, as a
+ * connection that closes before its reply.
  */
 
 import { awaitsHandshake } from '../../../history/ignored-handshake.ts';
@@ -21,7 +21,7 @@ const NO_HANDSHAKE =
 const STARVATION =
   'this machine was too busy to pass the requests on in time. Run it again with --jobs 1';
 
-/** The end of an attempt or a request, and whether it ended by a timeout. */
+/** The end of an attempt or a query, and whether it ended by a timeout. */
 interface Sample {
   readonly at: Nanos;
   readonly dueToSilence: boolean;
@@ -38,9 +38,9 @@ export class SilentServers {
    * Failed attempts at the lock, as the lock reported them. One attempt may ask several servers.
    */
   readonly #attempts: Sample[] = [];
-  /** Single requests to a server, as the proxy saw them. */
+  /** Single queries to a server, as the proxy saw them. */
   readonly #requests: Sample[] = [];
-  /** By connection: when the request was sent that waits for its reply. */
+  /** By connection: when the query was sent that waits for its reply. */
   readonly #pending = new Map<number, Nanos>();
   /** By contender and node: when the last reply passed the proxy. */
   readonly #heardAt = new Map<string, Nanos>();
@@ -53,7 +53,7 @@ export class SilentServers {
     'fail acquire': (event) => this.#refused(event),
     'info acquire': (event) => this.#refused(event),
     request: (event) => {
-      // A request that listens, such as SUBSCRIBE or a blocking read, is not due a prompt reply.
+      // A query that listens, such as SUBSCRIBE or a blocking read, is not due a prompt reply.
       if (!event.listens) this.#pending.set(event.connection, event.at);
     },
     reply: (event) => {
@@ -83,7 +83,7 @@ export class SilentServers {
     });
   }
 
-  /** A request got its reply, or was abandoned. If a fault explains the latter, it is left out. */
+  /** A query got its reply, or was abandoned. If a fault explains the latter, it is left out. */
   #settled(event: EventOf<'reply' | 'connection'>): void {
     const { faults, servers } = this.#run;
     const sentAt = this.#pending.get(event.connection);
@@ -106,7 +106,7 @@ export class SilentServers {
    * answering.
    */
   excuse(from: Nanos, to: Nanos): string | undefined {
-    // If the proxy itself got too little CPU time, every request was delayed.
+    // If the proxy itself got too little CPU time, every query was delayed.
     if (this.#run.pauses.starvedProxy(from, to)) return STARVATION;
     const { contenders } = this.#run.begin;
     // A ZooKeeper that is starting may accept a connection, and neither answer nor close it.

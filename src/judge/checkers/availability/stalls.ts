@@ -109,13 +109,8 @@ export interface StallSummary {
 export class Stalls {
   readonly on: Handlers;
   readonly #run: RunState;
-  /** Excuses a stall in which healthy servers did not answer in time. */
   readonly #silentServers: SilentServers;
-  /**
-   * Knows until when a key without a live holder, such as that of a killed one, may rightly stay.
-   */
   readonly #blockingKeys: BlockingKeys;
-  /** Describes what dead contenders have left in the lock's queue, for the text of a finding. */
   readonly #deadWaiters: DeadWaiters;
   readonly #newPrimary: NewPrimary;
   /**
@@ -147,7 +142,6 @@ export class Stalls {
       observed: (event) => this.#deadWaiters.observed(event),
       milestone: (event, line) => this.#milestone(event, line),
       'fail acquire': (event, line) => this.#refused(event, line),
-      // `info`: the outcome is unknown.
       'info acquire': (event, line) => this.#refused(event, line),
       // Until its grant, the contender had waited in vain.
       waited: (wait, line) => {

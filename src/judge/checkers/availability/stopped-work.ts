@@ -1,8 +1,6 @@
 /**
  * Words the liveness finding for an application that has stopped working before any fault, although
- * it has work left. The run detects that and writes a `standstill` event into the history. The
- * event has a `sign` that work is left, and a line that the application's copies (instances)
- * printed.
+ * it has work left. The run detects that and writes a `standstill` event into the history.
  */
 import type { EventOf, Standstill } from '../../../model/event.ts';
 import { span } from '../../../model/phrases.ts';

@@ -51,10 +51,7 @@ export class ThresholdsCheck implements Checker {
     this.#thresholds = begin.thresholds.map(parseThreshold);
   }
 
-  /**
-   * An acquire ends with `ok`, `fail` or `info` (outcome unknown). One wait may span many refused
-   * acquires.
-   */
+  /** One wait may span many refused acquires. */
   readonly on: Handlers = {
     waited: (wait) => this.#waited(wait),
     'ok acquire': ({ at }) => {

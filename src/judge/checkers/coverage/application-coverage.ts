@@ -1,15 +1,10 @@
 /**
- * Decides whether a run has really tested an application's lock. If not, the check `coverage` makes
- * the run inconclusive, and reports the "gaps" that this rule returns.
+ * Decides whether a run has really tested an application's lock.
  *
- * The test keeps one copy (instance) of the application in its critical section while it injects
- * faults. That stay is the tested hold. Unless the lock was found on the servers, no request is
- * known to be an attempt to take it. So a pass rests on time: the holder stayed through the faults
- * for long enough that a rival would have entered, and a rival was talking to the servers
- * meanwhile.
- *
- * A fault begins at `injectAt`, and certainly acts from `provedAt` until `healAt`, when the test
- * begins to undo it.
+ * The test keeps one instance in its critical section while it injects faults. That is the *tested
+ * hold*. Unless the lock was found on the servers, no query is known to be an attempt to take it.
+ * So a pass rests on time: the holder stayed through the faults for long enough that a rival would
+ * have entered, and a rival was talking to the servers meanwhile.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -37,7 +32,7 @@ import { isPromptHandover } from './handovers.ts';
 
 const copyOf = ({ contender }: Hold): string => processOf(contender);
 
-/** The copies that a fault singles out. Empty for a fault of servers, or of all links. */
+/** The instances that a fault singles out. Empty for a fault of servers, or of all links. */
 const victimsOf = (fault: FaultSpan): readonly string[] => [
   ...ownersOfLinks(fault),
   ...fault.targets.filter(isContenderName),
@@ -60,10 +55,10 @@ const faultMeetsHold = (fault: FaultSpan, hold: Hold): boolean => {
   );
 };
 
-/** The first hold of another copy that followed each hold on its key. */
+/** The first hold of another instance that followed each hold on its key. */
 const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
   const successors = new Map<Hold, Hold>();
-  // By key and copy: the holds that have no successor yet.
+  // By key and instance: the holds that have no successor yet.
   const unfollowed = new Map<string, Map<string, Set<Hold>>>();
   for (const hold of holds) {
     const ofKey = unfollowed.get(hold.key) ?? new Map<string, Set<Hold>>();
@@ -85,9 +80,8 @@ const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
 interface TestedHold {
   readonly hold: Hold;
   readonly successors: ReadonlyMap<Hold, Hold>;
-  /** The faults that acted during the hold. */
   readonly faultsDuring: readonly FaultSpan[];
-  /** The faults that singled out its copy. */
+  /** The faults that singled out its instance. */
   readonly ownFaults: readonly FaultSpan[];
 }
 
@@ -101,7 +95,7 @@ export class ApplicationCoverage implements CoverageRule {
    * during which a server was lost.
    */
   readonly #detained: Hold[] = [];
-  /** The servers' successful replies to the copies. */
+  /** The servers' successful replies to the instances. */
   readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
   /**
    * When the scenario's last step began. A leader stays beyond that, and so through the healing of
@@ -150,9 +144,9 @@ export class ApplicationCoverage implements CoverageRule {
       ({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt,
     );
     const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
-    // A scenario that makes the work fail ends only when the work has gone on. One that delays a
-    // copy ends only when that copy has asked for the lock.
-    // One that keeps an answer from the holder asks only whether its job comes again.
+    // These scenarios need no rival. If the work is made to fail, the run ends only when the work
+    // has gone on. If an instance is delayed, the run ends only when that instance has asked for
+    // the lock. If the holder gets no answer, the only question is whether its job comes again.
     const { outcome, isUnanswered } = this.#run.work.of(hold) ?? {};
     if (outcome === 'failed' || isUnanswered || this.#hasSlowCopy) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
@@ -195,15 +189,12 @@ export class ApplicationCoverage implements CoverageRule {
       : `No server answered another instance while ${copyOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
-  /**
-   * Whether the application's work calls the test's HTTP endpoint (the work address). The test
-   * keeps a holder inside by delaying the answer.
-   */
+  /** The test can keep such a holder inside, by delaying the answer. */
   get #callsWorkAddress(): boolean {
     return this.#run.begin.witness === 'work';
   }
 
-  /** Whether the scenario delayed a copy's request on its way to the lock. */
+  /** Whether the scenario delayed an instance's query on its way to the lock. */
   get #hasSlowCopy(): boolean {
     return this.#run.faults.all.some(({ kind }) => effectsOf(kind).slowsApproach);
   }
@@ -245,7 +236,7 @@ export class ApplicationCoverage implements CoverageRule {
   /**
    * Whether the servers must have lost the lock: the promoted replica never got it, or Redis
    * restarted without it. A restart counts only if the key was worked on again, because a queue
-   * loses the job too, and no copy can repeat it then.
+   * loses the job too, and no instance can repeat it then.
    */
   #hasLostLock({ hold, faultsDuring }: TestedHold): boolean {
     const { begin, servers, holds } = this.#run;
@@ -316,8 +307,8 @@ export class ApplicationCoverage implements CoverageRule {
    */
   #sawRefusal(hold: Hold, since: Nanos): boolean {
     const { turns, traffic } = this.#run;
-    // A turn is one attempt at the lock, with the hold that may follow. `asked` is set if the
-    // attempt itself is known. A rival's turn that began and ended within this hold was refused.
+    // `asked` is set if the attempt itself is known. A rival's turn that began and ended within
+    // this hold was refused.
     const { key, process } = turns.of(hold);
     const isAnswered = (rival: Turn): boolean =>
       traffic
@@ -335,7 +326,8 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * Whether another copy was in a position to take the lock between `from` and the end of the hold.
+   * Whether another instance was in a position to take the lock between `from` and the end of the
+   * hold.
    */
   #hadRival({ hold, successors, faultsDuring }: TestedHold, from: Nanos): boolean {
     const hasLostServer = faultsDuring.some(({ kind }) => effectsOf(kind).silencesNode);
@@ -375,7 +367,7 @@ export class ApplicationCoverage implements CoverageRule {
     const { traffic, faults, contract } = this.#run;
     return this.#unhinderedRivalsOf(hold).some((copy) => {
       const watch = traffic.subscriptionOf(copy, hold.certainAt);
-      // If the lock was not found, no request is known to be about it. But a candidate waits for
+      // If the lock was not found, no query is known to be about it. But a candidate waits for
       // nothing else.
       if (!watch || !(watch.topic === 'lock' || contract.leader)) return false;
       return !faults
@@ -385,8 +377,8 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * Another copy's request waited for longer than a busy server needs, and was answered only after
-   * the hold.
+   * Another instance's query waited for longer than a busy server needs, and was answered only
+   * after the hold.
    */
   #hasBlockedRival(hold: Hold): boolean {
     return this.#unhinderedRivalsOf(hold)
@@ -415,7 +407,7 @@ export class ApplicationCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
-    // A scenario that delays a copy may keep nobody inside. Its first hold is judged then.
+    // A scenario that delays an instance may keep nobody inside. Its first hold is judged then.
     const testedHold = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
     const successors = successorsIn(all);
     const faultGaps = [...faults.gaps, ...faults.neverInjected];

@@ -1,10 +1,10 @@
 /**
  * Decides whether an attempt to acquire a lock was contended: whether other contenders held the key
  * at some time during the attempt, and left no room for it. A run without such an attempt has not
- * tested the lock, so lock-coverage.ts counts them.
+ * tested the lock.
  *
- * A hold is one stay in the critical section. Times are line numbers of the run's history, so a
- * hold that has already ended was in the way if its last line comes after the attempt's first.
+ * Times are line numbers of the run's history, so a hold that has already ended was in the way if
+ * its last line comes after the attempt's first.
  */
 
 import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
@@ -21,7 +21,6 @@ const EXCLUSIVE_CLAIM = {};
  * against its attempt.
  */
 interface LastHolds {
-  /** The last holder. */
   contender: string;
   /** The last line of its hold. */
   line: number;

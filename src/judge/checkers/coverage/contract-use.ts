@@ -1,7 +1,6 @@
 /**
- * Checks that a run has exercised what its lock promises (its contract): a semaphore must have been
- * full at some time, and a read-write lock must have had both readers and writers. Otherwise the
- * check `coverage` makes the run inconclusive.
+ * Checks that a run has exercised its lock's contract: a semaphore must have been full at some
+ * time, and a read-write lock must have had both readers and writers.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -16,7 +15,6 @@ export class ContractUse {
     this.#run = run;
   }
 
-  /** Call it when a holder enters the critical section. */
   opened({ key, shared }: Hold): void {
     this.#wasFull ||= !this.#run.holds.isFree(key);
     if (shared) this.#hadReader = true;

@@ -1,9 +1,6 @@
 /**
- * The interface of the rules behind the check `coverage`, which asks whether a run has really
- * tested its lock. For example, a fault that came while nobody held the lock has tested nothing.
- *
- * What counts as evidence depends on how much the history shows of the lock. So each kind of run
- * has its own `CoverageRule`, and coverage.ts chooses among them.
+ * The interface of the rules behind the check `coverage`. What counts as evidence depends on how
+ * much the history shows of the lock, so each kind of run has its own rule.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -23,7 +20,7 @@ export interface FaultOutcome {
    */
   readonly met: boolean;
   /**
-   * Why the fault tested nothing. Even one that met its target may have a gap, as when no rival
+   * Why the fault tested nothing. Even a fault that met its target may have a gap, as when no rival
    * asked for the lock afterwards.
    */
   readonly gap?: CoverageGap | undefined;
@@ -71,7 +68,6 @@ export const mustMeet = (
   step: string,
 ): boolean => (typeof required === 'boolean' ? required : required.includes(step));
 
-/** A gap that cites these lines of the history. */
 export const gapAt = (lines: readonly number[], text: string): Finding => ({
   check: 'coverage',
   text,

@@ -1,7 +1,7 @@
 /**
  * The check `coverage`: has the run really tested the lock? Rivals must have contended for it, and
  * each fault that the scenario depends on must have met it while it was in use. Otherwise finding
- * no bug means nothing, and the run is inconclusive. Each reason for that is called a gap.
+ * no bug means nothing, and the run is inconclusive.
  *
  * This class chooses the rule that fits the kind of run, and turns its assessment into a result.
  */
@@ -17,12 +17,9 @@ import { WorkCoverage } from './work-coverage.ts';
 
 const ruleFor = (run: RunState): CoverageRule => {
   const { begin, holds } = run;
-  // Scheduled work, such as a job that is due once a minute.
   if (holds.periods) return new PeriodCoverage(run, holds.periods);
-  // An application whose holder the test keeps in the critical section. `unkept` marks a scenario
-  // that keeps nobody there.
+  // `unkept` marks a scenario that keeps no holder in the critical section.
   if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
-  // Programs that take the lock by themselves, and report only when they enter and leave.
   if (begin.work) return new WorkCoverage(run);
   // A lock whose every attempt is recorded.
   return new LockCoverage(run);

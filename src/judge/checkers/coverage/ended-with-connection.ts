@@ -22,7 +22,7 @@ export const endedWithConnection = (
   const [brokeAt] = traffic.disconnectsOf(process, Math.max(since, endAt - TIME_TO_LEAVE), endAt);
   // The test records the death of a program only when it needs that program again.
   const death = turns.deaths.find(({ contender, at }) => contender === process && at >= endAt);
-  // A program that has merely finished its work goes on to send requests.
+  // A program that has merely finished its work goes on to send queries.
   return (
     brokeAt !== undefined &&
     death !== undefined &&

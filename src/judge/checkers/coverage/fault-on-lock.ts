@@ -1,14 +1,10 @@
 /**
- * Decides whether one injected fault has tested the lock. lock-coverage.ts creates an instance for
- * each fault, and passes the later grants, holds (stays in the critical section) and attempts on to
- * it.
+ * Decides whether one injected fault has tested the lock.
  * - `met`: the fault came while a lease that it can affect was running.
  * - `tested`: another contender then had a real chance to get in beside the holder.
  *
  * For example, a server that is killed and restarted during a hold has met the lock. It has tested
  * the lock only if a rival reached the restarted server before the holder left.
- *
- * The fault begins at `injectAt`, and certainly acts from `provedAt` until `healAt`.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -56,7 +52,6 @@ export class FaultOnLock {
   /** A holder was told that the lock may be lost, and left. */
   leftInTime = false;
   readonly #servers: ServerState;
-  /** The fault leaves enough servers to grant the lock. */
   readonly #leavesEnoughServers: boolean;
   /** A lease that the fault can affect was running or granted while it acted. */
   #metLease = false;
@@ -67,7 +62,6 @@ export class FaultOnLock {
   #bystanders: readonly string[];
   /** The holds that later attempts can still test. */
   #hitHolds: HitHold[] = [];
-  /** Set once it is certain that the lock was tested. */
   #isTested = false;
 
   /** `servers`: a live view, which changes with later faults. */
@@ -91,7 +85,7 @@ export class FaultOnLock {
   }
 
   /**
-   * Call it for each request that is under way at the start of the fault, and for each later one.
+   * Call it for each acquire that is under way at the start of the fault, and for each later one.
    */
   noteUse(contender: string, since: Nanos): void {
     if (since < this.fault.healAt && this.#bystanders.includes(processOf(contender))) {
@@ -248,7 +242,6 @@ export class FaultOnLock {
     return this.#hitHolds.map(({ hold }) => hold);
   }
 
-  /** The holders that the fault hit, and that no other contender has challenged. */
   get unchallenged(): readonly string[] {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];
   }

@@ -1,14 +1,10 @@
 /**
  * Decides whether one injected fault has tested the lock of programs that report only their work,
- * and not their attempts at the lock. work-coverage.ts creates an instance for each fault, and
- * passes the later events on to it.
+ * and not their attempts at the lock.
  *
- * The fault has `met` the lock if it came while a copy (an instance of the program) was at work in
- * a hold. It has tested the lock if another copy could then have taken over that work. The evidence
- * is that another copy took new work meanwhile, waited for the same key, or asked a server for it.
- *
- * The fault begins at `injectAt`, certainly acts from `provedAt` until `healAt`, and is over at
- * `healedAt`.
+ * The fault has `met` the lock if it came while an instance was at work in a hold. It has tested
+ * the lock if another instance could then have taken over that work. The evidence is that another
+ * instance took new work meanwhile, waited for the same key, or asked a server for it.
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
@@ -23,15 +19,15 @@ import type { AnsweredRival } from './service-keys.ts';
 
 /** The run at the start of the fault. */
 interface Situation {
-  /** The scenario expects that no copy gets the lock. */
+  /** The scenario expects that no instance gets the lock. */
   readonly isOutage: boolean;
   /** Enough servers are left to grant a lock. */
   readonly hasEnoughServers: boolean;
   /** Contenders whose programs have not been started. */
   readonly unstarted: ReadonlySet<string>;
   /**
-   * The copies choose their own keys, and no queue hands out jobs. Only another copy's request for
-   * a held key can then show whether that lock was lost.
+   * The instances choose their own keys, and no queue hands out jobs. Only another instance's query
+   * for a held key can then show whether that lock was lost.
    */
   readonly needsRival: boolean;
   /** The locks have a lease, and the history does not show their keys. */
@@ -51,9 +47,9 @@ export class FaultOnWork {
    * loss stays unnoticed.
    */
   readonly #mayLoseUnseen: boolean;
-  /** The fault may have removed keys, and only a rival's request for the same key can show that. */
+  /** The fault may have removed keys, and only a rival's query for the same key can show that. */
   readonly #needsRival: boolean;
-  /** An outage tests the copies that ask during it, whether or not one was at work. */
+  /** An outage tests the instances that ask during it, whether or not one was at work. */
   readonly #isOutage: boolean;
   /**
    * For a fault of network links: the contenders that own them, as long as none of their programs
@@ -65,9 +61,11 @@ export class FaultOnWork {
   /** The jobs that the fault hit, by their holder's name, such as `c1/job-7`. */
   readonly #hitJobs = new Set<string>();
   readonly #newWork = new NewWork();
-  /** Keys whose last holder was hit, and left while the servers could have let another copy in. */
+  /**
+   * Keys whose last holder was hit, and left while the servers could have let another instance in.
+   */
   readonly #leftKeys = new Set<string>();
-  /** For each hold whose key the fault may have removed: the first request of a rival after it. */
+  /** For each hold whose key the fault may have removed: the first query of a rival after it. */
   readonly #rivals = new Map<Hold, AnsweredRival>();
   /** Keys whose holder died after its SIGTERM. Their takeover is the test. */
   readonly #orphanedKeys = new Set<string>();
@@ -92,7 +90,7 @@ export class FaultOnWork {
   }
 
   /**
-   * The fault hit work, or was an outage. If it was aimed at particular copies, one of them must
+   * The fault hit work, or was an outage. If it was aimed at particular instances, one of them must
    * have been running and at work.
    */
   get met(): boolean {
@@ -109,12 +107,11 @@ export class FaultOnWork {
     }
   }
 
-  /** A hold (a stay in the critical section) has begun. */
   opened({ key }: Hold): void {
     this.#isTested ||= this.#orphanedKeys.has(key);
   }
 
-  /** A copy began new work, which shows that the servers were granting locks. */
+  /** An instance began new work, which shows that the servers were granting locks. */
   tookNewWork(hold: Hold): void {
     const { kind, provedAt, healAt } = this.fault;
     // A clock that is set right again revives the expired keys that nobody has read.
@@ -123,12 +120,14 @@ export class FaultOnWork {
     }
   }
 
-  /** Another copy was waiting for this key when its holder left, so the lock had kept it out. */
+  /**
+   * Another instance was waiting for this key when its holder left, so the lock had kept it out.
+   */
   waitedFor(key: string): void {
     this.#isTested ||= this.#leftKeys.has(key);
   }
 
-  /** A server has answered another copy's request for the key of an open hold. */
+  /** A server has answered another instance's query for the key of an open hold. */
   askedDuring(rival: AnsweredRival): void {
     const { hold, at } = rival;
     if (at <= this.fault.provedAt || !this.#mayHaveHit(hold)) return;
@@ -139,8 +138,8 @@ export class FaultOnWork {
   }
 
   /**
-   * Counts the fault as tested if one rival's request was decisive. A rival that got the key just
-   * as its holder left is not. Call it after the last line of the history.
+   * Counts the fault as tested if one rival's query was decisive. A rival that got the key just as
+   * its holder left is not. Call it after the last line of the history.
    */
   weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
     this.#isTested ||= [...this.#rivals.values()].some(isDecisive);
@@ -152,8 +151,8 @@ export class FaultOnWork {
   }
 
   /**
-   * A hold has ended. `showsRivals`: the history has the requests for the hold's key, so a rival
-   * can be seen directly. Otherwise a handover has to do, in which another copy takes the key right
+   * A hold has ended. `showsRivals`: the history has the queries for the hold's key, so a rival can
+   * be seen directly. Otherwise a handover has to do, in which another instance takes the key right
    * after its release (see `waitedFor`).
    */
   closed(hold: Hold, hasEnoughServers: boolean, showsRivals: boolean): void {

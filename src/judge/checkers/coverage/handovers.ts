@@ -2,15 +2,15 @@
  * Finds contention among programs that report only when they enter and leave the critical section,
  * and not when they ask for the lock. A run without contention has tested nothing.
  *
- * In a handover, a key passes from one copy (instance) of the program to another. If that is
- * prompt, the second copy must have been waiting, so the lock had kept it out. A copy that comes
- * much later proves nothing, because it would have behaved the same with a broken lock.
+ * In a handover, a key passes from one instance to another. If that is prompt, the second instance
+ * must have been waiting, so the lock had kept it out. An instance that comes much later proves
+ * nothing, because it would have behaved the same with a broken lock.
  */
 import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-/** This many of a copy's first holds are enough to see whether it always uses one key. */
+/** This many of an instance's first holds are enough to see whether it always uses one key. */
 const KEYS_KEPT_PER_COPY = 10;
 
 /** Who has held one key, how often, and who held it last. */
@@ -30,26 +30,27 @@ export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nan
 
 export class Handovers {
   readonly #keys = new Map<string, KeyHolders>();
-  /** The first keys of each copy. */
+  /** The first keys of each instance. */
   readonly #keysOfCopy = new Map<string, string[]>();
   #handoverCount = 0;
   #promptCount = 0;
-  /** Some copy has held the same key twice. */
+  /** Some instance has held the same key twice. */
   #hasRepeats = false;
-  /** The key that the most copies held. */
+  /** The key that the most instances held. */
   mostShared: KeyHolders | undefined;
 
   /**
-   * The number of holds (stays in the critical section) that another copy waited for. If no copy
-   * has held a key twice, the copies may run on timers that follow each other by chance. Then at
-   * least half of the handovers must be prompt for any to count.
+   * The number of holds that another instance waited for. If no instance has held a key twice, the
+   * instances may run on timers that follow each other by chance. Then at least half of the
+   * handovers must be prompt for any to count.
    */
   get contended(): number {
     return this.#hasRepeats || 2 * this.#promptCount >= this.#handoverCount ? this.#promptCount : 0;
   }
 
   /**
-   * The key of each copy, if every copy has repeated one key and used no other. Otherwise empty.
+   * The key of each instance, if every instance has repeated one key and used no other. Otherwise
+   * empty.
    */
   get ownKeys(): string[] {
     const keys = [...this.#keysOfCopy.values()];
@@ -58,7 +59,7 @@ export class Handovers {
       : [];
   }
 
-  /** @returns whether this copy had waited for the previous holder */
+  /** @returns whether this instance had waited for the previous holder */
   entered({ writer, key, at }: EventOf<'enter'>): boolean {
     const copy = processOf(writer);
     this.#keysOfCopy.set(
@@ -68,7 +69,7 @@ export class Handovers {
     const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
     const { last, copies } = holders;
     const isHandover = last !== undefined && last.copy !== copy;
-    // A copy that enters before the previous holder's exit is recorded has also wanted the key
+    // An instance that enters before the previous holder's exit is recorded has also wanted the key
     // meanwhile.
     const isPrompt =
       isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));

@@ -1,11 +1,10 @@
 /**
  * Measures contention for scheduled work that is due once in each period, such as once a minute. A
- * period has tested the lock only if one copy (instance) of the scheduler began the work, and a
- * second copy wanted it too. That copy either entered as well, or was refused.
+ * period has tested the lock only if one instance of the scheduler began the work, and a second
+ * instance wanted it too. That instance either entered as well, or was refused.
  *
- * A self-driven program takes the lock by itself, and reports only when it begins and ends its
- * work. Its refusals are unknown, so any request that it sends to the servers counts as wanting the
- * work.
+ * The refusals of a self-driven program are unknown, so any query that it sends to the servers
+ * counts as wanting the work.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
@@ -14,7 +13,7 @@ import { processOf } from '../../../model/life.ts';
 export class LateCopies {
   readonly #periods: RunPeriods;
   readonly #isSelfDriven: boolean;
-  /** By period: the copies that wanted its work, and whether one has begun it. */
+  /** By period: the instances that wanted its work, and whether one has begun it. */
   readonly #byPeriod = new Map<number, { readonly copies: Set<string>; hasBegun: boolean }>();
 
   constructor(periods: RunPeriods, isSelfDriven: boolean) {
@@ -32,10 +31,7 @@ export class LateCopies {
     this.#byPeriod.set(number, period);
   }
 
-  /**
-   * Who this event shows to want the work, if anybody. The name may be that of a thread, such as
-   * `c1/2` in the copy `c1`.
-   */
+  /** The asker that wants the work, if this event shows one. */
   #askerOf(event: HistoryEvent): string | undefined {
     if (event.type === 'request') return this.#isSelfDriven ? event.by : undefined;
     return event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire')

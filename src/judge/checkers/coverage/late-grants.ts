@@ -19,8 +19,7 @@ export const whyLateGrantIsUntested = ({
   lock: { lease = NEVER },
 }: RunState): string | undefined => {
   if (faults.all.some(({ kind }) => effectsOf(kind).killsContender)) return undefined;
-  // The requests that created a key with an expiry while replies were held back. An entry is a key
-  // as it was stored on a server, and `exchange` is the request that created it, with its reply.
+  // The queries that created a key with an expiry while replies were held back.
   const withheld = entries.all.flatMap(({ created: { exchange, what, ttl, line, at } }) => {
     const isWithheld =
       what === 'created' &&
@@ -28,8 +27,8 @@ export const whyLateGrantIsUntested = ({
       faults.between(line, line).some(({ kind }) => effectsOf(kind).holdsReplies);
     return exchange && isWithheld ? { ...exchange, grantedAt: at } : [];
   });
-  // A reply that arrived more than a lease after its grant has made the test. The time counts from
-  // the grant, since the request itself may have been held back too.
+  // A reply that arrived more than a lease after its grant has tested the service. The time counts
+  // from the grant, since the query itself may have been held back too.
   if (withheld.some(({ reply, grantedAt }) => reply && reply.at - grantedAt > lease)) {
     return undefined;
   }

@@ -2,8 +2,8 @@
  * Tracks whether the keys of one holder still kept other contenders out after a fault. If they did,
  * the lock has survived the fault, and fault-on-lock.ts counts the fault as tested.
  *
- * The keys themselves are not seen. The evidence is that a node (a server) refused another
- * contender before that node had granted the lock to anybody else.
+ * The keys themselves are not seen. The evidence is that a node refused another contender before
+ * that node had granted the lock to anybody else.
  */
 import type { Nanos } from '../../../model/time.ts';
 

@@ -1,12 +1,8 @@
 /**
- * Decides whether a run has really tested a lock whose every attempt is recorded. If not, the check
- * `coverage` makes the run inconclusive, and reports the "gaps" that this rule returns. It demands:
- * - The lock was granted, and others tried to acquire it during a hold (a stay in the critical
- *   section).
+ * Decides whether a run has really tested a lock whose every attempt is recorded. It demands:
+ * - The lock was granted, and others tried to acquire it during a hold.
  * - Each required fault hit a lock that was in use, while another contender could have got in.
  * - No holder lost its lock and worked on, with only luck preventing an overlap.
- *
- * The class mostly passes the history's events on to helpers, one for each kind of gap.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -52,16 +48,11 @@ export class LockCoverage implements CoverageRule {
   readonly #faults = new Map<FaultSpan, FaultOnLock>();
   /** The faults for which it is still open whether they test the lock. */
   #unsettledFaults: readonly FaultOnLock[] = [];
-  /** Decides whether other holders were in the way of an attempt. */
   readonly #contention: Contention;
-  /** Demands that a semaphore was full, and that a read-write lock had readers and writers. */
   readonly #contractUse: ContractUse;
   readonly #sharedReads = new SharedReads();
-  /** Finds holders that worked past the end of their lease. */
   readonly #outlivedLeases: OutlivedLeases;
-  /** Finds holders that left because a slow machine made their renewal time out. */
   readonly #spoiledRenewals: SpoiledRenewals;
-  /** Finds holders that left before a restarted cluster was seen to be ready. */
   readonly #unreadyServers = new UnreadyServers();
   /**
    * Steps before which the lock refused every acquire, so that their faults could hit no live lock.
@@ -78,10 +69,6 @@ export class LockCoverage implements CoverageRule {
     this.#spoiledRenewals = new SpoiledRenewals(run);
   }
 
-  /**
-   * `opened` and `closed` are about holds. An operation ends with `ok`, `fail` or `info` (outcome
-   * unknown).
-   */
   readonly on: Handlers = {
     closed: (hold, line) => {
       this.#contention.closed(hold);
@@ -148,7 +135,6 @@ export class LockCoverage implements CoverageRule {
   }
 
   #answered(event: Outcome): void {
-    // The acquire that this event answers.
     const { endedOperation } = this.#run.holds;
     const isContended = this.#countAttempt(endedOperation);
     if (this.#unsettledFaults.length === 0) return;
@@ -275,7 +261,6 @@ export class LockCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    // Holders that worked on without their lock, although no rival happened to enter.
     const losses = [
       ...unmetLossesOfGrants(this.#run, before),
       ...this.#outlivedLeases.findings(before),

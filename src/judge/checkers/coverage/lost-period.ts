@@ -1,8 +1,8 @@
 /**
  * Checks that a failover has really tested the lock of scheduled work, which is due once in each
- * period. The scenario cuts replication, lets one copy (instance) take the period's lock, and
- * promotes a replica that lacks that lock. The work could then run twice, but only if another copy
- * asks the new primary within the same period. If none does, `isUntested` is true, and the run is
+ * period. The scenario cuts replication, lets one instance take the period's lock, and promotes a
+ * replica that lacks that lock. The work could then run twice, but only if another instance asks
+ * the new primary within the same period. If none does, `isUntested` is true, and the run is
  * inconclusive.
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
@@ -15,7 +15,7 @@ import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 import { mustMeet } from './coverage-rule.ts';
 
-/** The number of requests that one acquire may take, such as BEGIN, UPDATE and COMMIT. */
+/** The number of queries that one acquire may take, such as BEGIN, UPDATE and COMMIT. */
 const REQUESTS_OF_ACQUIRE = 3;
 
 export class LostPeriod {
@@ -23,10 +23,7 @@ export class LostPeriod {
   readonly #periods: RunPeriods;
   /** The period of the first job that began while replication was cut. */
   #period: number | undefined;
-  /**
-   * The shapes (texts without values) of the requests that let that job in. Empty if they are
-   * unknown.
-   */
+  /** The shapes of the queries that let that job in. Empty if they are unknown. */
   #acquireShapes: readonly string[] = [];
   #isPromoted = false;
   #wasNewPrimaryAsked = false;
@@ -37,7 +34,6 @@ export class LostPeriod {
   }
 
   readonly on: Handlers = {
-    // A copy begins a job.
     enter: ({ at, writer }) => {
       const { begin, faults, traffic } = this.#run;
       // Only a cut that the scenario depends on (`mustMeet`) matters.
@@ -56,9 +52,9 @@ export class LostPeriod {
       this.#isPromoted ||= what === 'promoted';
     },
     'fail acquire': ({ at }) => this.#noteAttempt(at),
-    // A program that takes the lock by itself (`begin.work`) reports no refusals, so its attempts
-    // are read from its requests. It also sends requests as it starts. The test sets one copy's
-    // timer to fire in the middle of the period, so only an acquire at about that time counts.
+    // A self-driven program reports no refusals, so its attempts are read from its queries. It also
+    // sends queries as it starts. The test sets one instance's timer to fire in the middle of the
+    // period, so only an acquire at about that time counts.
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
       const sinceTimer =

@@ -5,9 +5,6 @@
  * A queue hands out a job whose lock is free before it hands out a new one. Suppose that worker c1
  * is doing job 7, and c2 takes the new job 8 meanwhile. Then c2 was looking for work, and would
  * have got job 7 if its lock had failed.
- *
- * A `Hold` is the time for which one worker has one job. Its `contender` is a name such as
- * `c1/job-7`, and `processOf` gives the worker, `c1`.
  */
 import type { Hold } from '../../../history/holds.ts';
 import { processOf } from '../../../model/life.ts';
@@ -17,7 +14,6 @@ export class NewWork {
   /** By worker: when it last began a new job. */
   readonly #lastNewJobAt = new Map<string, Nanos>();
 
-  /** Records that a worker has begun a new job with this hold. */
   taken({ contender, enterAt }: Hold): void {
     this.#lastNewJobAt.set(processOf(contender), enterAt);
   }

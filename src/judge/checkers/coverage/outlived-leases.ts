@@ -3,7 +3,8 @@
  * must not pass, so the check `coverage` makes it inconclusive. Two kinds of scenario ask for this:
  * - Long work tests whether the lock lasts as long as the work. The holder must neither work past
  *   the end of its lease, nor be stopped long before that end.
- * - Others test whether a holder leaves in time. It must not work past the end of its lease.
+ * - Other scenarios test whether a holder leaves in time. It must not work past the end of its
+ *   lease.
  */
 
 import { type Hold, possibleLeaseEnd } from '../../../history/holds.ts';
@@ -35,7 +36,6 @@ export class OutlivedLeases {
   constructor(run: RunState) {
     const { longWork, ttl = 0, expectation, reference } = run.begin;
     this.#run = run;
-    // `reference` is what the same scenario expects of the built-in lock of the same kind.
     const mustLeaveInTime = reference !== undefined && isAvoidableOverrun(reference.expectation);
     this.#isLongWork = longWork === true;
     this.#appliesToRun = (this.#isLongWork || mustLeaveInTime) && !allowsOverrun(expectation);
@@ -45,10 +45,6 @@ export class OutlivedLeases {
     );
   }
 
-  /**
-   * Call it when a hold (a stay in the critical section) has ended. `certainAt` is the last moment
-   * at which the holder was provably inside.
-   */
   closed(hold: Hold, line: number): void {
     const { grant, certainAt, endAt, leaseEnd: leaseEndReadAtExit } = hold;
     // If a rival is inside, the check `mutual-exclusion` reports the overlap.
@@ -96,7 +92,6 @@ export class OutlivedLeases {
     });
   }
 
-  /** The lock reported a loss, but the servers still had its key. */
   #reportStoppedEarly({ contender, key, enterAt, endAt, enterLine }: Hold, line: number): void {
     this.#findings.add({
       check: 'coverage',
@@ -110,7 +105,7 @@ export class OutlivedLeases {
     });
   }
 
-  /** `before`: earlier results. An overlap that counts makes these findings superfluous. */
+  /** An overlap that counts makes these findings superfluous. */
   findings(before: readonly CheckResult[]): readonly Finding[] {
     return hasCountingOverlap(before) ? [] : this.#findings.all;
   }
@@ -125,9 +120,9 @@ const isAvoidableOverrun = (expectation: Expectation): boolean =>
   expectation.required.some((violation) => violation.class === 'overrun');
 
 /**
- * Whether the run may have an overrun: a second holder that enters after the first one's lease has
- * ended. The scenario may allow any outcome or that violation, or the user may have `accepted` it
- * as a known failure. A violation without a class stands for every kind of overlap.
+ * Whether the run may have an overrun. The scenario may allow any outcome or that violation, or the
+ * user may have `accepted` it as a known failure. A violation without a class stands for every kind
+ * of overlap.
  */
 export const allowsOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'any' ||

@@ -1,8 +1,7 @@
 /**
  * Decides whether a run has really tested the lock of scheduled work, which is due once in each
- * period. A second copy (instance) of the scheduler must have asked for work that another had
- * begun, and every required fault must have met such work. Otherwise the check `coverage` makes the
- * run inconclusive, and reports the "gaps" that this rule returns.
+ * period. A second instance of the scheduler must have asked for work that another had begun, and
+ * every required fault must have met such work.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -29,9 +28,7 @@ export class PeriodCoverage implements CoverageRule {
   readonly target = 'a job';
   readonly on: Handlers;
   readonly #run: RunState;
-  /** Counts the periods in which a second copy wanted work that another had begun. */
   readonly #lateCopies: LateCopies;
-  /** Checks that a copy asked the new primary in the period whose lock a failover lost. */
   readonly #lostPeriod: LostPeriod;
   readonly #periods: RunPeriods;
   #attempts = 0;
@@ -39,7 +36,6 @@ export class PeriodCoverage implements CoverageRule {
   constructor(run: RunState, periods: RunPeriods) {
     this.#run = run;
     this.#periods = periods;
-    // Such programs take the lock by themselves, and do not report their attempts.
     const isSelfDriven = run.begin.work === true;
     this.#lateCopies = new LateCopies(periods, isSelfDriven);
     this.#lostPeriod = new LostPeriod(run, periods);
@@ -68,7 +64,7 @@ export class PeriodCoverage implements CoverageRule {
   /**
    * The earliest time at which the job of the period around `at` can have begun. The timer of a
    * user's application need not follow the calendar, so its period may have begun a whole period
-   * earlier. That timer also stands still while a fault holds its copy back. For all other
+   * earlier. That timer also stands still while a fault holds its instance back. For all other
    * programs, the calendar decides.
    */
   #scheduledSince(at: Nanos): Nanos {
@@ -84,7 +80,7 @@ export class PeriodCoverage implements CoverageRule {
     if (!this.#hasMetWork(fault)) {
       return { met: false, gap: `"${fault.words}" came in a period without work.` };
     }
-    // The test may see a killed copy abandon its work before it sees the death.
+    // The test may see a killed instance abandon its work before it sees the death.
     const wasKilled = ({ end, abandoned }: Hold): boolean =>
       end === 'death' || abandoned === 'killed';
     const killedNoWorker =
@@ -104,9 +100,9 @@ export class PeriodCoverage implements CoverageRule {
   }
 
   /**
-   * Whether no server answered any copy after a fault that loses keys, so that none could repeat
-   * the job. An application's delayed request may die with its server, and its paused timer may
-   * skip the period.
+   * Whether no server answered any instance after a fault that loses keys, so that none could
+   * repeat the job. An application's delayed query may die with its server, and its paused timer
+   * may skip the period.
    */
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
     const { begin, traffic, servers } = this.#run;

@@ -1,8 +1,6 @@
 /**
- * Finds contention in a service from its recorded requests to the servers. A hold (a stay in the
- * critical section) is contended if another copy (instance) of the service asked for its key
- * meanwhile, and got an answer. work-coverage.ts needs that to decide whether a run tested
- * anything.
+ * Finds contention in a service from its recorded queries to the servers. A hold is contended if
+ * another instance asked for its key meanwhile, and got an answer.
  *
  * For the report, it also measures how near the holds came to the end of their leases.
  */
@@ -14,7 +12,7 @@ import type { EventOf } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 
-/** A request of another copy for the key of an open hold. */
+/** A query of another instance for the key of an open hold. */
 export interface RivalRequest {
   readonly hold: Hold;
   readonly at: Nanos;
@@ -28,17 +26,16 @@ const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }
 
 export class ServiceKeys {
   readonly #run: RunState;
-  /** By the id of the request. */
+  /** By the id of the query. */
   readonly #rivalRequests = new Map<number, RivalRequest>();
   readonly #contendedHolds = new Set<Hold>();
-  /** For each hold whose key another copy has taken over: when that copy sent the request. */
+  /** For each hold whose key another instance has taken over: when that instance sent the query. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
 
   constructor(run: RunState) {
     this.#run = run;
   }
 
-  /** Call it for each request to a server. `by` is the copy that sent it. */
   requested({ id, by, keys = [], at }: EventOf<'request'>): void {
     const holds = keys.flatMap((key) => this.#run.holds.open(key));
     const hold = holds.find(({ contender }) => processOf(contender) !== by);
@@ -46,9 +43,8 @@ export class ServiceKeys {
   }
 
   /**
-   * Call it for each reply. One that answers no known request gets the id -1, which matches
-   * nothing.
-   * @returns the request, if it was a rival's and the hold still lasts
+   * A reply that answers no known query gets the id -1, which matches nothing.
+   * @returns the query, if it was a rival's and the hold still lasts
    */
   answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
     const rival = this.#rivalRequests.get(request);
@@ -57,10 +53,7 @@ export class ServiceKeys {
     return { ...rival, answeredAt: at };
   }
 
-  /**
-   * Call it for each change of a key on a server. If a rival's request created the held key, the
-   * holder had lost it.
-   */
+  /** If a rival's query created the held key, the holder had lost it. */
   changed({ what, key, request = -1 }: EventOf<'change'>): void {
     const rival = this.#rivalRequests.get(request);
     // A lock that needs several servers is not granted by one of them.
@@ -69,14 +62,14 @@ export class ServiceKeys {
   }
 
   /**
-   * Whether the hold's own key refused the request. The end of a hold may be read late, so ask
-   * after the last line.
+   * Whether the hold's own key refused the query. The end of a hold may be read late, so ask after
+   * the last line.
    */
   wasKeptOut({ hold, answeredAt }: AnsweredRival): boolean {
     return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
   }
 
-  /** Holds during which a server answered another copy's request for their key. */
+  /** Holds during which a server answered another instance's query for their key. */
   get contended(): number {
     return this.#contendedHolds.size;
   }

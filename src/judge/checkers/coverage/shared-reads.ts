@@ -1,8 +1,7 @@
 /**
  * Finds contention for an optimistic lock, which keeps nobody out and instead refuses a write if
  * the value has changed since it was read. Two contenders that read the same value compete to
- * replace it. lock-coverage.ts counts such reads, since a run without contention has tested
- * nothing.
+ * replace it.
  */
 import type { EventOf } from '../../../model/event.ts';
 

@@ -2,7 +2,6 @@
  * Finds runs in which a slow machine has spoiled the test of a cut-off holder. The scenario cuts a
  * holder off from some of its servers, to see what its lock does about that. If the holder leaves
  * because its renewal also timed out on healthy servers, the run does not answer that question.
- * Each such hold is a "gap", which makes the run inconclusive.
  */
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -22,10 +21,7 @@ export class SpoiledRenewals {
     this.#run = run;
   }
 
-  /**
-   * Call it with the outcome of each renewal. `writer` is the holder, and `answers` has the reply
-   * of each server.
-   */
+  /** Call it with the outcome of each renewal. */
   answered({ type, writer, answers = [] }: Outcome): void {
     const { faults, servers } = this.#run;
     const faultyNodes = faults.all.flatMap((fault) => servers.hitBy(fault));
@@ -35,7 +31,6 @@ export class SpoiledRenewals {
     this.#silentServersByHolder.set(writer, type === 'ok' ? [] : silent);
   }
 
-  /** Call it when a holder has left the critical section. */
   closed({ contender, grant, enterAt, endAt, enterLine }: Hold, line: number): void {
     const { begin, faults, servers } = this.#run;
     const silent = this.#silentServersByHolder.get(contender) ?? [];

@@ -2,10 +2,6 @@
  * Finds holders that lost their lock and worked on, although no second holder entered. Others could
  * have entered, and only luck kept them out, so the check `coverage` does not let such a run pass.
  * The loss is called "unmet" because no rival met the holder.
- *
- * There is one function for locks whose grants are recorded, and one for programs that report only
- * their work. `before` is always the results of the other checks. A hold is one stay in the
- * critical section, and `certainAt` is the last moment at which its holder was provably inside.
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -44,7 +40,6 @@ const findingOf = (
 
 const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const { contender, key, grant, lossReported, endAt, certainAt, certainLine } = hold;
-  // Only a key that vanished while its lease was running.
   const loss = earlyLossOf(hold, run);
   if (!grant || !loss) return undefined;
   const hasLeftInTime = lossReported && endAt - loss.at <= TIME_TO_LEAVE;
@@ -113,10 +108,8 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
     return findingOf(hold, loss, text);
   }
   const grantedAt = leaseOf(hold, run)?.grantedAt ?? enterAt;
-  // `expired`: the server ended the lease. `lapsed`: a lease that only the lock knows had ended.
   const hasRunOut = loss.how === 'expired' || loss.how === 'lapsed';
   const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
-  // A pause of the holder's process excuses a lease that ran out.
   const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
   if (why !== undefined) return { ...findingOf(hold, loss, text), counts: false, why };
   return findingOf(
@@ -142,8 +135,8 @@ export const unmetLossesOfWork = (
 };
 
 /**
- * Whether the standstill (a time in which nobody could get the lock) lasted for most of the time in
- * which a rival could have entered beside the holder.
+ * Whether the standstill lasted for most of the time in which a rival could have entered beside the
+ * holder.
  */
 const isDuring = (loss: Finding, standstill: Finding): boolean => {
   const { from = 0, to = from } = loss;

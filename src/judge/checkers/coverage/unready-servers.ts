@@ -1,8 +1,8 @@
 /**
- * Finds holds (stays in the critical section) that the kill of a server did not test, on servers
- * whose protocol we do not know. The test probes such a server to see whether it is back, but it
- * also answers during an election, when it would grant the lock to nobody. If the holder leaves
- * before the election ends, no rival had a chance to get in.
+ * Finds holds that the kill of a server did not test, on servers whose protocol we do not know. The
+ * test probes such a server to see whether it is back, but it also answers during an election, when
+ * it would grant the lock to nobody. If the holder leaves before the election ends, no rival had a
+ * chance to get in.
  *
  * Only the clients show that the servers were ready: another contender is refused, or the lock is
  * granted again soon after its release.

@@ -1,13 +1,11 @@
 /**
- * Decides whether a run has really tested the lock of self-driven programs, which report only their
- * holds (stays in the critical section). If not, the check `coverage` makes the run inconclusive,
- * and reports the "gaps" that this rule returns.
+ * Decides whether a run has really tested the lock of self-driven programs.
  *
- * Without recorded attempts, contention between the copies (instances) has to be inferred:
- * - A copy took a key right after another had left it, so it had been waiting.
- * - A copy's request for a held key was recorded.
- * - A copy took a new job from a queue. A queue prefers released jobs to new ones, so it would have
- *   taken another copy's job if that had been free.
+ * Without recorded attempts, contention between the instances has to be inferred:
+ * - An instance took a key right after another had left it, so it had been waiting.
+ * - An instance's query for a held key was recorded.
+ * - An instance took a new job from a queue. A queue prefers released jobs to new ones, so it would
+ *   have taken another instance's job if that had been free.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -48,17 +46,12 @@ export class WorkCoverage implements CoverageRule {
   /** Contenders whose programs the test has not started yet. */
   readonly #unstarted = new Set<string>();
   readonly #seenKeys = new Set<string>();
-  /** Finds keys that passed promptly from one copy to another. */
   readonly #handovers = new Handovers();
-  /**
-   * Finds requests for a held key. Only for a service that is tested unchanged, which
-   * `begin.witness` marks.
-   */
+  /** Undefined unless the run tests a service. */
   readonly #serviceKeys: ServiceKeys | undefined;
-  /** Demands that a semaphore was full, and that a read-write lock had readers and writers. */
   readonly #contractUse: ContractUse;
   #finishedHoldCount = 0;
-  /** Holds during which another copy took new work. */
+  /** Holds during which another instance took new work. */
   #holdsBesideNewWork = 0;
 
   constructor(run: RunState) {
@@ -86,14 +79,13 @@ export class WorkCoverage implements CoverageRule {
     },
     change: (event) => this.#serviceKeys?.changed(event),
     fault: (event) => this.#fault(event),
-    // A gate is where the test holds a contender back before it starts its program.
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
       else this.#started(writer, at);
     },
   };
 
-  /** Each copy decides which key it locks. Otherwise a queue is taken to hand out the jobs. */
+  /** Each instance decides which key it locks. Otherwise a queue is taken to hand out the jobs. */
   get #copiesChooseKeys(): boolean {
     return this.#run.begin.lockPer === 'key';
   }
@@ -106,15 +98,15 @@ export class WorkCoverage implements CoverageRule {
   #opened(hold: Hold): void {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
-    // Where copies choose their keys, new work is no evidence.
+    // Where instances choose their keys, new work is no evidence.
     const isNew = !this.#copiesChooseKeys && !this.#seenKeys.has(hold.key);
     if (isNew) {
       this.#seenKeys.add(hold.key);
       this.#newWork.taken(hold);
     }
     // A fault needs evidence that the servers were granting locks. Besides a new job, that is the
-    // takeover of a job that another copy is still doing, or any grant where copies choose their
-    // keys.
+    // takeover of a job that another instance is still doing, or any grant where instances choose
+    // their keys.
     const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
     if (isNew || isTakeover || this.#copiesChooseKeys) {
       for (const fault of this.#faults) fault.tookNewWork(hold);
@@ -123,7 +115,7 @@ export class WorkCoverage implements CoverageRule {
 
   #closed(hold: Hold): void {
     for (const fault of this.#faults) {
-      // If the servers showed the hold's lease, the requests of rivals for its key are known too.
+      // If the servers showed the hold's lease, the queries of rivals for its key are known too.
       const showsRivals = this.#serviceKeys !== undefined && leaseOf(hold, this.#run) !== undefined;
       fault.closed(hold, this.#run.servers.enough, showsRivals);
     }
@@ -151,9 +143,9 @@ export class WorkCoverage implements CoverageRule {
   }
 
   /**
-   * A lower bound for the number of holds that another copy wanted. Each source sees only some of
-   * them: a queue shows no rival's request, and a copy that polls shows no prompt handover. One
-   * hold may be seen by several, so they are not added up.
+   * A lower bound for the number of holds that another instance wanted. Each source sees only some
+   * of them: a queue shows no rival's query, and an instance that polls shows no prompt handover.
+   * One hold may be seen by several, so they are not added up.
    */
   get #contendedHoldCount(): number {
     const besideNewWork = this.#copiesChooseKeys ? 0 : this.#holdsBesideNewWork;
@@ -180,7 +172,7 @@ export class WorkCoverage implements CoverageRule {
 
   outcomeOf(span: FaultSpan, before: readonly CheckResult[]): FaultOutcome {
     const fault = this.#faults.find((candidate) => candidate.fault === span);
-    // A rival's request has tested the fault if the held key refused it, or if the run found an
+    // A rival's query has tested the fault if the held key refused it, or if the run found an
     // overlap.
     fault?.weighRivals(
       (rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true,
@@ -191,8 +183,6 @@ export class WorkCoverage implements CoverageRule {
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
     if (this.#finishedHoldCount === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contendedHoldCount === 0) return [this.#uncontendedInWords()];
-    // A scenario may hold back the reply with a grant until its lease is over. The client must then
-    // have seen that reply, or have a timeout that rules it out.
     const lateGrant =
       this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [
@@ -204,7 +194,6 @@ export class WorkCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    // Holders that worked on without their lock, although no rival happened to enter.
     const losses = unmetLossesOfWork(this.#run, before);
     const what = this.#copiesChooseKeys
       ? 'holds that another instance waited for'

@@ -15,7 +15,7 @@ const application = (): HistoryBuilder =>
     application: { interval: 500 },
   });
 
-/** The class of the overlap, if these copies now enter one right after the other. */
+/** The class of the overlap, if these instances now enter one right after the other. */
 const classOfEntries = (story: HistoryBuilder, copies: readonly string[]): string => {
   for (const [index, copy] of copies.entries()) {
     story.line(`${copy}/1`, { type: 'enter', op: 10 + index, key: 'job' });

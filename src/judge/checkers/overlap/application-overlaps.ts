@@ -1,12 +1,9 @@
 /**
- * Classifies and excuses an overlap (two holders of one lock at once) in an application, whose lock
- * the test does not control. The mutual-exclusion check calls it. A hold is one stay in the
- * critical section, and a copy is one instance of the application.
+ * Classifies and excuses an overlap in an application, whose lock the test does not control.
  *
  * The main question is whether the earlier holder's lease can have ended (`overrun`), or was still
  * running (`split-brain`). If the test cannot watch the lease on the servers, it uses the length
- * that it measured before the run, `lock.session`. That is an estimate, and `lock.earliestExpiry`
- * is the shortest that the lease can be.
+ * that it measured before the run, `lock.session`.
  */
 
 import type { FaultSpan } from '../../../history/fault-spans.ts';
@@ -23,7 +20,7 @@ import { earliestGrantOf } from './earliest-grant.ts';
 import { classOfUnseen } from './inferred-class.ts';
 import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.ts';
 
-/** The faults that kept the holder's copy from renewing its lock at this moment. */
+/** The faults that kept the holder's instance from renewing its lock at this moment. */
 const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
   faultsHoldingUp(processOf(contender), run).filter(
     ({ kind, injectAt, healedAt }) =>
@@ -32,14 +29,14 @@ const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly Faul
 
 /**
  * The faults after which this hold may be relying on a lock that has ended. That applies if its
- * copy stayed at work through the fault, as a leader does, and it then has one lease to notice its
- * loss. A copy that left in time must ask for the lock again, so it has no such excuse.
+ * instance stayed at work through the fault, as a leader does, and it then has one lease to notice
+ * its loss. An instance that left in time must ask for the lock again, so it has no such excuse.
  */
 const faultsLeavingStale = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
   const { session } = run.lock;
   if (session === undefined) return [];
   const copy = processOf(contender);
-  // The copy stayed inside under the fault for long enough to miss a renewal.
+  // The instance stayed inside under the fault for long enough to miss a renewal.
   const workedThrough = ({ provedAt, healAt }: FaultSpan): boolean =>
     run.holds.all.some(
       (hold) =>
@@ -82,9 +79,9 @@ const followsLongWork = (
 
 /**
  * Whether the slow start of the application may explain the overlap. A job may have been locked
- * when it was queued, and have waited longer than its lease for a copy to start. That covers the
- * holds before `readyAt`, when all copies had started. If one of those has overlapped, it also
- * covers the backlog, for one more lease.
+ * when it was queued, and have waited longer than its lease for an instance to start. That covers
+ * the holds before `readyAt`, when all instances had started. If one of those has overlapped, it
+ * also covers the backlog, for one more lease.
  */
 export const isOfSlowStart = (
   later: Hold,
@@ -107,7 +104,6 @@ export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
   run.begin.foundLock?.tenure !== 'term' &&
   leaseOf(hold, run) !== undefined;
 
-/** `earlier` and `later` are the overlapping holds, in the order of their grants. */
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // The recorded changes of the key decide. Everything below is inferred from times.
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
@@ -117,7 +113,6 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
     return 'overrun';
   }
   if ([earlier, later].some((hold) => faultsLeavingStale(hold, run).length > 0)) return 'overrun';
-  // The general rule for a lock that no server shows goes by how long the holders were held up.
   const unseenClass = classOfUnseen(earlier, later, run);
   // Before the lock is blamed, ask whether the earlier lease was old enough to have ended anyway.
   // - A lease that is renewed may end after `earliestExpiry`. One experiment has shown a renewal,
@@ -138,8 +133,8 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
 };
 
 /**
- * Why an overrun does not count; undefined if it counts. Long work, and a fault that holds a copy
- * up, are no excuses, because they are what the scenario tests.
+ * Why an overrun does not count; undefined if it counts. Long work, and a fault that holds an
+ * instance up, are no excuses, because they are what the scenario tests.
  */
 export const excuseOfApplication = (
   earlier: Hold,
@@ -152,15 +147,14 @@ export const excuseOfApplication = (
   if (!late && isOfSlowStart(later, run)) {
     return 'a lease may have ended while the instances were starting';
   }
-  // If that hold is known, only the faults of its copy matter, from the start of its attempt (its
-  // turn) on.
+  // If that hold is known, only the faults of its instance matter, from the start of its turn on.
   const holdUps = late
     ? run.faults
         .disturbing(processOf(late.contender), 'links', run.turns.of(late).from, later.enterAt)
         .filter(({ kind }) => effectsOf(kind).stallsHolder)
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
-  // The test prolongs a hold if the work calls the test's HTTP endpoint. A lease that is not
-  // renewed may end meanwhile.
+  // The test prolongs a hold if the work calls the work address. A lease that is not renewed may
+  // end meanwhile.
   const canTestProlongHolds = begin.witness === 'work';
   const isKeptTooLong =
     canTestProlongHolds && !begin.longWork && !lock.renews && holdUps.length === 0;

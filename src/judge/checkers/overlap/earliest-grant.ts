@@ -2,9 +2,7 @@
  * Estimates how early a holder can have been granted its lock, if no server shows the grant. A
  * lease counts from the grant, and that may be much older than the moment at which the holder
  * entered the critical section. For example, the reply with the grant may have been held back by a
- * network fault. The classifiers of overlaps use this to decide whether a lease can have ended.
- *
- * A hold is one stay in the critical section, and a copy is one process of the program under test.
+ * network fault.
  */
 import type { FaultSpan } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -17,8 +15,8 @@ import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 
 /**
- * Whether this fault may have held back the grant of the hold. A copy may reconnect, or do other
- * work, before it uses a delayed grant. It is allowed as long for that as the fault lasted.
+ * Whether this fault may have held back the grant of the hold. An instance may reconnect, or do
+ * other work, before it uses a delayed grant. It is allowed as long for that as the fault lasted.
  */
 const mayHaveDelayedGrant = (
   { kind, injectAt, provedAt, healAt, healedAt }: FaultSpan,
@@ -26,7 +24,6 @@ const mayHaveDelayedGrant = (
   run: RunState,
 ): boolean => {
   if (!effectsOf(kind).stallsHolder) return false;
-  // The test begins to undo a fault at `healAt`, and has finished at `healedAt`.
   const faultLength = healAt - injectAt;
   if (hold.enterAt < healAt || hold.enterAt > healedAt + faultLength) return false;
   const copy = processOf(hold.contender);
@@ -34,8 +31,8 @@ const mayHaveDelayedGrant = (
     ({ contender, key, enterAt, endAt }) =>
       processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
   );
-  // A copy that already held the lock had no further grant on its way, unless one of its requests
-  // was still unanswered when the fault began.
+  // An instance that already held the lock had no further grant on its way, unless one of its
+  // queries was still unanswered when the fault began.
   return (
     !heldLockAtFault ||
     run.traffic.sentBy(copy, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
@@ -54,8 +51,7 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   // After a pause, a process gets as long again to enter, up to `BUSY_DELAY`.
   const precedesEntry = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
-  // If holds are calls to the test's own HTTP endpoint, a pause of the test (the `conductor`) also
-  // makes them begin late.
+  // If holds are calls to the work address, a pause of the conductor also makes them begin late.
   const isRecordedByTest = run.begin.witness === 'work';
   const pauses = [
     ...run.pauses.of(copy),

@@ -1,12 +1,11 @@
 /**
  * Decides whether a program that entered the critical section without a key on the servers once had
  * a lease. If so, it merely entered too late. If not, it never had the lock, which is a worse
- * failure. The classification of overlaps (two holders at once) depends on that.
+ * failure.
  *
  * Where the test watched the key, the record shows such an expired lease directly. Otherwise the
  * evidence is a free period: a whole lease in which nobody else had the lock, since the program
- * began to acquire it (`keylessSince`, which is set only for a holder that entered without a
- * running lease). A hold is one stay in the critical section, and a grant is a successful acquire.
+ * began to acquire it (`keylessSince`).
  */
 
 import { leaseOf } from '../../../history/held-key.ts';
@@ -44,8 +43,6 @@ export const mayHaveHadLease = (hold: Hold, run: RunState): boolean =>
  * ran out.
  */
 const expiredGrantOf = (hold: Hold, run: RunState): Nanos | undefined => {
-  // `entry` is the holder's key as a server stored it, from `entry.from` to `entry.to`. `expired`:
-  // the server ended it. `lapsed`: a lease that only the lock knows had ended.
   const { how, entry } = lossOf(hold, run) ?? {};
   if (!entry || (how !== 'expired' && how !== 'lapsed')) return undefined;
   // A place in a queue is a grant only once it is the first. This one never was, if an older entry

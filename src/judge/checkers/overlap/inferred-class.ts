@@ -1,13 +1,7 @@
 /**
- * Classifies an overlap (two holders of one lock at once) if the history does not show the lock's
- * grants on the servers. The class is inferred from how long faults and pauses held the holders up:
- * - `overrun`: the earlier holder's lease had ended, and it was still working.
- * - `split-brain`: both leases must have been running, so the lock itself failed.
- * - `undetermined`: the history allows both readings.
- *
- * `earlier` and `later` are the two holds (stays in the critical section), and a copy is a process.
- * A fault is injected by the test, while a pause is any time in which a process was seen not to
- * run. `renewalInterval` is a third of a lease: a longer delay can cost a renewal.
+ * Classifies an overlap if the history does not show the lock's grants on the servers. The class is
+ * inferred from how long faults and pauses held the holders up. A delay of more than
+ * `renewalInterval`, a third of a lease, can cost a renewal.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
@@ -21,7 +15,6 @@ import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tole
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';
 import { earliestGrantOf } from './earliest-grant.ts';
 
-/** For a program that takes its lock by itself, and reports only when it enters and leaves. */
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
   const earlierCopy = processOf(earlier.contender);
@@ -80,8 +73,6 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
  * or worked for long without renewing it.
  */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
-  // `timeout` is the lease as it was measured before the run. It is an estimate, and
-  // `earliestExpiry` is the shortest that the lease can be.
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
   const earlierCopy = processOf(earlier.contender);
   const betweenEntries = [earlier.enterAt, later.enterAt] as const;

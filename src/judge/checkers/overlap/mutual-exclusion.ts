@@ -1,6 +1,6 @@
 /**
- * The check `mutual-exclusion`: two holds (stays in the critical section) of one key must not
- * overlap, unless the lock's contract allows it, as a semaphore's does.
+ * The check `mutual-exclusion`: two holds of one key must not overlap, unless the lock's contract
+ * allows it, as a semaphore's does.
  *
  * The order of the lines in the history proves an overlap without any clock: c2's `enter` stands
  * between c1's `enter` and `exit`. Times only decide its class, such as `overrun` (see
@@ -20,6 +20,7 @@ import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
 import { endedWithConnection } from '../coverage/ended-with-connection.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 import type { OverlapFinding } from '../hold-findings.ts';
 import { metFault } from '../hold-ups.ts';
 import { absorptionOf } from '../safety/safeguards.ts';
@@ -35,8 +36,6 @@ import {
 } from './overlapping-holds.ts';
 import { excuseOfOverrun } from './overrun-excuses.ts';
 import { isLongEnough, isWitnessed } from './service-overlaps.ts';
-
-const FINDINGS_KEPT = 100;
 
 /** The findings to report for one kind and key: the first hundred, and the longest. */
 interface ReportedOverlaps {
@@ -81,7 +80,7 @@ export class MutualExclusion implements Checker {
 
   readonly on: Handlers = { clock: ({ at }) => this.#clockMoves.push(at) };
 
-  /** A crowd is a semaphore with too many holders. One pair of them is judged for all. */
+  /** One pair of the holders is judged for the whole crowd. */
   #judgeCrowd(crowd: Crowd): void {
     const pair = decidingPair(crowd, (candidate) => this.#kindOf(candidate));
     if (pair) this.#judge(pair, crowd);
@@ -95,18 +94,14 @@ export class MutualExclusion implements Checker {
     // The holds of a service may be read from its log, where a late line can feign an overlap. Such
     // pairs are dropped.
     if (!isWitnessed(pair, this.#run)) return;
-    // `inside` entered first, but `earlier` was granted the lock first. They differ if a holder was
-    // delayed between its grant and its entry.
     const { inside, entering } = pair;
     const [earlier, later] = inGrantOrder(inside, entering, this.#run);
     const kind = this.#kindOf(pair);
     const certain = kind !== 'indeterminate';
     const from = entering.enterAt;
-    // `certainAt` is the last moment at which a holder was provably inside.
     const to = Math.max(from, Math.min(inside.certainAt, entering.certainAt));
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinishedHoldOf(holds);
-    // In words, if an idempotency key or a fencing token made the overlap harmless.
     const absorption = absorptionOf(holds, this.#run);
     const repeat = kind === 'split-brain' ? this.#repeatInWords(pair) : undefined;
     const excuse =
@@ -153,7 +148,7 @@ export class MutualExclusion implements Checker {
     }));
   }
 
-  /** In words, if the two holders may have had two copies of one job, each with its own lock. */
+  /** The excuse, if the two holders may have had two copies of one job, each with its own lock. */
   #repeatInWords({ inside, entering }: HoldPair): string | undefined {
     const resent = resentRequestBefore(inside.enterAt, entering.enterAt, this.#run);
     return resent && resentInWords(resent);
@@ -172,7 +167,7 @@ export class MutualExclusion implements Checker {
     return this.#clockMoves.some((at) => at >= since && at - SAMPLING_DELAY <= until);
   }
 
-  /** In words, if a busy machine had made a brief fault long enough to end the lease. */
+  /** The excuse, if a busy machine had made a brief fault long enough to end the lease. */
   #overlongFaultAt(at: Nanos): string | undefined {
     const { faults, lock } = this.#run;
     return faults.all.map((fault) => overlongInWords(fault, lock.timeout ?? 0, at)).find(Boolean);
@@ -183,10 +178,6 @@ export class MutualExclusion implements Checker {
     return isCertain ? this.#classOf(pair) : 'indeterminate';
   }
 
-  /**
-   * Each kind of evidence has its own classifier: recorded grants, a lock that no server shows, or
-   * programs that report only their holds.
-   */
   #classOf({ inside, entering }: HoldPair): OverlapClass {
     return CLASSIFIERS[this.#run.lock.evidence](
       ...inGrantOrder(inside, entering, this.#run),
@@ -212,7 +203,7 @@ export class MutualExclusion implements Checker {
     if (kind === 'indeterminate' && holds.some(hasDied)) {
       return this.#unfinishedHoldOf(holds) !== undefined;
     }
-    // So is the end of a process that a broken connection has ended.
+    // The end of a process that exits when its connection breaks is recorded late too.
     if (kind === 'indeterminate' && this.#hasEndedWithConnection(holds)) return false;
     // The end of an instance that exits at SIGTERM is recorded late too.
     if (
@@ -259,8 +250,6 @@ export class MutualExclusion implements Checker {
 
   /** Why it is not certain that both were inside at once. */
   #excuseOfIndeterminate(holds: readonly [Hold, Hold]): string {
-    // Only a service has a witness, which is the source of its holds: its log, for example, or its
-    // calls to the test's HTTP endpoint (`work`).
     const { witness } = this.#run.begin;
     const isSelfDriven = this.#run.lock.evidence === 'self-driven';
     const unfinished = this.#unfinishedHoldOf(holds);
@@ -293,9 +282,9 @@ export class MutualExclusion implements Checker {
     const reported = this.#reported.get(name) ?? { first: [], longest: undefined };
     this.#reported.set(name, reported);
     const isLongest = !reported.longest || length > lengthOf(reported.longest);
-    if (reported.first.length >= FINDINGS_KEPT && !isLongest) return;
+    if (reported.first.length >= MOST_FINDINGS && !isLongest) return;
     const finding = describe();
-    if (reported.first.length < FINDINGS_KEPT) reported.first.push(finding);
+    if (reported.first.length < MOST_FINDINGS) reported.first.push(finding);
     if (isLongest) reported.longest = finding;
   }
 

@@ -1,11 +1,9 @@
 /**
- * A second implementation of the rules that find and classify overlaps (two holders of one lock at
- * once). A property test compares the real checker with it on random histories. It is slow and
- * simple: each question searches all lines again. It shares no code with the checker, so that it
- * does not share its mistakes.
+ * A second implementation of the rules that find and classify overlaps. A property test compares
+ * the real checker with it on random histories. It is slow and simple: each question searches all
+ * lines again. It shares no code with the checker, so that it does not share its mistakes.
  *
- * An operation has an `invoke` line and an outcome: `ok`, `fail`, or `info` if unknown. A grant is
- * represented by the `ok` line of its acquire. A hold lasts from `enter` to `exit` or death.
+ * A grant is represented by the `ok` line of its acquire.
  */
 import type { EventOf, HistoryEvent, Outcome } from '../../../model/event.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
@@ -38,7 +36,6 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
   for (const [index, event] of events.entries()) {
     lines.set(event.type, [...(lines.get(event.type) ?? []), { ...event, line: index + 1 }]);
   }
-  /** All lines of this type that fit the filter. */
   const all = <T extends HistoryEvent['type']>(
     type: T,
     fits: (event: Numbered<T>) => boolean = () => true,
@@ -194,7 +191,7 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
 
   /**
    * When the lock decided to grant, and when that lease ended. A pause of the process makes both
-   * uncertain, and `early` then chooses the earliest reading.
+   * uncertain, and `early` then chooses the earliest times.
    */
   const decided = (
     ok: Numbered<'ok'>,
@@ -280,8 +277,8 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     );
     if (!earlier || !later) return ttl === undefined ? 'split-brain' : 'undetermined';
     const secondIn = Math.max(one.enter.at, other.enter.at);
-    // Try all four readings: the grants as early or as late as possible, and the earlier lease as
-    // short or as long as possible. The class is known only if they agree.
+    // Try all four combinations: the grants as early or as late as possible, and the earlier lease
+    // as short or as long as possible. The class is known only if they agree.
     const classes = [0, 1, 2, 3].map((bits): OverlapClass => {
       const first = decided(earlier, bits < 2);
       const second = decided(later, bits < 2);

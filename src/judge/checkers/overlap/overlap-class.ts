@@ -1,15 +1,8 @@
 /**
- * Classifies an overlap of two holds (stays in the critical section). The class says who failed,
- * and the first of these that applies to either holder is chosen:
- * 1. `undetermined`: the history allows several of the classes below.
- * 2. `expired-grant`: a lease was already over when the lock reported it as granted.
- * 3. `overrun`: the earlier lease had ended, and its holder was still working.
- * 4. `chained`: another contender had released or extended a holder's key (a "theft").
- * 5. `split-brain`: both leases were running, so the lock itself failed.
+ * Classifies an overlap. The first of these classes that applies to either holder is chosen:
+ * `undetermined`, `expired-grant`, `overrun`, `chained` and `split-brain`.
  *
- * This file handles locks whose grants (successful acquires) are recorded. A grant's attempt began
- * at `invokeLine` of the history and succeeded at `okLine` and `okAt`. Its `token` is the value of
- * its key. `CLASSIFIERS` passes the others on.
+ * This file handles locks whose grants are recorded. `CLASSIFIERS` passes other locks on.
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
@@ -50,8 +43,8 @@ import { classOfService } from './service-overlaps.ts';
  * Sorts two holds by the lines of their grants, or by their `enter` lines if they have no grant.
  */
 export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [Hold, Hold] => {
-  // A program that entered only after its lease had expired was granted the lock first. One that
-  // never had a lease is the intruder, however long it had waited. `leaseBefore` finds such an
+  // A program that entered only after its lease had expired was granted the lock first. A program
+  // that never had a lease is the intruder, however long it had waited. `leaseBefore` finds such an
   // expired lease, and the position 0 sorts its holder first.
   const position = (hold: Hold): number =>
     leaseBefore(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0;
@@ -124,16 +117,12 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
     : 'undetermined';
 };
 
-/** For programs that run by themselves, and report only when they enter and leave. */
 const classWithoutAttempts: Classifier = (earlier, later, run) => {
   if (run.begin.application) return classOfApplication(earlier, later, run);
-  // Only a service that is tested unchanged has a witness, such as its log, from which its holds
-  // are read.
   if (run.begin.witness) return classOfService(earlier, later, run);
   return classOfSelfDriven(earlier, later, run);
 };
 
-/** The classifier for each kind of evidence that a history can have about its lock. */
 export const CLASSIFIERS: Readonly<Record<HoldSource, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
@@ -153,7 +142,7 @@ export const isOneKey = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   (lossOf(hold, run)?.at ?? NEVER) > later.okAt &&
   grantingNodes(earlier).some((node) => grantingNodes(later).includes(node));
 
-/** A grant, with one possible reading of when the lock decided it and when its lease ended. */
+/** A grant, with one assumption about when the lock decided it and when its lease ended. */
 interface DecidedGrant extends GrantDecision {
   readonly grant: Grant;
 }
@@ -169,7 +158,7 @@ interface LeaseCourse {
   readonly endedAt: Nanos;
 }
 
-/** The class under one reading of the two grants, and one course of the earlier lease. */
+/** The class under one assumption about the two grants, and one course of the earlier lease. */
 const classAsDecided = (
   decided: readonly [earlier: DecidedGrant, later: DecidedGrant],
   { extensions, aliveAt, endedAt }: LeaseCourse,
@@ -190,7 +179,6 @@ const classAsDecided = (
  * failed.
  */
 const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState): Nanos => {
-  // `hiddenLease` is the lease in the key's value, which the server does not enforce.
   const { hiddenLease = NEVER, session } = run.lock;
   const closedAt = connectionEndOf(earlier, later, run);
   if (closedAt !== undefined) return Math.min(closedAt, later.okAt);
@@ -234,7 +222,7 @@ export const connectionEndOf = (earlier: Grant, later: Grant, run: RunState): Na
   ) {
     return undefined;
   }
-  // The test's proxy (`PROXY`) records a closed connection late, and later still if it was paused.
+  // The proxy records a closed connection late, and later still if it was paused.
   const until =
     later.okAt +
     RECORDING_LAG +

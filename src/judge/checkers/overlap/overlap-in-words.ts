@@ -1,7 +1,6 @@
 /**
- * Words the findings of the mutual-exclusion check. An overlap is two holders of one lock at once,
- * and its kind says how that came about. For example: "c1 and c2 were both inside orders for 2 s:
- * the earlier lease had ended."
+ * Words the findings of the mutual-exclusion check. For example: "c1 and c2 were both inside orders
+ * for 2 s: the earlier lease had ended."
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -30,9 +29,8 @@ const WITHOUT_LEASE: Readonly<Partial<Record<OverlapKind | 'unfinished', string>
 };
 
 /**
- * The explanation after the colon. A hold is one stay in the critical section, and its `grant` is
- * the acquire before it. Undefined if a `split-brain` has no recorded grants, so that nothing is
- * known about the leases.
+ * The explanation after the colon. Undefined if a `split-brain` has no recorded grants, so that
+ * nothing is known about the leases.
  */
 const meaningOf = (
   kind: OverlapKind | 'unfinished',
@@ -45,7 +43,6 @@ const meaningOf = (
   }
   if (kind === 'split-brain') {
     if (!earlier.grant && !later.grant) return undefined;
-    // `keylessSince` is set for a holder that entered without a running lease.
     const intruder = holds.find(({ keylessSince }) => keylessSince !== undefined);
     if (intruder) return `${intruder.contender} had no key of its own`;
   }
@@ -53,7 +50,6 @@ const meaningOf = (
   return (hasNoLease ? WITHOUT_LEASE[kind] : undefined) ?? MEANING[kind];
 };
 
-/** The sentence about two holds that overlapped between `from` and `to`. */
 export const pairInWords = (
   kind: OverlapKind | 'unfinished',
   earlier: Hold,
@@ -76,10 +72,6 @@ export const forSpan = (from: Nanos, to: Nanos): string =>
 const nameOf = ({ contender, shared }: Hold, hasReader = false): string =>
   hasReader ? `${contender} (${shared ? 'reading' : 'writing'})` : contender;
 
-/**
- * The sentence about a holder that entered a semaphore whose permits were all taken. The crowd has
- * one pair for each holder that was already inside.
- */
 export const crowdInWords = ({ permits, pairs }: Crowd, { key, contender }: Hold): string =>
   `${contender} entered ${keyInProse(key)} while ${list(pairs.map(({ inside }) => inside.contender))} were inside, and it has ${permits} permits.`;
 

@@ -1,10 +1,9 @@
 /**
- * Finds the holds (stays in the critical section) of one key that overlap although the lock's
- * contract forbids it. For a mutex that is any two holds. For a read-write lock one of them must be
- * a writer, and a semaphore must have more holders than permits.
+ * Finds the holds of one key that overlap although the lock's contract forbids it. For a mutex that
+ * is any two holds. For a read-write lock one of them must be a writer, and a semaphore must have
+ * more holders than permits.
  *
- * Only the order of the lines in the history is used, and no clock. mutual-exclusion.ts then judges
- * each overlap.
+ * Only the order of the lines in the history is used, and no clock.
  */
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Hold } from '../../../history/holds.ts';
@@ -37,8 +36,6 @@ export function* overlapsAmong(
 ): Generator<HoldPair | Crowd> {
   const openByKey = new Map<string, Hold[]>();
   for (const entering of holds) {
-    // The holds of this key that were still running when this one began. `open`: the hold never
-    // ended.
     const stillInside =
       openByKey
         .get(entering.key)
@@ -59,22 +56,16 @@ export function* overlapsAmong(
   }
 }
 
-/** How an overlap came about. `KINDS_BY_HARM` explains the values. */
+/** `indeterminate` means that it is not certain that the holds overlapped at all. */
 export type OverlapKind = OverlapClass | 'indeterminate';
 
 /** From the kind that says least against the lock to the kind that says most. */
 const KINDS_BY_HARM: readonly OverlapKind[] = [
-  // It is not certain that the holds overlapped at all.
   'indeterminate',
-  // The earlier holder worked on after its lease had ended.
   'overrun',
-  // A lease was already over when the lock reported it as granted.
   'expired-grant',
-  // The holds overlapped, and the history does not show why.
   'undetermined',
-  // Another contender had released or extended a holder's key.
   'chained',
-  // Both leases were running.
   'split-brain',
 ];
 

@@ -1,12 +1,10 @@
 /**
  * Decides whether an overrun is the doing of the test or of the machine, and so proves nothing
- * against the lock. In an overrun, a holder is still in the critical section after its lease has
- * ended, and a second holder enters. For example, it is excused if a busy machine did not run the
- * holder's process for as long as the holder was late.
+ * against the lock. For example, it is excused if a busy machine did not run the holder's process
+ * for as long as the holder was late.
  *
  * Each excuse needs evidence in the history, and covers only a limited time. The functions return
- * it as a phrase for the report, or undefined if it does not apply. A hold is one stay in the
- * critical section, and its `grant` is the successful acquire before it.
+ * it as a phrase for the report, or undefined if it does not apply.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -42,8 +40,6 @@ interface Overrun {
 export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const overlong = overlongFaultExcuse(earlier, later.enterAt, run);
   if (overlong !== undefined) return overlong;
-  // A user's application has its own rules, and so has a service whose holds are read from a
-  // `witness` such as its log.
   if (run.begin.application) return excuseOfApplication(earlier, later, run);
   if (run.begin.witness) return excuseOfService(earlier, later, run);
   // A fault that held the holder up is what the scenario tests. For a program that runs by itself,
@@ -76,7 +72,6 @@ const overlongFaultExcuse = (
 ): string | undefined => {
   const { timeout } = lock;
   if (timeout === undefined) return undefined;
-  // The faults of the holder and its network links, since it asked for the lock.
   const during = faults.disturbing(contender, 'links', grant?.invokedAt ?? keylessSince ?? enterAt);
   return during.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
 };
@@ -152,8 +147,7 @@ const detentionExcuse = (
 ): string | undefined => {
   const { lease, session = NEVER } = run.lock;
   // Some scenarios keep a holder inside on purpose, to see whether it leaves by itself when it
-  // cannot reach its servers. They expect the built-in lock (the `reference`) to fail, and mark
-  // that as avoidable.
+  // cannot reach its servers. They expect the reference lock to fail, and mark that as avoidable.
   const reference = run.begin.reference?.expectation;
   const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;

@@ -1,11 +1,7 @@
 /**
- * Judges an overlap (two holders of one lock at once) in a service, for the mutual-exclusion check.
- *
- * A service does not report its holds (stays in the critical section) to the test. They are read
- * from a "witness": its calls to the test's work address (an HTTP endpoint that stands for the
- * work), an events file, its log, or its requests to Redis. Those lines may be late, so times
- * decide whether two holds really overlapped. The recorded changes of the key then decide why. A
- * copy is one instance of the service.
+ * Judges an overlap in a service, whose holds are read from a witness. The witness's lines may be
+ * late, so times decide whether two holds really overlapped. The recorded changes of the key then
+ * decide why.
  */
 import { longestOf } from '../../../history/fault-spans.ts';
 import { leaseOf } from '../../../history/held-key.ts';
@@ -38,7 +34,7 @@ const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELA
 /**
  * Whether two holds that overlap in the history must be judged at all. A hold without a known end
  * usually lacks only a release that could not be sent, and a very short overlap comes from a late
- * line. Both are ignored, unless the test held the copy up in order to see that overlap.
+ * line. Both are ignored, unless the test held the instance up in order to see that overlap.
  */
 export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
@@ -60,7 +56,6 @@ export const isLongEnough = (
   { begin: { witness } }: RunState,
 ): boolean => {
   const tolerance = witness && TOLERANCES[witness];
-  // `certainLine` and `certainAt` are the last proof that a holder was inside.
   if (inside.certainLine <= entering.enterLine) return false;
   return (
     tolerance === undefined ||
@@ -82,7 +77,8 @@ export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefi
 };
 
 /**
- * `overrun` if a lease had ended, `chained` if another copy removed a key, and else `split-brain`.
+ * `overrun` if a lease had ended, `chained` if another instance removed a key, and else
+ * `split-brain`.
  */
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // If the servers showed neither lease, the class can only be inferred from times.
@@ -90,8 +86,7 @@ export const classOfService = (earlier: Hold, later: Hold, run: RunState): Overl
   if (lateHoldOf([earlier, later], run)) return 'overrun';
   const isStolen = (hold: Hold): boolean => {
     const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
-    // `entry` is the key as a server stored it. If it is unknown who removed it, its owner is
-    // assumed.
+    // If it is unknown who removed the entry, its owner is assumed.
     const removedBy = entry?.ended?.by ?? entry?.owner;
     return how === 'removed' && removedBy !== entry?.owner && at <= later.enterAt;
   };
@@ -99,8 +94,8 @@ export const classOfService = (earlier: Hold, later: Hold, run: RunState): Overl
 };
 
 /**
- * Why it is not the service's doing that a hold outlasted its lease: the test kept its copy inside,
- * or the machine did not run it. Undefined if no pause explains it.
+ * Why it is not the service's doing that a hold outlasted its lease: the test kept its instance
+ * inside, or the machine did not run it. Undefined if no pause explains it.
  */
 export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefined => {
   const lease = leaseOf(hold, run);
@@ -120,8 +115,8 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
 };
 
 /**
- * Why an overrun (work past the end of the lease) does not count; undefined if it counts. A fault
- * that held the holder up is no excuse, because it is what the scenario tests.
+ * Why an overrun does not count; undefined if it counts. A fault that held the holder up is no
+ * excuse, because it is what the scenario tests.
  */
 export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const late = lateHoldOf([earlier, later], run);

@@ -3,8 +3,6 @@
  * lease was never interrupted. For example, c1's lease expires, c2 holds the lock for a while, and
  * then c1's extension succeeds. c1 believes that it had the lock throughout, although c2 may have
  * changed the data.
- *
- * A grant is a successful acquire, and a hold is the stay in the critical section that follows.
  */
 
 import { grantingNodes } from '../../../history/grant.ts';
@@ -97,8 +95,7 @@ export class ContinuityCheck implements Checker {
    * its key on some servers, but cannot rightly extend a key that none has.
    */
   #absenceOf({ hold }: Grant): Interruption | undefined {
-    // A snapshot is one reading of the key from all servers. An empty one counts only if the holder
-    // is known to have lost its key by then.
+    // An empty reading counts only if the holder is known to have lost its key by then.
     const empty = hold?.snapshots.find(isEmpty);
     if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
     return {
@@ -122,7 +119,6 @@ export class ContinuityCheck implements Checker {
     ) {
       return;
     }
-    // The line that began this extension.
     const invoked = holds.endedOperation;
     // The line after which the extension certainly began. If a program only reports its renewals,
     // that is its previous report, since it may be stopped between a valid renewal and its report.

@@ -1,8 +1,7 @@
 /**
- * The check `fencing`. A fencing token is a number that the lock hands out with each grant
- * (successful acquire), so that a resource can refuse the writes of an outdated holder. That works
- * only if tokens never repeat, and if an attempt that begins after a grant gets a higher token than
- * that grant. "Before" and "after" are decided by the order of the lines in the run's history.
+ * The check `fencing`: tokens must never repeat, and an attempt that begins after a grant must get
+ * a higher token than that grant. "Before" and "after" are decided by the order of the lines in the
+ * run's history.
  */
 import type { Grant } from '../../../history/holds.ts';
 import { plural } from '../../../model/phrases.ts';

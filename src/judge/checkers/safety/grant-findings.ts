@@ -1,17 +1,15 @@
 /**
- * Collects the findings of the checks `fencing` and `release`, which are about grants (successful
- * acquires). It keeps the first hundred. A finding that may have caused an overlap (two holders at
- * once) is marked with `ofOverlap`, so that the verdict treats the two as one failure.
+ * Collects the findings of the checks `fencing` and `release`, which are about grants. It keeps the
+ * first hundred. A finding that may have caused an overlap is marked with `ofOverlap`, so that the
+ * verdict treats the two as one failure.
  */
 import type { Grant } from '../../../history/holds.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
-
-const FINDINGS_KEPT = 100;
+import { MOST_FINDINGS } from '../first-findings.ts';
 
 interface GrantFinding {
   readonly finding: Finding;
-  /** The grants that the finding is about. */
   readonly grants: readonly Grant[];
   readonly happenedAt: Nanos;
 }
@@ -20,13 +18,10 @@ export class GrantFindings {
   readonly #findings: GrantFinding[] = [];
 
   add(finding: GrantFinding): void {
-    if (this.#findings.length < FINDINGS_KEPT) this.#findings.push(finding);
+    if (this.#findings.length < MOST_FINDINGS) this.#findings.push(finding);
   }
 
-  /**
-   * The findings with their marks. `before` has the results of the earlier checks, and so the
-   * overlaps. An event after the start of an overlap cannot have caused it.
-   */
+  /** An event after the start of an overlap cannot have caused it. */
   all(before: readonly CheckResult[]): readonly Finding[] {
     const overlaps = before.flatMap(({ name, findings }) =>
       name === 'mutual-exclusion' ? findings : [],

@@ -14,9 +14,8 @@ import { list, plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
-
-const CROWDS_KEPT = 100;
 
 export class Headcount implements Checker {
   readonly name = 'ledger';
@@ -44,15 +43,14 @@ export class Headcount implements Checker {
    */
   #countUsers({ key, value = '' }: EventOf<'ok'>, line: number): void {
     const names = value.split(' ');
-    // The line at which this read was sent. A hold (a stay in the critical section) must have
-    // lasted for the whole read.
+    // A hold must have lasted for the whole read.
     const sentLine = this.#run.holds.endedOperation?.line ?? line;
     const users = this.#run.holds
       .open(key)
       .filter((hold) => hold.enterLine < sentLine && names.includes(holderIncarnation(hold)));
     this.#readCount += 1;
     if (users.length <= this.#permits) this.#mostUsers = Math.max(this.#mostUsers, users.length);
-    else if (this.#crowds.length < CROWDS_KEPT) this.#crowds.push({ key, users, line });
+    else if (this.#crowds.length < MOST_FINDINGS) this.#crowds.push({ key, users, line });
   }
 
   conclude(_: Nanos, before: readonly CheckResult[]) {

@@ -1,7 +1,7 @@
 /**
- * The check `ledger`: the lock must protect real data. The ledger is the test's own data, which
- * each holder reads and then overwrites with a unique value during its hold (its stay in the
- * critical section). The check fails if an acknowledged update is lost.
+ * The check `ledger`: the lock must protect real data. During its hold, each holder reads the
+ * ledger and then overwrites it with a unique value. The check fails if an acknowledged update is
+ * lost.
  *
  * For example, c1 and c2 both read A. c1 writes B, and c2 then writes C. c2's write is based on A
  * but replaces B, so it is stale, and the update B is lost.
@@ -23,7 +23,6 @@ import { TornReads } from './torn-reads.ts';
 const NO_HOLD: readonly [number, number] = [0, 0];
 
 interface Write {
-  /** The writer's process. A restart makes a new incarnation. */
   readonly writerIncarnation: string;
   readonly contender: string;
   readonly key: string;
@@ -60,7 +59,7 @@ interface Write {
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
   readonly #holds: Holds;
-  /** The ledger checks fencing tokens, and refuses the requests of an outdated holder. */
+  /** The ledger checks fencing tokens, and refuses the queries of an outdated holder. */
   readonly #fenced: boolean;
   /**
    * Set if the data is in the lock's own database. With `commit`, the lock and the writes are one
@@ -80,7 +79,6 @@ export class LedgerCheck implements Checker {
   #unsettled: Write[] = [];
   /** Stale writes that wait until the write they replaced is settled, by its value. */
   readonly #waitingStaleWrites = new Map<string, Write[]>();
-  /** Finds readers of a read-write lock whose data changed during their hold. */
   readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
   readonly #counts = {
@@ -88,7 +86,7 @@ export class LedgerCheck implements Checker {
     lost: 0,
     /** Updates that the ledger itself lost, which is not the lock's doing. */
     forgotten: 0,
-    /** Requests that the ledger refused because of an old fencing token. */
+    /** Queries that the ledger refused because of an old fencing token. */
     fencedOff: 0,
     /** Writes that the database refused with their transaction. */
     rolledBack: 0,
@@ -121,7 +119,6 @@ export class LedgerCheck implements Checker {
     'fail write': () => this.#writeFailed(this.#answeredWrite()),
     // A contender whose read was rejected does not write.
     'fail read': () => this.#countRejection(),
-    // The outcome of the write is unknown.
     'info write': () => this.#settle((write) => write === this.#answeredWrite()),
     death: (event) =>
       this.#settle(({ writerIncarnation }) => writerIncarnation === endedIncarnation(event)),
@@ -173,7 +170,7 @@ export class LedgerCheck implements Checker {
 
   /**
    * Counts a refused read or write. Only a resource that checks fencing tokens, or one that commits
-   * with the lock, rejects stale requests. Failures of other resources mean nothing.
+   * with the lock, rejects stale queries. Failures of other resources mean nothing.
    */
   #countRejection(): void {
     if (this.#fenced) this.#counts.fencedOff += 1;
@@ -213,7 +210,7 @@ export class LedgerCheck implements Checker {
 
   #settleWrite(write: Write, hold: Hold | undefined): void {
     // If the holder is a separate program, the test writes on its behalf, and the program may have
-    // left by then. `certainLine` is the last line that proves that it was inside.
+    // left by then.
     const isCertain =
       write.okLine !== undefined &&
       (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
@@ -372,7 +369,6 @@ export class LedgerCheck implements Checker {
   }
 }
 
-/** Records the end of the writer's hold. */
 const recordHoldEnd = (write: Write, { enterLine, certainLine }: Hold): void => {
   write.duringHold = false;
   write.holdLines = [enterLine, certainLine];

@@ -1,14 +1,13 @@
 /**
  * The check `once-per`, for a lock that guards scheduled work: the work of each key must be done
- * exactly once in each period, such as once a minute, however many copies (instances) of the
- * scheduler run. It finds periods with two jobs, and periods with none.
+ * exactly once in each period, such as once a minute, however many instances of the scheduler run.
+ * It finds periods with two jobs, and periods with none.
  *
- * A job is a hold (a stay in the critical section). It counts once it has finished, and belongs to
- * the period in which it began. Because a job may have been delayed, it can often belong to several
- * periods, and the check assumes the reading that is kindest to the lock.
+ * A job is a hold. It counts once it has finished, and belongs to the period in which it began.
+ * Because a job may have been delayed, it can often belong to several periods, and the check
+ * chooses the period that is kindest to the lock.
  *
- * If `begin.application` is set, the scheduler is a user's application, whose jobs may wait in a
- * queue for any time.
+ * The jobs of an application may wait in a queue for any time.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -23,6 +22,7 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker, Handlers } from '../checker.ts';
+import { MOST_FINDINGS } from '../first-findings.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import {
   caughtUpPeriodsOf,
@@ -30,8 +30,6 @@ import {
   firstPeriodOfSlowBacklog,
   openingJobsOf,
 } from './catch-up.ts';
-
-const FINDINGS_KEPT = 100;
 
 /** A hold, and the numbers of the first and the last period that it may belong to. */
 interface Job {
@@ -110,13 +108,11 @@ export class OncePer implements Checker {
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
     const copy = processOf(contender);
-    // A fault of the copy or of its network links acted between the start of the period and the
-    // job.
     const wasHeldUp = faultsHoldingUp(copy, this.#run).some(
       ({ injectAt, healedAt }) => injectAt < since && healedAt > start,
     );
-    // A program that takes the lock by itself (`begin.work`) loads code between its first grant and
-    // its first job. The evidence is a request just before the period began.
+    // A self-driven program loads code between its first grant and its first job. The evidence is a
+    // query just before the period began.
     const isCold =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
@@ -138,7 +134,7 @@ export class OncePer implements Checker {
 
   /**
    * The periods with several jobs. Each job takes the first free period that it may belong to, so
-   * two share a period only if no other reading is possible.
+   * two share a period only if that cannot be avoided.
    */
   #repeatFindings(finishedJobs: readonly Job[]): Finding[] {
     const byPeriod = new Map<string, Hold[]>();
@@ -195,27 +191,28 @@ export class OncePer implements Checker {
   }
 
   /**
-   * Periods in which no job began, although a copy could have done it. That excludes a period in
-   * which a job was still at work, and one that a fault, a death or a pause may have cost its turn.
+   * Periods in which no job began, although an instance could have done it. That excludes a period
+   * in which a job was still at work, and one that a fault, a death or a pause may have cost its
+   * turn.
    */
   #skippedFindings(jobs: readonly Job[]): Finding[] {
     const [first] = jobs;
     // The job of an application may still be waiting in a queue. A lock that stays blocked fails
     // the recovery.
     if (!first || this.#run.begin.application) return [];
-    // Only a later job or attempt shows that the copies were still running.
+    // Only a later job or attempt shows that the instances were still running.
     const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
     const findings: Finding[] = [];
     for (
       let period = first.latest + 1;
-      period < last && findings.length < FINDINGS_KEPT;
+      period < last && findings.length < MOST_FINDINGS;
       period += 1
     ) {
       const from = this.#periods.startOf(period);
       const to = this.#periods.startOf(period + 1);
       const refusal = this.#refusals.get(period);
-      // Some copy must have wanted the work. A self-driven program reports no refusals, so that is
-      // assumed for it.
+      // Some instance must have wanted the work. A self-driven program reports no refusals, so that
+      // is assumed for it.
       const couldHaveWorked = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
       const mayHaveBegun = jobs.some(
         ({ earliest, latest }) => earliest <= period && period <= latest,
@@ -253,7 +250,6 @@ export class OncePer implements Checker {
       enterAt < to && (end === 'open' || endAt + (end === 'death' ? recoveryTime : 0) > from);
     const wasPausedLong = (process: string): boolean =>
       pauses.longest(process, from - periodLength, to) > periodLength / 4;
-    // `PROXY` is the test's proxy, which every request passes.
     return (
       hadFault || this.#holds.some(wasInTheWay) || [...begin.contenders, PROXY].some(wasPausedLong)
     );
@@ -277,8 +273,8 @@ export class OncePer implements Checker {
     const { work } = this.#run;
     const effective = new Set(withEffect(work.attempts));
     return jobs.filter(({ hold }) => {
-      // Undefined unless the programs have work of their own. `interrupted`: the copy hung up or
-      // died during that work.
+      // Undefined unless the programs have work of their own. `interrupted`: the instance hung up
+      // or died during that work.
       const attempt = work.of(hold);
       return (
         hold.end === 'exit' &&
@@ -360,7 +356,7 @@ export class OncePer implements Checker {
         repeats: repeats.length,
         skipped: skipped.length,
       },
-      findings: [...repeats.slice(0, FINDINGS_KEPT), ...skipped, ...lost.slice(0, 1)],
+      findings: [...repeats.slice(0, MOST_FINDINGS), ...skipped, ...lost.slice(0, 1)],
     } as const;
   }
 }

@@ -1,8 +1,7 @@
 /**
- * The check `release`: only its owner may release or extend a lock's key. In a "theft", a
- * contender's release or extension takes effect on a server where the key belongs to another, as
- * when a late release does not compare the token. history/holds.ts finds the thefts from the
- * servers' answers, and this check reports them.
+ * The check `release`: only its owner may release or extend a lock's key. It reports the thefts
+ * that history/holds.ts finds in the servers' answers, as when a late release does not compare the
+ * token.
  */
 
 import type { Theft } from '../../../history/holds.ts';
@@ -33,16 +32,12 @@ export class ReleaseCheck implements Checker {
   }
 
   readonly on: Handlers = {
-    // Called for each release that a contender reports as successful.
     'ok release': ({ answers = [] }) => {
       this.#releaseCount += 1;
       if (answers.length === 0) this.#uncheckedCount += 1;
     },
   };
 
-  /**
-   * `owner` is the grant (the successful acquire) that the key on the server `node` belonged to.
-   */
   #addFinding({ owner, node, thief, at, line }: Theft): void {
     this.#findings.add({
       finding: {
@@ -50,7 +45,6 @@ export class ReleaseCheck implements Checker {
         text: `${thief} released or extended ${owner.key} on ${node}, where it was ${owner.contender}'s.`,
         key: owner.key,
         contenders: [owner.contender, thief],
-        // The lines of the history that show the grant and the theft.
         lines: [owner.okLine, line],
         counts: true,
       },
@@ -65,10 +59,6 @@ export class ReleaseCheck implements Checker {
     return `none ${this.#uncheckedCount > 0 ? 'seen to be ' : ''}of somebody else's key`;
   }
 
-  /**
-   * Called after the last event. The results of the earlier checks show whether two holders
-   * overlapped, and a theft that led to such an overlap is marked as part of that failure.
-   */
   conclude(_: Nanos, earlierResults: readonly CheckResult[]) {
     for (const theft of this.#thefts) this.#addFinding(theft);
     const thefts = this.#thefts.length;

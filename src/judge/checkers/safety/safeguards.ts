@@ -1,11 +1,10 @@
 /**
- * Judges the safeguards with which an application can make a failed lock harmless. In a test, the
- * application does its work by calling the test's work address, an HTTP endpoint. Such a call
- * may carry two headers:
+ * Judges the safeguards with which an application can make a failed lock harmless. A call to the
+ * work address may carry two headers:
  * - `Idempotency-Key`: of several calls with the same key, only the first takes effect.
  * - `Fencing-Token`: a call whose token is lower than an earlier one is refused.
  *
- * A copy is one instance of the application, and a hold is the time for which its call is open.
+ * Here a hold is the time for which its call is open.
  */
 
 import type { Hold } from '../../../history/grant.ts';
@@ -22,7 +21,6 @@ import type { Checker } from '../checker.ts';
  * both calls could take effect.
  */
 export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string | undefined => {
-  // The record of each call, with the values of its two headers and its outcome.
   const [one, other] = holds.map((hold) => work.of(hold));
   if (!one || !other) return undefined;
   if (one.idempotency !== undefined && one.idempotency === other.idempotency) {
@@ -37,13 +35,12 @@ export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string
     : 'the call with the lower Fencing-Token took no effect';
 };
 
-/** Whether the first call with a token is another call than this one, and was completed. */
 const isOtherCompletedCall = (first: JobAttempt, attempt: JobAttempt): boolean =>
   first !== attempt && first.outcome === 'done';
 
 /**
  * Reports the first fencing token that was given out twice for one key, as a list of at most one
- * finding. The finding is a caveat: it is shown to the user, but does not fail the run.
+ * finding.
  */
 const reusedToken = (run: RunState): Finding[] => {
   const callsWithToken = run.work.attempts.filter(({ fencing }) => fencing !== undefined);
@@ -57,11 +54,11 @@ const reusedToken = (run: RunState): Finding[] => {
       firstByToken.set(fencing, first);
       lastByCopy.set(copy, attempt);
       const wasTokenUsedBefore = isOtherCompletedCall(first, attempt);
-      // A copy may make several calls in a row under one grant, and so with one token.
+      // An instance may make several calls in a row under one grant, and so with one token.
       if (!wasTokenUsedBefore || repeatsOwnLastToken) continue;
       // A restart or failover between the two calls, which may have reset the counter of tokens.
       const loss = dataLossIn(first.began.at, began.at, run);
-      // A copy that returns to one of its own tokens is reported only after such a fault.
+      // An instance that returns to one of its own tokens is reported only after such a fault.
       if (!loss && first.copy === copy) continue;
       return [
         {

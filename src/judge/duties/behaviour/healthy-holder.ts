@@ -3,9 +3,7 @@
  * time) and `release` (a rival asks for the lock after a release). A correct lock that renews its
  * lease stays with its holder. Once its release has returned, it is free and sends no more signals.
  *
- * The rules judge by behaviour, so they work on any server. Each returns an `Accusation` (a bug
- * with the history lines that prove it), or undefined. A turn is one contender's attempt at the
- * lock, with its hold (from `entered` to `exited`) and its release, which returned at `to`.
+ * The rules judge by behaviour, so they work on any server.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -27,7 +25,6 @@ import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
 
 /** A lock that renews its lease lost it, or reported it lost, in two undisturbed holds. */
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
-  // The losses that the servers recorded, each with the change that ended the holder's key.
   const losses = run.lock.renews && holds.length > 0 ? lossesIn(run).watched : [];
   const [first, second] = holds.flatMap((turn) => {
     const change = losses.find((loss) => loss.turn === turn)?.change;
@@ -58,7 +55,7 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
   const [first, second] = holds.flatMap((turn) => {
     const { lateReport: report, process, exited, to } = turn;
     if (!report || exited?.how !== 'done') return [];
-    // A pause of the process, or of the test's proxy, delays a report through no fault of the lock.
+    // A pause of the process, or of the proxy, delays a report through no fault of the lock.
     const pausedFor = pauses.timePausedWithProxy(process, to, report.at);
     return report.at - to - pausedFor > REACTION_TIME ? [{ turn, report }] : [];
   });
@@ -91,7 +88,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   if (staysTakenOnPurpose) return undefined;
   // The rival waited until the next hold, or until the experiment gave up.
   const end = next?.entered.at ?? round.to;
-  // A request that it sent well before that end shows that it really asked, and was kept out.
+  // A query that it sent well before that end shows that it really asked, and was kept out.
   const request = run.traffic
     .sentBy(rival.process, rival.from, end - BUSY_DELAY)
     .findLast(isAttempt);
@@ -100,7 +97,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
   // while after its session has ended (`lockDelay`).
   if (keptOutFor < BACKOFF + millisToNanos(run.begin.lockDelay ?? 0)) return undefined;
-  // `isAttempt` matches any request about the lock. After the holder has left, that is its release.
+  // `isAttempt` matches any query about the lock. After the holder has left, that is its release.
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {
     name: 'residue:still-held',
@@ -116,9 +113,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   };
 };
 
-/** Applies the three rules of this file to the rounds (timed steps) of the two experiments. */
 export function* stayHealthy(run: RunState): Generator<Accusation | undefined> {
-  // A hold is calm if no fault, pause or slow server disturbed it.
   const holds = run.rounds.of('health').flatMap((round) => calmHoldsIn(round, run));
   yield needlessLoss(holds, run);
   yield lateReport(holds, run);

@@ -1,7 +1,7 @@
 /**
  * Finds a lock that mixes up its names, such as one whose release of `invoices` also frees
- * `orders`. The test runs two kinds of round (timed steps of an experiment), in which a holder
- * stays in the critical section while a second contender asks for the same name:
+ * `orders`. The test runs two kinds of round, in which a holder stays in the critical section while
+ * a second contender asks for the same name:
  * - In `one-name`, the control, nothing else happens. The lock must keep the second one out.
  * - In `two-names`, a third contender, the neighbour, uses another name meanwhile.
  *
@@ -17,8 +17,7 @@ import { holdsIn } from './calm-holds.ts';
 
 /**
  * Finds an intrusion: the round's second holder of this key entered before the first had left. The
- * result has one element or none. Each contender is given as its turn, which is its attempt at the
- * lock (from `from`) with its hold (from `entered` to `exited`).
+ * result has one element or none.
  */
 const intrusionIn = (round: Round, key: string, run: RunState) => {
   const holds = holdsIn(round, run);
@@ -37,10 +36,7 @@ const intrusionIn = (round: Round, key: string, run: RunState) => {
   ];
 };
 
-/**
- * Yields the first intrusion that neither a fault nor an expired lease can explain, as an
- * `Accusation`: a named bug with the lines of the run's history that prove it.
- */
+/** Yields the first intrusion that neither a fault nor an expired lease can explain. */
 export function* keepNamesApart(run: RunState): Generator<Accusation | undefined> {
   const [control] = run.rounds.of('one-name');
   const key = control && holdsIn(control, run)[0]?.key;
@@ -63,7 +59,7 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
   if (!intrusion?.neighbour) return;
   const { holder, intruder, neighbour } = intrusion;
   const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
-  // The request that granted the lock to the intruder is its last one that changed the key. If none
+  // The query that granted the lock to the intruder is its last one that changed the key. If none
   // did, it may be a successful SQL write that hit the other name's row, whose changes are not
   // recorded.
   const grant =

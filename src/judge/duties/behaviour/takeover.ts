@@ -2,8 +2,8 @@
  * Finds locks that stay taken for too long after their holder has died. A takeover is the time from
  * that death until a rival gets the lock, and it should not depend on what happened before.
  *
- * The test kills holders in several rounds (timed steps of an experiment). As a control, it kills
- * "fresh" holders right after they have entered. This file compares the other rounds with those:
+ * The test kills holders in several rounds. As a control, it kills "fresh" holders right after they
+ * have entered. This file compares the other rounds with those:
  * - `growingLease`: a fresh takeover takes 3 s, but one after some work takes 9 s, and one after
  *   more work takes 27 s. Such a lock may be adding each renewal to the previous expiry.
  * - `keptAlive`: the lock is free only once a second process is killed, which kept renewing it.
@@ -29,7 +29,6 @@ import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
 import { orphanLifetimeOf } from '../stalls.ts';
 import { isAttempt } from './calm-holds.ts';
 
-/** One measured takeover. A turn is one attempt at the lock, with the hold that may follow. */
 interface Takeover {
   readonly holder: HeldTurn;
   readonly diedAt: Nanos;
@@ -66,14 +65,14 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   // The wait ended when the rival entered, or else with the round.
   const end = Math.min(lastAttempt.entered?.at ?? NEVER, to);
   // The lock became free at some unknown time before `end`. Two facts show until when it was still
-  // taken. Both allow for the time in which the rival's process, or the test's proxy, was paused.
+  // taken. Both allow for the time in which the rival's process, or the proxy, was paused.
   const pausedAtEnd = run.pauses.timePausedWithProxy(firstAttempt.process, end - BUSY_DELAY, end);
   const pausedInTotal = run.pauses.timePausedWithProxy(
     firstAttempt.process,
     firstAttempt.from,
     end,
   );
-  // First, a request that was sent well before the rival entered must have been refused.
+  // First, a query that was sent well before the rival entered must have been refused.
   const lastRefusedRequest = run.traffic
     .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - pausedAtEnd)
     .findLast(isAttempt);
@@ -212,7 +211,6 @@ const keptAlive = (
   };
 };
 
-/** Applies both rules. Each yields a bug with its proof, or undefined if it finds none. */
 export function* takeOverInTime(run: RunState): Generator<Accusation | undefined> {
   const control = controlOf(run);
   if (!control) return;
