@@ -2,7 +2,8 @@
  * The memory that the judge needs for the largest histories: `npx tsx bench/judge-memory.ts
  * lock|service [megabytes]`. The proxy's lines fill their limit, and the other writers go on until
  * the history has this size. The default is an hour of a busy lock.
- * - `lock`: contenders take turns at one key, and each hold has a refused rival and a snapshot.
+ * - `lock`: contenders take turns at one key, and each hold has a refused rival and one reading of
+ *   the key.
  * - `service`: each hold has a new key.
  */
 import { KEY } from '../src/history/history-builder.fixture.ts';

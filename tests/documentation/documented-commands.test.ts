@@ -126,7 +126,7 @@ beforeAll(async () => {
     runs: [{ scenario: 'failover', lock: 'sentinel', passed: false, folder: 'failover' }],
   };
   writeFileSync(place('.redlock-chaos', 'last.json'), JSON.stringify(last));
-  writeFileSync(place('accepted.yaml'), examplesIn('docs/ci.md', 'yaml').at(-1) ?? '');
+  writeFileSync(place('accepted.yaml'), examplesIn('docs/findings.md', 'yaml').at(-1) ?? '');
   writeFileSync(place('report.mjs'), examplesIn('docs/reports.md', 'js')[0] ?? '');
   writeFileSync(place('lock.mjs'), examplesIn('docs/lock-interface.md', 'js')[0] ?? '');
   process.chdir(folder);
@@ -233,8 +233,8 @@ it.each(COMMANDS)('%s', async (documented) => {
   await expectAccepted(words);
 });
 
-const CONFIGURATIONS = ['requests', 'find-races', 'invariants', 'jobs', 'recipes'].flatMap(
-  (page) => examplesIn(`docs/${page}.md`, 'yaml'),
+const CONFIGURATIONS = ['requests', 'find-races', 'invariants', 'jobs', 'recipes'].flatMap((page) =>
+  examplesIn(`docs/${page}.md`, 'yaml'),
 );
 
 it.each(CONFIGURATIONS)('the configuration %j', async (example) => {

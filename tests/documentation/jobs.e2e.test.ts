@@ -115,7 +115,7 @@ it('four parts are one night, whichever system has made them', async () => {
       },
     ]);
     expect(failure).toBeUndefined();
-    // Those that came out as expected leave no folder.
+    // Runs that came out as expected leave no folder.
     expect(commands.flatMap((command) => command.runs)).toHaveLength(1);
     expect(each.map((part) => part.code).sort()).toEqual([0, 0, 0, 1]);
     expect(code).toBe(1);
