@@ -7,8 +7,8 @@ try {
   await main(process.argv, SCENARIOS);
   exitAfterLingering();
 } catch (cause) {
-  // Its own modules cannot be read: a broken installation, or no file may be opened any more.
-  // Node's exit code would mean a violation.
+  // The modules cannot be loaded, because the installation is broken or too many files are open.
+  // Node would exit with 1, which means a violation.
   process.stderr.write(
     `redlock-chaos: cannot be started: ${cause instanceof Error ? cause.message : String(cause)}\n`,
   );

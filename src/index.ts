@@ -1,7 +1,7 @@
 /**
- * The public API, for those who write a lock module, a scenario (a plan of faults) or a test. Every
- * process that competes for a user's lock loads this file. So the code that starts servers and
- * processes is only imported when `testLock` or `startServers` needs it.
+ * The public API, for writing a lock module, a scenario or a test. Every contender for a user's
+ * lock loads this file. So the code that starts servers and processes is only imported when
+ * `testLock` or `startServers` needs it.
  */
 import type { ConnectOwnLock } from './model/lock-module.ts';
 import type { Scenario } from './model/scenario.ts';

@@ -41,8 +41,8 @@ export class RunningCommand implements Disposable {
   #stderr = '';
 
   /**
-   * `files`: what the folder holds before it starts. `under`: a wrapper program, which gets the
-   * command as its arguments.
+   * @param files what the folder holds before the command starts
+   * @param wrapper a program that gets the command as its arguments
    */
   constructor(
     words: readonly string[],
@@ -86,7 +86,6 @@ export class RunningCommand implements Disposable {
 
   #onStderr = (): void => {};
 
-  /** What it has printed on standard error so far. */
   get stderr(): string {
     return this.#stderr;
   }
@@ -113,7 +112,6 @@ export class RunningCommand implements Disposable {
     );
   }
 
-  /** The results of all runs, from their folders. */
   get results(): RunResult[] {
     return this.runs.map((run) => JSON.parse(readFileSync(join(run, 'result.json'), 'utf8')));
   }

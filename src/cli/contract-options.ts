@@ -1,7 +1,4 @@
-/**
- * Reads the options that state a lock's contract: what it promises, if that is not simply one holder
- * at a time. For example, `--permits 3` declares a semaphore.
- */
+/** Reads the options that state a lock's contract, such as `--permits 3` for a semaphore. */
 import { type Contract, type ContractFlags, isMutex } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
 import { parsePeriod } from '../model/period.ts';

@@ -6,7 +6,6 @@ import { MYSQL } from '../model/options/server-options.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
-/** The options that choose servers. */
 type ServerChoice = Pick<
   ParsedOptions,
   'on' | 'data' | 'infra' | 'env' | 'server' | 'servers' | 'nodes'
@@ -47,7 +46,6 @@ const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
   return withMysqlAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
 };
 
-/** Handles a `--data` that names a known database. */
 const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
   const lockDatabase = DATABASES.find((name) => on?.startsWith(name));

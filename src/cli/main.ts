@@ -12,10 +12,7 @@ import { splitProgram } from './commands/run-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
 
-/**
- * Runs one command, and sets `process.exitCode`. `processArguments` is `process.argv`, and
- * `scenarios` are the built-in ones.
- */
+/** Runs one command, and sets `process.exitCode`. */
 export const main = async (
   processArguments: readonly string[],
   scenarios: readonly Scenario[],

@@ -1,6 +1,6 @@
 /**
- * Tells end-to-end tests how to run the starters, the example locks in many languages that
- * `redlock-chaos init` writes. The project's CI script builds them into a cache folder beforehand.
+ * Tells end-to-end tests how to run the starters. The project's CI script builds them into a cache
+ * folder beforehand.
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,6 @@ import { cacheFolder } from '../servers/runtime/programs.ts';
 export const ownLocks = (): string => cacheFolder('own-locks');
 
 export interface StarterLock {
-  /** Whether it has been built on this machine. */
   readonly there: boolean;
   /** The arguments of `run` that name the lock. */
   readonly words: readonly string[];

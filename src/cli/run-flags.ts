@@ -156,7 +156,6 @@ const MOST_WAITING_JOBS = 12;
 /**
  * Returns a function that computes the limits, because they depend on the mode (Docker or local),
  * which is chosen later. Its `waiting` is the number of runs that will wait for a long lease.
- * @throws UsageError
  */
 export const concurrencyOf = ({
   jobs,

@@ -1,7 +1,6 @@
 /**
- * Test data for reports: a breach, which is a violation of a rule that every correct lock follows,
- * and runs that show it. In the example, c1 releases its lock too late and deletes the key of the
- * next holder, c2.
+ * Test data for reports: a breach, and runs that show it. In the example, c1 releases its lock too
+ * late and deletes the key of the next holder, c2.
  */
 import type { Breach } from '../model/duty.ts';
 import type { RunResult } from '../model/verdict.ts';

@@ -1,6 +1,6 @@
 /**
- * The built-in report formats, by the name that `--report` takes. Each entry returns the function
- * that renders the format. The rarer ones are loaded only when they are requested.
+ * The built-in report formats, by the name that `--report` takes. The rarer formats are loaded only
+ * when they are requested.
  */
 import { renderJson } from './formats/json.ts';
 import type { Report } from './report.ts';

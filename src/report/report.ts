@@ -1,7 +1,7 @@
 /**
  * The interface between commands and report formats. A `Report` is a function that turns the runs
  * of one command into text. The built-in formats implement it, and so does a user's module in
- * `--report ./mine.mjs`. A run is one scenario (a named plan of faults) played on one lock.
+ * `--report ./mine.mjs`.
  */
 import type { Asked } from '../model/question.ts';
 import type { Shard } from '../model/shard.ts';

@@ -1,7 +1,7 @@
 /**
- * Validates the arguments of `testLock` and `startServers`, the functions that users call from
- * their own test suites. No compiler checks a test that is written in JavaScript, and a misspelt
- * option that we ignored would let a test pass although it ran too little.
+ * Validates the arguments of `testLock` and `startServers`. No compiler checks a test that is
+ * written in JavaScript, and a misspelt option that we ignored would let a test pass although it
+ * ran too little.
  */
 import { UsageError } from '../../model/errors.ts';
 import { isNames, isPlainObject, type OptionRule } from '../../model/options/rules.ts';
@@ -34,7 +34,6 @@ export const checkOptions = <Options>(
   }
 };
 
-/** @throws UsageError if there are extra arguments */
 export const checkNoMore = (callee: string, extra: readonly unknown[], hint: string): void => {
   if (extra.some((argument) => argument !== undefined)) {
     throw new UsageError(`${callee}: too many arguments`, { hint });
@@ -55,7 +54,6 @@ export const refusingExtraNames = <Methods extends Record<string, Method>>(
     const hint =
       method.length === 0 ? 'It takes none.' : 'It takes one. Pass several servers as a list.';
     const call: Method = async (...parameters) => {
-      // `method.length` is the number of parameters that the method declares.
       const firstExtraArgument = parameters[method.length];
       if (isNames([firstExtraArgument].flat())) {
         throw new UsageError(`${name}: too many arguments`, { hint });

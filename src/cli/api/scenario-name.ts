@@ -1,5 +1,5 @@
 /**
- * The names of the built-in scenarios (the catalogue), so that editors can complete them in
+ * The names of the built-in scenarios, so that editors can complete them in
  * `testLock(...).survives('failover')`. A unit test keeps this list equal to the catalogue.
  */
 export const SCENARIO_NAMES = [

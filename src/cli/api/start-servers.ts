@@ -1,8 +1,8 @@
 /**
  * `startServers`, the public function that gives a user's test suite real servers (Redis, etcd,
- * PostgreSQL and others) and methods to break them, such as `kill('primary')`. Clients connect
- * through Toxiproxy, a proxy that injects network faults. The servers are owned by a child process
- * (`server-host/main.ts`), and each method here sends that process one request.
+ * PostgreSQL and others) and methods to break them, such as `kill('primary')`. The servers are
+ * owned by a child process (`server-host/main.ts`), and each method here sends that process one
+ * order.
  */
 /// <reference lib="esnext.disposable" preserve="true" />
 import { INFRA_RULE } from '../../model/options/rules.ts';
@@ -12,8 +12,8 @@ import type { FaultRequest, ServersDescription, StartRequest } from '../server-h
 import { checkOptions, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
 /**
- * A server's name, several names, or a role that servers have now. `primary` is also the leader of
- * etcd, ZooKeeper or Consul.
+ * A server's name, several names, or a word that selects servers by their current state. `primary`
+ * is also the leader of etcd, ZooKeeper or Consul.
  */
 export type ServerSelector =
   | 'primary'
@@ -183,12 +183,10 @@ export const startServers = async <On extends TopologyKind>(
   } satisfies Partial<StartedServers<'sentinel'>>;
   try {
     const { url, urls, env, options, nodes } = await call<ServersDescription>({
-      // With `stays: false`, the servers do not outlive this process.
       start: { on, infra, stays: false },
     });
     // The object has all methods, and only its type hides the methods that these servers do not
-    // support. The wrapper rejects calls such as `kill('redis-1', 'redis-2')`, whose second name
-    // would be ignored.
+    // support.
     return {
       url,
       urls,

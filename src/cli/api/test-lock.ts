@@ -1,7 +1,6 @@
 /**
  * `testLock`, the public function that tests a user's own lock from vitest, jest or node:test. This
- * file declares its options, validates them, and hands the work to a child process. A scenario is a
- * named plan of faults, such as `failover`, and a run is one scenario played on fresh servers.
+ * file declares its options, validates them, and hands the work to a child process.
  */
 
 import type { ContractFlags } from '../../model/contract.ts';
@@ -23,8 +22,8 @@ import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
 /**
- * The inherited options describe a service, which is an application that is tested as it is (such
- * as `load`, `key` and `call`), and what the lock promises (such as `permits`).
+ * The inherited options describe a service (such as `load`, `key` and `call`), and what the lock
+ * promises (such as `permits`).
  */
 interface LockOptions
   extends Omit<ServiceFlags, 'verifySerial' | 'showValues' | 'record'>,
@@ -100,10 +99,7 @@ export interface SurvivesOptions {
 }
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
-  /**
-   * The situations that the lock must survive, such as `['long-work', 'holder-dies']`. The report
-   * calls them questions.
-   */
+  /** The situations that the lock must survive, such as `['long-work', 'holder-dies']`. */
   readonly require?: readonly QuestionId[];
   /**
    * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
@@ -146,7 +142,7 @@ export interface LockTest {
   ): Promise<readonly RunResult[]>;
 }
 
-/** The rules of the options that this method takes, or `testLock` itself. */
+/** The rules for the options of `method`. Without a method, they are those of `testLock` itself. */
 const rulesOf = <Options>(method?: ApiMethod) =>
   Object.fromEntries(
     Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {
@@ -217,7 +213,6 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
   if (module !== undefined && command !== undefined) {
     throw new UsageError('testLock: name a module or a command, not both');
   }
-  // `callerOf` gives the user's test file, from which a relative path is resolved first.
   const lock = module === undefined ? command : findModule(module, callerOf(testLock));
   if (!lock) {
     throw new UsageError(
@@ -246,17 +241,12 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
   };
 };
 
-/** Returns the runs of a test that passed, and throws the matching error for one that did not. */
 const runsOrThrow = ({ runs, failure }: LockTestAnswer): readonly RunResult[] => {
   if (failure?.kind === 'lock failed') throw new LockFailedError(failure.message, runs);
   if (failure) throw new InconclusiveError(failure.message, runs);
   return runs;
 };
 
-/**
- * Makes the runs in a child process, and sends that process a request to stop if the signal is
- * aborted.
- */
 const makeRuns = async (
   request: LockTestRequest,
   signal: AbortSignal | undefined,

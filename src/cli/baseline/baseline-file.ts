@@ -1,7 +1,7 @@
 /**
- * Reads and writes the file of `--baseline`: a list of known failures that should not fail CI. An
- * entry looks like `{ scenario: failover, lock: redlock, accepts: unavailable, reason, date }`.
- * Those are for `run`, and an entry with a `finding` is for `test`. One file may have both.
+ * Reads and writes the file of `--baseline`. An entry for `run` looks like
+ * `{ scenario: failover, lock: redlock, accepts: unavailable, reason, date }`, and an entry for
+ * `test` has a `finding`. One file may have both.
  *
  * Users also edit the file (YAML or JSON) by hand, so reading is lenient and writing keeps their
  * YAML comments.
@@ -37,7 +37,6 @@ const entrySchema = z.strictObject({
   date: scalarText.default(''),
 });
 
-/** Makes keys case-insensitive, so that `Scenario:` is read as `scenario:`. */
 const withLowerCaseKeys = (entry: unknown): unknown =>
   isRecord(entry)
     ? Object.fromEntries(
@@ -251,7 +250,7 @@ export const writeBaseline = (
 const FINDINGS_COMMENT = ` Accepted findings. Remove an entry to let its finding fail the test again.
  \`redlock-chaos test --baseline\` reads this file, and --update-baseline writes it. Add your own reasons.`;
 
-/** The same for the entries of `test`. */
+/** `changes` has one item for each finding in the file, in order, and then the new findings. */
 export const writeFindings = (
   file: string,
   changes: readonly BaselineChange<AcceptedFinding>[],

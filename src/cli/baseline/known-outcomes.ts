@@ -1,7 +1,7 @@
 /**
- * Applies a baseline, which is a file of known failures that should not fail CI. `--baseline` adds
- * those failures to what each run is expected to show, and `--update-baseline` rewrites the file so
- * that it accepts the failures of this command.
+ * Applies the baseline of `run`. `--baseline` adds the accepted failures to what each run is
+ * expected to show, and `--update-baseline` rewrites the file so that it accepts the failures of
+ * this command.
  *
  * Upgrading redlock-chaos must not break a user's CI, so each scenario has an age relative to the
  * file:
@@ -45,10 +45,7 @@ export type BaselineFlags = Pick<RunFlags, 'baseline' | 'updateBaseline' | 'reas
 type Say = (line: string) => void;
 
 export interface Baseline {
-  /**
-   * Returns the cells (pairs of a scenario and a lock), changed to expect the failures that the
-   * baseline accepts.
-   */
+  /** Returns the cells, changed to expect the failures that the baseline accepts. */
   applyTo(cells: readonly Cell[]): readonly Cell[];
   /**
    * Called after the last run: reports how the runs differ from the baseline, or writes a new one.
@@ -65,7 +62,6 @@ export interface Baseline {
 const namesOf = (all: readonly { readonly name: string }[]): string[] =>
   all.map(({ name }) => name);
 
-/** @throws UsageError */
 export const checkBaselineFlags = ({
   baseline: file,
   updateBaseline,
@@ -89,8 +85,8 @@ export const checkBaselineFlags = ({
 };
 
 /**
- * Whether `--update-baseline` accepts what went wrong in this run. It accepts neither a run that an
- * error cut short (`failure`) nor a lock that fails without any fault.
+ * `--update-baseline` accepts neither a run that an error cut short (`failure`) nor a lock that
+ * fails without any fault.
  */
 const isAcceptedByUpdate = (run: RunResult): boolean =>
   run.failure === undefined && !failsWithoutFault(run) && acceptableFailuresOf(run).length > 0;
@@ -102,8 +98,7 @@ const NO_BASELINE: Baseline = {
 };
 
 /**
- * Opens the baseline that the flags name. Without `--baseline`, the result changes nothing.
- * `scenarios` are the built-in ones.
+ * Without `--baseline`, the result changes nothing. `scenarios` are the built-in ones.
  * @throws UsageError if the file cannot be read, or an option lacks the one that it depends on
  */
 export const openBaseline = (
@@ -133,7 +128,6 @@ export const openBaseline = (
     return age === 'covered' && runsFromWidening.some(isSameRun) ? 'undated' : age;
   };
 
-  /** The outcomes with which the planned run passes. */
   const expectationOf = (plan: RunPlan): Expectation => {
     const run = { scenario: plan.scenario.name, lock: plan.workload.name, topology: plan.topology };
     if (isNewlyFit(plan, knownScenarios)) runsFromWidening.push(run);
@@ -232,7 +226,6 @@ export const openBaseline = (
 const scenariosOf = (runs: readonly RunResult[]): string =>
   list([...new Set(runs.map(({ scenario }) => scenario))]);
 
-/** A change without `before` is a new entry, and one without `after` is a removed entry. */
 export const changesInWords = (
   file: string,
   changes: readonly BaselineChange<{ readonly reason: string }>[],

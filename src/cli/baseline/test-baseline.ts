@@ -7,7 +7,6 @@ import type { Clock } from '../../model/time.ts';
 import { readFindings, writeFindings } from './baseline-file.ts';
 import { type BaselineFlags, changesInWords, checkBaselineFlags } from './known-outcomes.ts';
 
-/** @throws UsageError */
 export const readTestBaseline = (flags: BaselineFlags): TestFacts['baseline'] => {
   checkBaselineFlags(flags);
   const { baseline: file } = flags;

@@ -1,9 +1,9 @@
 /**
  * `redlock-chaos check`, which judges files instead of starting servers. It takes two kinds of
  * input, and tells them apart by content:
- * - A history, the event file that one of our runs wrote. It is judged again as the run judged it.
- * - The logs of any other program. They are searched for two workers that held one lock at the same
- *   time (see `logs/check-logs.ts`).
+ * - A history is judged again as the run judged it.
+ * - The logs of any other program are searched for two workers that held one lock at the same time
+ *   (see `logs/check-logs.ts`).
  */
 import { fstatSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -58,7 +58,6 @@ interface CheckFlags extends LogFlags {
   readonly verbose?: true;
 }
 
-/** Options that say how to read logs of other programs. */
 const LOG_OPTIONS = [
   'who',
   'key',
@@ -91,10 +90,6 @@ const isHistory = async (source: LogFile): Promise<boolean> => {
   return /^\s*\{\s*"writer":\s*"[^"\n]*",.*"(?:incarnation|seq)":/m.test(head);
 };
 
-/**
- * If the path is a run's folder, returns the history file in it. Any other path is returned
- * unchanged.
- */
 const historyIn = (path: string): string => {
   try {
     return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile()
@@ -108,10 +103,7 @@ const historyIn = (path: string): string => {
 const TERMINAL = 'terminal';
 const STDIN_DESCRIPTOR = 0;
 
-/**
- * The reports to write. As with `run`, the terminal report is added unless another one goes to
- * standard output.
- */
+/** As with `run`, the terminal report is added unless another one goes to standard output. */
 const reportsFor = async ({
   json,
   report = [],
@@ -167,7 +159,6 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
     }
     return await judgeAgain(paths[0] ?? '', first, flags);
   }
-  // `--report` and `--json` are passed on as `reports`.
   const { expect, report: _report, json: _json, ttl, ...options } = flags;
   return await checkLogs(files, {
     ...options,

@@ -15,7 +15,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const clean = async (): Promise<void> => {
   const mode = (await engineAnswers()) ? 'docker' : 'local';
   if (mode === 'local') say('No Docker engine answers: looking on this machine only.');
-  // `docker` looks in the engine as well as on this machine. A project names one run's resources.
+  // `docker` looks in the engine as well as on this machine.
   const removed = await cleanUp(mode);
   for (const project of removed) say(`Removed ${project}.`);
   if (removed.length === 0) say('Nothing is left of runs that have ended.');

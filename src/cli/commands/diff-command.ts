@@ -45,7 +45,6 @@ export const addDiffCommand = (program: Command): void => {
       for (const line of [...changes.map(describeChange), ...noChangeLines]) {
         process.stdout.write(`${style.text(line)}\n`);
       }
-      // A report has a `failure` if its command could not make all runs.
       for (const [path, { failure }] of [
         [before, earlierRuns],
         [after, laterRuns],

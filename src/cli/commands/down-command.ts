@@ -1,8 +1,4 @@
-/**
- * `redlock-chaos down [project]`: removes the servers that `up` or `run --keep` left running. A
- * project is the name that all resources of one set of servers share. A `Leftover` is one such
- * resource, and its owner is the process that created it.
- */
+/** `redlock-chaos down [project]`: removes the servers that `up` or `run --keep` left running. */
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';
@@ -25,7 +21,6 @@ const isSelected =
   (name: string | undefined) =>
   (leftover: Leftover): boolean => {
     if (name !== undefined && leftover.project !== name) return false;
-    // It was kept by `up` or `--keep`, and no command is using it any more.
     if (isLeftToUser(leftover)) return true;
     // A name also selects what a killed run left, even if we cannot tell whether its owner is dead.
     return name !== undefined && ownerState(leftover.owner) !== 'alive';

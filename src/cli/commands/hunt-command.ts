@@ -1,8 +1,7 @@
 /**
  * `redlock-chaos hunt` looks for bugs of a lock for which nobody has written a scenario. It first
- * makes a sweep, which tries each fault at each request of the lock: single faults, and then
- * further ones such as pairs. It then runs randomly drawn schedules of faults until the time is
- * over. Each find, which is a confirmed failure, is written as a scenario file.
+ * makes a sweep with single faults, and then further ones such as pairs. It then runs randomly
+ * drawn schedules of faults until the time is over. Each find is written as a scenario file.
  */
 
 import type { Command } from 'commander';
@@ -78,7 +77,6 @@ const lockFor = async (
     });
   }
   const lock = findByName('lock', name, LOCKS);
-  // A contract is what a lock promises beyond a plain mutex, such as `--permits 3`.
   const askedContract = contractIn(flags);
   if (!lock.contract && !askedContract) return lock;
   return { ...lock, contract: contractOf(lock, askedContract) };
@@ -124,7 +122,6 @@ const selectSample = async (
 
 /**
  * Runs the parts of the hunt, and prints its summary. Resolves to the exit code.
- * @param bed makes runs on the prepared servers, and has the time limit and the progress display
  * @param sample the planned run of `selectSample`, which supplies the lock, servers and seed
  */
 const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<number> => {
@@ -136,7 +133,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
   const combinationCount = combinationsOn(profile).size;
   const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
   const seed = stored?.seed ?? sample.seed;
-  // The tally records what has been tried. It is saved after every change, for `--resume`.
+  // The tally is saved after every change, for `--resume`.
   let tally = stored?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
   // The progress display ends with this block, before the summary is printed.
@@ -160,7 +157,6 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
       },
     } as const;
     const onFind = async (find: Find): Promise<void> => {
-      // `handBack` writes the scenario file, and prints the proof.
       finds.push(await handBack(find, bed));
     };
     const parts: readonly string[] = flags.only ? [flags.only] : HUNT_PARTS;

@@ -1,7 +1,7 @@
 /**
- * `redlock-chaos init python`: copies a starter, which is a small example program, into
- * the working folder, and prints the commands that test it. `starters.ts` lists the starters.
- * Without an argument, `init` writes a configuration for the project in the working folder.
+ * `redlock-chaos init python`: copies a starter into the working folder, and prints the commands
+ * that test it. Without an argument, `init` writes a configuration for the project in the working
+ * folder.
  */
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
@@ -27,7 +27,6 @@ const copyStarterFile = (folder: string, file: string): void => {
 const OTHER_REDIS_HINT =
   'To test failovers too, replace --on single by --on sentinel. For Redlock on\nseveral Redis servers, use --on independent.';
 
-/** The paragraphs that tell the user what to do with the starter. */
 const nextSteps = ({ prepare, servers, run, lesson }: Starter): (string | undefined)[] => {
   const commands = [prepare, `npx redlock-chaos test ${run}`.trim()]
     .filter((command) => command !== '')

@@ -1,6 +1,6 @@
 /**
- * `redlock-chaos list [name]`: prints the built-in scenarios (named plans of faults) and locks.
- * With a name, it describes that lock, that scenario, or the scenarios of a user's file.
+ * `redlock-chaos list [name]`: prints the built-in scenarios and locks. With a name, it describes
+ * that lock, that scenario, or the scenarios of a user's file.
  */
 import type { Command } from 'commander';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -19,7 +19,6 @@ import { knownNames } from '../selection/choose-scenarios.ts';
 
 type ListEntry = readonly [name: string, sentence: string];
 
-/** The lines of a titled table with two columns, followed by an empty line. */
 const section = (title: string, entries: readonly ListEntry[]): string[] => {
   const width = Math.max(...entries.map(([name]) => name.length));
   return [title, ...entries.map(([name, sentence]) => `  ${name.padEnd(width)}  ${sentence}`), ''];

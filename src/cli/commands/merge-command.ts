@@ -1,8 +1,7 @@
 /**
  * `redlock-chaos merge`: combines the JSON reports of a command that `--shard i/n` split over
- * several machines. Each machine's report is called a part. The result is one report and one exit
- * code, as if a single machine had made all runs. It works for `run`, `test` and `hunt` (the search
- * with random faults).
+ * several machines. The result is one report and one exit code, as if a single machine had made all
+ * runs. It works for `run`, `test` and `hunt`.
  */
 
 import type { Command } from 'commander';
@@ -43,7 +42,6 @@ const mergeHuntParts = (hunts: Map<string, unknown>, flags: MergeFlags): number 
   return exitCode;
 };
 
-/** @throws UsageError if `--baseline` (a file of accepted failures) cannot apply to these parts */
 const checkBaselineApplies = (flags: MergeFlags, parts: readonly ShardReport[]): void => {
   if (flags.baseline === undefined) return;
   if (
@@ -66,7 +64,7 @@ export const merge = async (
   const reports = await requestedReports(flags.report ?? ['terminal']);
   const clock = clockFrom(newOrigin());
   const baseline = openBaseline(flags, scenarios, clock);
-  // `findParts` reads the parts of `run` and `test`. Those of a hunt have another format.
+  // `findParts` reads the parts of `run` and `test`. The parts of a hunt have another format.
   const { parts, ...found } = await findParts(paths);
   const hunts = parts.length === 0 ? findDocuments(paths, isHuntPart) : undefined;
   if (hunts?.size) return mergeHuntParts(hunts, flags);
@@ -78,7 +76,6 @@ export const merge = async (
   checkBaselineApplies(flags, parts);
   clearReportFiles(reports);
   const { runs, skipped, test, ...merged } = mergeParts(parts);
-  // Sentences about files that could not be used, and about parts or runs that are missing.
   const troubles = [...found.troubles, ...merged.troubles];
   for (const trouble of troubles) say(trouble);
   const mergedRuns = {

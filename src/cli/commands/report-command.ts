@@ -51,7 +51,6 @@ const HELP: HelpPage = {
 
 const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
   const { report = flags.open ? [] : ['terminal'], open } = flags;
-  // With `--open`, this adds an HTML report, unless one is already written to a file.
   const requests = withPage(report, open);
   const reports = await requestedReports(requests);
   const { folders, removed } =
@@ -86,7 +85,10 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
   if (open) await openPage(requests, say);
 };
 
-/** Only the last test knows all pairs of a finding. After another command, its run must do. */
+/**
+ * Only the record of the last test has all pairs of a finding. After another command, the finding
+ * is read from its run's folder.
+ */
 const printFindings = async (ids: readonly string[]): Promise<void> => {
   for (const id of ids) {
     const ofTest = lastOccurrencesOf(id);

@@ -1,8 +1,7 @@
 /**
- * Defines `redlock-chaos run`, which plays scenarios (named plans of faults) against locks. This
- * file combines the typed options with the configuration file, handles `--watch` and
- * `--last-failed`, and hands over to `runAll`. It also splits off the user's own program, which
- * follows `--` on the command line.
+ * Defines `redlock-chaos run`. This file combines the typed options with the configuration file,
+ * handles `--watch` and `--last-failed`, and hands over to `runAll`. It also splits off the user's
+ * own program, which follows `--` on the command line.
  */
 import { basename } from 'node:path';
 import type { Command } from 'commander';
@@ -62,7 +61,7 @@ export const splitProgram = (
   return { argv: argv.slice(0, separatorIndex), command: trailingWords };
 };
 
-/** Adds `run` to the command line. `command` is the user's program, from `splitProgram`. */
+/** @param command the user's program, from `splitProgram` */
 export const addRunCommand = (
   program: Command,
   scenarios: readonly Scenario[],
@@ -102,9 +101,6 @@ export const addRunCommand = (
           hint: 'Leave out --last-failed.',
         });
       }
-      // Each round of `--watch` is a child process. A full round gets the `typed` arguments, and
-      // one that repeats failures takes from `unstored` the options that are never saved, such as
-      // `--env`.
       process.exitCode = await watchRuns({
         ...configured,
         typed: wordsWithout('--watch'),

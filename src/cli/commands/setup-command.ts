@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos setup`: prepares a Linux machine to run the servers without Docker. It downloads
- * Toxiproxy (the proxy that injects network faults), and prints for each kind of server whether its
- * programs are installed, or which packages provide them.
+ * Toxiproxy, and prints for each kind of server whether its programs are installed, or which
+ * packages provide them.
  */
 import type { Command } from 'commander';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -35,7 +35,7 @@ const installationStateOf = async (kind: ServerKind): Promise<string> => {
     // This calls `findProgram` for each further program, and throws if one is too old.
     await kind.check?.(kind.roles, findProgram);
   } catch (error) {
-    if (error instanceof InfrastructureError) return error.sentence; // such as one that is too old
+    if (error instanceof InfrastructureError) return error.sentence;
     throw error;
   }
   return missing.size === 0 ? 'ready' : `missing: ${[...missing].join('; ')}`;
@@ -54,7 +54,6 @@ const setup = async (): Promise<void> => {
   process.stdout.write([...new Set(states)].join(''));
   const toxiproxy = lookForProgram('toxiproxy-server') ?? (await fetchToxiproxy(say));
   process.stdout.write(`toxiproxy-server  ${toxiproxy}\n\n`);
-  // `LOCAL_MODE` lists the programs that every run without Docker needs.
   for (const name of LOCAL_MODE) {
     if (lookForProgram(name) === undefined) {
       throw new InfrastructureError(`${name} is missing, and every run needs it`, {

@@ -1,7 +1,7 @@
 /**
  * `redlock-chaos shrink` takes the folder of a failed run, and writes the smallest scenario in
- * which the lock still fails for the same cause. The run's story is its list of steps with the
- * expected outcome. Steps are removed from it for as long as the failure repeats.
+ * which the lock still fails for the same cause. Steps are removed from the run's story for as long
+ * as the failure repeats.
  */
 
 import { resolve } from 'node:path';
@@ -43,7 +43,6 @@ const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunP
 
 /**
  * Repeats the failure, reduces its steps, and writes the scenario file. Resolves to the exit code.
- * @param bed makes runs on the prepared servers, and has the time limit and the progress display
  * @param scope `own` counts only failures that the built-in lock of the same kind avoids, and `any`
  *   counts all
  */
@@ -54,8 +53,6 @@ const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<n
   // `shared`: the built-in lock fails in the same way. The user has asked to shrink this failure
   // all the same, so start again and count every failure.
   if (find === 'shared') return shrinkOn(bed, failure, 'any');
-  // A failure is repeatable if it came back often enough to rule out chance. Only then does
-  // `handBack` write its scenario file and print its proof.
   const finds = find.isRepeatable ? [await handBack(find, bed)] : [];
   if (bed.flags.json) {
     process.stdout.write(`${JSON.stringify({ finds: finds.map(findAsData) }, null, 2)}\n`);

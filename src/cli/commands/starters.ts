@@ -1,8 +1,4 @@
-/**
- * The table of starters: small example programs, which `redlock-chaos init NAME` copies from
- * `starters/` into the user's folder. Each entry says what the starter is, and names its files and
- * the commands that `init` tells the user to type next.
- */
+/** The table of starters, which `redlock-chaos init NAME` copies from `starters/`. */
 
 /** The titles of the groups of `init --help`, in their order. */
 export const STARTER_GROUPS = {

@@ -18,7 +18,7 @@ import { ALL, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
 import { testAll } from '../test/test-all.ts';
 
-/** Adds `test` to the command line. `command` is the user's program, which followed `--`. */
+/** @param command the user's program, which followed `--` */
 export const addTestCommand = (
   program: Command,
   scenarios: readonly Scenario[],
@@ -34,8 +34,6 @@ export const addTestCommand = (
         hint: strayWordHint(stray, typed),
       });
     }
-    // `flags` are the configured options of `run`, and `ofTest` are the options that only `test`
-    // has.
     const { flags, ofTest, ...configuration } = readConfiguration(scenarios);
     // The file may have options that only `run` knows, such as `trials`. They are ignored here.
     const {

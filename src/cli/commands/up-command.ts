@@ -1,9 +1,9 @@
 /**
  * `redlock-chaos up`: starts servers, prints how to connect to them, and leaves them running until
- * `down`. Clients connect through Toxiproxy, a proxy that injects network faults.
+ * `down`. Clients connect through Toxiproxy.
  *
  * Without `--on` it starts several independent Redis servers and a Sentinel group. With `--on` it
- * starts that kind of server from a background process, which also injects faults on request.
+ * starts that kind of server from a background process, which also injects faults on demand.
  */
 
 import type { Command } from 'commander';
@@ -62,10 +62,8 @@ export const connectionsInWords = ({ independent, sentinel, toxiproxies }: Conne
   return rows.flatMap(([what, value]) => (value ? `${what.padEnd(15)}${value}` : [])).join('\n');
 };
 
-/** A table of the servers, each with its direct address and its address through Toxiproxy. */
 const nodeTable = (cluster: Cluster): string => {
   const rows = [...cluster.addresses].map(([name, address]): string[] => {
-    // "Contenders" are the clients of the lock. Their link to a server is its Toxiproxy route.
     const link = cluster.links.find(
       (candidate) => candidate.from === 'contenders' && candidate.to === name,
     );
@@ -91,7 +89,6 @@ const nodeTable = (cluster: Cluster): string => {
 };
 
 const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
-  // The addresses as the lock's clients (`contenders`) see them, which is through Toxiproxy.
   const { nodes, natMap, ...servers } = cluster.serversFor('contenders');
   const independent = nodes.filter(({ name }) => cluster.node(name).role === 'independent');
   // Each network namespace has its own Toxiproxy. Only those with routes for clients are listed.
@@ -165,8 +162,8 @@ const asVariables = ({ env }: ServersDescription): string =>
     .join('\n');
 
 /**
- * Starts the servers of `--on` in a detached process. That process outlives this command, relays
- * the connections of clients, and injects faults on request.
+ * Starts the servers of `--on` in a detached process. That process outlives this command, forwards
+ * the connections of clients, and injects faults on demand.
  */
 const upOn = async (
   on: TopologyKind,

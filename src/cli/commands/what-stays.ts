@@ -1,7 +1,6 @@
 /**
  * Lists the servers that are still there after `clean` or `down`, each with the reason and the
- * command that removes it. A `Leftover` is a resource of an earlier command, and its owner is the
- * process that created it. The servers of runs in progress are not listed.
+ * command that removes it. The servers of runs in progress are not listed.
  */
 
 import { findLeftovers, isLeftToUser, type Leftover } from '../../servers/runtime/leftovers.ts';
@@ -11,7 +10,6 @@ import type { Runtime } from '../../servers/runtime/runtime.ts';
 /** The rest of a sentence about the leftover, or undefined if a live run is using it. */
 const whyItRemains = (leftover: Leftover): string | undefined => {
   const { kept, owner } = leftover;
-  // It was kept by `up` or `--keep`, and no command is using it any more.
   if (isLeftToUser(leftover)) return 'was left running on purpose';
   if (ownerState(owner) === 'alive') return undefined;
   // The owner's state is unknown, for example because it ran on another machine or before a reboot.

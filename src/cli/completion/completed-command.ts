@@ -25,7 +25,7 @@ export interface CompletedCommand {
   readonly values: readonly string[];
 }
 
-/** The suggestions that `offering` (in `options.ts`) attached to the parser. */
+/** The suggestions that `offering` attached to the parser. */
 const valuesOf = ({ parseArg }: Option | Argument): readonly string[] =>
   parseArg && 'values' in parseArg ? (parseArg.values as readonly string[]) : [];
 

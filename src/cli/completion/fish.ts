@@ -1,4 +1,4 @@
-/** Generates the Tab completion script for fish, which `redlock-chaos completion fish` prints. */
+/** Generates the Tab completion script for fish. */
 import { type CompletedCommand, inShell } from './completed-command.ts';
 
 const FOLDERS = '(__redlock_chaos_runs)';
@@ -8,7 +8,6 @@ const quoted = (text: string): string => `'${text.replaceAll(/['\\]/g, '\\$&')}'
 const offer = (values: readonly string[]): string =>
   quoted(`(__redlock_chaos_offer ${inShell(values, FOLDERS)})`);
 
-/** The `complete` lines for one command: its name, each option, and its arguments. */
 const linesOf = ({ name, meaning, flags, values }: CompletedCommand): string[] => {
   const inside = `complete -c redlock-chaos -n '__redlock_chaos_in ${name}'`;
   return [

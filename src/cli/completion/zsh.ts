@@ -1,4 +1,4 @@
-/** Generates the Tab completion script for zsh, which `redlock-chaos completion zsh` prints. */
+/** Generates the Tab completion script for zsh. */
 import { type CompletedCommand, type CompletedFlag, inShell } from './completed-command.ts';
 
 /** A glob for the run folders: `/` matches only directories, and `N` allows no match. */

@@ -24,7 +24,6 @@ export const CONFIGURABLE = optionsWhere(
 export const keysOf = (name: OptionName): string[] =>
   [keyOf(name), OPTIONS[name].plural].filter((key) => key !== undefined);
 
-/** The option that this key of the file sets. */
 export const optionOfKey = (key: string): OptionName | undefined =>
   CONFIGURABLE.find(
     (name) => keysOf(name).includes(key) || OPTIONS[name].formerFlag === `--${key}`,

@@ -58,7 +58,6 @@ const sourceOf = (name: string, entry: unknown): LogSource => {
   return { name, kind, ...Object.fromEntries(lists) };
 };
 
-/** @throws UsageError */
 export const logSourcesIn = (value: unknown): LogSource[] => {
   if (!isRecord(value)) throw new UsageError('sources: not a map of names', { hint: EXAMPLE });
   return Object.entries(value).map(([name, entry]) => sourceOf(name, entry));

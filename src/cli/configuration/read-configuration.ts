@@ -257,7 +257,6 @@ const commandOf = (value: unknown): readonly string[] => {
   return words;
 };
 
-/** @throws UsageError if `skip` names a scenario that is not built in */
 const checkSkippedNames = (
   { skip = [] }: Partial<RunFlags>,
   scenarios: readonly Scenario[],
@@ -320,7 +319,6 @@ export const readLogSources = (): LogSource[] => {
   }
 };
 
-/** Prefixes a usage error with the place of the entry. Other errors are returned unchanged. */
 const withPlace = ({ place }: Entry, cause: unknown): unknown =>
   cause instanceof UsageError
     ? new UsageError(`${place}: ${cause.message}`, {

@@ -26,10 +26,6 @@ import type { Configuration } from './read-configuration.ts';
 type Flags = Partial<RunFlags>;
 type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
 
-/**
- * Whether the user's own servers are named. The keys are `nodes` for `--own-redis`, `server` for
- * `--server`, and `servers` for `--stack` (a compose file). `on` names built-in servers instead.
- */
 const namesServers = (flags: Flags): boolean => SERVER_OPTIONS.some((option) => flags[option]);
 
 /** The configured options that a repeated run needs, because they are not stored with it. */
@@ -38,7 +34,6 @@ const flagsForRepeat = (
   configured: Flags,
   neededServerOption: () => ServerOption | undefined,
 ): Flags => {
-  // `yes` is the user's consent to test on their own running servers.
   const { env, yes } = configured;
   const option =
     namesServers(configured) && !namesServers(typed) ? neededServerOption() : undefined;
@@ -74,7 +69,9 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
   for (const option of ['lock', 'process', 'service'] as const) delete remaining[option];
 };
 
-/** The requests of a test are either written or recorded, so typed ones replace all of the file's. */
+/**
+ * The requests of a test are either written or recorded, so typed ones replace all of the file's.
+ */
 const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
   if (!sendsRequests(typed) && typed.load === undefined) return;
   const unusable = recordsClient(typed)
@@ -84,7 +81,6 @@ const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
     delete remaining[option];
 };
 
-/** Drops the configured servers if the typed options imply other ones. */
 const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
   // A typed `--server` or `--stack` replaces every configured choice of servers.
   if (anyServerOption(typed)) {

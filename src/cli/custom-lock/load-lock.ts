@@ -1,8 +1,7 @@
 /**
  * Turns the command line into a custom lock: the user's program behind `--`, or a module as in
  * `--lock ./lock.mjs`. `sourcesOf` reads and checks the flags. `loadCustomLock` then chooses the
- * servers and runs the preflight, a short run without faults that finds the lock's traits, such as
- * its key and its lease.
+ * servers and runs the preflight.
  */
 
 import { existsSync } from 'node:fs';
@@ -78,7 +77,6 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   const serverOption = anyServerOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
-  // Defined if the program is an application that is tested as it is, for example with `--load`.
   const service = serviceOptionsIn(flags, command, roles);
   if (serverOption && on !== undefined) {
     throw new UsageError(`--on ${on} starts servers, and ${flagOf(serverOption)} names others`, {
@@ -179,7 +177,6 @@ export const loadCustomLock = async (
   context: LoadContext,
 ): Promise<LockDefinition> => customLockDefinition(await observeCustomLock(source, flags, context));
 
-/** Runs the preflight, and returns the lock with its traits. */
 export const observeCustomLock = async (
   source: Source,
   flags: RunFlags,
@@ -225,7 +222,6 @@ export const observeCustomLock = async (
     environment,
     contract: contractIn(flags),
     ttl: flags.ttl,
-    // A story is a scenario's steps for one kind of server.
     stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
     pool,
     otherDatabases,
@@ -309,8 +305,8 @@ const loadOnOpaqueServer = async (
 };
 
 /**
- * Chooses the kind of servers: the one of `--on` (`wanted`), the one that a module names, or the
- * only possible one.
+ * Chooses the kind of servers from `--on` (`wanted`), from the module, or as the only possible
+ * kind.
  * @throws UsageError unless that leaves exactly one
  */
 export const serversFor = async (

@@ -123,7 +123,7 @@ it.concurrent.each([
     /let two instances hold the lock at once, and redis-1 counts them \(permits\), as for a semaphore/,
   ],
   [
-    'uses another lock in each copy',
+    'uses another lock in each instance',
     'while true; do echo "try $CONTENDER"; read x; redis-cli -u "$REDIS_URL" set $CONTENDER x; echo "enter $CONTENDER"; read x; redis-cli -u "$REDIS_URL" del $CONTENDER; done',
     64,
     /c1 calls its lock c1, but c2 calls it c2/,

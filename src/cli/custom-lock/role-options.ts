@@ -1,7 +1,6 @@
 /**
- * Reads the options that describe an application of several processes, such as `web` and `worker`.
- * Each is a *role*. It is either a shell command from `--process`, or a service of the compose file
- * in `--stack`.
+ * Reads the options that name an application's roles. Each role is either a shell command from
+ * `--process`, or a service of the compose file in `--stack`.
  */
 
 import type { Source } from '../../model/custom-lock.ts';
@@ -79,10 +78,9 @@ const serviceRoles = (flags: RunFlags, command: readonly string[]): Role[] | und
 };
 
 /**
- * The roles that the options name, beginning with the one that gets the requests. Undefined if they
- * name none.
+ * The roles that the options name, beginning with the role that gets the requests. Undefined if
+ * they name none.
  * @param command the program behind `--`
- * @throws UsageError
  */
 export const rolesIn = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
   checkOneSubject(flags, command);

@@ -1,6 +1,6 @@
 /**
- * A program that chooses its own keys passes only if its copies competed for a key, and if each job
- * kept its lock.
+ * A program that chooses its own keys passes only if its instances competed for a key, and if each
+ * job kept its lock.
  */
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
@@ -46,12 +46,12 @@ const baseline = (env: Readonly<Record<string, string>>): RunningCommand => {
   return new RunningCommand(words, {}, { 'service.sh': SERVICE });
 };
 
-it('passes a service whose copies wait for the same key', async () => {
+it('passes a service whose instances wait for the same key', async () => {
   using command = baseline({ KEYS: '1' });
   expectRuns(JSON.parse((await command.finished).stdout).runs, [{ verdict: 'holds' }]);
 });
 
-it('does not pass a service whose jobs outlast their lease, though no copy met another', async () => {
+it('does not pass a service whose jobs outlast their lease, though no instance met another', async () => {
   using command = baseline({ LEASE: '1500', WORK: '3' });
   const { runs } = JSON.parse((await command.finished).stdout);
   expectRuns(runs, [{ verdict: 'inconclusive' }]);

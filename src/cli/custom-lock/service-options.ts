@@ -1,8 +1,4 @@
-/**
- * Reads and checks the options that describe a service: a program that is tested as it is, and
- * takes its locks without orders from the test. Examples are `--load`, the command that makes it
- * work, and `--verify-sql`, an invariant that its data must meet.
- */
+/** Reads and checks the options that describe a service, such as `--load` and `--verify-sql`. */
 
 import { WORK_URL } from '../../model/application.ts';
 import { JOB } from '../../model/delivery.ts';
@@ -39,7 +35,6 @@ const UNPIPED_CURL = /^\s*curl\s[^|]*$/;
 /** Matches `--fail`, or `-f` alone or among other short flags, as in `-sf`. */
 const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
 
-/** @throws UsageError if the options about jobs cannot be read, or contradict others */
 const checkJobOptions = (flags: RunFlags): void => {
   const { delivery, jobDeadline, grace, oncePer, leader } = flags;
   // These two calls only check that the times can be parsed.
@@ -68,9 +63,7 @@ const checkJobOptions = (flags: RunFlags): void => {
 };
 
 /**
- * @returns undefined if nothing says that the program is a service. Its first run, which has no
- *   faults, may still show that it is one.
- * @throws UsageError
+ * Undefined if nothing says that the program is a service. Its preflight may still show that it is.
  */
 export const serviceOptionsIn = (
   flags: RunFlags,
@@ -95,8 +88,7 @@ export const serviceOptionsIn = (
   const hasOwnServers = anyServerOption(flags) !== undefined;
   // The values of `--env`, and the files that they name. Both may contain placeholders.
   const templates = templatesWithPort(source, env, hasOwnServers);
-  // Only a service needs a port to listen on (`{listen}`), or the address of the test's HTTP
-  // endpoint that stands for its protected work (`{work}` or WORK_URL).
+  // Only a service needs a port to listen on, or the work address.
   const hasServicePlaceholder =
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',

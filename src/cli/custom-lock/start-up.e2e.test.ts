@@ -41,7 +41,7 @@ const start = (setup: string, ...program: string[]): RunningCommand =>
 const daemons = (): string[] =>
   [...processTable.commands().values()].filter((line) => line.startsWith(DAEMON));
 
-it('prepares the servers of the preflight and of the run, and ends the daemons of the copies', async () => {
+it('prepares the servers of the preflight and of the run, and ends the daemons of the instances', async () => {
   using command = start('redis-cli -u "$REDIS_URL" incr schema', 'sh', 'worker.sh', '{folder}');
   const { runs } = JSON.parse((await command.finished).stdout);
   expectRuns(runs, [{ verdict: 'holds' }]);
@@ -63,8 +63,8 @@ it('quotes the error of a setup that fails', async () => {
 const WAITING = `(env -i setsid ${DAEMON} &); sleep 1000`;
 
 it.each([
-  ['a copy', 'SIGINT', 'true'],
-  ['a copy', 'SIGKILL', 'true'],
+  ['an instance', 'SIGINT', 'true'],
+  ['an instance', 'SIGKILL', 'true'],
   ['the setup', 'SIGKILL', WAITING],
 ] as const)('ends the daemon of %s after %s', async (_, signal, setup) => {
   using command = start(setup, 'sh', '-c', WAITING);

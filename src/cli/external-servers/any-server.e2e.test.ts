@@ -97,7 +97,7 @@ it('proves a fault on a server that answers no probe, and that drops its privile
   expectRuns(command.results, [{ scenario: 'latency', verdict: 'holds', doubts: [] }]);
 });
 
-/** It connects for each request, so a look at its sockets finds none. */
+/** It connects for each query, so a look at its sockets finds none. */
 const SHORT_CONNECTIONS = STORE_LOCK.replace('keepAlive: true', 'keepAlive: false');
 
 it('refuses a program that never uses its link', async () => {
@@ -145,7 +145,7 @@ it.each([
   expect(code).toBe(expectedCode);
 });
 
-/** It connects for each request, and so survives a restart. */
+/** It connects for each query, and so survives a restart. */
 const REDIS = 'redis-cli -u "$REDIS_URL"';
 const REDIS_LOCK = `
 while true; do

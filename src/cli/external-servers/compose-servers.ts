@@ -33,7 +33,6 @@ import type { RunFlags } from '../run-flags.ts';
 /**
  * Chooses the stack for the placeholders that the user wrote. If the file has only one service, it
  * need not be named.
- * @throws UsageError
  */
 export const stackFor = (project: Project, placeholders: readonly string[]): Stack => {
   const services = Object.keys(project.services);
@@ -84,7 +83,6 @@ type ContainerFlags = Pick<RunFlags, 'env' | 'data'>;
 /**
  * Chooses the stack for a test of the application's own containers.
  * @param services the values of `--service`. Without any, the compose file decides.
- * @throws UsageError
  */
 export const applicationStackFor = (
   files: readonly string[],
@@ -117,7 +115,7 @@ export const withImages = async (
 
 /**
  * Prints which services were chosen. It warns if this machine cannot make their host names resolve
- * to our fault-injecting proxies, which are called links.
+ * to the links.
  */
 export const describeStack = async (
   stack: Stack,
@@ -127,13 +125,13 @@ export const describeStack = async (
   say(stackInWords(stack));
   // A container finds the servers by their names in any case.
   if (stack.application.length > 0) return;
-  // No proxy exists yet. Dummy addresses are enough to find out whether the names can be set up.
+  // No link exists yet. Dummy addresses are enough to find out whether the names can be set up.
   const withDummyLinks = stack.servers.map((server) => ({
     ...server,
     port: portOf(stack, server),
     link: { host: '127.0.0.1', port: 0 },
   }));
-  // Set up the names, and undo that at once. `obstacle` says why it did not work.
+  // Set up the names, and undo that at once.
   const { obstacle } = await openTogether((open, close) =>
     openHostNames(withDummyLinks, source, open).finally(close),
   );

@@ -52,8 +52,8 @@ const NODES_VARIABLE = 'REDLOCK_CHAOS_NODES';
 type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /**
- * Whether a run starts any server that `--setup` could prepare. `source` is the user's own lock. It
- * has a `setup` if that command must run with the lock's variables.
+ * Whether a run starts any server that `--setup` could prepare. `source` has a `setup` if that
+ * command must run with the lock's variables.
  */
 const startsServersForSetup = (
   { infra, server, servers }: ServerFlags,
@@ -101,14 +101,12 @@ const checkServerFlags = (flags: ServerFlags, source: Source | undefined): void 
 };
 
 /**
- * The servers that the user named, or undefined if the built-in ones are used. `source` is the
- * user's own lock (a program or a module), if there is one.
+ * The servers that the user named, or undefined if the built-in ones are used.
  * @throws UsageError if they cannot be used, or an option is missing
  */
 export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServers | undefined => {
   checkServerFlags(flags, source);
   const { infra, server, servers: composeFiles, yes, env = {}, lock = [], setup } = flags;
-  // The names in braces, such as `{server}`, in the program's arguments and in `--env`.
   const placeholders = (): string[] => {
     const hasOwnServers = true;
     return placeholderNamesIn(templateTextsOf(source, templatesOf(env, hasOwnServers)));
@@ -180,7 +178,7 @@ const ANSWER_LIMIT: Millis = 5_000;
 /**
  * Checks that each server accepts a TCP connection, which is all that we can check if its protocol
  * is unknown.
- * @throws InfrastructureError that names the one that accepts no connection
+ * @throws InfrastructureError that names the server that accepts no connection
  */
 export const checkAnswers = async (
   servers: readonly ExternalServer[],
@@ -221,7 +219,7 @@ const confirmIfServersHoldData = async (
  * Checks the user's running servers before the first run, and asks for consent if they hold other
  * data.
  * @throws UsageError for servers that cannot be used, or where the user does not agree;
- *   InfrastructureError for what does not answer or allow it
+ *   InfrastructureError for a server that does not answer, or forbids a needed command
  */
 export const agreeOnServers = async (
   externalServers: readonly ExternalServer[],

@@ -29,7 +29,7 @@ createServer((socket) =>
   }),
 ).listen(port, host);`;
 
-/** The client, which opens a new connection for each request. */
+/** The client, which opens a new connection for each query. */
 export const SILENT_SERVER_LOCK = `
 import { connect } from 'node:net';
 import { createInterface } from 'node:readline';

@@ -25,6 +25,6 @@ export const withHelpPage = (command: Command, page: HelpPage): Command => {
     command.optionsGroup(`${title}:`);
     for (const option of options.flatMap(optionsOf)) command.addOption(option);
   }
-  // It joins the last group.
+  // `--help` joins the last group.
   return command.helpOption('-h, --help', 'Show this help.');
 };

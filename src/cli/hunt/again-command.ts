@@ -1,6 +1,6 @@
 /**
- * Builds the command that repeats a finding of `hunt` or `shrink`. It is printed, and written into
- * the finding's scenario file, so it must be ready to paste and hold no secret.
+ * Builds the command that repeats a find of `hunt` or `shrink`. It is printed, and written into the
+ * find's scenario file, so it must be ready to paste and hold no secret.
  */
 import { relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
@@ -21,7 +21,6 @@ import { wordsOfRoles } from '../custom-lock/role-options.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { seemsToHoldSecret } from '../stored-runs/secrets.ts';
 
-/** The options that say what the lock promises beyond a plain mutex. */
 const wordsOfPromises = ({
   permits,
   readWrite,
@@ -81,7 +80,7 @@ const optionsFor = (
 ): string[] | undefined => {
   const { composeFile, storedOptions } = flags;
   const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
-  // A built-in lock needs only its name. `program` describes a user's own program or module.
+  // A built-in lock needs only its name.
   if (!program) return [...compose, '--lock', name];
   const { source } = program;
   const service = serviceOptionsOf(source);

@@ -1,7 +1,6 @@
 /**
- * Hands a find of `hunt` or `shrink` to the user. A find is a confirmed failure of the lock, with
- * the steps that cause it. This writes those steps as a scenario file in the working folder, with
- * the command that runs it in a comment at the top, and prints the proof.
+ * Hands a find to the user. It writes the steps as a scenario file in the working folder, with the
+ * command that runs it in a comment at the top, and prints the proof.
  */
 
 import { createReadStream, existsSync } from 'node:fs';
@@ -21,7 +20,6 @@ export const handBack = async (
   find: Find,
   { runner, flags, progress, clock }: HuntBed,
 ): Promise<WrittenFind> => {
-  // `story` has the steps that cause the failure, and `result` is the latest run that showed it.
   const { name, cause, story, result } = find;
   const { topology } = result;
   // The runner removes the folders of its runs, but the user needs this one.
@@ -54,12 +52,10 @@ export const handBack = async (
   };
   progress.say(`${idOf(cause)}: wrote ${file}`);
   if (flags.json) return written;
-  // A `breach` is a broken rule of locking, such as deleting another holder's key. The find is
-  // printed with the proof of that, which says more than the report of the run.
+  // A breach is printed with its proof, which says more than the report of the run.
   const report = cause.breach
     ? ''
     : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
-  // `aside` prints without garbling the progress display.
   progress.aside(() => process.stdout.write(`${report}${findInWords(written, terminalOptions())}`));
   return written;
 };

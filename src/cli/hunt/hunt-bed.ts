@@ -41,13 +41,12 @@ export const timeLimitOf = ({ for: time = DEFAULT_TIME }: RunFlags): Millis => {
 
 export interface HuntBed
   extends Pick<CommandContext, 'flags' | 'progress' | 'clock' | 'record' | 'onInternalError'> {
-  /** Runs a made-up list of steps against the lock, and resolves to the result. */
   readonly runner: StoryRunner;
   /** How many random schedules, or repeats of a failure, run at once. */
   readonly jobs: number;
   /**
-   * Waits until the machine has room for another run. The sweep, which tries each fault at each
-   * request of the lock, uses this instead of `jobs`: its runs mostly wait, so more of them fit.
+   * Waits until the machine has room for another run. The sweep uses this instead of `jobs`: its
+   * runs mostly wait, so more of them fit.
    */
   readonly admit: Admit;
   /** Aborts when time is over, or the user interrupts. */

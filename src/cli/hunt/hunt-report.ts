@@ -1,14 +1,6 @@
 /**
- * Everything that `hunt` prints: its progress, each find, a summary, the same as JSON, and its exit
- * code.
- *
- * A hunt first tries each fault at each request of the lock. That part is the sweep, and each of
- * its experiments is a trial. The hunt then runs random schedules, each of which covers some
- * combinations of a moment, a fault and a duration. A find is a confirmed failure of the lock.
- *
- * The tally counts what has been tried. Its `runs` are the random runs, of which `judged` proved
- * something. `undecided` lists the runs that failed, perhaps only because the machine was busy, and
- * that there was no time to repeat. `doubt` says why the latest run without a verdict has none.
+ * Everything that `hunt` prints: its progress, each find, and a summary as text or JSON. The exit
+ * code is computed here too.
  */
 
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
@@ -66,7 +58,6 @@ export const overallInWords = (
 export const frequencyInWords = ({ count, runs, survivor }: Find): string =>
   `It happened in ${count} of ${plural(runs, 'run')}${survivor === undefined ? '' : `, and not with the built-in lock ${survivor}`}.`;
 
-/** A find, and where it was written. */
 export interface WrittenFind extends Find {
   readonly file: string;
   /** The command that repeats it. */
@@ -88,8 +79,7 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
   const whyNotShrunk = isCutShort
     ? 'The time ran out while reducing it to fewer steps.'
     : 'That is too rare to reduce it to fewer steps.';
-  // A breach is a broken rule of locking, such as deleting another holder's key. It comes with a
-  // proof and with advice. Other causes only name a symptom.
+  // Only a breach comes with a proof and with advice. Other causes just name a symptom.
   const breach = cause.breach && firstFindingOf(cause, result)?.breach;
   return [
     ` ${style.red(style.fail)} ${idOf(cause)}: ${sentenceOf(find)}`,
@@ -97,7 +87,6 @@ export const findInWords = (find: WrittenFind, options: TerminalOptions): string
       ? [...drawProof(breach, style), ...wrap(style.text(breach.advice), style.width, '   ')]
       : []),
     `   ${frequencyInWords(find)}${isShrunk ? '' : ` ${whyNotShrunk}`}`,
-    // In a standstill the lock stays safe, but keeps everybody waiting.
     ...(idOf(cause) === 'standstill'
       ? [
           `   The lease was ${duration(story.workload.ttl)}. If the lock's timeouts are that long, hunt with a longer --ttl.`,
@@ -131,7 +120,7 @@ const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
 
 /**
  * For example: `The hunt tried all 132 single faults at all 11 requests.` `leftOut` counts the
- * lock's further requests, which got no faults.
+ * lock's further queries, which got no faults.
  */
 export const sweepInWords = ({
   requests,
@@ -229,7 +218,6 @@ export const exitCodeOfHunt = (
     : EXIT.inconclusive;
 };
 
-/** For `--json`. */
 export const findAsData = ({
   cause,
   file,

@@ -1,6 +1,6 @@
 /**
  * Reads and writes `.redlock-chaos/hunt.json`. That file has the seed of the latest hunt and its
- * tally, the record of what it has tried, so that `hunt --resume` can go on from there.
+ * tally, so that `hunt --resume` can go on from there.
  */
 
 import { existsSync, readFileSync, renameSync } from 'node:fs';
@@ -30,7 +30,6 @@ export const writeHunt = (hunt: StoredHunt): void => {
   renameSync(join(RUNS, draft), FILE);
 };
 
-/** Undefined if the file cannot be read, or is not JSON. */
 const contentOf = (file: string): unknown => {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));

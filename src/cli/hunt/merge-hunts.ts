@@ -1,7 +1,6 @@
 /**
- * Joins the documents of `hunt --shard i/n --json` into one answer, for the command `merge`. Each
- * document is the part of one machine. Their figures are added up, and a bug that several parts
- * have found is listed once.
+ * Joins the documents of `hunt --shard i/n --json` into one answer, for the command `merge`. Their
+ * figures are added up, and a bug that several parts have found is listed once.
  */
 
 import { z } from 'zod';
@@ -17,7 +16,7 @@ import { wrap } from '../../report/text/wrap.ts';
 import { noFindInWords, sweepInWords } from './hunt-report.ts';
 
 const count = z.number().int().nonnegative();
-// Of the planned `trials` (experiments with faults), `tried` have an answer.
+// Of the planned `trials`, `tried` have an answer.
 const stage = z.object({ trials: count, tried: count });
 const partSchema = z.object({
   huntPart: z.object({
@@ -31,10 +30,9 @@ const partSchema = z.object({
   }),
   // The number of runs with random faults.
   runs: count,
-  // The systematic search: one fault at each of the lock's `requests`, and then `further` faults,
-  // such as pairs. `leftOut` counts the requests that got no faults.
+  // `requests` counts the lock's queries that got faults, and `leftOut` counts its other queries.
   sweep: stage.extend({ requests: count, leftOut: count.optional(), further: stage }).optional(),
-  // The confirmed failures. `breach` names the exact bug, if it is known, and `cause` is broader.
+  // `breach` names the exact bug, if it is known, and `cause` is broader.
   finds: z.array(
     z.object({
       cause: z.string(),
@@ -110,7 +108,7 @@ export const mergeHunts = (
     ...parts.map(({ huntPart }) => huntPart.exitCode),
     ...(missing.length > 0 ? [EXIT.infrastructure] : []),
   ]);
-  // All parts see the same requests, and share out the trials. So only the trials are added up.
+  // All parts see the same queries, and share out the trials. So only the trials are added up.
   const sweep = {
     requests: Math.max(...parts.map(({ sweep }) => sweep?.requests ?? 0)),
     leftOut: Math.max(...parts.map(({ sweep }) => sweep?.leftOut ?? 0)),

@@ -1,5 +1,5 @@
 /**
- * The sweep from the command line, on a lock whose release is two requests. Only a fault between
+ * The sweep from the command line, on a lock whose release is two queries. Only a fault between
  * them shows its bug.
  */
 import { join } from 'node:path';

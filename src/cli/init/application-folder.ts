@@ -71,7 +71,6 @@ export const applicationIn = (project: ProjectFiles): Application => {
   return { folder: best.folder, files: best.files, otherFolders };
 };
 
-/** A shell command that runs in this folder. */
 export const commandIn = (folder: string, command: string): string => {
   if (folder === '.') return command;
   // What follows a lone `&` would not be in the folder of a `cd … &&`.
@@ -79,6 +78,6 @@ export const commandIn = (folder: string, command: string): string => {
   return `cd ${shellWords([folder])} ${separator} ${command}`;
 };
 
-/** The same for the command of a process, which must still get the signals of its shell. */
+/** Runs the command of a process in this folder, so that it still gets the signals of its shell. */
 export const processIn = (folder: string, command: string): string =>
   folder === '.' ? command : commandIn(folder, wordsOfCommand(command).at(-1) ?? command);

@@ -8,9 +8,9 @@ const MANIFEST =
   /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
 
 /**
- * The words in the project's lists of dependencies, in lower case. Those of other languages than
- * JavaScript are not parsed, so `celery[redis]>=5` gives both `celery` and `redis`. The lists
- * in enclosing folders count too, as `requirements.txt` does for `src/manage.py`.
+ * The words in the project's lists of dependencies, in lower case. Only JavaScript's lists are
+ * parsed, so `celery[redis]>=5` gives both `celery` and `redis`. The lists in enclosing folders
+ * count too, as `requirements.txt` does for `src/manage.py`.
  */
 export const dependenciesIn = (files: ProjectFiles): string[] => {
   const text = ['.', ...files.outerFolders]

@@ -15,7 +15,7 @@ export interface Framework {
   readonly processes: Readonly<Record<string, string>>;
   /** The variables that lead it to the test's servers, besides DATABASE_URL and REDIS_URL. */
   readonly env: Readonly<Record<string, string>>;
-  /** Those of `env` replace DATABASE_URL and REDIS_URL. */
+  /** The variables of `env` replace DATABASE_URL and REDIS_URL. */
   readonly ignoresUsualVariables?: true;
   /** When the framework takes the database's address by itself, as a sentence. */
   readonly addressCaveat?: string;

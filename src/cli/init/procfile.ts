@@ -14,7 +14,6 @@ export interface Procfile {
   readonly schedulers: readonly string[];
 }
 
-/** @throws UsageError */
 export const parseProcfile = (text: string): Procfile => {
   const entries = text.split('\n').flatMap((line, index) => {
     if (/^\s*(#|$)/.test(line)) return [];

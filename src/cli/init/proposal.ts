@@ -1,7 +1,4 @@
-/**
- * A proposal is what `init` makes of a project: the settings for `redlock-chaos.yaml`, and what it
- * tells the user about them. This file turns one into those two texts.
- */
+/** Turns a proposal into two texts: `redlock-chaos.yaml`, and the message to the user. */
 import { Document, visit } from 'yaml';
 
 export interface Setting {

@@ -16,10 +16,8 @@ import type { Terminal } from './pick-messages.ts';
 const PROMPT = ` ${UNSTATED_PERIOD}, or Enter to skip: `;
 
 /**
- * `question` describes what the logs left unclear. Each of its suggestions has the options that
- * would settle it (`answer`), and the `conditions` under which they are right.
- * @returns the options to judge the logs with, or undefined if the period is not what is missing,
- *   or the user gives none
+ * Returns the options to judge the logs with. Undefined if the period is not what is missing, or if
+ * the user gives none.
  */
 export const askPeriod = async (
   { judged, result, question }: Examined,

@@ -34,8 +34,8 @@ export interface CheckLogsOptions extends Omit<ExamineOptions, 'version'> {
 }
 
 /**
- * This report is rendered from the logs themselves. The others need a history, our own event
- * format, so one is built from the logs for them.
+ * This report is rendered from the logs themselves. The others need a history, so one is built from
+ * the logs for them.
  */
 const TERMINAL_REPORT = 'terminal';
 const JSON_REPORT = 'json';
@@ -68,7 +68,6 @@ export const checkLogs = async (
     ({ name, file }) => name === TERMINAL_REPORT || file !== undefined,
   );
   const isInteractive = printsOnlyTerminalReport && canAsk();
-  // `askPeriod` asks how often a scheduled job should run. Each step asks only if it needs to.
   const dialogueSteps = isInteractive ? [askMessages, askPeriod] : [];
   for (const ask of dialogueSteps) {
     const answer = await ask(examined);
@@ -97,9 +96,8 @@ const writeLogReports = async (
   const commands = question.suggestions.map(
     ({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`,
   );
-  // `doubts` are the reasons for an inconclusive verdict, and the suggested commands are added to
-  // them. A condition such as "If message 3 ..." is cut off, because only the terminal report has
-  // the numbered list of messages.
+  // A condition such as "If message 3 ..." is cut off, because only the terminal report has the
+  // numbered list of messages.
   const doubts =
     result.verdict === 'inconclusive'
       ? [

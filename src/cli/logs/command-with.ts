@@ -16,7 +16,6 @@ export const logFlagOf = (option: string): string =>
  */
 export const commandWith = (words: readonly string[], answer: SuggestedOptions): string => {
   const flags = Object.keys(answer).map(logFlagOf);
-  // Drop each replaced option, whether it is written `--flag=value` or `--flag value`.
   const unchanged = words.filter(
     (word, index) =>
       !flags.includes(word.split('=')[0] ?? '') && !flags.includes(words[index - 1] ?? ''),

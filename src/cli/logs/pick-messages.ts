@@ -1,8 +1,7 @@
 /**
  * An interactive step of `redlock-chaos check`, for logs in which we recognise no lock. It shows a
  * numbered list of the messages, and asks which of them mean that a worker acquired the lock,
- * released it, or still holds it. A `MessageShape` stands for all log lines that differ only in
- * their variable parts.
+ * released it, or still holds it.
  */
 import { createInterface } from 'node:readline';
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';
@@ -59,7 +58,6 @@ export const pickMessages = async (
   question: Question,
   { input, output }: Terminal = { input: process.stdin, output: process.stderr },
 ): Promise<SuggestedOptions | undefined> => {
-  // `proposed` is our guess at the answers, and supplies the defaults.
   const { messages, proposed } = question;
   output.write(
     `\n No line says plainly that a lock was acquired.\n\n${messageLines(question, styleOf(terminalOptions())).join('\n')}\n\n`,
@@ -71,7 +69,6 @@ export const pickMessages = async (
   const lines = reader[Symbol.asyncIterator]();
   const picks: Partial<Record<AskedChange, MessageShape[]>> = {};
   const ask = async (change: AskedChange): Promise<MessageShape[] | undefined> => {
-    // A message that was picked for an earlier question cannot be picked again.
     const available = messages.filter((shape) => !Object.values(picks).flat().includes(shape));
     const defaults = (proposed?.[change] ?? []).filter((shape) => available.includes(shape));
     for (;;) {

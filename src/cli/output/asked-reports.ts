@@ -1,7 +1,6 @@
 /**
- * Handles `--report name[=file]` for all commands. A report is a function that renders the results
- * of runs as text: a built-in format such as `junit`, or a user's module. This file resolves the
- * names, checks the target files before the runs start, and writes the reports afterwards.
+ * Handles `--report name[=file]` for all commands. It resolves the names of built-in formats and of
+ * users' modules, checks the target files before the runs start, and writes the reports afterwards.
  */
 import {
   appendFileSync,
@@ -34,7 +33,6 @@ export interface RequestedReport {
 
 const EXAMPLE = 'Such as --report json=runs.json.';
 
-/** @throws UsageError where there is no such report. */
 export const reportNamed = async (name: string): Promise<Report> => {
   const builtIn = Object.hasOwn(REPORTS, name) ? REPORTS[name] : undefined;
   if (builtIn) return builtIn();
@@ -57,7 +55,6 @@ export const reportNamed = async (name: string): Promise<Report> => {
 /**
  * Parses the values of `--report`. `junit=out/junit.xml` goes to that file, and `junit` alone is
  * printed.
- * @throws UsageError
  */
 export const requestedReports = async (requests: readonly string[]): Promise<RequestedReport[]> => {
   const reports: RequestedReport[] = [];
@@ -90,7 +87,6 @@ export const requestedReports = async (requests: readonly string[]): Promise<Req
 /**
  * Checks that every file can be written, because a run may take hours. Removes old reports, so that
  * nobody mistakes them for new ones. Links such as /dev/stderr stay.
- * @throws UsageError
  */
 export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
   for (const { name, file } of reports) {
@@ -111,13 +107,13 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
 const codeOf = (error: unknown): string =>
   (error as NodeJS.ErrnoException).code ?? messageOf(error);
 
-/** Streams the run's history, the file with all of its events. Empty if the file is gone. */
+/** The stream is empty if the history is gone. */
 async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {
   const file = join(folder, 'history.jsonl');
   if (existsSync(file)) yield* createReadStream(file);
 }
 
-/** How to render a report that goes to a file: with a fixed width and all details. */
+/** How to render a report that goes to a file. */
 const FILE_DISPLAY = { width: 100, color: false, unicode: true, verbose: true };
 
 const print = (text: string): Promise<void> =>

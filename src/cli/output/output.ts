@@ -8,7 +8,6 @@ import { escapeText } from '../../report/text/escape.ts';
 
 const READER_GONE: readonly (string | undefined)[] = ['EPIPE', 'EIO'];
 
-/** Prints a message on standard error. */
 export const say = (line: string): void =>
   void process.stderr.write(`redlock-chaos: ${escapeText(line)}\n`);
 
@@ -29,7 +28,6 @@ export const surviveClosedOutput = (): void => {
   });
 };
 
-/** Prints the error's message and hint, and below them each of the choices that it offers. */
 export const sayError = ({ sentence, choices }: RedlockChaosError): void => {
   say(sentence);
   for (const choice of choices) process.stderr.write(`  ${escapeText(choice)}\n`);

@@ -16,8 +16,8 @@ export const WATCHED_ROUND = 'REDLOCK_CHAOS_WATCHED_ROUND';
 const HTML = 'html';
 
 /**
- * Returns the values of `--report`. If `open` is set and none of them writes HTML to a file, one
- * that does is added.
+ * Returns the values of `--report`. If `open` is set and none of them writes HTML to a file, such a
+ * value is added.
  */
 export const withPage = (
   requests: readonly string[],

@@ -1,7 +1,7 @@
 /**
  * Decides what `run` prints, and when. While runs finish, it prints the full report of each run
- * that deserve attention. At the end it prints a summary (or, for a user's own lock, the scorecard
- * of what the lock survives), and writes the reports that `--report` requested.
+ * that deserves attention. At the end it prints a summary or a custom lock's scorecard, and writes
+ * the reports that `--report` requested.
  */
 
 import { createReadStream } from 'node:fs';
@@ -25,13 +25,11 @@ import { say } from './output.ts';
 import { openPage, WATCHED_ROUND, withPage } from './page.ts';
 import { reportOf, terminalOptions } from './terminal.ts';
 
-/** The runs of one command, and the skipped ones. */
 export type CommandRuns = Omit<Runs, 'version'>;
 
 export interface RunOutput {
   /**
-   * Called after each run. `isOnlyCell` means that the command runs only this pair of a scenario
-   * and a lock. `reference` says how a correct lock of the same kind is expected to do.
+   * Called after each run. `reference` says how a correct lock of the same kind is expected to do.
    */
   ran(
     result: RunResult,
@@ -50,7 +48,6 @@ const print = (text: string): void => void process.stdout.write(text);
 interface OutputOptions {
   /** How often each run is repeated. */
   readonly trials: number;
-  /** The lock is the user's own. */
   readonly isCustomLock: boolean;
   /** Calls `write` without garbling the progress display of the runs that are still going. */
   readonly aside: (write: () => void) => void;
@@ -90,7 +87,7 @@ const liveReport = (
       // The runs whose full report could still be shown. Scorecards and repeated runs need none.
       const unprinted = (runs: readonly RunResult[]) =>
         isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printedFolders.has(folder));
-      // For each scenario in which all runs passed, also show the one that illustrates it best.
+      // For each scenario in which all runs passed, also show the run that illustrates it best.
       for (const result of unprinted(teachingRuns(commandRuns.runs))) await printReport(result);
       // Only some scenarios ran here, because of `--shard` or because the user named them.
       const isPartial =

@@ -26,10 +26,6 @@ interface ReportOptions {
   readonly verbose?: boolean | undefined;
 }
 
-/**
- * Renders one run. `bytes` is its whole history, the file of events from which the timeline is
- * drawn.
- */
 export const reportOf = async (
   result: RunResult,
   bytes: AsyncIterable<Uint8Array>,

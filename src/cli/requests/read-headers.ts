@@ -60,9 +60,6 @@ const withCookiesJoined = (headers: readonly Header[]): Header[] => {
 export const mergeHeaders = (shared: HeaderValues, own: HeaderValues = {}): HeaderValues =>
   lastOfEachName([...Object.entries(shared), ...Object.entries(own)]);
 
-/**
- * @param place what errors call the headers, such as `--header`
- * @throws UsageError
- */
+/** @param place what errors call the headers, such as `--header` */
 export const readHeaders = (place: string, written: unknown): HeaderValues =>
   lastOfEachName(withCookiesJoined([written].flat().flatMap((item) => headersOfItem(place, item))));

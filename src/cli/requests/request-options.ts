@@ -119,7 +119,6 @@ const requestsIn = (flags: Flags): AppRequest[] => {
   );
 };
 
-/** @throws UsageError */
 export const requestOptionsIn = (
   flags: Flags,
 ): Pick<ServiceOptions, 'load' | 'requests' | 'record' | 'verifySerial' | 'ignoredData'> => {

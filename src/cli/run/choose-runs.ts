@@ -1,7 +1,6 @@
 /**
- * Turns the options of `run` into the list of runs to make: each chosen scenario with each chosen
- * lock, which is called a cell. Which scenarios fit a user's own lock depends on its traits. So its
- * preflight, a first run without faults that finds its key, lease and abilities, is made here too.
+ * Turns the options of `run` into the cells to run. Which scenarios fit a custom lock depends on
+ * its traits, so its preflight is made here too.
  */
 
 import { rmSync } from 'node:fs';
@@ -22,8 +21,8 @@ import { recordingTerminalOf } from './recording-terminal.ts';
 import type { CommandContext } from './run-context.ts';
 
 /**
- * The number of runs to start spare processes for: the preflight, and those that begin right after
- * it.
+ * The number of runs to start spare processes for: the preflight, and the runs that begin right
+ * after it.
  */
 const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
   1 +
@@ -47,8 +46,8 @@ export const preflightOf = async (
   // processes have, so none are started.
   if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
   const isProgram = source.kind === 'program';
-  // One supervisor process starts all instances of a program. A module runs in contender processes,
-  // one for each competitor for the lock.
+  // One supervisor process starts all instances of a program. A module runs in one process for each
+  // contender.
   const processes = isProgram ? pool.supervisors : pool.contenders;
   const processesPerRun = isProgram ? 1 : 2;
   using _ = processes.startSpares(newProject(), processesPerRun * firstRunsOf(chosen, flags));
@@ -87,8 +86,7 @@ export const chooseRuns = async (
   context: CommandContext,
 ): Promise<Selection> => {
   const { flags, signal } = context;
-  // `sources` are the user's own locks. `cellsOf` calls these functions once it has chosen the
-  // scenarios.
+  // `cellsOf` calls these functions once it has chosen the scenarios.
   const preflights = sources.map((source) => async (chosen: readonly Scenario[]) => {
     // With an invariant (`--verify`, `--verify-sql`), another run comes first, and learns which
     // queries a request to the service sends. Only that knowledge is kept, and not the run's
@@ -98,7 +96,6 @@ export const chooseRuns = async (
     for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
-    // With `calls`, each scenario ends by checking the invariants.
     return verifiedAfterRuns(lock, data?.calls);
   });
   const requested =

@@ -1,8 +1,8 @@
 /**
  * The first run of a command that checks the user's data, by an invariant or by the serial check.
  * It calls the user's service a few times, one call after the other and without faults. That shows
- * which queries a call sends to the servers (the `CallProfile`), and that the data is right when
- * nothing goes wrong. Nothing needs to be known of the service's lock for this.
+ * which queries a call sends to the servers, and that the data is right when nothing goes wrong.
+ * Nothing needs to be known of the service's lock for this.
  */
 
 import { join, relative } from 'node:path';
@@ -41,7 +41,6 @@ import type { CommandContext } from './run-context.ts';
 
 /** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
 export interface LearnedData extends AsyncDisposable {
-  /** The user's service, with its calls. */
   readonly service: DataService;
   readonly calls: CallProfile;
   /** The calls that were made one after the other, as a run with a folder of its own. */
@@ -184,8 +183,8 @@ export const preflightOfData = async (
 };
 
 /**
- * The first run has ended without a profile. If no error cut it short (`failure`), the service
- * itself went wrong without any fault, and the error carries that result to the reports.
+ * The first run has ended without a profile. If no error cut it short, the service itself went
+ * wrong without any fault, and the error carries that result to the reports.
  */
 const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
   const result = { ...run, scenario: CALLS_IN_TURN };
@@ -199,10 +198,7 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
   throw error.unshortened();
 };
 
-/**
- * Adds the profile of a call to the traits of the user's lock, which are the facts known about it.
- * A lock with such a profile has its invariants checked at the end of each scenario.
- */
+/** A lock whose traits have a profile gets its invariants checked at the end of each scenario. */
 export const verifiedAfterRuns = (
   lock: LockDefinition,
   calls: CallProfile | undefined,

@@ -1,7 +1,7 @@
 /**
- * Makes the runs of `redlock-chaos run` on a scheduler, and passes each result to the output. A
- * cell is one scenario with one lock, and with `--trials` each cell is run several times.
- * `--budget` and `--until-violation` can make the remaining runs needless.
+ * Makes the runs of `redlock-chaos run` on a scheduler, and passes each result to the output. With
+ * `--trials` each cell is run several times. `--budget` and `--until-violation` can make the
+ * remaining runs needless.
  */
 
 import { isUnfit } from '../../judge/verdict/exit-code.ts';

@@ -21,21 +21,15 @@ const isOutageOfQueue = ({ workload, story }: Cell['plan']): boolean =>
   applicationOf(workload.lock?.customLock?.traits) !== undefined &&
   story.coverage.faultsMeetLiveLock === false;
 
-/** Whether this pair of a scenario and a lock gets the lenient verdict. */
 export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean => {
   const isOnlyPartOfAll = overrides.chosen === 'with-all';
-  // Faults that spare the lock hinder none of its requests: a deploy, failing work, a slow
-  // instance.
+  // Faults that spare the lock hinder none of its queries: a deploy, failing work, a slow instance.
   return isOnlyPartOfAll && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
 };
 
-/** The lenient verdict, under which only a proved bug fails. */
 export const unlessProvedBug = (result: RunResult): RunResult => {
   const failureClass = failureClassOf(result);
-  // A pass, an error that cut the run short (`failure`) and a proved bug all stay as they are.
   if (result.asExpected || result.failure !== undefined || failureClass === 'bug') return result;
-  // The lock only lacks an optional safeguard, such as renewing its lease (`precaution`), or every
-  // correct lock of its kind fails in the same way (`limit`). Both pass.
   if (failureClass === 'precaution' || failureClass === 'limit') {
     return { ...result, asExpected: true, exitCode: EXIT.asExpected };
   }

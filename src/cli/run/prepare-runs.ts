@@ -1,8 +1,7 @@
 /**
  * The step between choosing runs and making them. It decides where the servers will run (the
- * deployment: in Docker, as local processes, or the user's own), and checks each cell, which is one
- * scenario with one lock, against that. A cell that cannot run here is called unfit, and is skipped
- * if the selection allows that. No server is started yet.
+ * deployment: in Docker, as local processes, or the user's own), and checks each cell against that.
+ * A cell that cannot run here is skipped if the selection allows that. No server is started yet.
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
@@ -67,8 +66,7 @@ export const prepareRuns = async (
     }
   };
 
-  // Check that the compose file has the servers that each scenario needs. Servers that the user
-  // already runs (`external`) are in no file.
+  // Servers that the user already runs are in no compose file.
   if (selection.usersServers?.kind !== 'external') {
     await checkEach((plan) => checkNodes(plan, compose), selection.wrongNames);
   }

@@ -4,7 +4,7 @@ import { leftBehind, RunningCommand, redlockChaos } from '../command.fixture.ts'
 import { expectRuns } from '../expect-run.fixture.ts';
 
 /**
- * Unanswered requests are sent again after the restart, and their replies are ignored. That leaves
+ * Unanswered queries are sent again after the restart, and their replies are ignored. That leaves
  * an orphaned key.
  */
 const WORKER = `

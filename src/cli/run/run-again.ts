@@ -1,8 +1,7 @@
 /**
  * Repeats a run that proved nothing, for example because its fault came while nobody held the lock.
  * It stops at the first answer, or when `--retries` is used up. All tries are combined into one
- * result, in which a later pass cannot hide what an earlier try has seen. An overlap means two
- * holders of the lock at once.
+ * result, in which a later pass cannot hide what an earlier try has seen.
  */
 
 import { list, plural } from '../../model/phrases.ts';
@@ -28,7 +27,7 @@ export interface RepeatOptions {
 /**
  * The run that decides the result. The order ensures that a later pass cannot hide a finding:
  * 1. A run with a violation.
- * 2. An inconclusive run with an open overlap: one that has no excuse, such as a busy machine.
+ * 2. An inconclusive run with an overlap that has no excuse, such as a busy machine.
  * 3. An inconclusive run in which a holder lost its lock, and only luck kept a second holder out.
  * 4. The latest run.
  */
@@ -58,7 +57,6 @@ export const repeatUntilAnswered = async (
     const reason = isLostLock(decisiveRun(runs))
       ? 'the lock was lost, but no second holder entered'
       : 'the run proved nothing';
-    // `doubts` are the reasons why a run proved nothing. Only the first, if any, is shown.
     const doubt = decisiveRun(runs)
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);

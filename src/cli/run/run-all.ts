@@ -1,8 +1,6 @@
 /**
- * `redlock-chaos run`, step by step. It chooses the runs (each scenario with each lock), checks
- * that they can be made here, makes them, and writes the reports. A baseline is the user's file of
- * accepted outcomes, which changes what counts as a failure. A scenario that does not fit its lock
- * is called unfit.
+ * `redlock-chaos run`, step by step. It chooses the runs, checks that they can be made here, makes
+ * them, and writes the reports.
  */
 
 import { rmSync } from 'node:fs';
@@ -30,7 +28,6 @@ import { CommandContext } from './run-context.ts';
 import { unmeasuredLimits } from './unmeasured-limits.ts';
 
 export interface RunAllOptions {
-  /** Creates the object that prints the results and writes the reports. */
   readonly outputOf: typeof outputOf;
   /** Whether `--last-failed`, and `check` without a folder, mean these runs from now on. */
   readonly isRemembered: boolean;
@@ -46,7 +43,6 @@ export const runAll = async (
   const trials = trialsOf(flags);
   const retries = retriesOf(flags);
   const jobsIn = concurrencyOf(flags);
-  // The user's own locks: a program, or modules. Empty if built-in locks are tested.
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
@@ -79,9 +75,8 @@ export const runAll = async (
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
-    // A StoppedWorkError means that the user's application failed in its first run, without any
-    // fault. It carries that run's result, which is reported as the command's only run, at position
-    // 0.
+    // The application has failed in its first run, without any fault. That run is reported as the
+    // command's only run.
     if (!(error instanceof StoppedWorkError)) {
       await output.failed(record.runs, error);
       throw error;

@@ -1,7 +1,5 @@
 /**
- * What all steps of one command share: its options, its clock, the progress display, the signal of
- * Ctrl-C, a pool of spare processes, and the results so far. `run`, `test`, `hunt` and `shrink`
- * each open one context.
+ * What all steps of one command share. `run`, `test`, `hunt` and `shrink` each open one context.
  */
 
 import { availableParallelism } from 'node:os';
@@ -84,14 +82,12 @@ class RunRecord {
     this.#results[index] = result;
   }
 
-  /** Notes pairs of a scenario and a lock that were not run, each with its reason. */
   skip(pairs: Iterable<UnfitPair>): void {
     this.#skipped.push(...[...pairs].map(skippedRunOf));
   }
 
   /**
-   * Takes a snapshot. Call it before planning runs on an early guess about the user's lock, which
-   * may turn out wrong.
+   * Call this before planning runs on a forecast, which may turn out wrong.
    * @returns a function that restores the seed, the shard and the skipped runs
    */
   beforePlan(): () => void {

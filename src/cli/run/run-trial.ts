@@ -1,7 +1,6 @@
 /**
- * Wraps one run of a cell as a task for the scheduler. A cell is one scenario with one lock, and a
- * trial here is one of the repetitions that `--trials` asks for. The task also shows the run's
- * progress, and retries a run that proved nothing, the last time with nothing else beside it.
+ * Wraps one run of a cell as a task for the scheduler. The task also shows the run's progress, and
+ * retries a run that proved nothing, the last time with nothing else beside it.
  */
 
 import { rmSync } from 'node:fs';
@@ -44,9 +43,8 @@ export interface TrialOptions {
   /** Asked before a run is repeated. */
   readonly hasTime: () => boolean;
   /**
-   * Runs may begin on a forecast of how the user's lock behaves, while its first run without faults
-   * is still finding that out. This resolves to whether the forecast was right. Each result waits
-   * for it, and is dropped if it is false. Default: true.
+   * Resolves to whether the forecast was right. Each result waits for it, and is dropped if it is
+   * false. Default: true.
    */
   readonly forecastConfirmed?: Promise<boolean>;
   readonly onResult: (cell: Cell, trial: number, result: RunResult) => Promise<void>;
@@ -73,15 +71,12 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   // Random faults are drawn from the seed, so each run has a plan of its own.
   const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
-  // For the scheduler: whether a busy machine would distort this run, and how long it usually
-  // takes. That includes any wait for a lease that the test cannot shorten.
   const load = {
     alone: runsAlone(firstPlan.story),
     usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
   };
   const taskProgress = count(load, cell);
 
-  // `goOnAlone` resolves once all other tasks have ended.
   const work: Task['work'] = async (goOnAlone) => {
     // Starting servers needs the processors, so only a few runs may do that at once. The first try
     // gives this slot back once its servers are up, and a retry waits for a slot of its own.
@@ -128,9 +123,8 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       },
     ).catch(reportingTo(execution.onInternalError));
     if (!answered || !(await forecastConfirmed)) return finishWithoutResult();
-    // After retries, the stored result is replaced by the one that combines all tries.
+    // After retries, the stored result is replaced by a result that combines all tries.
     if (answered.tries) writeResult(answered);
-    // Some scenarios fail only for a proved bug, if they run merely as a part of `run all`.
     const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));
     // The progress display shows no verdict for a run that the end of the command has cut short.

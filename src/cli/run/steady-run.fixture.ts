@@ -2,7 +2,7 @@
 import type { Millis } from '../../model/time.ts';
 import { RunningCommand } from '../command.fixture.ts';
 
-/** `trouble`: until when they take turns, and how long that is waited for. */
+/** `trouble` is the YAML that says until when the contenders take turns, with a time limit. */
 const steady = (trouble: string): string => `
 name: steady
 sentence: Contenders take turns.
@@ -41,9 +41,7 @@ const begun = async (
   return command;
 };
 
-/**
- * Until one of its contenders dies. Resolves when they are at work. `env` and `under`: see Command.
- */
+/** Starts a run that lasts until one of its contenders dies, and resolves once they are at work. */
 export const steadyRun = (
   infra: string,
   env?: Readonly<Record<string, string>>,
@@ -51,10 +49,7 @@ export const steadyRun = (
 ): Promise<RunningCommand> =>
   begun('when: { on: event, type: death }, limit: 200000', infra, env, under);
 
-/**
- * For 150 turns, which take some seconds, and longer where the machine is slow. `limit`: for all of
- * them.
- */
+/** Starts a run of 150 turns, which take some seconds. `limit` is the time for all of them. */
 export const runOfTurns = (
   infra: string,
   limit: Millis = 100_000,

@@ -25,11 +25,6 @@ export interface Task {
   readonly work: (goOnAlone: () => Promise<void>) => Promise<void>;
 }
 
-/**
- * The number of places: `least` on a busy machine, `most` while this process's timers fire on time,
- * and `whileIdle`, the highest of the three, if the machine also has processor time and memory to
- * spare.
- */
 type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 
 /** Holds a place, or waits for one. */
@@ -87,7 +82,7 @@ export class Scheduler {
   }
 
   /**
-   * Waits for a place for a run that was not known beforehand, such as one that a search for bugs
+   * Waits for a place for a run that was not known beforehand, such as a run that a search for bugs
    * has made up. Such runs are long, so they come first, and short tasks fill the end. Whoever
    * holds a place must not wait for a second one, since there may be only one.
    */

@@ -1,6 +1,6 @@
 /**
  * Distributes the runs of a command over the machines of `--shard`, so that all take about the same
- * time. A load is the cost of one run, and a part is one machine's share.
+ * time. A load is the cost of one run.
  */
 
 import type { Millis } from '../../model/time.ts';

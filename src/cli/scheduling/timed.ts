@@ -1,6 +1,6 @@
 /**
  * Recognises the stories that a busy machine could distort, so that the scheduler runs nothing
- * beside them. A story is the list of steps and expectations of one run.
+ * beside them.
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';

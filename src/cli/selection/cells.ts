@@ -1,8 +1,6 @@
 /**
- * Turns the options of `run` into a list of cells. A cell is one scenario (a named plan of faults)
- * on one lock, with the plan for running it: `run failover,latency --lock sentinel,redlock` has up
- * to four. Pairs that do not fit each other are skipped or end the command, as `unfit-pairs.ts`
- * decides.
+ * Turns the options of `run` into a list of cells. For example,
+ * `run failover,latency --lock sentinel,redlock` has up to four.
  */
 
 import { acceptingLosses } from '../../judge/baseline/baseline.ts';
@@ -37,10 +35,6 @@ import {
  */
 const WORK_SCENARIO = 'long-work';
 
-/**
- * Runs the preflight of a user's own (custom) lock: a first run that finds its key, lease and
- * abilities.
- */
 export type Preflight = (scenarios: readonly Scenario[]) => Promise<LockDefinition>;
 
 /** @throws UsageError if `--work` is given for an application that decides its own work */
@@ -64,9 +58,7 @@ interface PlanningContext {
   readonly named: readonly Scenario[];
   /** Undefined if the user named no lock, so that each scenario runs its own locks. */
   readonly namedLocks: readonly LockDefinition[] | undefined;
-  /** The error for each scenario whose file names unknown locks or servers. */
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
-  /** The settings of the command line that replace those of the scenarios. */
   readonly overrides: Cell['overrides'];
   readonly seed: string;
 }
@@ -81,7 +73,6 @@ const locksToPair = (
 ): LockDefinition[] =>
   (namedLocks ?? locksOf(scenario).map(builtInLock)).filter((lock) => {
     if (!lock.customLock || named.includes(scenario)) return true;
-    // `stories` has the scenario's steps for each kind of server that it supports.
     const hasStepsForServers = lock.topologies.some((kind) => scenario.stories[kind]);
     // Some scenarios have separate steps for a whole application that is tested as it is.
     return hasStepsForServers || asksApplication(scenario, lock);
@@ -102,7 +93,6 @@ const overridesFor = (
   };
 };
 
-/** Plans the scenario on the lock, or returns why they do not fit. */
 const planPair = (
   scenario: Scenario,
   lock: LockDefinition,
@@ -120,7 +110,7 @@ const planPair = (
 };
 
 /**
- * `catalogue` holds the built-in scenarios, and `preflights` has one function for each custom lock.
+ * `preflights` has one function for each custom lock.
  * @throws UsageError for a wrong name, if nothing can run, or if a named file cannot run
  */
 export const cellsOf = async (
@@ -220,8 +210,8 @@ const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
 ];
 
 /**
- * @throws UsageError if the scenario has no locks, or one that does not exist. `fileError` lists
- *   all wrong names of its file.
+ * @param fileError lists all wrong names of the scenario's file
+ * @throws UsageError if the scenario has no locks, or names an unknown lock
  */
 const checkOwnLocks = (scenario: Scenario, fileError: UsageError | undefined): void => {
   if (locksOf(scenario).length === 0) {

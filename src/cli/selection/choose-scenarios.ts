@@ -1,6 +1,6 @@
 /**
- * Resolves the scenario names of a command line to scenarios (named plans of faults). A name is a
- * built-in scenario, `all`, or the path of a user's file. Those of `--skip` are left out.
+ * Resolves the scenario names of a command line, and applies `--skip`. A name is a built-in
+ * scenario, `all`, or the path of a user's file.
  */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -47,10 +47,7 @@ interface ChosenScenarios {
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
-/**
- * `catalogue`: the built-in scenarios.
- * @throws UsageError for an unknown name, and for a scenario that is both named and skipped
- */
+/** @throws UsageError for an unknown name, and for a scenario that is both named and skipped */
 export const chooseScenarios = async (
   flags: Pick<RunFlags, 'scenario' | 'skip'> & NamingFlags,
   catalogue: readonly Scenario[],
@@ -78,7 +75,6 @@ export const chooseScenarios = async (
   return { scenarios, named, wrongNames };
 };
 
-/** One error for the mistakes of several names or files. */
 const combineErrors = (errors: readonly UsageError[]): UsageError => {
   const [first] = errors;
   if (first && errors.length === 1) return first;

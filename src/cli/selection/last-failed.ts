@@ -9,7 +9,6 @@ import { serverOptionOf } from './replay.ts';
 import type { Selection } from './selection.ts';
 import { type Pair, pairOf } from './unfit-pairs.ts';
 
-/** A scenario on a lock, by their names. */
 export interface NamedRun {
   readonly scenario: string;
   readonly lock: string;
@@ -95,10 +94,7 @@ export const serverOptionOfLast = (
   return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;
 };
 
-/**
- * Narrows the planned pairs of a scenario and a lock (the cells) to these runs.
- * @throws UsageError if one of these runs cannot be made any more
- */
+/** @throws UsageError if one of these runs cannot be made any more */
 export const onlyRuns = (selection: Selection, runs: readonly NamedRun[]): Selection => {
   const isRun = ({ scenario, lock }: Pair, run: NamedRun): boolean =>
     scenario.name === run.scenario && lock === run.lock;

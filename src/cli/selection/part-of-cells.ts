@@ -1,3 +1,5 @@
+/** Implements `--shard`: divides all runs among the parts, and picks this machine's share. */
+
 import type { Source } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { Shard, SharedRun } from '../../model/shard.ts';

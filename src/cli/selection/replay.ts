@@ -45,8 +45,7 @@ const hasUsersServers = (lock: CustomLock | undefined): lock is CustomLock =>
 /**
  * A recipe lacks the user's servers if they came from the configuration file, or if it is of an
  * earlier release.
- * @throws UsageError unless `--server` or `--stack` is given if, and only if, the run used such a
- *   server
+ * @throws UsageError if the run needs `--server` or `--stack` and lacks it, or the reverse
  */
 const checkServer = (
   folder: string,
@@ -132,7 +131,7 @@ export const selectReplay = (
   // `reference` is what the run expected of the built-in lock of the same kind. Older recipes lack
   // it, and get `null`, because the planner takes `undefined` to mean that the run is no replay.
   const { scenario, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
-  // A new `--setup` replaces the one that is stored with the lock. With `--server` or `--stack`,
+  // A new `--setup` replaces the setup that is stored with the lock. With `--server` or `--stack`,
   // and no stored setup, it prepares those servers instead, and is not given to the lock.
   const setup = flags.setup !== undefined &&
     (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };

@@ -1,7 +1,6 @@
 /**
  * The result of reading a command line: which scenarios will run on which locks, which pairs were
- * skipped, and on which servers. `cells.ts` and `replay.ts` build a `Selection`, and `run` executes
- * it.
+ * skipped, and on which servers.
  */
 
 import type { UsageError } from '../../model/errors.ts';
@@ -15,10 +14,7 @@ import { contractIn } from '../contract-options.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
 import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 
-/**
- * One scenario (a named plan of faults) on one lock. It is run once, or with `--trials n` n times,
- * and each repetition is called a trial.
- */
+/** One scenario on one lock. */
 export interface Cell {
   /** The plan of the first trial. Each later trial gets its own, with its own seed. */
   readonly plan: RunPlan;
@@ -54,10 +50,8 @@ export interface Selection {
   readonly wrongNames?: ReadonlyMap<Scenario, UsageError>;
 }
 
-/** The settings of the command line that replace those of a scenario, such as `--ttl`. */
 export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefined): Overrides => {
   const { contenders, ttl, work, expect, threshold, lockOption } = flags;
-  // What the lock promises beyond a plain mutex, such as `--permits 3`.
   const contract = contractIn(flags);
   return {
     ...(contract && { contract }),
@@ -66,7 +60,6 @@ export const overridesOf = (flags: RunFlags, usersServers: UsersServers | undefi
     ...(work !== undefined && { holdTime: work }),
     ...(expect !== undefined && { expect: parseExpect(expect) }),
     ...(threshold && { thresholds: threshold }),
-    // `external` servers are those that the user already runs.
     ...(usersServers?.kind === 'external' && { externalServers: usersServers.servers.length }),
     lockOptions: lockOption,
   };

@@ -29,7 +29,9 @@ const textOf = (value: unknown): string => {
 const digestOf = (value: unknown): string =>
   DIGEST + createHash('sha256').update(textOf(value)).digest('hex').slice(0, 12);
 
-/** A value from the machine's environment, or one that may be secret, counts only by its name. */
+/**
+ * A value from the machine's environment, or a value that may be secret, counts only by its name.
+ */
 const comparedVariable = ([name, value]: readonly [string, string]): string =>
   process.env[name] !== value && isPlainVariable(name, value) ? `${name}=${value}` : name;
 

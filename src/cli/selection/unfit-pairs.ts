@@ -49,16 +49,13 @@ export const unfitPairOf = (
   error: new UsageError(failure),
 });
 
-/** The report's entry for a pair that was skipped. */
 export const skippedRunOf = ({
   scenario: { name, stories },
   lock,
   error,
 }: UnfitPair): SkippedRun => {
   const { message, hint } = error;
-  // The situation that the scenario would have tested, such as `holder-dies`, so that the report
-  // can list it as untested. `stories` has the scenario's steps for each kind of server, and the
-  // first that tests such a situation is taken.
+  // The report lists the scenario's situation as untested. The first story that has one decides.
   const [asked] = TOPOLOGY_KINDS.flatMap(
     (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
   );
@@ -67,7 +64,6 @@ export const skippedRunOf = ({
     lock,
     reason: message,
     ...(hint !== undefined && { hint }),
-    // Such an error also has its reason in a few words.
     ...(error instanceof UnfitError && { inShort: error.inShort }),
     ...(asked && { asked }),
   };

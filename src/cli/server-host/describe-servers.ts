@@ -1,8 +1,7 @@
 /**
  * Builds the description of running servers that `startServers` returns and `up --on` prints: URLs,
- * environment variables and client options. Those lead through links, the Toxiproxy routes on which
- * network faults act, so that faults reach every client. The cluster's word for the clients is
- * `contenders`.
+ * environment variables and client options. Those lead through links, so that faults reach every
+ * client.
  */
 
 import type { Address, LockServers, TopologyKind } from '../../model/topology.ts';

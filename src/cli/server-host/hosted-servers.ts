@@ -1,7 +1,7 @@
 /**
  * Starts one set of servers for a user's own tests (`startServers`, or `up --on`), in Docker or as
- * local processes. It also opens the relays that clients connect to, and applies the faults that
- * the tests request. It runs inside the server host process (`main.ts`).
+ * local processes. It also opens the ports that clients connect to, and applies the faults that the
+ * tests ask for.
  */
 import { rm } from 'node:fs/promises';
 import { withoutContenders } from '../../faults/without-contenders.ts';
@@ -43,25 +43,18 @@ const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly
   return { path, [Symbol.asyncDispose]: () => rm(path, { recursive: true, force: true }) };
 };
 
-/**
- * `on` is the kind of server, and with `stays` the servers remain until `redlock-chaos down`.
- * `open` registers each resource, and `close` disposes of them all.
- * @throws UsageError or InfrastructureError, after removing whatever was already started
- */
+/** @throws UsageError or InfrastructureError, after removing whatever was already started */
 export const startHostedServers = (
   { on, infra, stays, composeFile, publishAddress }: StartRequest['start'],
   { say, signal }: HostContext,
 ): Promise<HostedServers> =>
   openTogether(async (open, close) => {
-    // Knows how a user's own clients connect to this kind of server.
     const clients = clientsOf(on);
     if (!clients) throw new UsageError(`there are no clients for ${ARRANGEMENTS[on]?.words ?? on}`);
     const compose = readComposeFile(composeFile ?? composePath());
     const mode = await chooseMode(infra, { say, signal, publishAddress, composeFile });
     // Remove the leftovers of killed tests in the background.
     void cleanUp(mode).catch(() => {});
-    // Check that the programs or images exist. Docker's counters of CPU throttling are not
-    // required.
     await checkMode(mode, { topology: on, counters: false, compose, say, signal });
     // `apart` is empty, because no server needs a network namespace of its own.
     const plan = planCluster(compose, { topologies: [on], apart: [] });
@@ -75,7 +68,6 @@ export const startHostedServers = (
       }),
     );
     const cluster = open(await startCluster({ runtime, plan, signal }));
-    // The clients (`contenders`) get addresses that lead through the fault-injecting proxy.
     const addresses = await clients.addresses(cluster.serversFor('contenders'), open);
     // Some clients need a file, such as a kubeconfig, and find its path in a variable.
     const fileVariables =

@@ -1,7 +1,7 @@
 /**
  * The entry point of the server host: a child process that owns the servers of a user's own tests,
- * and answers the requests of `protocol.ts`. For `startServers` it lives until the test is over.
- * For `up --on` it outlives its parent, and takes faults over HTTP until `redlock-chaos down`.
+ * and answers the orders of `protocol.ts`. For `startServers` it lives until the test is over. For
+ * `up --on` it outlives its parent, and takes faults over HTTP until `redlock-chaos down`.
  */
 
 import { InterruptedError, UsageError } from '../../model/errors.ts';

@@ -1,8 +1,7 @@
 /**
- * The messages between the server host, a child process that owns the servers of a user's own
- * tests, and its parent (`startServers` or `up --on`). The parent sends one `StartRequest`, gets a
- * `ServersDescription` back, and may then send `FaultRequest`s. `up --json` prints that
- * description.
+ * The messages between the server host and its parent (`startServers` or `up --on`). The parent
+ * sends one `StartOrder`, gets a `ServersDescription` back, and may then send `FaultOrder`s.
+ * `up --json` prints that description.
  */
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { NodeRole, TopologyKind } from '../../model/topology.ts';
@@ -18,7 +17,7 @@ export interface StartRequest {
   };
 }
 
-/** Each request is answered once it has taken effect, with a line of evidence. */
+/** Each order is answered once it has taken effect, with a line of evidence. */
 export type FaultRequest =
   | { readonly inject: FaultSpec }
   | { readonly restart: NodeSelector }

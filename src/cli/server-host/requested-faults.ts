@@ -1,8 +1,7 @@
 /**
- * Injects and heals the faults that a user's own test requests, such as `servers.kill('primary')`.
+ * Injects and heals the faults that a user's own test asks for, such as `servers.kill('primary')`.
  * Every fault is proved: we check that it really took effect before the test goes on, and answer
- * with that evidence. An `AimedFault` is a fault whose selector (`primary`) has been resolved to
- * actual servers.
+ * with that evidence.
  */
 
 import { checkFault } from '../../faults/catalogue.ts';
@@ -52,7 +51,6 @@ export class RequestedFaults {
     if (needs.processControls || needs.contenderClocks) {
       throw new UsageError(`${kind}: only a scenario can step a clock or slow a disk`);
     }
-    // `succession` reports the current primary. Servers without failover have none.
     const primary = await this.#context.cluster.succession?.primary();
     const fault = await aim(this.#context);
     if (primary !== undefined && fault.nodes.includes(primary)) this.#formerPrimary = primary;
@@ -62,7 +60,6 @@ export class RequestedFaults {
     return { fault, detail: await provedBy(fault.words, fault.prove()) };
   }
 
-  /** Ends these servers, and starts them again. */
   async restart(nodes: NodeSelector): Promise<string> {
     const { fault } = await this.#injectAndProve({ kind: 'kill', nodes });
     return this.#heal(fault);
@@ -96,7 +93,6 @@ export class RequestedFaults {
       return primary === this.#formerPrimary ? undefined : primary;
     };
     try {
-      // Polls until there is a name, and throws TooLateError at the limit.
       return await until(PROMOTION_LIMIT, 'promotion', newPrimary, this.#context.signal);
     } catch (cause) {
       if (!(cause instanceof TooLateError)) throw cause;

@@ -1,8 +1,7 @@
 /**
- * Finds the input of `redlock-chaos merge`. A command that `--shard` split over several machines
- * leaves one JSON report on each, called a part. CI systems download them into arbitrary folders,
- * so this searches everything below the given paths, for the parts and for the folders of their
- * runs.
+ * Finds the input of `redlock-chaos merge`. CI systems download the reports of the parts into
+ * arbitrary folders, so this searches everything below the given paths, for the parts and for the
+ * folders of their runs.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -48,7 +47,6 @@ const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | un
   const content = readJson(file);
   const isPart = typeof content === 'object' && content !== null && 'shard' in content;
   if (!isPart && !wasNamed) return undefined;
-  // `asDocument` validates the report. Its field `shard` says which part of the command it is.
   const { shard, ...document } = await asDocument(content, file);
   return shard && { ...document, shard, file };
 };

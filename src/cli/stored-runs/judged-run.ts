@@ -1,7 +1,6 @@
 /**
- * Builds a run's result from the judgement of its history (the file with all of its events), for
- * cases without a `result.json`. Facts that the history lacks, such as timings of phases and image
- * names, stay empty.
+ * Builds a run's result from the judgement of its history, for cases without a `result.json`. Facts
+ * that the history lacks, such as timings of phases and image names, stay empty.
  */
 import { statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
@@ -11,8 +10,8 @@ import { judgedOutcome } from '../../run/conductor/outcome.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 
 /**
- * The result contains no current time, so the same history always gives the same result. `begin` is
- * the history's first event. `path` is the history or its folder, or undefined for standard input.
+ * The result contains no current time, so the same history always gives the same result. `path` is
+ * the history or its folder, or undefined for standard input.
  */
 export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined): RunResult => ({
   scenario: begin?.scenario ?? '',
@@ -20,7 +19,6 @@ export const judgedRun = ({ begin, ...judged }: Judged, path: string | undefined
   topology: begin?.topology ?? '',
   infra: begin?.infra ?? '',
   seed: begin?.seed ?? '',
-  // The verdict, the results of the checks, and the exit code.
   ...judgedOutcome({ ...judged, ...(begin && { begin }) }),
   phases: [],
   versions: { 'redlock-chaos': packageVersion() },

@@ -1,6 +1,6 @@
 /**
- * Reads JSON files, and validates those that should be reports of `--report json`. The errors say
- * what is wrong with the file, for example that it is empty or cut off.
+ * Reads JSON files, and validates the reports of `--report json`. The errors say what is wrong with
+ * the file, for example that it is empty or cut off.
  */
 import { messageOf, UsageError, unreadable } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
@@ -26,10 +26,7 @@ export const readJson = (file: string): unknown => {
   }
 };
 
-/**
- * Validates `content`, the parsed JSON of `file`, as a report of runs.
- * @throws UsageError naming the file and what is wrong in it.
- */
+/** @throws UsageError naming the file and what is wrong in it. */
 export const asDocument = async (content: unknown, file: string): Promise<JsonDocument> => {
   const { documentSchema } = await import('../../report/formats/document-schema.ts');
   const { error } = documentSchema.safeParse(content);

@@ -6,7 +6,6 @@ import { readFileSync } from 'node:fs';
 import { UsageError } from '../../model/errors.ts';
 import { decodeText } from '../../model/text-encoding.ts';
 
-/** @throws UsageError where it cannot be read. */
 export const readSaved = (file: string): string => {
   try {
     return decodeText(readFileSync(file));

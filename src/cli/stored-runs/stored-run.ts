@@ -1,7 +1,4 @@
-/**
- * Reads the result of a finished run from its folder in `.redlock-chaos/`. The folder has
- * `result.json`, and `history.jsonl` with all events of the run.
- */
+/** Reads the result of a finished run from its folder in `.redlock-chaos/`. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkHistory } from '../../judge/check-history.ts';

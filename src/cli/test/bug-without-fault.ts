@@ -11,8 +11,8 @@ import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
 /**
- * Two kinds of story have no fault as a step, and still provoke failures: one whose work outlasts
- * the lease, and one with trials, which are steps that inject a fault at a single request.
+ * A story without a fault as a step still provokes failures if its work outlasts the lease, or if
+ * it has trials.
  */
 const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
@@ -20,15 +20,9 @@ const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrial
 const isFaultless = (story: Story): boolean =>
   !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
 
-/**
- * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
- */
-const classified = (result: RunResult) => scoredRun(result, 0);
+/** The run's position in the report does not matter here, so it is 0. */
+export const classified = (result: RunResult) => scoredRun(result, 0);
 
-/**
- * The bugs that a run shows. Each has a name, and a `breach` if the history proves the broken rule.
- * A failure that every lock of this kind has, or a missing optional safeguard, is not a bug.
- */
 export const bugsOf = (result: RunResult) => {
   const { failureClass, mistakes } = classified(result);
   return failureClass === 'bug' ? mistakes : [];

@@ -1,9 +1,6 @@
 /**
- * Chooses the scenarios (named plans of faults) that `test` runs on a user's lock. It is called
- * after a first run without faults has found the lock's traits, such as its key and lease.
- *
- * Two groups of built-in scenarios are left out: those that only measure speed, and those whose
- * situation, such as a paused holder, the test of the user's data already covers.
+ * Chooses the scenarios that `test` runs on a custom lock, once its traits are known. A built-in
+ * scenario is left out if it only measures speed, or if the test of the data covers its situation.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -44,8 +41,7 @@ const FIT_LIMIT: Millis = 30_000;
 /**
  * The scenarios with restarts, network cuts and clock jumps are written for one Redis. A lock for
  * Sentinel or a cluster gets them too if it also works there, which a run without faults shows. An
- * application (a whole service, tested as it is) needs no such run, since its scenarios exist for
- * every form of the servers. The topology `single` means one Redis.
+ * application needs no such run, since its scenarios exist for every form of the servers.
  * @returns the lock, with one Redis among its possible servers if it works there
  */
 const withOneRedis = async (
@@ -54,7 +50,6 @@ const withOneRedis = async (
   { context: { flags, say, pool }, scheduler }: TestContext,
   signal: AbortSignal,
 ): Promise<LockDefinition> => {
-  // `on` is the form of the servers that the user chose. `other` stands for any unknown kind.
   const { on = 'other', traits } = lock.customLock ?? {};
   const faultlessStory = findByName('scenario', 'baseline', catalogue).stories.single;
   const isOnRedisWithFailover = hasAbility(on, 'redis') && hasAbility(on, 'succession');
@@ -75,7 +70,6 @@ const withOneRedis = async (
     { workload: workloadOf(widened), topology: 'single' },
     { compose, deployment, environment, pool },
   );
-  // Waits until the scheduler has room for one more run, and occupies that room until the end.
   using _ = await scheduler.admit();
   using deadline = withDeadline(FIT_LIMIT, signal);
   const result = await runner
@@ -92,11 +86,9 @@ const withOneRedis = async (
   return lock;
 };
 
-/** What the test of the user's data (the check of their invariants) passes on to the scenarios. */
+/** What the test of the user's data passes on to the scenarios. */
 export interface DataShare {
-  /**
-   * What a call to the service sends. If it is set, each scenario ends by checking the invariants.
-   */
+  /** If this is set, each scenario ends by checking the invariants. */
   readonly calls?: CallProfile;
   /** The situations, such as `holder-paused`, that the test of the data covers. */
   readonly asked?: readonly QuestionId[];
@@ -104,7 +96,6 @@ export interface DataShare {
   readonly findsRepeats?: boolean;
 }
 
-/** Whether the situation that this scenario tests (its `question`) is among `asked`. */
 const isCoveredByDataTest = (
   { scenario, story, topology }: RunPlan,
   asked: readonly QuestionId[],
@@ -113,10 +104,7 @@ const isCoveredByDataTest = (
   return question !== undefined && asked.includes(question);
 };
 
-/**
- * @param catalogue the built-in scenarios
- * @param signal also aborts at the time limit
- */
+/** @param signal also aborts at the time limit */
 export const chooseTestRuns = async (
   customLock: CustomLock,
   catalogue: readonly Scenario[],
@@ -126,7 +114,6 @@ export const chooseTestRuns = async (
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
-  // With `calls`, each run of this lock ends by checking the invariants.
   const lock = verifiedAfterRuns(
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     calls,
@@ -138,7 +125,6 @@ export const chooseTestRuns = async (
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowCopyScenarios(application),
   ];
-  // A cell is one planned run: a scenario with the lock, on one form of the servers.
   const candidates = await cellsOf(
     flags,
     [...catalogue, ...scenariosOfApplication],
@@ -151,11 +137,9 @@ export const chooseTestRuns = async (
     // A built-in speed threshold measures the machine as much as the lock, so missing it is no bug.
     if (dependsOnTiming(plan.story)) return true;
     // The test of the data checks only the invariants. It replaces a scenario only if the lock's
-    // own rules are checked under the same faults too, by trying each fault at each of its
-    // requests.
+    // own rules are checked under the same faults too, by trying each fault at each of its queries.
     return getsFaultAtEachRequest && isCoveredByDataTest(plan, asked);
   };
   const cells = candidates.cells.filter(({ plan }) => !isLeftOut(plan));
-  // `recordSelection` notes the skipped runs for the report, and applies `--shard`.
   return { lock, selection: recordSelection({ ...candidates, cells }, context) };
 };

@@ -1,8 +1,8 @@
 /**
  * Lets work begin before the measurement that it depends on has ended. `test` uses it for the
- * preflight, the first run that learns the traits of a lock. Early on, the preflight can forecast
- * its result, but it must still wait out a lease to be sure. The scenarios begin on that forecast,
- * and count only if the result equals it. Otherwise they are aborted, and begin anew.
+ * preflight. Early on, the preflight can forecast its result, but it must still wait out a lease to
+ * be sure. The scenarios begin on that forecast, and count only if the result equals it. Otherwise
+ * they are aborted, and begin anew.
  */
 
 import { once } from 'node:events';

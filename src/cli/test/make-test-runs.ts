@@ -1,11 +1,6 @@
 /**
- * Runs the two parts of a lock's test side by side, so that each uses the time in which the other
- * waits. The scenarios are named plans of faults from the catalogue. The sweep tries each fault at
- * each request of the lock, and each such attempt is a trial.
- *
- * The runs may start on a forecast of the lock's traits, before these are certain. So all output
- * goes through `report(callback)`. It runs the callback once the forecast is confirmed, and never
- * if the forecast was wrong.
+ * Runs the scenarios and the sweep of a lock side by side, so that each uses the time in which the
+ * other waits. The runs may start on a forecast, so all output goes through `report`.
  */
 
 import { applicationOf } from '../../model/custom-lock.ts';
@@ -62,7 +57,6 @@ export const makeTestRuns = async (
       display.leaveOut('queries');
       return report(() => record.skipSweep(reason));
     }
-    // What the sweep must know of the lock, such as its lease and its servers.
     const profile = {
       ...huntProfileOf(lock, flags.ttl),
       // `null`: it was measured, and no instance took over from a killed holder.
@@ -88,15 +82,15 @@ export const makeTestRuns = async (
       mayUseOneRedis: true,
       // One fault at a time, and no pairs of faults.
       stages: ['single'],
-      // The sweep hides no bug. Those of `--ignore` are `accepted`: reported, but failing nothing.
+      // The sweep hides no bug. The bugs of `--ignore` are `accepted`: reported, but failing
+      // nothing.
       ignored: [],
       accepted: record.rules.ignored,
-      // The bugs that any run of this command has shown so far.
       proved: record.bugs,
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
       onNoRequests: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
-      // A find is a run that proves a bug. The runner would otherwise remove its folder.
+      // The runner would otherwise remove the folder of this run.
       onFind: (find) =>
         report(() => {
           runner.keep(find.result);
@@ -112,7 +106,6 @@ export const makeTestRuns = async (
     hasEnded = true;
   };
 
-  // Each scenario runs once, and its servers are not kept afterwards.
   const addScenario = display.planScenarios(signal);
   const scenarioOptions: TrialOptions = {
     execution: { ...execution, keep: 'never', signal },
@@ -128,7 +121,6 @@ export const makeTestRuns = async (
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   const planRecorded = report(() => record.expect(cells));
-  // A cell is the planned run of one scenario.
   const tasks = cells.map((cell) => ({
     ...trialTask(cell, ONLY_REPETITION, scenarioOptions),
     isUrgent: startsFirst(cell.plan.story),

@@ -1,7 +1,7 @@
 /**
- * The engine behind `testLock`, the function that users call from their own test suites. It does
- * what the command `test` does, or `run` if the caller has named scenarios. Instead of printing a
- * report, it returns the runs and the message with which the user's test should fail.
+ * The engine behind `testLock`. It does what the command `test` does, or `run` if the caller has
+ * named scenarios. Instead of printing a report, it returns the runs and the message with which the
+ * user's test should fail.
  */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
@@ -43,7 +43,6 @@ export const runForTest = async (
     },
     async failed() {},
   };
-  // The failures that the caller accepts, each with the caller's reason.
   const reasons = Object.fromEntries(
     Object.entries(accept).flatMap(([name, reason]) =>
       reason === undefined ? [] : [[name, reason]],
@@ -64,7 +63,6 @@ export const runForTest = async (
     accept: reasons,
     ...(module && { lock: module }),
   };
-  // `isRemembered: false` keeps these runs from becoming the last command for `--last-failed`.
   const quietly = { outputOf: async () => output, isRemembered: false };
   if (!request.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.

@@ -11,9 +11,11 @@ const endsConnections = ({ kind }: FaultSpec): boolean => {
 
 /**
  * Two kinds of scenario start first:
- * - Those without a fault, such as plain work or work that outlasts the lease. They find most bugs.
- * - Those that end connections, after which an instance may hang. They usually take seconds, but
- *   proving a hung instance takes up to three minutes, which a late start would add to the test.
+ * - Scenarios without a fault, such as plain work or work that outlasts the lease. They find most
+ *   bugs.
+ * - Scenarios that end connections, after which an instance may hang. They usually take seconds,
+ *   but proving a hung instance takes up to three minutes, which a late start would add to the
+ *   test.
  */
 export const startsFirst = (story: Story): boolean => {
   const faults = faultsOf(story);

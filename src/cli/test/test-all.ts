@@ -50,7 +50,6 @@ const onlySourceOf = (flags: RunFlags, command: readonly string[]): Source => {
   return source;
 };
 
-/** @throws UsageError if `--races-only` contradicts `--require` */
 const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags): void => {
   if (!racesOnly || required.length === 0) return;
   throw new UsageError(`--require ${required.join()} needs faults, and --races-only tries none`, {
@@ -58,7 +57,6 @@ const checkRacesOnly = ({ racesOnly, require: required = [] }: RunFlags): void =
   });
 };
 
-/** @throws UsageError */
 const baselineFor = (source: Source, flags: RunFlags): TestFacts['baseline'] => {
   if (flags.updateBaseline && !checksData(serviceOptionsOf(source))) {
     throw new UsageError(
@@ -108,7 +106,7 @@ export const testAll = async (
     async (probe) => {
       const load = await measureLoad(probe);
       // While runs queue to start their servers, admit no more scenarios. They would only wait, and
-      // fill the scheduler's places, which the runs with a fault at each request need next.
+      // fill the scheduler's places, which the runs of the sweep need next.
       return pool.testbedStarts.hasQueue ? 'busy' : load;
     },
   );
@@ -128,8 +126,7 @@ export const testAll = async (
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
     using _ = display.show();
-    // The preflight is a first run without faults. It gives undefined if no data is checked.
-    // Nothing else has begun, so it bypasses the scheduler.
+    // Nothing else has begun, so the preflight bypasses the scheduler.
     await using data = await preflightOfData(source, context, deadline.signal, deadline.stop);
     // `testData` decides whether the lock is worth testing too.
     if (data) {
@@ -175,14 +172,12 @@ const conclude = async (
   const report = stopped
     ? { ...concluded, failure: stopped.message }
     : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
-  // The last command is stored for `report` and `--last-failed`.
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopped && report.failure !== undefined) say(`Failed: ${report.failure}`);
   if (flags.folders === 'failed') removeFolders(report.runs);
-  // The scorecard sums up all runs. Its verdict decides, unless something else has gone wrong.
   return (
     stopped?.exitCode ??
     exitCodeOfUnwrittenReport ??

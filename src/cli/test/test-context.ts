@@ -12,7 +12,6 @@ export interface TestContext {
    * Limits how many runs go on at once. Every run that may overlap with another goes through it.
    */
   readonly scheduler: Scheduler;
-  /** Collects the runs and the bugs for the report. */
   readonly record: TestRecord;
   readonly display: TestDisplay;
   readonly phases: TestPhases;

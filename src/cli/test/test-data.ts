@@ -1,9 +1,8 @@
 /**
  * The part of `test` for a command that checks the user's data, by an invariant or by the serial
- * check. It first tries races, in which two calls to the service overlap. Their outcome decides
- * whether the service's lock is worth testing too. Then it injects faults into calls and checks the
- * data after each, side by side with that test of the lock. With `--races-only`, it ends after the
- * races.
+ * check. It first tries races. Their outcome decides whether the service's lock is worth testing
+ * too. Then it injects faults into calls and checks the data after each, side by side with that
+ * test of the lock. With `--races-only`, it ends after the races.
  */
 
 import {
@@ -83,7 +82,7 @@ const whyNoLoad = (options: ServiceOptions, calls: CallProfile): string | undefi
 const trialsFindRepeats = (calls: CallProfile): boolean =>
   hasWorkEffects(calls) && profilesIn(calls).every(({ loop, isAsync }) => !loop && !isAsync);
 
-/** The trials of the races, or else those of the faults, for the live display. */
+/** The trials of this part, for the live display. */
 const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
   sweep.progress
     .filter(({ fault }) => (fault === 'race') === (part === 'races'))
@@ -104,15 +103,10 @@ const withLikelyPairs = (
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
-  /** Tests the lock, with its scenarios and with a fault at each of its requests. */
   readonly testLock: (signal: AbortSignal, data: DataShare) => Promise<void>;
 }
 
-/**
- * The first argument comes from the preflight, a first run that made calls one after the other.
- * `result` is that run, and `calls` describes what one call sends to the servers.
- * @throws the first error, once both parts have cleaned up
- */
+/** @throws the first error, once both parts have cleaned up */
 export const testData = async (
   {
     service,
@@ -134,7 +128,7 @@ export const testData = async (
   const signal = AbortSignal.any([settings.signal, failure.signal]);
   scheduler.setLimits(concurrencyOf(flags)(deployment.mode));
   record.beginData(result);
-  // Races and faults aim at the requests of one call. If those are unknown, the invariant is only
+  // Races and faults aim at the queries of one call. If those are unknown, the invariant is only
   // checked after each scenario of the lock.
   const canTellCallsApart =
     recordings !== undefined || profilesIn(calls).some(({ requests }) => requests.length > 0);
@@ -163,7 +157,6 @@ export const testData = async (
       }),
   });
   const { baseline } = record.rules;
-  // The sweep tries a race, and later each fault, at each request of a call.
   const sweep = new DataSweep({
     service,
     runs,

@@ -1,11 +1,6 @@
 /**
- * The part of `test` that tests the lock. A preflight, which is a first run without faults, finds
- * the lock's key, lease and abilities. Then the scenarios that fit are chosen, and run beside the
- * sweep, which tries each fault at each request of the lock.
- *
- * The preflight must wait out a lease before its result is certain, but it can forecast that
- * result. `withHeadStart` starts the runs on the forecast, and starts them anew if the forecast was
- * wrong.
+ * The part of `test` that tests the lock. After the preflight, the scenarios that fit are chosen,
+ * and run beside the sweep. They begin on the preflight's forecast, if it makes one.
  */
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
@@ -21,9 +16,7 @@ import { makeTestRuns } from './make-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
 interface LockTestSettings {
-  /** The user's program or module. */
   readonly source: Source;
-  /** The catalogue of built-in scenarios. */
   readonly scenarios: readonly Scenario[];
   /** How often a run that proved nothing is repeated. */
   readonly retries: number;
@@ -40,7 +33,6 @@ export const testLock = async (settings: LockTestSettings, test: TestContext): P
   const chosen = await chooseScenarios({ ...flags, hasCustomLock: true }, scenarios);
   await withHeadStart<CustomLock>(
     async (onForecast) => {
-      // Waits until the scheduler has room for this run.
       using _ = await scheduler.admit();
       signal.throwIfAborted();
       // One job at a time leaves no room beside the preflight.
@@ -66,7 +58,6 @@ const runAfterPreflight = async (
 ): Promise<void> => {
   const { context, scheduler } = test;
   const { flags, record, say } = context;
-  // Planning notes a seed and the skipped runs in `record`. `forgetPlan` undoes that.
   const forgetPlan = record.beforePlan();
   try {
     const { lock, selection } = await chooseTestRuns(
@@ -80,11 +71,10 @@ const runAfterPreflight = async (
       flags,
       record,
       signal: context.signal,
-      // `start.report` holds the line back until the forecast is confirmed.
       say: (line) => void start.report(() => say(line)),
     });
-    // A cell is one planned run. Those that mostly wait for a lease to end leave the machine idle,
-    // so more runs may go on at once.
+    // Runs that mostly wait for a lease to end leave the machine idle, so more runs may go on at
+    // once.
     const longWaits = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
     scheduler.setLimits(concurrencyOf(flags)(prepared.deployment.mode, longWaits));
     await makeTestRuns(prepared, { ...start, lock, retries }, test);

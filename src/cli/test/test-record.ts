@@ -1,13 +1,7 @@
 /**
- * Collects the results of `test` as they come in, and announces each bug when it first shows. At
- * the end, `conclude` hands everything to the report.
- *
- * Results come from three sources:
- * - The scenarios. The planned run of one scenario is called a cell.
- * - The lock's sweep, which tries each fault at each request. One such attempt is a trial.
- * - The test of the user's data, which checks an invariant after races and faults.
- *
- * The last two pass on only their finds, which are the runs that prove a bug.
+ * Collects the results of `test` as they come in, and announces each bug when it first shows. Every
+ * run of a scenario is recorded, while the sweep and the test of the data pass on only their finds.
+ * At the end, `conclude` hands everything to the report.
  */
 
 import { relative } from 'node:path';
@@ -29,7 +23,6 @@ import {
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
-import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
 import type { Sighting } from '../../workloads/data/sweep/sightings.ts';
@@ -40,12 +33,7 @@ import type { CommandContext } from '../run/run-context.ts';
 import type { RunFlags } from '../run-flags.ts';
 import type { Cell } from '../selection/selection.ts';
 import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
-import { bugsOf, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
-
-/**
- * Classifies a run's failure. The run's position in the report does not matter here, so it is 0.
- */
-const classified = (result: RunResult) => scoredRun(result, 0);
+import { bugsOf, classified, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
 const isSpoiled = (result: RunResult): boolean =>
@@ -68,10 +56,7 @@ export class TestRecord {
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
-  /**
-   * The planned scenarios. Undefined until the preflight, the first run that explores the lock, is
-   * over.
-   */
+  /** The planned scenarios. Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
   readonly #earlyEnd = new AbortController();
@@ -85,7 +70,7 @@ export class TestRecord {
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
-  /** The same without the ignored ones, behind which another bug could hide. */
+  /** The bugs that are not ignored. Another bug could hide behind an ignored one. */
   readonly failingBugs = new Set<string>();
   readonly #ids = new Set<string>();
   /**
@@ -116,7 +101,7 @@ export class TestRecord {
     this.#context = context;
   }
 
-  /** Notes the scenarios that are to run, so that the report can name those that did not. */
+  /** Notes the scenarios that are to run, so that the report can name any unfinished ones. */
   expect(cells: readonly Cell[]): void {
     this.#cells = cells;
   }
@@ -126,7 +111,6 @@ export class TestRecord {
     const { record } = this.#context;
     if (isStopping && isSpoiled(result)) return;
     this.#finished.set(cell, result);
-    // A run may find out that its scenario does not fit this lock. It is then reported as skipped.
     if (isUnfit(result)) {
       record.skip([unfitPairOf(cell, result)]);
       return;
@@ -162,7 +146,6 @@ export class TestRecord {
       return;
     }
     const step = story.steps.find(({ name }) => name === blamed) ?? story.steps.at(-1);
-    // The situation under which the report lists the find, such as a paused holder.
     const asked = step && 'trial' in step && askedByTrial(step.trial);
     this.#storeFind({
       ...result,

@@ -1,7 +1,6 @@
 /**
- * Decides whether `test` can sweep a lock, that is, try each fault at each of its requests. For
- * that, each competing process (contender) needs its own proxies (links) to the servers, and must
- * take the lock several times within seconds.
+ * Decides whether `test` can sweep a lock. For that, each contender needs its own links to the
+ * servers, and must take the lock several times within seconds.
  */
 
 import { startsWithStory } from '../../model/application.ts';
@@ -18,7 +17,6 @@ export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
   { nodes }: Pick<RunFlags, 'nodes'>,
 ): string | undefined => {
-  // Set if the lock is inside a whole service, of which the test sees only the protected work.
   const application = applicationOf(customLock?.traits);
   if (nodes)
     return 'the test does that only on servers that it has started, and not with --own-redis';
@@ -29,12 +27,11 @@ export const whyNoSweep = (
     return 'the test must be able to prolong the work, so let the work call $WORK_URL/KEY';
   }
   // `startsWithStory`: the work happens once or seldom, as in a migration, so the instances are
-  // only started when a scenario begins. `approach` lists their last requests before they take the
+  // only started when a scenario begins. `approach` lists their last queries before they take the
   // lock.
   if (application?.approach?.length && startsWithStory(application)) {
     return 'the work is rare, so the test has delayed only the last queries before it';
   }
-  // `oncePer` is the period of a lock that is granted only once in each, such as once a day.
   const isRare = application
     ? startsWithStory(application)
     : (contract?.oncePer?.length ?? 0) > LONGEST_AWAITED_PERIOD;

@@ -1,7 +1,4 @@
-/**
- * Decides what the next round of `run --watch` runs: everything, or only what failed. A round is
- * one execution of the command.
- */
+/** Decides what the next round of `run --watch` runs: everything, or only what failed. */
 import { EXIT } from '../../model/errors.ts';
 
 /** `failed`: only what did not come out as expected. */
@@ -10,7 +7,6 @@ export type RerunScope = 'all' | 'failed';
 interface Round {
   readonly scope: RerunScope;
   readonly exitCode: number;
-  /** The runs that the round made. */
   readonly runs: readonly { readonly passed: boolean }[];
 }
 

@@ -1,8 +1,7 @@
 /**
- * Implements `run --watch`: runs the command again whenever a file of the lock changes. Each
- * execution, called a round, is a child process. A change or a key interrupts the current round:
- * Enter runs everything again, and `q` quits. `next-scope.ts` decides whether a round repeats only
- * the failed runs.
+ * Implements `run --watch`: runs the command again whenever a file of the lock changes. Each round
+ * is a child process. A change or a key interrupts the current round: Enter runs everything again,
+ * and `q` quits.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { relative } from 'node:path';
@@ -17,7 +16,7 @@ import { filesToWatch, isConfiguration, watchFiles } from './watched-files.ts';
 
 /** What should happen next: rerun because a file `changed`, rerun `all`, or `end` the watch. */
 type Request = 'changed' | 'all' | 'end';
-/** A later request in this list overrides an earlier one. */
+/** A later order in this list overrides an earlier one. */
 const BY_PRIORITY: readonly Request[] = ['changed', 'all', 'end'];
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
@@ -44,10 +43,7 @@ const KEYS: Readonly<Record<string, Request>> = {
   '\n': 'all',
 };
 
-/**
- * Turns those options back into arguments. A variable of our own environment is passed by its name
- * alone.
- */
+/** A variable of our own environment is passed by its name alone. */
 const unstoredWords = ({ env = {}, nodes, yes }: WatchedCommand['unstored']): string[] => [
   ...Object.entries(env).flatMap(([name, value]) => [
     '--env',
@@ -92,10 +88,7 @@ const hasRuns = (exitCode: number): boolean =>
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
-/**
- * Holds the pending request until it is taken. Of several requests, the one with the highest
- * priority wins.
- */
+/** Holds the pending order with the highest priority until it is taken. */
 class Requests {
   #request: Request | undefined;
   #notify = (): void => {};
@@ -182,7 +175,7 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
   }
 };
 
-/** Runs one round until it ends, or until a request interrupts it. */
+/** Runs one round until it ends, or until an order interrupts it. */
 const runRound = async (
   scope: RerunScope,
   watched: WatchedCommand,
@@ -196,7 +189,6 @@ const runRound = async (
   return { exitCode: await round.exitCode, isInterrupted };
 };
 
-/** Announces the next round and, unless that starts at once, waits for a request. */
 const waitForNextRound = async ({ atOnce }: NextRound, requests: Requests): Promise<void> => {
   say(atOnce ? 'Now all of it:' : 'Waiting for a change. Enter runs all again, q ends.');
   if (!atOnce) await requests.arrived();

@@ -1,7 +1,7 @@
 /**
- * Chooses and watches the files for `run --watch`: those that the command line names, and nearby
- * source files in the same language. For `-- python worker.py`, that is every `.py` file below the
- * working folder, and the configuration.
+ * Chooses and watches the files for `run --watch`: the files that the command line names, and
+ * nearby source files in the same language. For `-- python worker.py`, that is every `.py` file
+ * below the working folder, and the configuration.
  */
 import { existsSync, type Stats, statSync } from 'node:fs';
 import { basename, dirname, extname, relative, resolve } from 'node:path';
@@ -90,7 +90,6 @@ export const filesToWatch = (
   const program = script ?? commandFiles.find((file) => extname(file) === '');
   const lockFiles = [
     ...(program === undefined ? [] : [program]),
-    // `--lock` names either a module of the user or a built-in lock.
     ...filesIn(lock.filter(isModule)),
   ];
   const settingsFiles = [...scenario.filter(isScenarioFile), ...CONFIGURATION_FILES]
@@ -122,7 +121,6 @@ const DEBOUNCE: Millis = 100;
 /**
  * Watches until the result is disposed of. `onChange` gets the files that changed together, in
  * order.
- * @returns the watcher
  */
 export const watchFiles = (
   { named, folders, endings }: WatchedFiles,

@@ -3,12 +3,6 @@
  * `result.json` of a single run. `merge`, `diff` and `report` validate their input with them, and
  * docs/runs.schema.json is generated from them, so the `describe` texts are public documentation.
  * Most objects allow unknown fields, so that documents of later versions can be read.
- *
- * A run is one scenario (a named plan of faults) on one lock. Its checks produce findings, and a
- * finding may carry a breach: a broken rule, with the requests that prove it. A question is a
- * situation such as "what if the holder dies?", and the scorecard is the summary that answers the
- * questions. The comments at `TestFacts` and `RunResult`, and docs/glossary.md, explain the other
- * terms.
  */
 
 import { z } from 'zod';
@@ -171,11 +165,7 @@ const acceptedFinding = z.object({
   date: z.string(),
 });
 
-/**
- * What the command `test` records in addition to its runs. `last.json` stores it too. Here a trial
- * is one fault at one request. The `sweep` makes such trials at each request of the lock, and those
- * of `data` check the user's invariants (conditions on their data).
- */
+/** What the command `test` records in addition to its runs. `last.json` stores it too. */
 export const testFactsSchema = z.object({
   required: names('the ids of the situations that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
@@ -576,7 +566,6 @@ const entries = z.array(
   }),
 );
 
-/** A precaution is an optional safeguard that the lock lacks. A limit is common to its kind. */
 const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entries });
 
 /** How one lock did in one situation. */

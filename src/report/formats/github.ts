@@ -53,7 +53,9 @@ const truncateToLimit = (lines: readonly string[]): readonly string[] => {
 const propertiesOf = (place: CodeFrame | undefined): string =>
   place ? `file=${escapeProperty(escapeText(place.file))},line=${place.line},` : '';
 
-/** GitHub takes a path from the root of the repository, and the test may have run in a subfolder. */
+/**
+ * GitHub takes a path from the root of the repository, and the test may have run in a subfolder.
+ */
 const annotationOf = (
   finding: TestFinding,
   { cwd, repository = cwd }: Reported['display'],
@@ -74,8 +76,6 @@ const annotationLine = (
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;
-  // The scorecard is the summary that all formats share. Its `test` is set only for the command
-  // `test`.
   const { unlisted: groups, test } = scorecardOf(reported);
   const findingsOf = (areBugs: boolean): Annotation[] =>
     (test?.findings ?? [])
@@ -84,8 +84,6 @@ export const renderGithub = (reported: Reported): string => {
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
     ...findingsOf(true),
-    // Objections are the reasons for `test` to fail that no single run shows, such as an unmet
-    // requirement.
     ...(test?.objections ?? []).map((objection) => ({
       title: 'redlock-chaos test',
       lines: [objectionInWords(objection)],
@@ -97,8 +95,7 @@ export const renderGithub = (reported: Reported): string => {
       .filter(({ status }) => status !== 'passed')
       .map(({ result, word: verdictWord, mistakes }) => ({
         title: `${shortTitleOf(result)}: ${verdictWord}`,
-        // The reason in one sentence, the bugs or the limit behind it, and the full account. The
-        // set drops lines that these have in common.
+        // The reason, the mistakes and the narrative may repeat a line.
         lines: [
           ...new Set([
             reasonOf(result),
@@ -108,7 +105,7 @@ export const renderGithub = (reported: Reported): string => {
         ],
       })),
   ];
-  // If there are too many errors, the last place goes to one that lists the rest.
+  // If there are too many errors, the last place goes to an error that lists the rest.
   const shown = errors.length > MAX_ERRORS ? errors.slice(0, MAX_ERRORS - 1) : errors;
   const hidden = errors.slice(shown.length).map(({ title }) => title);
   return [

@@ -1,8 +1,6 @@
 /**
- * The `json` report, which `--json` prints: the results of all runs, and the summaries that the
- * other formats show. Those come from the scorecard, which groups the failures of a user's own
- * (custom) lock by cause, and answers questions such as "what if the holder is paused?". The format
- * is public, and `document-schema.ts` has its schema.
+ * The `json` report, which `--json` prints: the results of all runs, and their scorecard. The
+ * format is public, and `document-schema.ts` has its schema.
  */
 
 import type { Difference } from '../../model/duty.ts';
@@ -29,9 +27,8 @@ import { scoredRunsOf } from '../scorecard/scored-run.ts';
 export const DOCUMENT_VERSION = 1;
 
 /**
- * One cause of failures, with the runs that show it: a bug, a missing precaution (an optional
- * safeguard, such as renewal), or the limits that every lock of this kind has. Failures whose cause
- * has no name have no `name`, `title` or `advice`.
+ * One cause of failures, with the runs that show it. Failures whose cause has no name have no
+ * `name`, `title` or `advice`.
  */
 export interface GroupEntry {
   readonly name?: string;
@@ -114,7 +111,6 @@ const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => 
       ...answersOf({
         runs: ownRuns,
         skipped: skipped.filter((run) => run.lock === lock),
-        // An error, the time limit or an early bug kept some scenarios from running.
         isIncomplete: failure !== undefined || hasEndedEarly(test),
         data: test?.data,
       }),

@@ -1,7 +1,7 @@
 /**
- * The `junit` report: JUnit XML for GitLab, Jenkins and GitHub Actions. Each scenario (a named plan
- * of faults) becomes a test suite, and each run of it on a lock becomes a test case. A run with an
- * unexpected violation is a `failure`, and one that proved nothing is an `error`.
+ * The `junit` report: JUnit XML for GitLab, Jenkins and GitHub Actions. Each scenario becomes a
+ * test suite, and each run of it on a lock becomes a test case. A run with an unexpected violation
+ * is a `failure`, and a run that proved nothing is an `error`.
  */
 
 import { EXIT } from '../../model/errors.ts';
@@ -39,7 +39,7 @@ const ENTITIES: Readonly<Record<string, string>> = {
 const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-/** The test case of a run. `testFacts` is present only for the command `test`. */
+/** `testFacts` is present only for the command `test`. */
 const testOf = (
   { result: run, status, word: verdictWord, mistakes }: ScoredRun,
   cwd: string,
@@ -50,14 +50,9 @@ const testOf = (
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
   message: `${verdictWord}: ${reasonOf(run)}`,
-  // The full account of the run, and then the bugs or the limit behind its failure.
   lines: [...narrativeOf(run, cwd, { test: testFacts }), ...classInWords(run, mistakes)],
 });
 
-/**
- * A test case for each reason that fails the command `test` but is no single run, such as an unmet
- * `--require`.
- */
 const objectionsIn = (reported: Reported): TestCase[] =>
   (scorecardOf(reported).test?.objections ?? []).map((objection) => ({
     suite: 'redlock-chaos',
@@ -83,7 +78,7 @@ const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
       ]
     : [];
 
-/** Only a bug fails here. The objections say if a warning or a failure that was seen once does. */
+/** Only a bug fails here. If another finding fails the test, an objection says so. */
 const testOfFinding = (finding: TestFinding): TestCase => ({
   suite: 'findings',
   name: finding.id,

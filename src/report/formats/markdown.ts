@@ -1,6 +1,5 @@
 /**
- * The `markdown` report, for job summaries and comments on GitHub and GitLab. It renders the
- * scorecard, which sorts the runs into groups such as bugs and known limits. From top to bottom it
+ * The `markdown` report, for job summaries and comments on GitHub and GitLab. From top to bottom it
  * has the headline, the groups that need action (with the details of each failed run), the table of
  * "what if" questions, and the remaining groups folded away.
  */
@@ -52,10 +51,7 @@ const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 /** The sign for a lock that failed, where that was expected. */
 const EXPECTED_FAILURE = '🟡';
 
-/**
- * A limit of this kind of lock, or a missing optional safeguard, may fail the CI job too, but must
- * not look like a bug.
- */
+/** A limit or a missing precaution may fail the CI job too, but must not look like a bug. */
 const isNoBug = ({ failureClass }: ScoredRun): boolean =>
   failureClass === 'limit' || failureClass === 'precaution';
 
@@ -109,15 +105,14 @@ const folded = (summary: string, content: readonly string[]): string[] => [
 ];
 
 /**
- * The table of runs. For a user's own (custom) lock it omits two columns, because the lock is
- * always the same and is always expected to hold.
+ * The table of runs. For a custom lock it omits two columns, because the lock is always the same
+ * and is always expected to hold.
  */
 const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
   const isCustomLock = lock?.isCustom === true;
   const rowOf = (run: ScoredRun): string[] => {
     const { result } = run;
     const trialSuffix = result.trial === undefined ? '' : ` (${result.trial})`;
-    // `accepted` is the user's reason for tolerating this failure.
     const verdict = `${run.label}${result.accepted === undefined ? '' : `: ${code(result.accepted)}`}`;
     const isCheckOfLogs = result.scenario === '';
     const nameCells = isCheckOfLogs
@@ -176,10 +171,6 @@ const prose = (text: string): string =>
     found.length > 1 ? found : `&#${found.charCodeAt(0)};`,
   );
 
-/**
- * A bug or a missing safeguard: its title, the requests that prove it (`breach`), and the advice.
- * `shownBy` are the runs in which it appeared.
- */
 const mistakeBlocks = ({
   kind,
   title,
@@ -283,8 +274,6 @@ export const renderMarkdown = (reported: Reported): string => {
       ? [`Your ${subject.noun}: ${code(lock.shortName)} on ${prose(servers)}.`]
       : []),
     ...findingBlocks(card),
-    // Advice on failures that `test` lets pass, then what could not be observed, and what was not
-    // tested.
     ...(card.test?.remedies ?? []).map(prose),
     ...scope.witness,
     ...scope.questions.map(prose),
@@ -299,7 +288,6 @@ export const renderMarkdown = (reported: Reported): string => {
           ),
         ]
       : []),
-    // `pin` is the `--require` option that demands everything that the lock survives today.
     ...(card.test?.pin ? [PIN_IN_WORDS, codeBlock([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > MAX_ROWS

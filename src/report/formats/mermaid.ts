@@ -1,8 +1,7 @@
 /**
  * The `mermaid` report: a sequence diagram of one violation, to paste into a bug report. GitHub and
- * GitLab draw it in a code block of the language `mermaid`. It is built from the run's history (the
- * file of all events), and shows the contenders (the processes that compete for the lock), the
- * servers that granted it, and the faults.
+ * GitLab draw it in a code block of the language `mermaid`. It shows the contenders, the servers
+ * that granted the lock, and the faults.
  */
 import { HistoryReader } from '../../history/read-history.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -14,7 +13,6 @@ import { titleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { escapeText } from '../text/escape.ts';
 
-/** The participant for the test's own data, which holders of the lock update. */
 const LEDGER = 'ledger';
 /** A longer diagram is unreadable. */
 const MAX_STEPS = 80;
@@ -48,7 +46,6 @@ const lineRangeOf = (
 ): readonly [first: number, last: number] => {
   const first = Math.min(...lines);
   const last = Math.max(...lines);
-  // `ofOverlap` marks a finding, such as a lost update, that arose between two overlapping holders.
   const isConsequence = (finding: Finding): boolean =>
     finding.ofOverlap === true &&
     finding.contenders.every((name) => contenders.includes(name)) &&
@@ -67,7 +64,7 @@ const lineRangeOf = (
 /**
  * Tracks what is still in effect after this event: the faults that are not healed, and each
  * contender's grant and entry until it leaves the critical section. The map has a fault under the
- * name of its step, a grant (a successful acquire) under `c1`, and an entry under `c1 inside`.
+ * name of its step, a grant under `c1`, and an entry under `c1 inside`.
  */
 const trackInEffect = (inEffect: Map<string, HistoryEvent>, event: HistoryEvent): void => {
   if (event.type === 'fault' && event.phase === 'inject') {
@@ -98,7 +95,6 @@ const eventsOf = async (
   const before = new Map<string, HistoryEvent>();
   const during: HistoryEvent[] = [];
   await new HistoryReader(bytes).read((event, line) => {
-    // A milestone is something that the test waited for, such as the promotion of a replica.
     const isRelevant =
       event.type === 'fault' || event.type === 'milestone' || contenders.includes(event.writer);
     if (!isRelevant || line > last) return;
@@ -108,7 +104,7 @@ const eventsOf = async (
   return [...before.values(), ...during];
 };
 
-/** Turns events into Mermaid's text. An event's `writer` is the process that logged it. */
+/** Turns events into Mermaid's text. */
 class Diagram {
   /** The id of each name. The contenders come first. */
   readonly #participants = new Map<string, string>();
@@ -150,7 +146,6 @@ class Diagram {
     } else if (event.type === 'exit') {
       this.#exit(event);
     } else if (event.type === 'gap') {
-      // A gap is a time in which the process did not run.
       this.#note(
         [event.writer],
         `${event.writer} goes on, held up for ${span(event.from, event.to)}`,

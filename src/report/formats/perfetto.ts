@@ -1,8 +1,8 @@
 /**
  * The `perfetto` report: a trace in Chrome's Trace Event Format, to open at
- * https://ui.perfetto.dev. It converts the history of each run (its file of events) into one track
- * for each process, with spans for lock operations, time in the critical section, and faults. One
- * more track marks the overlaps, where two processes held the lock at once.
+ * https://ui.perfetto.dev. It converts the history of each run into one track for each process,
+ * with spans for lock operations, time in the critical section, and faults. One more track marks
+ * the overlaps.
  */
 import { streamEvents } from '../../history/stream-events.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -48,9 +48,6 @@ class Trace {
     return text;
   }
 
-  /**
-   * Adds a span for each time with two holders, named after its cause (`class`) if that is known.
-   */
   addOverlaps({ checks }: RunResult): void {
     const findings = checks.flatMap((check) =>
       check.name === 'mutual-exclusion' ? check.findings : [],
@@ -62,7 +59,6 @@ class Trace {
     }
   }
 
-  /** Adds one event. Its `writer` is the process that logged it, and decides the track. */
   add(event: HistoryEvent, line: number): void {
     // Perfetto shows `args` as the details of a span. The writer's own count of lines, `seq`, is
     // left out.
@@ -87,7 +83,6 @@ class Trace {
     } else if (event.type === 'exit') {
       this.#end(`${idPrefix} inside ${event.op} ${event.key}`, at, args);
     } else if (event.type === 'gap') {
-      // A gap is a time in which the process did not run.
       this.#begin(writer, `${idPrefix} gap`, 'held up', event.from, args);
       this.#end(`${idPrefix} gap`, event.to);
     } else if (event.type === 'fault') {

@@ -25,7 +25,10 @@ const rowOf = (finding: TestFinding): string => {
 export const findingListOf = ({ findings, counts }: TestVerdict): string =>
   `<h2>${counts}</h2>\n<ul class="card finding-list">\n${findings.map(rowOf).join('\n')}\n</ul>\n`;
 
-/** @param proof that of its run, which also shows the delay. Only a bug's run is in the report. */
+/**
+ * @param proof the rendered proof of the finding's run, which also shows the delay. Only a bug's
+ *   run is in the report.
+ */
 export const findingBoxOf = (finding: TestFinding, proof: string | undefined): string => {
   const { id, title, level, breach } = finding;
   const sentences = [...introductionOf(finding, Number.POSITIVE_INFINITY), breach.summary ?? ''];

@@ -7,7 +7,7 @@ import type { FindingTimeline } from '../timeline/finding-timeline.ts';
 import type { ShownHold } from '../timeline/shown-holds.ts';
 import { html } from './text.ts';
 
-/** Of more holds than this, the longest are shown. */
+/** If there are more holds than this, the longest are shown. */
 const HOLDS_SHOWN = 6;
 
 const ENDS_OF_LOCK: Readonly<Record<ShownHold['end'], string>> = {

@@ -1,6 +1,5 @@
 /**
- * The `html` report: one self-contained page that works offline. It renders the scorecard, which
- * sorts the runs into groups such as bugs, known limits and passes. Each run is a row that opens to
+ * The `html` report: one self-contained page that works offline. Each run is a row that opens to
  * its explanation, timeline and checks. Only the timelines and the search need JavaScript, because
  * many CI servers block scripts.
  */
@@ -55,10 +54,7 @@ const summaryOf = (
 const foldedRun = (card: Scorecard, group: Group, run: ScoredRun, details: string): string =>
   `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
 
-/**
- * The section of a group. It has a box for each entry: a mistake (a bug or a missing safeguard)
- * with its runs, or runs alone.
- */
+/** The section of a group, with a box for each entry. */
 async function* groupOf(
   card: Scorecard,
   group: Group,
@@ -121,7 +117,6 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
   const { version, runs, skipped } = reported;
   const card = scorecardOf(reported);
   const proofs = new Proofs(reported);
-  // `card.lock` is set only if all runs tested the same lock.
   const mainClass = card.lock ? '' : ' class="several-locks"';
   const onlyRun = runs.length + skipped.length === 1 ? runs[0] : undefined;
   yield `<!doctype html>

@@ -1,8 +1,4 @@
-/**
- * Renders a mistake for the HTML report. A mistake is a bug in the user's lock, or a missing
- * precaution (an optional safeguard, such as renewal). It is shown with its title, its proof, and
- * advice.
- */
+/** Renders a mistake for the HTML report, with its title, its proof and its advice. */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -18,9 +14,8 @@ interface ShownMistake extends Pick<Mistake, 'kind' | 'title' | 'breach' | 'evid
 }
 
 /**
- * The HTML of one mistake. Its `kind`, such as `bug` or `precaution`, is a CSS class, and decides
- * whether the advice is labelled "To fix" or "To be safer". `run` is the one with its proof, and
- * `elsewhere` are the runs that show this mistake too, but are listed under another bug.
+ * @param run the run that has the proof
+ * @param elsewhere the runs that show this mistake too, but are listed under another bug
  */
 export const mistakeOf = async (
   mistake: ShownMistake,

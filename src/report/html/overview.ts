@@ -1,8 +1,6 @@
 /**
  * The parts of the HTML report that cover all runs: the header with the headline and the counts,
  * the failure rates of repeated runs, and the skipped scenarios.
- * They render a `Scorecard`, the summary that all formats share. Its `test` is set only for the
- * command `test`.
  */
 
 import { list, plural } from '../../model/phrases.ts';
@@ -40,7 +38,6 @@ const FILES_SHOWN = 5;
  * names the log files.
  */
 const subjectOf = ({ lock, servers, subject }: Scorecard, runs: readonly RunResult[]): string => {
-  // `lock` is set only if all runs tested the same one.
   if (lock) {
     return `${lock.isCustom ? `Your ${subject.noun}` : 'The built-in lock'} <code title="${html(lock.name)}">${html(lock.shortName)}</code> on ${html(servers)}`;
   }
@@ -59,10 +56,7 @@ const subjectOf = ({ lock, servers, subject }: Scorecard, runs: readonly RunResu
   ]);
 };
 
-/**
- * A paragraph on whether the verdict of a single run was expected. `accepted` is the user's reason
- * for tolerating its failure.
- */
+/** A paragraph on whether the verdict of a single run was expected. */
 const remarkOn = (run: RunResult): string => {
   const remark =
     run.accepted === undefined
@@ -87,7 +81,7 @@ const countsOf = ({ groups, skipped }: Scorecard): string => {
   return `<div class="bar" aria-hidden="true">${bar.join('')}</div>\n<nav class="counts" aria-label="Groups of runs">${links.join('')}</nav>\n`;
 };
 
-/** The page's header. `onlyRun` is given if the page shows just that run. */
+/** `onlyRun` is given if the page shows just that run. */
 export const headerOf = (
   card: Scorecard,
   runs: readonly RunResult[],
@@ -122,7 +116,6 @@ export const coverageOf = ({ test, scope }: Scorecard): string => {
   const notes = [...scope.questions, ...scope.witness].filter((note) => !isInHeader(note));
   const paragraphs = [
     ...notes.map(prose),
-    // `pin` is the `--require` option that demands everything that is survived today.
     ...(test.pin ? [`${PIN_IN_WORDS} <code>${html(test.pin)}</code>`] : []),
   ].map((content) => `<p class="remark">${content}</p>\n`);
   return paragraphs.length === 0
@@ -132,7 +125,6 @@ export const coverageOf = ({ test, scope }: Scorecard): string => {
 
 /** How often each scenario failed. Empty unless one was repeated with `--trials`. */
 export const ratesOf = (card: Scorecard, runs: readonly RunResult[]): string => {
-  // `asTrials` gives one summary for each scenario and lock, with the `count` of its runs.
   const rows = asTrials(runs)
     .filter(({ count }) => count > 1)
     .map(

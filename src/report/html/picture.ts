@@ -1,8 +1,6 @@
 /**
- * Converts a run's timeline to a `Picture`: the JSON that the HTML report embeds, and that its
- * script draws. A picture has lanes (rows) for the faults, for each process that competes for the
- * lock, and for each server. Each lane is a list of bars, which are tuples with rounded times
- * because a run can have very many.
+ * Converts a run's timeline to a picture. Bars are tuples with rounded times, because a run can
+ * have very many.
  */
 import type { Nanos } from '../../model/time.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';
@@ -43,10 +41,7 @@ export interface Picture {
   readonly from: PictureTime;
   readonly to: PictureTime;
   readonly lanes: readonly PictureLane[];
-  /**
-   * The times in which two processes held the lock. `certain` is false if one of the two may
-   * already have been dead.
-   */
+  /** `certain` is false if one of the two holders may already have been dead. */
   readonly overlaps: readonly {
     readonly key: string;
     readonly from: PictureTime;
@@ -95,7 +90,7 @@ export const faultLanes = (
 
 /**
  * The lanes for one lock key. Each process gets one with its waits, holds and pauses. Each server
- * (node) gets one that shows whose key it stored at each time.
+ * gets a lane that shows whose key it stored at each time.
  */
 const lanesOf = (
   { key, lanes, nodes: storedKeys }: KeyTimeline,

@@ -17,8 +17,8 @@ import { sequenceDiagram } from './sequence-diagram.ts';
 const MOST_EVENTS = 500_000;
 
 /**
- * The finding behind a mistake, or else the one that best explains why the run failed. Undefined if
- * the run has no finding that counts.
+ * The finding behind a mistake, or else the finding that best explains why the run failed.
+ * Undefined if the run has no finding that counts.
  */
 export const findingBehind = (
   { checks }: RunResult,

@@ -1,8 +1,6 @@
 /**
  * Renders the details of one run for the HTML report: what happened, the timeline, the checks with
- * their findings, and the command that repeats the run. A check judges one property, such as mutual
- * exclusion, and a finding is something that it noticed, with the lines of the history (the run's
- * event file) that show it.
+ * their findings, and the command that repeats the run.
  */
 
 import { relative } from 'node:path';
@@ -204,7 +202,6 @@ export const runDetails = async (
   const timeline = isRunOfTrials
     ? await timelineOfTrial(run, proofs)
     : await timelineOfScenario(run, reported);
-  // A mistake is a bug or a missing safeguard. Only those with advice get a box of their own.
   const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
   const boxes = await Promise.all(
     mistakes.map((one) => mistakeOf({ ...one, advice: [one.advice ?? []].flat() }, run, proofs)),

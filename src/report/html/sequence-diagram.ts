@@ -1,8 +1,6 @@
 /**
- * Draws the proof of a bug as an SVG sequence diagram, for the HTML report. A breach is a broken
- * rule of a lock, and its proof is the few requests and events that show it. Each party (a process
- * that competes for the lock, a server, or the test) gets a vertical lifeline. A request is an
- * arrow with its reply, and an event is a box.
+ * Draws a proof as an SVG sequence diagram, for the HTML report. Each party (an instance, a server
+ * or the test) gets a vertical lifeline. A query is an arrow with its reply, and an event is a box.
  */
 import type { DecidingPart, Proof, ProofLine } from '../../model/duty.ts';
 import { isContenderName } from '../../model/scenario.ts';
@@ -32,14 +30,14 @@ const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
  * Orders the lifelines: the first client, the servers, the other clients, and the test. In this
  * order, most arrows cross no lifeline.
  *
- * A line of the proof with a `node` is a request from its `actor` to that server. A line without
- * one is an event of its `actor`.
+ * A line of the proof with a `node` is a query from its `actor` to that server. A line without one
+ * is an event of its `actor`.
  */
 const partiesOf = (proof: readonly ProofLine[]): string[] => {
   const all = [
     ...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node]))),
   ];
-  // The clients are the competing processes (c1, c2, …), and whoever else sends a request.
+  // The clients are the contenders, and whoever else sends a query.
   const senders = all.filter(
     (name) =>
       isContenderName(name) ||
@@ -102,7 +100,7 @@ const eventRow = (
   };
 };
 
-/** The request stands above its arrow, and the outcome below the arrow of the reply. */
+/** The query stands above its arrow, and the outcome below the arrow of the reply. */
 const requestRow = (
   { actor, text, outcome }: ProofLine,
   node: string,

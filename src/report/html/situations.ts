@@ -59,7 +59,6 @@ const findingHtml = async ({ run, mistake, finding }: RowFinding, proofs: Proofs
   ].join('');
 };
 
-/** A fragment of an answer: plain text, or the name of a scenario, which links to its run. */
 const partOf = (part: AnswerPart): string => {
   if (typeof part === 'string') return prose(part);
   return part.run ? linkTo(part.run) : html(part.name);

@@ -1,7 +1,7 @@
 /**
  * Compares two sets of runs for `redlock-chaos diff`. Runs are matched by scenario and lock, and
  * each pair whose outcome changed is reported as worse, better, new or gone. If a scenario was
- * repeated on a lock (several trials), the repetitions count as one.
+ * repeated on a lock, the repetitions count as one.
  */
 
 import { acceptableFailuresOf } from '../../judge/baseline/baseline.ts';
@@ -101,10 +101,7 @@ const changeKindOf = (
 
 const KIND_ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];
 
-/**
- * Lists the changes. Those that fail the comparison come first, by severity, and then the others by
- * kind.
- */
+/** The changes that fail the comparison come first, by severity. The others follow by kind. */
 export const compareRuns = (before: Pick<Runs, 'runs'>, after: Pick<Runs, 'runs'>): RunChange[] => {
   const oldTrials = combinedTrials(before);
   const newTrials = combinedTrials(after);

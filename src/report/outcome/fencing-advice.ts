@@ -1,8 +1,4 @@
-/**
- * The advice for failures that no lock of this kind can avoid. The remedy is a fencing token: a
- * number that grows with each grant, so that the protected resource can refuse a holder whose lock
- * has expired.
- */
+/** The advice for failures that no lock of this kind can avoid. */
 
 import { isReplicatedQuorum } from '../../history/quorum.ts';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -16,10 +12,7 @@ import type { RunResult } from '../../model/verdict.ts';
 const isConsensus = ({ topology }: RunResult): boolean =>
   isReplicatedQuorum({ topology: topology.replace('-single', '') });
 
-/**
- * Whether the run's main overlap of two holders arose because one kept working after its lease had
- * ended. No choice of server can prevent that.
- */
+/** No choice of server can prevent an overrun. */
 const isOverrun = ({ checks }: RunResult): boolean => decisiveOverlap(checks)?.class === 'overrun';
 
 /**

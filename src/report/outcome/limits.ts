@@ -1,7 +1,6 @@
 /**
- * The wording for limits. A limit is a failure that every correct lock of a kind has, and so is not
- * the user's bug: for example, a lock on Sentinel can be lost in a failover. This file also names
- * the servers of runs (their topology), and tells a user's own lock from a built-in one.
+ * Words the limits of a lock, names the servers of runs, and tells a custom lock from a built-in
+ * one.
  */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
@@ -12,7 +11,7 @@ import type { RunResult } from '../../model/verdict.ts';
 
 type OnServers = Pick<RunResult, 'topology' | 'on' | 'composeServers'>;
 
-/** Whether the lock is the user's own. The name is empty if other programs' logs were judged. */
+/** The name is empty if other programs' logs were judged. */
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean =>
   lock !== '' && !LOCKS.some(({ name }) => name === lock);
 
@@ -62,7 +61,6 @@ export const limitsInWords = (runs: readonly RunResult[]): string => {
   return `Limits of every ${kind} on ${serversInWords(runs)}`;
 };
 
-/** Explains a failure whose cause is unknown. */
 export const CAUSE_UNKNOWN_IN_WORDS =
   'The history does not show why this happened. The cause may lie in your code, the servers or the test.';
 

@@ -59,7 +59,6 @@ const firstDifference = (part: ShardReport, reference: ShardReport): string => {
   if (part.version !== reference.version) {
     return `it is of version ${part.version}, and the others are of ${reference.version}`;
   }
-  // Only a report of the command `test` has the field `test`.
   if (!part.test !== !reference.test) return 'parts of `run` and of `test` do not go together';
   const rulesOf = ({ test }: ShardReport): string =>
     JSON.stringify([test?.required, test?.ignored]);
@@ -132,9 +131,8 @@ const missingRunsInWords = (
 };
 
 /**
- * Adds up two shares of the sweep, in which `test` tries each fault at each request of the lock.
- * The planned `trials` and those `tried` are divided among the parts, so they add up. The lock's
- * `requests`, and those `leftOut` of the sweep, describe the one lock, so they do not.
+ * The trials are divided among the parts, so they add up. `requests` and `leftOut` count the
+ * queries of the one lock, so they do not.
  */
 const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): TestFacts['sweep'] => {
   const leftOut = Math.max(first.leftOut ?? 0, second.leftOut ?? 0);
@@ -143,7 +141,7 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
     ...first,
     ...second,
     ...(slowest && { slowest }),
-    // A part whose sweep did not begin has no requests, and its share is missing.
+    // A part whose sweep did not begin has no queries, and its share is missing.
     requests: Math.min(first.requests, second.requests),
     ...(leftOut > 0 && { leftOut }),
     trials: first.trials + second.trials,
@@ -151,7 +149,7 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
   };
 };
 
-/** The parts share several pairs whole, and a single pair trial by trial. */
+/** With several pairs, each part gets whole pairs. A single pair is divided trial by trial. */
 const searchedIn = (first: DataFacts, second: DataFacts, kind: 'race' | 'fault'): string[] => {
   const [one = [], other = []] = [first, second].map(({ searched }) => searched?.[kind]);
   return first.pairs ? [...one, ...other] : one.filter((pair) => other.includes(pair));

@@ -1,8 +1,4 @@
-/**
- * Describes a mistake in plain lines of text: its title, its proof and the advice. A mistake is a
- * bug, a missing precaution (an optional safeguard, such as renewal), or a failure of unknown
- * cause.
- */
+/** Describes a mistake in plain lines of text: its title, its proof and the advice. */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import {
@@ -13,7 +9,7 @@ import {
 } from './difference-in-words.ts';
 import { proofInWords } from './proof-in-words.ts';
 
-const MISTAKE_LABELS = {
+export const MISTAKE_LABELS = {
   bug: 'Bug',
   precaution: 'Missing precaution',
   'cause-unknown': 'Failed, cause unknown',

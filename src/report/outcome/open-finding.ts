@@ -1,8 +1,6 @@
 /**
- * Finds signs of a bug in a run that did not fail. A run that proves nothing (inconclusive) is
- * normally retried, and a retry that passes would hide what the first try saw: a lost lock, a
- * stall, or an overlap, which is two holders at once. Retrying and reporting use these functions to
- * keep such findings visible.
+ * Finds signs of a bug in a run that did not fail. An inconclusive run is normally retried, and a
+ * retry that passes would hide what the first try saw: a lost lock, a stall, or an overlap.
  */
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
@@ -18,7 +16,7 @@ export const isLostLock = ({ verdict, checks }: RunResult): boolean =>
 
 /**
  * The first time that nobody could get the lock, which the check `liveness` reports. Undefined if
- * the scenario allows `unavailable` as an outcome. A finding `counts` unless something excuses it.
+ * the scenario allows `unavailable` as an outcome.
  */
 const stallOf = ({ expected, checks }: RunResult): Finding | undefined =>
   alternativesIn(expected).includes('unavailable')
@@ -56,7 +54,7 @@ const hadOverlongFault = ({ checks }: RunResult): boolean =>
  * short to count. Other overlaps have an excuse, such as a busy machine.
  */
 export const hasOpenOverlap = (result: RunResult): boolean => {
-  // An overlap that was too short to count has no `class`, which is the kind of its violation.
+  // An overlap that was too short to count has no `class`.
   const wasOnlyTooShort = (overlap: Finding): boolean =>
     overlap.class === undefined && !hadOverlongFault(result);
   return (

@@ -1,6 +1,5 @@
 /**
- * Lays out the proof of a bug as a table, which the terminal and the text formats share. A breach
- * is a broken rule of a lock, and its proof is the few requests and events that show it:
+ * Lays out the proof of a bug as a table, which the terminal and the text formats share:
  *
  *     3.05 s  c2 → redis-1  SET orders c2-91be NX PX 3000  OK
  *   > 3.51 s  c1 → redis-1  DEL orders                     1, and the key was c2's
@@ -13,7 +12,7 @@ import { escapeControls } from '../text/escape.ts';
 export interface ProofRow {
   /** Such as `3.51 s`. */
   readonly time: string;
-  /** `c1 → redis-1` for a request, `c1` for an event. */
+  /** `c1 → redis-1` for a query, `c1` for an event. */
   readonly parties: string;
   readonly text: string;
   /** The reply or the effect. Empty if the line has none. */
@@ -39,7 +38,7 @@ export const proofTime = (at: Nanos, { zero = 0 }: Proof): string =>
   `${(Math.max(0, at - zero) / 1e9).toFixed(2)} s`;
 
 /**
- * A longer request does not widen its column, so that it does not push all other outcomes to the
+ * A longer query does not widen its column, so that it does not push all other outcomes to the
  * right.
  */
 const WIDEST_TEXT = 40;

@@ -1,7 +1,6 @@
 /**
- * The texts that all report formats use for a single run, which is one scenario (a named plan of
- * faults) on one lock: its title, the reason for its verdict in one sentence, and the full
- * narrative. A result with an empty `scenario` comes from judging other programs' logs.
+ * The texts that all report formats use for a single run: its title, the reason for its verdict in
+ * one sentence, and the full narrative.
  */
 
 import { relative } from 'node:path';
@@ -64,9 +63,8 @@ const ONLY_WORK =
  * Warns where the test could not observe the work or the lock of an application, and is otherwise
  * empty.
  *
- * A run's `witness` is the evidence from which the test learned when the application held its lock,
- * such as its log. The witness `requests` means that there was only its traffic to Redis. A lock
- * that reports its own holds has no witness.
+ * The witness `requests` means that there was only the application's traffic to Redis. A lock that
+ * reports its own holds has no witness.
  */
 export const witnessInWords = (runs: readonly RunResult[]): string[] => [
   ...(runs.some(({ witness }) => witness === 'requests') ? [ONLY_KEY] : []),
@@ -87,11 +85,7 @@ export const titlesOf = (runs: readonly Parameters<typeof titleOf>[0][]): string
   return `${runs.slice(0, TITLES_SHOWN).map(titleOf).join('; ')}${hiddenCount > 0 ? `; and ${hiddenCount} more` : ''}`;
 };
 
-/**
- * Why the run came out as it did, in one sentence. `failure` is an error of the test's own
- * infrastructure, `doubts` say why a run proves nothing, and `outcome` has the judge's explanation,
- * sentence by sentence.
- */
+/** Why the run came out as it did, in one sentence. */
 export const reasonOf = ({
   verdict,
   expected,
@@ -105,7 +99,7 @@ export const reasonOf = ({
   if (failure !== undefined && verdict !== 'violated') return failure;
   if (verdict === 'inconclusive' || verdict === 'unknown') return doubts[0] ?? outcome[0] ?? '';
   if (verdict === 'holds' && !asExpected) return `The expected failure did not occur: ${expected}.`;
-  // A breach is a bug that the recorded requests prove. It matters more than an overlap of holders.
+  // A breach matters more than an overlap.
   const hasBreach = checks.some(({ findings }) =>
     findings.some(({ counts, breach }) => counts && breach),
   );

@@ -1,8 +1,4 @@
-/**
- * Summarises repeated runs. `--trials 20` runs each scenario 20 times on each lock, and each
- * repetition is a trial. The summary says how often each verdict occurred, how many trials were as
- * expected, and how long one took. A single run gives a summary of one trial.
- */
+/** Summarises the trials of `run --trials`. A single run gives a summary of one trial. */
 
 import { grouped } from '../../model/grouped.ts';
 import { median } from '../../model/median.ts';

@@ -3,9 +3,8 @@
  * `NOT SAFE: a bug (violated; expected: holds)`. docs/verdicts.md explains the words.
  *
  * The wording depends on more than the verdict. Each scenario expects an outcome, which may be a
- * violation, and a user may accept a failure. The failures of a user's own (custom) lock also have
- * a class: a bug, a missing precaution (an optional safeguard), a limit that every lock of its kind
- * has, or an unknown cause. An empty `lock` means that other programs' logs were judged.
+ * violation, and a user may accept a failure. The failures of a custom lock also have a class, such
+ * as a bug or a limit.
  */
 
 import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
@@ -121,7 +120,6 @@ export const expectedInWords = (run: RunResult): string =>
     ? 'holds, or a tolerated failure'
     : run.expected;
 
-/** The remark on a run that did not come out as expected. */
 const unexpectedRemark = (run: RunResult, className: string | undefined): string => {
   const expected = expectedInWords(run);
   if (run.lock === '' && expected === 'holds') return '';
@@ -130,7 +128,6 @@ const unexpectedRemark = (run: RunResult, className: string | undefined): string
   return className ? `${className} ${expectation}` : expectation;
 };
 
-/** The remark on a run that came out as expected. */
 const expectedRemark = (
   run: RunResult,
   word: VerdictWord,
@@ -181,7 +178,6 @@ export const verdictInWords = (
 /** The colon between the word and its remark. Only a remark that begins with a clause needs one. */
 export const colonBefore = (remark: string): string => (/^[^(]/.test(remark) ? ':' : '');
 
-/** The times with two holders at once that count against the lock. */
 const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
   checks.flatMap(({ name, findings }) =>
     name === 'mutual-exclusion' ? findings.filter(({ counts }) => counts) : [],
@@ -190,8 +186,7 @@ const overlapsOf = ({ checks }: RunResult): readonly Finding[] =>
 /**
  * Whether two processes held the lock, as expected, but no harm was done: the resource refused the
  * late writes by their fencing tokens, or rolled back the transaction. A holder that is notified of
- * its loss stops, and then there is nothing to refuse. The ledger is the test's own data, which
- * holders update.
+ * its loss stops, and then there is nothing to refuse.
  */
 const isDataSafe = (result: RunResult): boolean => {
   if (result.verdict !== 'violated' || !result.asExpected) return false;
@@ -207,7 +202,7 @@ const isDataSafe = (result: RunResult): boolean => {
   const allNotified = Number(lostSignal?.['told'] ?? 0) > 0 && lostSignal?.['never'] === 0;
   const refusedOldToken = Number(ledger['fencedOff'] ?? 0) > 0;
   if (fencing && (refusedOldToken || (resourceChecksTokens && allNotified))) {
-    // Tokens excuse only an overrun, in which a holder works on past the end of its lease.
+    // Tokens excuse only an overrun.
     return overlaps.every((finding) => finding.class === 'overrun');
   }
   return overlaps.length > 0 && Number(ledger['rolledBack'] ?? 0) > 0;
@@ -220,7 +215,6 @@ const isDataSafe = (result: RunResult): boolean => {
 const isTheft = ({ name, verdict }: CheckResult): boolean =>
   verdict === 'fail' && (name === 'release' || name === 'continuity');
 
-/** Whether this is one of the built-in locks with a deliberate bug, which our checks must catch. */
 export const isBrokenOnPurpose = ({ lock }: RunResult): boolean =>
   BROKEN_LOCKS.some(({ name }) => name === lock);
 
@@ -245,10 +239,7 @@ export const expectedOutcomeInWords = (run: RunResult): string => {
   return isCustomLock(run) ? `${harm}, as expected` : `${harm}: ${whyExpected(run)}`;
 };
 
-/**
- * Why a violation was expected. An overrun (a holder working past the end of its lease) is possible
- * with every lock that expires, so it is not blamed on the servers.
- */
+/** An overrun is possible with every lock that expires, so it is not blamed on the servers. */
 const whyExpected = (result: RunResult): string => {
   const { lock } = result;
   if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';

@@ -1,8 +1,6 @@
 /**
  * Describes the settings and expectations of a scenario in plain words, for `list` and for
- * docs/scenarios.md. A scenario is a named plan of faults. It has a story for each topology
- * (arrangement of servers), which sets up the contenders (the processes that compete for the lock),
- * lists the steps, and says what is expected.
+ * docs/scenarios.md.
  */
 
 import { expectationInWords, violationInWords } from '../../judge/verdict/expectation-in-words.ts';
@@ -29,7 +27,7 @@ const settingsInWords = (all: Readonly<Record<string, string>>): string =>
 const extensionInWords = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
-/** What one contender does differently from the others. Askers are its threads or tasks. */
+/** What one contender does differently from the others. */
 const roleInWords = (
   name: string,
   { hold, think, retry, attempts, extend, connects, askers }: Role,
@@ -114,7 +112,6 @@ export const settingInWords = ({
     : []),
 ];
 
-/** The locks that the scenario runs on if the user names none. */
 export const defaultLocksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';
 
 /** One line for each step. Random faults share a line. */
@@ -153,8 +150,9 @@ export const distinctStories = ({ stories }: Scenario): readonly DistinctStory[]
 };
 
 /**
- * The violations that a run must show (`required`), and those that may come with them (`allowed`),
- * as in `violated:release, perhaps with …`. Any other expectation keeps its usual words.
+ * The violations that a run must show (`required`), and the violations that may come with them
+ * (`allowed`), as in `violated:release, perhaps with …`. Any other expectation keeps its usual
+ * words.
  */
 export const fullExpectationInWords = (expectation: Expectation): string => {
   const words = expectationInWords(expectation);

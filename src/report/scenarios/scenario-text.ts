@@ -1,6 +1,6 @@
 /**
- * Renders one scenario (a named plan of faults) as plain text, for `redlock-chaos list NAME`: its
- * description, what is expected of each lock, its steps on each kind of servers, and its sources.
+ * Renders one scenario as plain text, for `redlock-chaos list NAME`: its description, what is
+ * expected of each lock, its steps on each kind of servers, and its sources.
  */
 import type { Scenario } from '../../model/scenario.ts';
 import { escapeText } from '../text/escape.ts';

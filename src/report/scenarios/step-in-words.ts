@@ -2,9 +2,6 @@
  * Describes the steps of a scenario in plain words, for `list`, the docs and the progress display.
  * A step has a trigger and an action, and may keep the lock's holder in its critical section
  * meanwhile. An example: `crash: when c1 enters: kill (primary)`.
- *
- * Contenders (c1, c2, …) are the processes that compete for the lock, and the ledger is the test
- * data that they update while they hold it.
  */
 import type { OperationKind } from '../../model/event.ts';
 import { list, plural } from '../../model/phrases.ts';
@@ -119,7 +116,7 @@ export const momentInWords = (when: Trigger): string => {
   }
 };
 
-/** What a step does, in a few words. A `trial` injects one fault at one request of the lock. */
+/** What a step does, in a few words. */
 const activityOf = (step: Step): string => {
   if ('inject' in step) return 'injecting a fault';
   if ('heal' in step) return 'healing';

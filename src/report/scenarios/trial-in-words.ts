@@ -1,7 +1,6 @@
 /**
- * Describes a trial in words. A trial injects one fault at one request of a process, the victim,
- * while another process, the rival, competes for the lock. An example: `at request 3 while c1 is
- * releasing: late-request for a lease, with the rival inside`.
+ * Describes a trial in words, such as
+ * `at request 3 while c1 is releasing: late-request for a lease, with the other instance inside`.
  */
 import { list } from '../../model/phrases.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
@@ -14,14 +13,10 @@ const LENGTHS = {
   timeouts: 'until the attempt ends',
 } as const;
 
-/**
- * A trial that checks an application's data. `at` is the request at which the fault strikes. Its
- * `shape` is the command without values, such as `SET NX`.
- */
 const dataTrialInWords = ({ fault, at }: NonNullable<Trial['data']>): string =>
   `a trial of the data: ${fault}${at ? ` at ${at.followedBy ?? at.shape}` : ''}`;
 
-/** Where the fault strikes, such as `at request 3 to redis-1 `. Empty if no request is named. */
+/** Where the fault strikes, such as `at request 3 to redis-1 `. Empty if no query is named. */
 const targetInWords = ({ request, heartbeat, shape, nodes }: Trial): string => {
   if (shape === undefined && request === undefined) return '';
   const target = shape ?? `${heartbeat ? 'heartbeat' : 'request'} ${request}`;
@@ -30,8 +25,7 @@ const targetInWords = ({ request, heartbeat, shape, nodes }: Trial): string => {
 
 export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => string): string => {
   if (trial.data) return dataTrialInWords(trial.data);
-  // `phase` is what the victim is doing, such as `releasing`. `rival` is where the rival is when
-  // the fault ends: `inside` the critical section, or `gone`. `next` is a second fault.
+  // `rival` says where the rival is when the fault ends. `next` is a second fault.
   const { phase, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) {

@@ -1,11 +1,7 @@
 /**
- * Builds the "What if" table for a user's own lock. Each row answers one question, which is a
- * situation such as "the holder is paused", from the runs of the scenarios that test it. The answer
- * is the worst failure among them (a bug, a missing precaution, or a limit that every lock of this
- * kind has), or else "survives" or "not tested".
- *
- * If the user gave invariants (conditions that their data must always meet), `data` has the results
- * of the trials that checked them under faults, and those can answer a question too.
+ * Builds the "What if" table for a custom lock. Each row answers one question from the runs that
+ * test it. The answer is the worst failure among them, or else "survives" or "not tested". The
+ * trials of the data can answer a question too.
  */
 
 import { FAILURE_CLASSES, type FailureClass } from '../../judge/verdict/failure-class.ts';
@@ -50,10 +46,7 @@ export interface Answer extends QuestionRuns {
   readonly outcome: AnswerOutcome;
   /** Whether every failure was accepted by the user, or expected by its scenario. */
   readonly isAccepted: boolean;
-  /**
-   * Set if only a caveat keeps the lock from "survives". A caveat is a finding that fails no run,
-   * such as a lost job that no promise covers.
-   */
+  /** Set if only a caveat keeps the lock from "survives". */
   readonly hasOnlyCaveats?: true;
   /** Set if the pass rests on the invariants, and not only on the checks of the lock. */
   readonly isOfData?: true;
@@ -73,12 +66,13 @@ export interface Answer extends QuestionRuns {
   readonly ofRoles?: readonly (Answer & { readonly role: string })[];
 }
 
-/** The rows that a table has for these answers. */
+export type QuestionAnswer = Answer & { readonly id: QuestionId };
+
 export const rowsOfAnswers = (answers: readonly Answer[]): Answer[] =>
   answers.flatMap((answer) => answer.ofRoles ?? answer);
 
 /** Leaves out the situations that do not exist for the subject, unless a run has tested them. */
-export const applicableAmong = <Row extends Answer & { readonly id: QuestionId }>(
+export const applicableAmong = <Row extends QuestionAnswer>(
   answers: readonly Row[],
   { inapplicable }: SubjectWords,
 ): Row[] =>
@@ -201,8 +195,8 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
 };
 
 /**
- * Joins what the runs of a situation have shown with what its trials have. A bug of the runs
- * decides, unless it is excused and that of the trials is not.
+ * Joins the failure of a situation's runs with the bug of its trials. A bug of the runs decides,
+ * unless it is excused and the bug of the trials is not.
  */
 const withDataBug = (failure: Conclusion | undefined, dataBug: Conclusion): Conclusion => {
   if (failure?.outcome !== 'bug') return dataBug;
@@ -270,7 +264,7 @@ interface CommandResults {
 }
 
 interface BlamedResults extends CommandResults {
-  /** `runs` may be only those that aim at one role. */
+  /** All runs of the lock, whereas `runs` may be narrowed to one role. */
   readonly allRuns: readonly ScoredRun[];
   readonly blame: Blame;
   readonly subject: SubjectWords;
@@ -292,11 +286,7 @@ const leftOpenBy = (
 };
 
 /** Answers one question. The first case that applies decides. */
-const answerTo = (
-  id: QuestionId,
-  results: BlamedResults,
-  index: EvidenceIndex,
-): Answer & { readonly id: QuestionId } => {
+const answerTo = (id: QuestionId, results: BlamedResults, index: EvidenceIndex): QuestionAnswer => {
   const { runs, allRuns, data, isIncomplete, blame, subject } = results;
   const evidence = index.evidenceOf(id);
   const row = { id, question: subject.situations[id], ...evidence };
@@ -343,7 +333,6 @@ const answerFromData = (
   const { data } = results;
   if (data === undefined) return undefined;
   const trials = dataTrialsOf(data, id);
-  // The verdict DATA SAFE means that two holders overlapped, and the data stayed correct.
   const overlapsHarmlessly = evidence.runs.some(({ word }) => word === 'DATA SAFE');
   if (dataSurvives(data, id) || (overlapsHarmlessly && survives(evidence, index))) {
     const isHarmless = overlapsHarmlessly && trials?.warned === undefined;
@@ -380,7 +369,7 @@ const answersOfRoles = (id: QuestionId, results: BlamedResults): Pick<Answer, 'o
 export const answersOf = (
   commandResults: CommandResults,
 ): {
-  answers: (Answer & { readonly id: QuestionId })[];
+  answers: QuestionAnswer[];
   others?: Answer;
   race?: Answer;
   withoutFault?: Answer;
@@ -395,8 +384,8 @@ export const answersOf = (
     ...answersOfRoles(id, results),
   }));
   const withoutQuestion = index.evidenceOf(undefined);
-  // Two calls at once were tried only if the test knows the `requests` of a call. Such a run asks
-  // no question, and has no other check than that of the data.
+  // Two calls at once were tried only if the test knows the queries of a call. Such a run asks no
+  // question, and has no other check than that of the data.
   const raceRuns = data?.requests
     ? withoutQuestion.runs.filter(({ result }) =>
         result.checks.every(({ name }) => name === 'data'),
@@ -423,7 +412,7 @@ export const answersOf = (
 const raceAnswer = (runs: readonly ScoredRun[], results: BlamedResults): Answer => {
   const { allRuns, data, subject } = results;
   const row = { question: subject.race, runs, skipped: [], notRun: [] };
-  // The trials of two calls at once are those without a question, hence `undefined`.
+  // Races belong to no question, hence `undefined`.
   const trials = dataTrialsOf(data, undefined);
   if (trials?.isBroken)
     return { ...row, ...withDataBug(failureIn(runs), dataBugIn(allRuns, trials)) };

@@ -19,7 +19,9 @@ const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => 
   return named.length > 0 ? named : counting;
 };
 
-/** A waiter rightly listens while the holder lives. It fails when the roll call kills that one. */
+/**
+ * A waiter rightly listens while the holder lives. It fails when the roll call kills the holder.
+ */
 const needsDeadHolder = ({ name }: Mistake): boolean => name === 'liveness:no-notification';
 
 /** Whether the only fault behind the run's failure is that its roll call has killed the holder. */

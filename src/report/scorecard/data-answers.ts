@@ -1,11 +1,7 @@
 /**
- * Interprets the checks of the user's data for the report of `test`. The user states invariants:
- * conditions that the data must always meet, such as "stock is never negative". A trial injects one
- * fault at one database request of the user's service, and then checks the invariants.
- *
- * Each row of the report asks a question, such as "what if the holder is paused?", and the trials
- * of one or two faults answer it. The trials named `race` inject no fault, and only run two calls
- * at once. They belong to no question, so an undefined `question` selects them.
+ * Interprets the trials of the data for the report of `test`. The trials of one or two faults
+ * answer each question. Races inject no fault and belong to no question, so an undefined `question`
+ * selects them.
  */
 
 import { DATA_FAULT_NAMES, DATA_FAULTS, type DataFault, RACE_FIRST } from '../../model/data.ts';
@@ -91,7 +87,7 @@ export const dataSurvives = (
   if (!hasHeld(dataTrialsOf(data, question)) || areAllUnjudged(data, question)) return false;
   // A kill and a deploy need no second call at the same time.
   if (question === 'holder-dies' || question === 'deploy') return true;
-  // Other faults are not tried at a request where a race already breaks the data. Their trials are
+  // Other faults are not tried at a query where a race already breaks the data. Their trials are
   // then incomplete, even if all of them passed.
   return !data?.faults['race']?.isBroken;
 };
@@ -113,7 +109,7 @@ export const whyDataIsOpen = (
   if (trials?.skipped !== undefined) return trials.skipped;
   if (trials?.unfinishedJob !== undefined) return trials.unfinishedJob;
   if (areAllUnjudged(data, question)) return 'the results of some requests could not be compared';
-  // Every trial passed, so only the requests that were left out because of a race are missing.
+  // Every trial passed, so only the queries that were left out because of a race are missing.
   if (hasHeld(trials)) return RACE_FIRST;
   // `left` counts the trials without a result. If there are none, then the trials that did not pass
   // ran into a race that the user ignores with `--ignore`.
@@ -125,7 +121,7 @@ export const whyDataIsOpen = (
 
 /**
  * Whether the run's only failure is that two holders overlapped, as when a lease simply ran out.
- * There must be no error of the test itself (`failure`), and no proved bug of the lock (`breach`).
+ * There must be no error of the test itself, and no breach.
  */
 export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean =>
   verdict === 'violated' &&
@@ -136,7 +132,6 @@ export const isOnlyOverlap = ({ verdict, checks, failure }: RunResult): boolean 
       (name === 'mutual-exclusion' && !findings.some(({ breach }) => breach)),
   );
 
-/** The invariants were checked in this run, and held. */
 export const keptInvariants = ({ checks }: RunResult): boolean =>
   checks.some(({ name, verdict }) => name === 'data' && verdict === 'pass');
 
@@ -153,7 +148,6 @@ export const isHarmless = (result: RunResult, data: DataFacts | undefined): bool
 /** A bug's name begins with the check that found it, as in `data:race`. */
 export const isDataBug = ({ name }: { readonly name: string }): boolean => checkOf(name) === 'data';
 
-/** The check `delivery` finds jobs that were lost or repeated. */
 export const isJobBug = ({ name }: { readonly name: string }): boolean =>
   checkOf(name) === 'delivery';
 
@@ -161,26 +155,23 @@ export const isJobBug = ({ name }: { readonly name: string }): boolean =>
 export const isApplicationBug = (bug: { readonly name: string }): boolean =>
   isDataBug(bug) || isJobBug(bug);
 
-/** The number of races that still need an answer. */
 export const racesLeft = (data: DataFacts | undefined): number => {
   const races = data?.faults['race'];
   return races ? trialsLeftIn(races) : 0;
 };
 
-/** The number of trials of all faults that still need an answer. */
 export const dataTrialsLeft = (data: DataFacts | undefined): number =>
   Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);
 
 /**
  * Whether the run tested a whole application, and not a lock that the test drives. An application
  * does not report its attempts to lock, so their count is null. Or the test had to infer its holds
- * from other evidence, such as its log, which `witness` then names.
+ * from a witness.
  */
 const isApplicationRun = ({ witness, checks }: RunResult): boolean =>
   Boolean(witness) ||
   checks.some(({ name, values }) => name === 'coverage' && values['attempts'] === null);
 
-/** Whether the runs tested an application, and none of them checked an invariant. */
 export const hasUncheckedData = (runs: readonly RunResult[]): boolean =>
   !runs.some(({ checks }) => checks.some(({ name }) => name === 'data')) &&
   runs.some(isApplicationRun);
@@ -196,7 +187,7 @@ const checksInWords = ({ serial, hasInvariant }: DataFacts): string => {
 /** The start of the sentence that is true of every test. */
 export const HOW_TRIALS_WORK = 'A trial delays';
 
-/** Sentences on how the data was checked. What was left out is in test-gaps.ts. */
+/** Sentences on how the data was checked. */
 export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   if (!data) return [];
   const { pairs, recording } = data;

@@ -1,7 +1,6 @@
 /**
  * Says in a few words what a fault does to the user's work, such as "another takes over after 3 s".
- * These phrases fill the "What if" table of `test`, so they name no scenario and no check. Each row
- * of that table is a question: a situation such as "the holder dies".
+ * These phrases fill the "What if" table of `test`, so they name no scenario and no check.
  */
 
 import { harmOf, isSemaphore, UNPROTECTED } from '../../judge/verdict/mistakes.ts';
@@ -13,10 +12,7 @@ import { SLOW } from '../../model/verdict.ts';
 import { caveatsOf, jobCountOf, keepsDelivery } from './job-notes.ts';
 import type { ScoredRun } from './scored-run.ts';
 
-/**
- * The harm for each caveat, which is a finding that fails no run but rules out "survives". The text
- * follows the caveat's label, as in `job overdue: it is lost, or late`.
- */
+/** Each text follows its caveat's label, as in `job overdue: it is lost, or late`. */
 const CAVEAT_HARMS: Readonly<Record<string, Harm>> = {
   limit: { text: 'a job is lost or repeated', risk: 'go wrong' },
   'wrong idempotency key': { text: 'it protects no job', risk: 'go wrong' },
@@ -84,8 +80,8 @@ export const effectOfPass = (
   if (jobCountOf(runs, 'repeated') > 0) return 'a job reruns, as --delivery allows';
   if (question === 'holder-dies') return takeoverIn(runs) ?? 'the other instances go on';
   if (question === 'work-fails') return effectOfFailedWork(runs);
-  // If only the application's requests were visible, we know who had the key, but
-  // not what work it did.
+  // If only the application's queries were visible, we know who had the key, but not what work it
+  // did.
   if (runs.some(({ result }) => result.witness === 'requests')) {
     return 'the key has one holder at a time';
   }

@@ -1,7 +1,7 @@
 /**
- * Groups failed runs by their mistake (a bug, or a missing safeguard), so that a report explains
- * each mistake once. If five scenarios reveal the same unsafe release, they become one entry with
- * one proof and one piece of advice.
+ * Groups failed runs by their mistake, so that a report explains each mistake once. If five
+ * scenarios reveal the same unsafe release, they become one entry with one proof and one piece of
+ * advice.
  */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
@@ -13,7 +13,7 @@ import type { ScoredRun } from './scored-run.ts';
 export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title' | 'evidence'> {
   /** Empty if the cause is not known. */
   readonly advice: readonly string[];
-  /** The broken rule with its proof, taken from one of the runs. */
+  /** It is taken from one of the runs. */
   readonly breach?: Breach;
   /** What the proof shows, in a sentence. */
   readonly summary?: string;

@@ -81,7 +81,7 @@ export const evidenceInWords = ({ breach }: TestFinding): string[] => [
   ...proofInWords(breach),
 ];
 
-/** All but its title and its id, as plain lines. */
+/** The finding as plain lines, without its title and its id. */
 export const findingInWords = (finding: TestFinding): string[] => [
   ...introductionOf(finding),
   ...(finding.breach.advice ? [`To fix: ${finding.breach.advice}`] : []),

@@ -9,9 +9,12 @@ import type { RunResult } from '../../model/verdict.ts';
 
 export interface TestFinding extends Omit<Occurrence, 'pair'> {
   readonly title: string;
-  /** The first is that of the proof. */
+  /** The first pair is the one in the proof. */
   readonly pairs: readonly string[];
-  /** The innermost frame of each place that has the mistake. The first is that of the proof. */
+  /**
+   * The innermost frame of each place that has the mistake. The first place is the one in the
+   * proof.
+   */
   readonly places: readonly CodeFrame[];
   /** The run folders of all its occurrences. */
   readonly folders: readonly string[];

@@ -1,9 +1,6 @@
 /**
  * The table of groups into which the scorecard sorts runs, such as "Bugs in your lock" or "Safe".
  * Every report format shows the same groups in the same order.
- *
- * Failures of a user's lock are told apart by cause: a bug, a missing precaution (an optional
- * safeguard, such as renewal), or a limit, which every correct lock of this kind has.
  */
 
 import {
@@ -69,7 +66,8 @@ export interface GroupDefinition {
 
 /**
  * Matches runs that failed for this cause. The failure may be unexpected, or a mistake of the lock
- * that its scenario happens to tolerate, or one that only the rules of `test` fail (`status`).
+ * that its scenario happens to tolerate, or a failure that only the rules of `test` fail
+ * (`status`).
  */
 const failedAs =
   (failureClass: FailureClass) =>
@@ -151,7 +149,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'failed',
     colour: 'red',
     needsAction: true,
-    // Only failures of the user's own (custom) lock have a cause. This group is for the others.
+    // Only failures of a custom lock have a cause. This group is for the others.
     fits: (run) => hasFailed(run.result) && !isCustomLock(run.result) && run.word !== 'TOO SLOW',
   },
   {

@@ -1,11 +1,7 @@
 /**
  * Writes the headline of `run`: the result of the whole command in one sentence, such as "Your lock
  * is not safe: a bug shows in 2 of 21 runs". It names the worst thing that was found, and never
- * denies a mistake, even one that the user has accepted. (`test` has its own headline, in
- * `test-verdict.ts`.)
- *
- * A limit is a failure that every correct lock of its kind has, and a precaution is an optional
- * safeguard. A question is a situation, such as a paused holder, that the scenarios should cover.
+ * denies a mistake, even if the user has accepted it.
  */
 
 import type { FailureClass } from '../../judge/verdict/failure-class.ts';
@@ -172,7 +168,6 @@ const doubtfulHeadline = (
   return undefined;
 };
 
-/** The headline if no bug was found, with any reservations. */
 const noBugHeadline = (
   facts: HeadlineFacts,
   share: (subset: readonly ScoredRun[]) => string,
@@ -190,7 +185,6 @@ const noBugHeadline = (
   const reservations = [
     ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
     ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of ${peer}`] : []),
-    // A caveat is a finding that fails no run, such as a job that ran twice.
     ...new Set(
       caveatsOf(runs).map(({ caveat }) =>
         caveat === SLOW ? 'it can be slow to recover' : 'work may be lost or repeated',
@@ -212,7 +206,6 @@ const noBugHeadline = (
     : { colour: 'yellow', parts: [`${start}, but ${qualification}${end}`] };
 };
 
-/** The headline if all runs tested the same lock of the user's own. */
 const customLockHeadline = (facts: HeadlineFacts): Headline => {
   const share = (subset: readonly ScoredRun[]): string =>
     `${subset.length} of ${plural(facts.runs.length, 'run')}`;

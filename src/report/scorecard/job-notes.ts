@@ -1,9 +1,8 @@
 /**
  * Notes on what happened to an application's jobs, which are appended to a row of the "What if"
  * table. For example: "2 jobs ran again, as --delivery allows". They come from the check
- * `delivery`, which counts lost and repeated jobs, and from caveats: findings that fail no run, but
- * rule out "survives". Repeated work is absorbed if a remedy, such as an idempotency key, made it
- * harmless.
+ * `delivery`, which counts lost and repeated jobs, and from caveats. Repeated work is absorbed if a
+ * remedy, such as an idempotency key, made it harmless.
  */
 
 import { grouped } from '../../model/grouped.ts';

@@ -1,11 +1,6 @@
 /**
- * Decides whether the runs of a lock are enough evidence that it survives a situation. The report
- * calls each situation a question, such as "what if the holder is paused?", and several scenarios
- * (named plans of faults) may ask the same one.
- *
- * Passing one of them is not always enough. A mild scenario has only a weak form of the fault, such
- * as a cut that is shorter than the lease, so its pass proves nothing. A deciding scenario must
- * have passed, because no other built-in one can stand in for it.
+ * Decides whether the runs of a lock are enough evidence that it survives a situation. Several
+ * scenarios may ask the same question, and passing one of them is not always enough.
  */
 
 import type { Asked, QuestionId } from '../../model/question.ts';

@@ -1,9 +1,4 @@
-/**
- * Computes the scorecard: the summary of a command that the terminal, the HTML page and Markdown
- * all render. It has a headline, the runs sorted into groups (bugs, limits, passes and so on), and
- * for a user's own (custom) lock a table of questions, which are situations such as "what if the
- * holder is paused?". For the command `test`, it also has the verdict and the exit code.
- */
+/** Computes the scorecard, from which the terminal, the HTML page and Markdown are all rendered. */
 
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
@@ -34,7 +29,6 @@ export interface Group extends Pick<GroupDefinition, 'name' | 'label' | 'colour'
 }
 
 export interface Scorecard {
-  /** What was tested, such as a lock or a service, with the words for it. */
   readonly subject: SubjectWords;
   readonly headline: Headline;
   /**
@@ -60,7 +54,7 @@ export interface Scorecard {
   readonly servers: string;
   /** Only groups that have runs. */
   readonly groups: readonly Group[];
-  /** The same without the runs that the findings of `test` stand for. */
+  /** The groups without the runs that the findings of `test` stand for. */
   readonly unlisted: readonly Group[];
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */
@@ -154,8 +148,6 @@ const tableOf = (
 };
 
 export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
-  // `testFacts` is present only for the command `test`. `isRepeat` means that only earlier failures
-  // were run again, and `shard` that other machines make the rest of the runs.
   const { runs: results, skipped, failure, isRepeat = false, shard, test: testFacts } = commandRuns;
   const runs = scoredRunsOf(commandRuns);
   const members = grouped(runs, (run) => GROUPS.find(({ fits }) => fits(run))?.name ?? 'safe');
@@ -206,8 +198,8 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
       test?.headline ??
       headlineOf({ runs, inGroup, isIncomplete, isRepeat, situations: counts, subject }, isAlone),
     scope: {
-      // Only an application's run has a `witness` (the evidence of its holds, such as its log).
-      // Those runs are left out for `test`, whose own notes say what it could not observe.
+      // Only an application's run has a `witness`. Those runs are left out for `test`, whose own
+      // notes say what it could not observe.
       witness: witnessInWords(testFacts ? results.filter(({ witness }) => !witness) : results),
       questions: test ? notesOfTest(test) : notesOfRun,
     },

@@ -3,8 +3,8 @@
  * whether it passes, and the reason in a sentence.
  *
  * The two commands judge differently. In `run`, a run passes if it came out as its scenario
- * expects. In `test`, the class of its failure decides: a bug fails, while a limit (which every
- * lock of this kind has) and a missing precaution (an optional safeguard) pass.
+ * expects. In `test`, the class of its failure decides: a bug fails, while a limit and a missing
+ * precaution pass.
  */
 
 import { basename } from 'node:path';
@@ -57,13 +57,12 @@ export interface ScoredRun {
   readonly label: string;
   /** Set if `--ignore` names all of its bugs, or the baseline accepts its finding. */
   readonly isIgnored?: true;
-  /** Absent unless a user's own lock failed. The failure may be accepted or expected. */
+  /** Absent unless a custom lock failed. The failure may be accepted or expected. */
   readonly failureClass?: FailureClass;
   /** A limit or a missing precaution is never red. */
   readonly colour: Colour;
   readonly status: TestStatus;
   readonly why: string;
-  /** Empty if the lock has no known mistake in this run. */
   readonly mistakes: readonly Mistake[];
 }
 
@@ -94,7 +93,6 @@ const whyOf = (result: RunResult, word: VerdictWord): string => {
   if (verdict === 'unavailable' && result.expected === 'unavailable') {
     return 'The lock stopped granting, as expected, and stayed safe.';
   }
-  // A run that passed (`holds`) may have a caveat: a finding that fails no run, such as a late job.
   return verdict === 'holds' && asExpected
     ? (caveatsIn(result.checks)[0]?.text ?? coverageInWords(result))
     : reasonOf(result);
@@ -150,13 +148,8 @@ export const labelInTest = ({ failureClass, word }: ScoredRun): string => {
   return word === 'SAFE' || word === 'DATA SAFE' ? PASS_LABELS[word] : word.toLowerCase();
 };
 
-/**
- * Scores a run again by the rules of `test`. `test.data` has the results of checking the user's
- * invariants.
- */
 const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   const { result, index } = run;
-  // Two holders overlapped, but nothing else failed, and the user's data stayed correct.
   if (isHarmless(result, test.data)) {
     return {
       result,

@@ -23,7 +23,6 @@ export const situationsInWords = (rows: readonly Answer[]): string => {
 
 /**
  * The situations that the lock survives, but in which the user's invariants were not shown to hold.
- * A row `isOfData` if its pass rests on the invariants.
  */
 export const withoutInvariants = (rows: readonly Answer[]): Answer[] =>
   rows.filter(

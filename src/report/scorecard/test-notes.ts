@@ -1,8 +1,6 @@
 /**
  * Writes the sentences below the headline of `redlock-chaos test` that say what to do about results
- * that are not bugs. `rows` are those of the "What if" table, one for each
- * situation. A limit is a failure that every lock of this kind has, a precaution is an optional
- * safeguard, and a caveat is a finding that fails no run but rules out "survives".
+ * that are not bugs.
  */
 
 import { obsoleteFindings } from '../../judge/baseline/accepted-findings.ts';

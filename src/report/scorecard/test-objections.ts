@@ -29,7 +29,6 @@ export const objectionInWords = ({ text, unfinished = [] }: TestObjection): stri
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isOpen = outcome === 'not-tested';
-    // A caveat, such as a late job, changes a row's label but fails nothing.
     const isMet = outcome === 'survives' || hasOnlyCaveats;
     // Another part may have tested the question.
     const isLeftToOtherParts = isOpen && isPart;

@@ -1,12 +1,9 @@
 /** The facts from which the verdict of `test` is derived. */
 
-import type { QuestionId } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import type { Answer } from './answers.ts';
+import type { Answer, QuestionAnswer } from './answers.ts';
 import type { ScoredRun } from './scored-run.ts';
-
-export type QuestionAnswer = Answer & { readonly id: QuestionId };
 
 export interface TestResults {
   readonly facts: TestFacts;

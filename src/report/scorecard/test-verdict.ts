@@ -9,7 +9,7 @@ import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import { DATA_PREFIX, ENDED_EARLY, type TestFacts } from '../../model/test-facts.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
-import type { Answer } from './answers.ts';
+import type { Answer, QuestionAnswer } from './answers.ts';
 import { dataInWords } from './data-answers.ts';
 import { countsInWords, replayOfFinding } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
@@ -19,7 +19,7 @@ import { gapsOfTest, unfinishedRaces } from './test-gaps.ts';
 import { headlineOfTest } from './test-headline.ts';
 import { remediesOf } from './test-notes.ts';
 import { objectionsOf, type TestObjection } from './test-objections.ts';
-import type { QuestionAnswer, TestResults } from './test-results.ts';
+import type { TestResults } from './test-results.ts';
 import { workLeftOf } from './work-left.ts';
 
 export interface TestVerdict {
@@ -31,7 +31,7 @@ export interface TestVerdict {
   readonly exitCode: number;
   readonly headline: Headline;
   readonly objections: readonly TestObjection[];
-  /** Advice on failures that pass: limits of this kind of lock, and missing optional safeguards. */
+  /** Advice on failures that pass: limits and missing precautions. */
   readonly remedies: readonly string[];
   /**
    * What was never planned, and why. Each entry follows the words "Not tested:". An objection lists
@@ -87,7 +87,7 @@ const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => 
   if (first) return { replay: replayOfFinding(first) };
   // A trial that broke the data is stored as a run, under a name with this prefix.
   const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
-  // An ignored bug may have been found before the one that the user has to fix.
+  // An ignored bug may have been found before the bug that the user has to fix.
   const failedDataRun = (dataRuns.find(({ isIgnored }) => !isIgnored) ?? dataRuns[0])?.result;
   if (!failedDataRun) return {};
   const folder = `.redlock-chaos/${basename(failedDataRun.folder)}`;

@@ -43,7 +43,6 @@ export const gapsIn = ({ runs, skipped, notRun }: QuestionRuns): AnswerPart[][] 
  */
 const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): Explanation => {
   const used = TOPOLOGY_KINDS.filter((kind) => runs.some(({ result }) => result.topology === kind));
-  // A mild scenario has too weak a form of the fault to answer the question.
   const askedOn = (kind: string) =>
     builtInQuestionsOn([kind]).find(({ question, mild }) => question === id && !mild);
   const suitable = TOPOLOGY_KINDS.find(
@@ -106,8 +105,7 @@ export const whyUntested = (
   const unproved = evidence.runs.filter(
     (run) => isUnproved(run) && (mustPass(run, index) || isSuspect(run)),
   );
-  // Prefer to name a scenario that `decides` the question, which means that no other can stand in
-  // for it. Otherwise name one whose fault is strong enough to count (not `mild`).
+  // Prefer to name a deciding scenario, and otherwise any scenario that is not mild.
   const notRun = evidence.notRun.find(index.decides) ?? evidence.notRun[0];
   const mainSkip =
     evidence.skipped.find(({ scenario }) => index.decides(scenario)) ??

@@ -19,7 +19,7 @@ const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[
   return count > 0 ? [plural(count, 'scenario')] : [];
 };
 
-/** The trials that inject a fault at each query. If it knows no queries, none has begun. */
+/** The trials that are left of the sweep. If the sweep knows no queries, it has not begun. */
 const queriesLeft = ({ sweep }: TestFacts): string[] => {
   const { requests, trials, tried, skipped } = sweep;
   if (skipped !== undefined) return [];

@@ -1,7 +1,4 @@
-/**
- * Draws the "What if" table in the terminal. Each row is a question, which is a situation such as
- * "the holder is paused", with a coloured sign and the answer: how the user's lock did in it.
- */
+/** Draws the "What if" table in the terminal. */
 import type { AnswerPart } from '../scorecard/answer-parts.ts';
 import type { Answer } from '../scorecard/answers.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
@@ -17,7 +14,7 @@ const signOf = ({ colour }: AnswerRow, style: Style): string =>
 
 type AnswerRow = Pick<Answer, 'question' | 'label' | 'colour' | 'parts'>;
 
-/** Returns the lines of the table. `noteOn` supplies a remark to put after the name of a run. */
+/** `noteOn` supplies a remark to put after the name of a run. */
 export const drawAnswers = (
   table: readonly AnswerRow[],
   style: Style,

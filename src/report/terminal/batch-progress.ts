@@ -25,7 +25,6 @@ export interface CountedRun {
   finish(result: RunResult | undefined): void;
 }
 
-/** A run's `usual` duration, whether it must run `alone`, and when it began and ended. */
 type Entry = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
 
 const NAMES_SHOWN = 3;

@@ -1,7 +1,7 @@
 /**
- * Crops a long timeline to the part that explains an overlap (two processes holding the lock at
- * once). In a terminal, a short overlap in a long run would otherwise vanish in one column. The
- * close-up runs from the first holder's entry until shortly after the overlap.
+ * Crops a long timeline to the part that explains an overlap. In a terminal, a short overlap in a
+ * long run would otherwise vanish in one column. The close-up runs from the first holder's entry
+ * until shortly after the overlap.
  */
 
 import { millisToNanos } from '../../model/time.ts';
@@ -70,8 +70,7 @@ const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
       lanes: key.lanes.map((lane) => ({
         ...lane,
         segments: within(lane.segments).map((segment) => {
-          // `opens` and `closes` mark where a holder entered and left. Drop those that are cropped
-          // away.
+          // Drop an entry or an exit that is cropped away.
           const { opens, closes, ...rest } = segment;
           return {
             ...rest,
@@ -84,7 +83,6 @@ const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
       overlaps: within(key.overlaps),
       nodes: within(key.nodes),
     })),
-    // The marks of the faults.
     nemesis: within(timeline.nemesis),
   };
 };

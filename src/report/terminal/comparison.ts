@@ -1,11 +1,11 @@
 /**
- * Compares several of the user's own locks in the terminal, as for `run --lock ./a.mjs,./b.mjs`. It
- * draws a table with a row for each scenario and a column for each lock. Below it, each lock gets a
- * list of its bugs, its missing precautions (optional safeguards), and the situations that were not
- * tested.
+ * Compares several custom locks in the terminal, as for `run --lock ./a.mjs,./b.mjs`. It draws a
+ * table with a row for each scenario and a column for each lock. Below it, each lock gets a list of
+ * its bugs, its missing precautions, and the situations that were not tested.
  */
 import { grouped } from '../../model/grouped.ts';
 import { wordsOfRuns } from '../../model/subject.ts';
+import { MISTAKE_LABELS } from '../outcome/mistake-in-words.ts';
 import { hitsLimit } from '../outcome/verdict-in-words.ts';
 import type { Runs } from '../report.ts';
 import { answersOf, applicableAmong } from '../scorecard/answers.ts';
@@ -16,11 +16,6 @@ import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
 const GAP = '  ';
-const MISTAKE_LABELS = {
-  bug: 'Bug',
-  precaution: 'Missing precaution',
-  'cause-unknown': 'Failed, cause unknown',
-} as const;
 
 interface Cell {
   readonly text: string;
@@ -99,7 +94,7 @@ const untestedLines = (runs: readonly ScoredRun[], style: Style): string[] => {
       );
 };
 
-/** One lock's mistakes, and its limits: the failures that every lock of its kind has. */
+/** One lock's mistakes and its limits. */
 const mistakeLines = (runs: readonly ScoredRun[], style: Style): string[] => {
   const mistakes = entriesByMistake(runs).flatMap(({ mistake }) => mistake ?? []);
   const lines = mistakes.map(

@@ -1,7 +1,7 @@
 /**
  * Chooses and renders what the terminal shows at the end of a command:
  * - For `test`: its short answer, or with `--verbose` the full scorecard.
- * - For one lock of the user's own: the scorecard, which groups its failures by cause.
+ * - For one custom lock: the scorecard.
  * - For several such locks: a comparison.
  * - Otherwise, and whenever runs were repeated: a summary table with a headline.
  */
@@ -53,8 +53,8 @@ export const renderConclusion = (
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
   if (runs.length + skipped.length <= 1) {
-    // `isRepeat` means that only an earlier failure was run again. The headline then warns that
-    // this is not the full answer. Otherwise `scope` says which situations remain untested.
+    // After `--last-failed`, the headline warns that this is not the full answer. Otherwise `scope`
+    // says which situations remain untested.
     const notices = findingsAmong(runs.flatMap(occurrencesInRun)).filter(
       ({ level }) => level !== 'bug',
     );

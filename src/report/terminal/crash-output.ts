@@ -1,6 +1,6 @@
 /**
- * Shows the last output of an instance ("copy") of the user's program that crashed, for reports
- * that do not print each run. Only the first crash is shown, because later ones usually repeat it.
+ * Shows the last output of an instance that crashed, for reports that do not print each run. Only
+ * the first crash is shown, because later ones usually repeat it.
  */
 import type { RunResult } from '../../model/verdict.ts';
 import type { Style } from '../text/style.ts';

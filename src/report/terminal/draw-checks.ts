@@ -1,7 +1,6 @@
 /**
- * Draws the CHECKS section of a run's terminal report. A check judges one property, such as mutual
- * exclusion, and gets one aligned line with a sign and what it measured. Below a check that failed
- * or is undecided stand its first findings: the specific things that went wrong.
+ * Draws the CHECKS section of a run's terminal report. Each check gets one aligned line with a sign
+ * and what it measured. Below a check that failed or is undecided stand its first findings.
  */
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
@@ -34,7 +33,7 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     value: style.text(check.measured.value),
   }));
   // The findings of a run are much alike, so only one about the work and one about a stall are
-  // shown with their requests.
+  // shown with their queries.
   const withEvidence = checks.flatMap(({ findings }) =>
     findings.slice(0, FINDINGS_SHOWN).filter(({ evidence }) => evidence),
   );
@@ -75,7 +74,7 @@ const sign = ({ verdict, findings }: CheckResult, style: Style): string => {
   }
 };
 
-/** `proved`: the findings that are shown with their requests, even under a check that has passed. */
+/** `proved`: the findings that are shown with their queries, even under a check that has passed. */
 const findingLines = (
   { verdict, findings: all }: CheckResult,
   proved: ReadonlySet<Finding | undefined>,

@@ -1,7 +1,7 @@
 /**
- * Draws the FIGURES section of a run's terminal report: how long each contender (a process that
- * competes for the lock) waited, how often the lock was granted, and how soon it was granted again
- * after each fault was healed. The numbers come from the checks `thresholds` and `liveness`.
+ * Draws the FIGURES section of a run's terminal report: how long each contender waited, how often
+ * the lock was granted, and how soon it was granted again after each fault was healed. The numbers
+ * come from the checks `thresholds` and `liveness`.
  */
 
 import type { CheckName } from '../../model/failures.ts';

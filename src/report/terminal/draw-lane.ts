@@ -1,7 +1,7 @@
 /**
- * Draws one process's row (its lane) in the terminal's timeline, with one character for each slice
- * of time. For example, `....[====~~]` shows that it waited, held the lock, and went on past the
- * end of its lease. Pauses, such as a blocked event loop, go on a second row below.
+ * Draws a contender's lane in the terminal's timeline, with one character for each slice of time.
+ * For example, `....[====~~]` shows that it waited, held the lock, and went on past the end of its
+ * lease. Pauses, such as a blocked event loop, go on a second row below.
  */
 import type { ContenderPause } from '../timeline/pauses.ts';
 import type { Segment, SegmentKind } from '../timeline/segments.ts';
@@ -15,19 +15,13 @@ const SEGMENT_MARKS: Readonly<Record<SegmentKind, string>> = {
   'past-lease': '~',
   indeterminate: '?',
 };
-/**
- * `gate`: the test held it back before an attempt. `kept`: the test kept it in its critical
- * section.
- */
 const PAUSE_MARKS: Readonly<Record<ContenderPause, string>> = {
   gate: ':',
   kept: ':',
   stopped: 'z',
   blocked: '#',
 };
-/**
- * The segments of a hold (a stay in the critical section). Later kinds are drawn over earlier ones.
- */
+/** Later kinds are drawn over earlier ones. */
 const HOLD_LAYERS: readonly SegmentKind[] = ['indeterminate', 'holding', 'past-lease'];
 
 /** Whether the holder entered and left within one column. */

@@ -1,7 +1,7 @@
 /**
- * Draws the faults in the terminal's timeline. (The nemesis is the part of a run that injects
- * them.) A lasting fault is an arrow, `<--- cut redis-1 --->`, and a moment is a sign with a label,
- * `x kill c1`. Marks that would collide go on further rows.
+ * Draws the faults in the terminal's timeline. A lasting fault is an arrow,
+ * `<--- cut redis-1 --->`, and a moment is a sign with a label, `x kill c1`. Marks that would
+ * collide go on further rows.
  */
 import { cutTo, widthOf } from '../text/columns.ts';
 import type { NemesisMark } from '../timeline/nemesis-marks.ts';

@@ -54,7 +54,7 @@ const timesInWords = ({ progress: { elapsed, left }, isStopping }: TestView): st
   ...(isStopping ? [] : [`${left.isBound ? 'at most' : 'about'} ${roughly(left.time)} left`]),
 ];
 
-/** What the pace says if the time that is left is only known to end at the limit. */
+/** If the bar can show only the time limit, this adds what the measured pace predicts. */
 const forecastInWords = ({ progress: { elapsed, needed }, isStopping }: TestView): string[] => {
   if (!needed || isStopping) return [];
   const { millis, isAtLeast, isTooLong } = needed;

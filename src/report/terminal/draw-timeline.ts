@@ -1,7 +1,6 @@
 /**
  * Draws the TIMELINE section of a run's terminal report. Each key of the lock gets a time axis, a
- * row (lane) for each contender (a process that competes for the lock), the faults, and a row that
- * marks the overlaps, where two held the lock at once:
+ * lane for each contender, the faults, and a row that marks the overlaps:
  *
  *   c1       ..[=======~~~]
  *   c2       ...........[=====]

@@ -30,7 +30,7 @@ const signOf = (finding: TestFinding, style: Style): string => {
   );
 };
 
-/** Wraps a text behind a start that is so many columns wide. */
+/** Wraps a text behind `start`, which is `width` columns wide. */
 const behind = (
   start: string,
   width: number,

@@ -1,6 +1,6 @@
 /**
  * Draws the last lines of a run's terminal report: any error of the run, the verdict with whether
- * it was expected, and the path of the history, which is the file with all events of the run.
+ * it was expected, and the path of the history.
  */
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';

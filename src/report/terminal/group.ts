@@ -1,7 +1,6 @@
 /**
- * Draws one group of the scorecard in the terminal. The scorecard sorts the runs of a user's lock
- * into groups such as bugs, limits and passes. An entry of a group is either a mistake (a bug or a
- * missing safeguard) with its proof and advice, or plain runs, which get one row each.
+ * Draws one group of the scorecard in the terminal. A mistake is drawn with its proof and advice,
+ * and plain runs get one row each.
  */
 
 import type { TestStatus } from '../outcome/test-status.ts';
@@ -70,13 +69,11 @@ export const drawGroup = (
   };
   const entryLines = ({ mistake, runs: members }: ScorecardEntry): string[] => {
     if (!mistake) {
-      // Each run's sign shows its status, in the colour of its verdict.
       return members.flatMap((run) => row(run, style[run.colour](signOf(run, style))));
     }
     // A proof (`breach`) or a named precaution already says what happened. Otherwise each run's own
     // explanation is shown.
     const explainsItself = mistake.breach !== undefined || mistake.kind === 'precaution';
-    // `seen` are the lines on what was observed, which go between the title and the advice.
     if (!namesScenarios) {
       return drawMistake(
         {

@@ -38,7 +38,6 @@ export const renderLogReport = (
   const { parts, readings } = report.overview;
   const style = styleOf(options);
   const findings = result.checks.flatMap((check) => check.findings);
-  // A finding `counts` as a violation unless something excuses it.
   const violations = findings.filter(({ counts }) => counts);
   const excused = findings.filter(({ counts }) => !counts);
   const sections = [

@@ -1,8 +1,4 @@
-/**
- * Draws a mistake in the terminal. A mistake is a bug in the lock or a missing precaution (an
- * optional safeguard, such as renewal). It is shown with its title, the scenarios that revealed it,
- * the difference that the serial check has found, the requests that prove it, and advice.
- */
+/** Draws a mistake in the terminal, with its title, its scenarios, its proof and its advice. */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';
 import type { Breach } from '../../model/duty.ts';
@@ -16,7 +12,6 @@ import { offerLines } from './offer.ts';
 import { drawProof } from './proof.ts';
 
 export interface DrawnMistake extends Pick<Mistake, 'kind' | 'title' | 'evidence'> {
-  /** The broken rule with its proof, if there is one. */
   readonly breach?: Breach | undefined;
   /** What happened, which stands above the proof. */
   readonly summary?: string;

@@ -3,8 +3,8 @@
  * three modes:
  * - A terminal gets a line for each run in progress, which is redrawn in place. A command may draw
  *   a display of its own there instead, as `test` does.
- * - A log, as in CI, gets a line for each finished run, and after a silence one that says what is
- *   being waited for.
+ * - A log, as in CI, gets a line for each finished run, and after a silence a line that says what
+ *   is being waited for.
  * - A brief log gets only the line of the whole command, now and then.
  */
 
@@ -60,10 +60,7 @@ const hasSize = ({ columns }: NodeJS.WriteStream): boolean => columns > 0;
 const canDrawOver = (stream: NodeJS.WriteStream): boolean =>
   stream.isTTY === true && hasSize(stream) && !process.env['CI'] && process.env['TERM'] !== 'dumb';
 
-/**
- * Something in progress that has its own line: a run, the first inspection of a user's lock, or a
- * search for bugs.
- */
+/** Something in progress that has its own line: a run, a preflight, or a search for bugs. */
 interface Activity {
   readonly title: string;
   step: string;
@@ -71,7 +68,6 @@ interface Activity {
   since: Nanos;
   /** Whether the log has named this step as a long wait. */
   isLogged: boolean;
-  /** How often the lock has been acquired so far. */
   grants: number;
   lastFault?: { readonly words: string; readonly at: Nanos };
 }

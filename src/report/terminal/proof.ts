@@ -1,7 +1,6 @@
 /**
- * Draws the proof of a bug in the terminal. A breach is a broken rule of a lock, and its proof is
- * the few requests and events that show it. Each gets a line with the time, the parties, the
- * request and its outcome, wrapped to the terminal's width.
+ * Draws a proof in the terminal. Each query or event gets a line with its time, its parties and its
+ * outcome, wrapped to the terminal's width.
  */
 import type { Proof } from '../../model/duty.ts';
 import { DECIDING_MARK, legendOf, type ProofRow, proofRows } from '../outcome/proof-in-words.ts';
@@ -9,7 +8,7 @@ import { widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
 
-/** If fewer columns than this are left beside a request, a longer outcome goes on the next line. */
+/** If fewer columns than this are left beside a query, a longer outcome goes on the next line. */
 const MIN_OUTCOME_WIDTH = 24;
 
 const rowLines = (
@@ -34,7 +33,7 @@ const rowLines = (
   return [`${head}${first.trimStart()}`, ...continuation, ...wrapAt(textColumn + 2, outcome)];
 };
 
-/** Escaped, and wrapped to the style's width. The title and the advice are not included. */
+/** The title and the advice are not included. */
 export const drawProof = (shown: Proof, style: Style, indent = '     '): string[] => [
   ...proofRows(shown, style.text).flatMap((row) => rowLines(row, style, indent)),
   ...legendOf(shown).flatMap((legend) => wrap(`(${legend})`, style.width, indent).map(style.dim)),

@@ -1,8 +1,6 @@
 /**
- * Renders the scorecard of a user's own lock in the terminal: the headline, the failures grouped by
- * cause with what to change, the "What if" table, and what to do next. A failure is a bug, a
- * missing precaution (an optional safeguard), or a limit, which every correct lock of this kind
- * has. `run` prints this, and so does `test --verbose`.
+ * Renders the scorecard of a custom lock in the terminal: the headline, the failures grouped by
+ * cause with what to change, the "What if" table, and what to do next.
  */
 
 import { basename } from 'node:path';
@@ -44,7 +42,6 @@ export const renderScorecard = (
   }: ScorecardOptions,
   options: TerminalOptions,
 ): string => {
-  // `test` is the verdict of the command `test`, and is undefined for `run`.
   const { groups, skipped, test } = card;
   const style = styleOf(options);
   const isExplained = ({ needsAction }: Group): boolean => verbose || needsAction;
@@ -87,7 +84,6 @@ export const renderScorecard = (
 /** The verdict of `test`. It is printed last, so that it is still on the screen. */
 const answerOfTest = (card: Scorecard, test: TestVerdict, style: Style): string[][] => [
   [
-    // `pin` is a `--require` option for every situation that the lock has survived.
     ...(test.pin === undefined ? [] : offerLines(PIN_IN_WORDS, test.pin, style)),
     ...offersOnBugs(card, test, style),
   ],
@@ -124,8 +120,8 @@ const footnotes = ({ groups, skipped, subject }: Scorecard): string[] => [
 ];
 
 /**
- * Whether limits are the only failures. Only then do we suggest a baseline (a file of accepted
- * failures), because it would accept the lock's own mistakes too.
+ * Whether limits are the only failures. Only then do we suggest a baseline, because it would accept
+ * the lock's own mistakes too.
  */
 const hasOnlyLimits = (groups: readonly Group[]): boolean =>
   groups.some(({ name }) => name === 'limits') &&

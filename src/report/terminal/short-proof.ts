@@ -1,4 +1,9 @@
-/** Draws a proof with one line for each query, so that a whole finding fits one screen. */
+/**
+ * Draws a proof with one line for each query, so that a whole finding fits one screen.
+ *
+ * A stored proof has no field for what the test did to a query, so this file recognises that by the
+ * words of its lines.
+ */
 
 import type { Difference, DifferenceRow, Proof, ProofLine } from '../../model/duty.ts';
 import { DECIDING_MARK } from '../outcome/proof-in-words.ts';
@@ -26,7 +31,10 @@ const shortened = (query: string, room: number, style: Style): string => {
   return `${head}${gap}${end}`.trimEnd();
 };
 
-/** The outcome of the held query says as much as the line of the test that holds it. */
+/**
+ * Drops two notes of the test: the count of omitted queries, and the note that it holds a query
+ * back. The outcome of the held query says that already.
+ */
 const saysSomething = ({ actor, text }: ProofLine): boolean =>
   actor !== 'test' || !/^hold back (?:the \w+ \w+ )?\S+'s |not shown\)$/.test(text);
 
@@ -67,7 +75,7 @@ export const drawShortProof = (proof: Proof, style: Style): string[] => {
   });
 };
 
-/** It keeps the replies, and first of all the row that the title names. */
+/** Keeps the row of the replies and a few others, beginning with the row that the title names. */
 export const drawShortDifference = (
   difference: Difference,
   title: string,

@@ -1,7 +1,6 @@
 /**
- * Builds the cells of one row in the terminal's summary table, which `summary.ts` lays out. A row
- * stands for one scenario on one lock. It sums up the trials (the repetitions of that run), or says
- * why it was skipped.
+ * Builds the cells of one row in the terminal's summary table. A row stands for one scenario on one
+ * lock. It sums up the trials, or says why it was skipped.
  */
 import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -67,10 +66,7 @@ const signOfExpected = (runs: readonly RunResult[], style: Style): string =>
     ? style.green(style.pass)
     : style.yellow('!');
 
-/**
- * What happened, if every trial came out as expected. Otherwise what was expected. `accepted` is
- * the user's reason for accepting a failure.
- */
+/** What happened, if every trial came out as expected. Otherwise what was expected. */
 const expectedInWords = (
   { expected, asExpected, count }: TrialSummary,
   runs: readonly RunResult[],

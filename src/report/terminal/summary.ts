@@ -1,7 +1,6 @@
 /**
  * Lays out the SUMMARY table that the terminal shows after several runs. Each scenario and lock has
- * one row, with its verdict, its time and what happened. Repetitions of a run (trials) share a row.
- * `summary-line.ts` supplies the cells, and this file fits them into the terminal's width.
+ * one row, with its verdict, its time and what happened. Its trials share that row.
  */
 import type { RunResult } from '../../model/verdict.ts';
 import { asTrials, byScenarioAndLock } from '../outcome/trials.ts';

@@ -1,9 +1,4 @@
-/**
- * The terminal report of a single run, which is one scenario (a named plan of faults) on one lock.
- * This file assembles its sections in order: the header, the phases of the run, TIMELINE, CHECKS,
- * FIGURES, WHY (the explanation), the bugs found, DOUBTS (why the run may prove nothing), earlier
- * tries, and the verdict. Empty sections are left out.
- */
+/** Assembles the terminal report of a single run from its sections. Empty sections are left out. */
 
 import { relative } from 'node:path';
 import { decisiveOverlap } from '../../judge/verdict/decisive-overlap.ts';
@@ -37,7 +32,7 @@ import { drawFooter } from './footer.ts';
 import { drawMistake } from './mistake.ts';
 
 /**
- * `timeline` is undefined if there is nothing to draw. `history` names the run's event file, if
+ * `timeline` is undefined if there is nothing to draw. `history` is the path of the history, if
  * that is not in the run's folder.
  */
 export const renderTerminal = (
@@ -132,7 +127,6 @@ const firstDoubts = (doubts: readonly string[]): readonly string[] =>
         `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`,
       ];
 
-/** Says so if the cause is unknown, or is a limit that every lock of this kind has. */
 const classLines = (result: RunResult): string[] => {
   if (result.causeUnknown && isCustomLock(result)) return [CAUSE_UNKNOWN_IN_WORDS];
   return hitsLimit(result) ? [limitInWords(wordsOfRuns([result]))] : [];
@@ -146,7 +140,7 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   const isUnsafe = ['NOT SAFE', 'KNOWN UNSAFE'].includes(verdictWord(result));
   if (!isUnsafe) return [];
   const isFromOtherTool = result.lock === '';
-  // Another lock is no remedy for one that is broken on purpose, or if the cause is unknown.
+  // Another lock is no remedy for a lock that is broken on purpose, or if the cause is unknown.
   if (isFromOtherTool || isKnownBroken(result) || result.causeUnknown) return [];
   const hasAdvice =
     isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
@@ -159,8 +153,8 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
 };
 
 /**
- * The bugs or missing safeguards. WHY already says what was seen, so a mistake is added only if it
- * says more: advice for the user's own (custom) lock, or the proof (`breach`) for a built-in lock.
+ * WHY already says what was seen, so a mistake is added only if it says more: advice for a custom
+ * lock, or the proof for a built-in lock.
  */
 const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const isCustom = isCustomLock(result);

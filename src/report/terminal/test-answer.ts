@@ -88,7 +88,7 @@ const failureLines = (
   style: Style,
 ): string[] => {
   const entries = bugs.numbered(group.entries);
-  // A name such as `c1/2` is a thread or task in the process `c1`. Explain one, if a proof has any.
+  // Explain a name such as `c1/2`, if a proof has one.
   const task = entries
     .flatMap(({ mistake }) => mistake?.breach?.proof ?? [])
     .find(({ actor }) => actor !== processOf(actor))?.actor;

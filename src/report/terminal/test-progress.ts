@@ -64,7 +64,7 @@ export interface TestProgress {
   readonly left: { readonly time: Millis; readonly isBound: boolean };
   /** Absent while the pace is unknown. `isTooLong`: `--for` will cut the test short. */
   readonly needed?: (TimeNeeded & { readonly isTooLong: boolean }) | undefined;
-  /** The reading when a piece of work was last finished. */
+  /** The checkpoint when a piece of work was last finished. */
   readonly whenAdvanced: Reading;
 }
 

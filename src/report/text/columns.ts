@@ -1,13 +1,15 @@
 /**
  * Measures text in terminal columns, and pads or cuts it to a width. `length` is not enough for
  * that, because CJK characters and emoji take two columns, and combining marks take none.
+ *
+ * `string-width` does not fit, because it measures whole graphemes, while the timeline and `headOf`
+ * place single code points.
  */
 
 const WIDE =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\u33ff\u3400-\u4dbf\u4e00-\u9fff\ua000-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff00-\uff60\uffe0-\uffe6\u{20000}-\u{3fffd}]|\p{Emoji_Presentation}/u;
 const COMBINING = /^[\p{Mn}\p{Me}]$/u;
 
-/** The width of a character: 0 for a combining mark, 2 for a wide character (CJK, emoji). */
 export const columnsOf = (character: string): 0 | 1 | 2 => {
   if (COMBINING.test(character)) return 0;
   return WIDE.test(character) ? 2 : 1;

@@ -1,4 +1,7 @@
-/** Wraps text to the width of the terminal, and indents each line. */
+/**
+ * Wraps text to the width of the terminal, and indents each line. Unlike `wrap-ansi`, it keeps a
+ * number with its unit, and cuts off a very long word.
+ */
 import { headOf, widthOf } from './columns.ts';
 
 /**
@@ -47,7 +50,6 @@ export const wrapUnderColumns = (text: string, width: number): string =>
 /** A word that would fill more lines than this is cut off. result.json has all of it. */
 const MAX_LINES_PER_WORD = 6;
 
-/** Breaks a word that is longer than a line. */
 const breakLongWord = (word: string, room: number): string[] => {
   const fragments: string[] = [];
   let rest = word;

@@ -1,9 +1,7 @@
 /**
- * Builds the timeline of a run from its history (the file with one event on each line), without
- * holding a huge file in memory. A short history is drawn whole. Of a long one, only an excerpt is
- * drawn: the lines around the overlap, where two processes held the lock at once.
- *
- * The proxy is the proxy that records every request. Its lines are normally left out.
+ * Builds the timeline of a run from its history, without holding a huge file in memory. A short
+ * history is drawn whole. Of a long one, only an excerpt is drawn: the lines around the overlap.
+ * The proxy's lines are normally left out.
  */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
@@ -40,10 +38,8 @@ class KeptLines {
 }
 
 /**
- * `bytes` is the whole history, and `maxLines` limits the drawn lines, not counting those of the
- * proxy.
- * @returns undefined if the history is too long, and has no overlap or one whose excerpt is too
- *   long as well
+ * Undefined if the history is too long, and has no overlap with a short enough excerpt.
+ * @param maxLines limits the drawn lines, not counting those of the proxy
  */
 export const timelineOf = async (
   { checks }: RunResult,
@@ -55,8 +51,8 @@ export const timelineOf = async (
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
   // The file is read once, so lines are collected for both cases. To draw the whole history:
   const whole = new KeptLines(maxLines);
-  // The same with the proxy's lines. They are needed if the key's value was `overwritten`, because
-  // only the proxy shows a renewal of that kind.
+  // The whole history with the proxy's lines. They are needed if the key's value was `overwritten`,
+  // because only the proxy shows a renewal of that kind.
   const withProxy = new KeptLines(maxLines);
   let needsProxy = false;
   // To draw an excerpt: its own lines, and the earlier lines that still matter.

@@ -1,7 +1,7 @@
 /**
- * Collects the marks for the row of faults in a run's timeline. (The nemesis is the part of a run
- * that injects faults.) Most faults become a span from injection to healing. A kill, a restart and
- * the promotion of a replica are moments. Feed every event to `observe`, and then call `conclude`.
+ * Collects the marks for the row of faults in a run's timeline. Most faults become a span from
+ * injection to healing. A kill, a restart and the promotion of a replica are moments. Feed every
+ * event to `observe`, and then call `conclude`.
  */
 
 import { type FaultSpan, FaultSpans } from '../../history/fault-spans.ts';
@@ -68,7 +68,7 @@ export class NemesisMarks {
   }
 
   #fault(event: EventOf<'fault'>, line: number): void {
-    // `see` records this phase of the fault, and returns the fault. It is drawn once it is healed.
+    // A fault is drawn once it is healed.
     const fault = this.#faults.see(event, line);
     if (!fault || event.phase !== 'healed') return;
     this.#addMark(fault, event.at);
@@ -89,10 +89,7 @@ export class NemesisMarks {
   }
 }
 
-/**
- * Whether the fault kills a server, which then loses its keys, or a process that competes for the
- * lock.
- */
+/** Whether the fault kills a server, which then loses its keys, or a contender. */
 const isKill = ({ kind }: FaultSpan): boolean => {
   const { losesKeys, killsContender } = effectsOf(kind);
   return losesKeys === true || killsContender === true;

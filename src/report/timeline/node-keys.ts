@@ -1,7 +1,7 @@
 /**
- * Works out, for the HTML timeline, whose lock key each server (node) stored, and when. The test
- * samples the key on every server, and logs `observed` events. If two successive samples have the
- * same value, the key is assumed to have stayed in between.
+ * Works out, for the HTML timeline, whose lock key each node stored, and when. The test reads the
+ * key on every server, and logs `observed` events. If two successive readings have the same value,
+ * the key is assumed to have stayed in between.
  */
 import type { Grant } from '../../history/holds.ts';
 import { isStored } from '../../history/snapshots.ts';
@@ -21,7 +21,7 @@ export const nodeKeysIn = (
   events: readonly HistoryEvent[],
   grants: readonly Grant[],
 ): NodeKey[] => {
-  // A grant is a successful acquire, and its token is the value that it wrote into the key.
+  // A grant's token is the value that it wrote into the key.
   const owners = new Map(grants.map(({ token, contender }) => [token, contender]));
   const sightings: {
     readonly node: string;
@@ -32,7 +32,7 @@ export const nodeKeysIn = (
   }[] = [];
   /** The current sighting for each server and key. */
   const latest = new Map<string, (typeof sightings)[number]>();
-  // Each sample was taken between `from` and `at`.
+  // Each reading was taken between `from` and `at`.
   for (const { key, from, at, nodes } of events.filter((event) => event.type === 'observed')) {
     for (const [node, stored] of Object.entries(nodes)) {
       const id = `${node} ${key}`;

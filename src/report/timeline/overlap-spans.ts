@@ -1,7 +1,7 @@
 /**
- * Computes the time span to draw for an overlap of two holds. A hold is one process's stay in the
- * critical section. Whether two holds overlapped is decided by the order of their lines in the
- * history (the run's event file). Their timestamps only decide where the overlap is drawn.
+ * Computes the time span to draw for an overlap of two holds. Whether two holds overlapped is
+ * decided by the order of their lines in the history. Their timestamps only decide where the
+ * overlap is drawn.
  */
 import type { Hold } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -9,7 +9,7 @@ import { latestEnd } from './segments.ts';
 
 export interface OverlapSpan {
   readonly key: string;
-  /** The first holder, and the one that entered while the first was inside. */
+  /** The first holder, and the holder that entered while the first was inside. */
   readonly contenders: readonly [string, string];
   readonly from: Nanos;
   readonly to: Nanos;

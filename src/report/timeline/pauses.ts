@@ -1,7 +1,6 @@
 /**
- * Finds, for the timeline, the times in which a contender (a process that competes for the lock)
- * was paused. Either the test made it wait at a gate, which is a checkpoint before an acquire or
- * before leaving the critical section, or its event loop did not run, which it logs as a `gap`.
+ * Finds, for the timeline, the times in which a contender was paused. Either the test made it wait
+ * at a gate, or its event loop did not run, which it logs as a `gap`.
  */
 import { isIdle } from '../../history/pauses.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
@@ -48,7 +47,7 @@ export const pausesIn = (events: readonly HistoryEvent[], end: Nanos): Pause[] =
       });
     }
     // A wait at a gate ends with the contender's next gate event, its regular shutdown (the event
-    // `stopped`), or its death. An event's `writer` is the contender that logged it.
+    // `stopped`), or its death.
     if (event.type === 'gate' || event.type === 'stopped') leaveGate(event.writer, event.at);
     if (event.type === 'gate' && event.state === 'waiting') atGate.set(event.writer, event);
     if (event.type === 'death') leaveGate(event.contender, event.at);

@@ -1,7 +1,7 @@
 /**
- * Divides a hold (one process's stay in the critical section) into the segments that a timeline
- * draws differently: `holding` while its lease is valid, `past-lease` after the lease has expired,
- * and `indeterminate` while we cannot know whether the holder was still alive.
+ * Divides a hold into the segments that a timeline draws differently: `holding` while its lease is
+ * valid, `past-lease` after the lease has expired, and `indeterminate` while we cannot know whether
+ * the holder was still alive.
  */
 import type { Hold } from '../../history/holds.ts';
 import type { Nanos } from '../../model/time.ts';

@@ -132,7 +132,7 @@ const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState)
     : { ...hold, to: until, end: 'unknown' };
 };
 
-/** Older profiles do not say whether a request takes a lock, and have no `role` either. */
+/** Older profiles do not say whether a request takes a lock, nor what purpose each query has. */
 const mayTakeLock = (profile: CallProfile): boolean =>
   profilesIn(profile).some(
     ({ locks, requests }) => locks || requests.every(({ role }) => role === undefined),

@@ -1,8 +1,6 @@
 /**
- * Builds the timeline of a run from its events. Both the terminal and the HTML report draw it. For
- * each key of the lock, it has a lane for every contender (a process that competes for the lock)
- * with its waits and its holds (stays in the critical section), and the overlaps between holds. The
- * faults have a lane of their own. Building it needs no clock and no I/O.
+ * Builds the timeline of a run from its events. For each key of the lock, it has a lane for every
+ * contender with its waits and its holds, and the overlaps. The faults have a lane of their own.
  */
 
 import type { Hold } from '../../history/holds.ts';
@@ -29,7 +27,7 @@ export interface KeyTimeline {
   readonly key: string;
   /** In the order in which the history's first event lists the contenders. */
   readonly lanes: readonly TimelineLane[];
-  /** The times with two holders. They are found by the order of events, never by timestamps. */
+  /** They are found by the order of events, never by timestamps. */
   readonly overlaps: readonly OverlapSpan[];
   /** The owner of the key on each node. */
   readonly nodes: readonly NodeKey[];
@@ -44,7 +42,6 @@ export interface Timeline {
   readonly to: Nanos;
   /** The keys that contenders asked for. Empty if the workload never began. */
   readonly keys: readonly KeyTimeline[];
-  /** The faults. The nemesis is the part of a run that injects them. */
   readonly nemesis: readonly NemesisMark[];
 }
 
@@ -66,8 +63,8 @@ export const workloadStart = (events: Iterable<HistoryEvent>): Nanos => {
 const MAX_COMPARED_HOLDS = 50;
 
 /**
- * Whether the event counts for the timeline's extent. Bookkeeping does not: the events of the run's
- * conductor and of the recording proxy (the proxy), and the start and stop of processes.
+ * Whether the event counts for the timeline's extent. Bookkeeping does not: the events of the
+ * conductor and of the proxy, and the start and stop of processes.
  */
 const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   type === 'death' ||
@@ -84,7 +81,6 @@ export const buildTimeline = (
 ): Timeline => {
   const lines = [...events];
   const all = [...before, ...lines];
-  // The history's first event, which describes the run.
   const begin = all.find((event): event is EventOf<'begin'> => event.type === 'begin');
   const start = workloadStart(all);
   const from = Math.max(start, lines.find(isDrawn)?.at ?? start);
@@ -92,8 +88,6 @@ export const buildTimeline = (
     (latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest),
     from,
   );
-  // `run` follows who holds the lock. For each event it returns the acquire that has succeeded
-  // (`granted`) and the hold that has begun (`opened`), if any.
   const run = new RunState(begin);
   const waiting = new WaitSpans();
   const nemesis = new NemesisMarks();

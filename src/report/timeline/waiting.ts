@@ -1,7 +1,6 @@
 /**
- * Finds, for the timeline, the times in which a contender (a process that competes for the lock)
- * waited: from its first attempt until it got the lock, stopped or died. Feed every event to
- * `observe`, and then call `conclude`.
+ * Finds, for the timeline, the times in which a contender waited: from its first attempt until it
+ * got the lock, stopped or died. Feed every event to `observe`, and then call `conclude`.
  */
 import type { Grant } from '../../history/holds.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -21,9 +20,9 @@ export class WaitSpans {
   readonly #since = new Map<string, Map<string, Nanos>>();
   readonly #waits: WaitSpan[] = [];
 
-  /** `granted` is the successful acquire that this event completes, if any. */
+  /** `granted` is the grant that this event completes, if any. */
   observe(event: HistoryEvent, granted: Grant | undefined): void {
-    // An attempt to acquire begins. `writer` is the contender, and a retry continues its wait.
+    // A retry continues the contender's wait.
     if (event.type === 'invoke' && event.f === 'acquire') {
       const keys = this.#since.get(event.writer) ?? new Map<string, Nanos>();
       if (!keys.has(event.key)) keys.set(event.key, event.at);

@@ -11,7 +11,9 @@ export const SCRIPT = /\.[cm]?[jt]sx?$/;
 /** Strings are matched too, since they may have `//` or `/*`. */
 const STRING_OR_COMMENT = /(\\.|"[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/[^\n]*|\/\*.*?\*\//gs;
 const URL_STRING = /["'`](https?:\/\/[^\s"'`]+)/g;
-/** What stands before an address that is used, as opposed to one that is typed into a form. */
+/**
+ * What stands before an address that is used, as opposed to an address that is typed into a form.
+ */
 const USE =
   /(\b(goto|visit|request|fetch|origin|get|post|put|patch|delete)\(|(url|uri|host|api|endpoint|base|server|origin)["']?\s*[:=]|\?\?|\|\|)\s*f?$/i;
 const VARIABLE = /(?:process\.env(?:\.|\[["'])|(?:environ(?:\[|\.get\()|getenv\()["'])(\w+)/g;

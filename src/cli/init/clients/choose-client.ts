@@ -19,7 +19,7 @@ const FINDERS = [
   brunoClients,
 ];
 
-/** Those that need no change come first. */
+/** Clients that need no change come first. */
 export const findClients = (): Client[] => {
   const paths = projectPaths();
   return FINDERS.flatMap((find) => find(paths)).sort(

@@ -1,4 +1,4 @@
-/** Finds Hurl files. Those in one folder and its subfolders make up one client. */
+/** Finds Hurl files. The files in one folder and its subfolders make up one client. */
 import { posix } from 'node:path';
 import { variablesIn } from './address-variables.ts';
 import { type Client, captures, nameIn, pathWord } from './client.ts';

@@ -1,8 +1,7 @@
 /**
- * Browser code of the HTML report: the interactive figure of one run. It stacks the timeline (who
- * held the lock when) above the charts of waiting times and grants, keeps all of them on the same
- * time range, and handles the keyboard, the filter and resizing. Its data is a `Picture`, which the
- * report embeds as JSON.
+ * Browser code of the HTML report: the interactive figure of one run. It stacks the timeline above
+ * the charts of waiting times and grants, keeps all of them on the same time range, and handles the
+ * keyboard, the filter and resizing.
  */
 
 import type uPlot from 'uplot';

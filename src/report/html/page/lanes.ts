@@ -1,8 +1,6 @@
 /**
- * Browser code of the HTML report: draws the timeline of a run on a canvas. Each row (lane) is a
- * process that competes for the lock, a server, or the faults. Its bars show when the process
- * waited or held the lock, whose key the server stored, or how long a fault lasted. uPlot provides
- * only the axes, zooming and the cursor.
+ * Browser code of the HTML report: draws the timeline of a run on a canvas. uPlot provides only the
+ * axes, zooming and the cursor.
  */
 import type uPlot from 'uplot';
 import type { Bar, Picture, PictureLane } from '../picture.ts';
@@ -16,10 +14,7 @@ const AXIS_HEIGHT = 38;
 const MIN_BAR_WIDTH = 1;
 /** The deciding write is a moment too, but must stand out. */
 const MARK_WIDTH = 3;
-/**
- * These kinds of bar are drawn first, below the others: the test holds a process back (`gate`), it
- * waits for the lock, a server stores the `key`, or a fault lasts (`span`).
- */
+/** These kinds of bar are drawn first, below the others. */
 const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
 
 /** Only these are named beside their bar. Other kinds are too many, and are named inside it. */
@@ -191,7 +186,7 @@ export class Lanes {
     ctx.fillText(label, isOnRight ? left + 4 : left - 4, middle);
   }
 
-  /** Shades each time in which two processes held the lock, across all lanes of that lock's key. */
+  /** Shades each overlap across all lanes of its key. */
   #drawOverlaps(chart: uPlot): void {
     const { ctx } = chart;
     ctx.strokeStyle = colorOf('overlap');
@@ -213,7 +208,6 @@ export class Lanes {
     }
   }
 
-  /** Describes the bar under the pointer. */
   #describePointed(chart: uPlot): string {
     const { left = -1, top = -1 } = chart.cursor;
     if (left < 0 || top < 0) return '';

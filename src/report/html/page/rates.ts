@@ -1,7 +1,7 @@
 /**
  * Browser code of the HTML report: two small charts below a run's timeline. One shows how long each
- * successful acquire (a grant) waited, and the other the grants per second. The times of faults are
- * shaded behind both.
+ * holder waited for its grant, and the other the grants per second. The times of faults are shaded
+ * behind both.
  */
 import type uPlot from 'uplot';
 import type { Picture } from '../picture.ts';
