@@ -37,8 +37,6 @@ class SentNames {
   }
 }
 
-// `reading` is the main thread's decision on how to read this log: its format, and what its fields
-// mean.
 const { path, name, reading, options } = workerData as ThreadTask;
 const post = (message: ThreadMessage, transferred: ArrayBuffer[] = []): void =>
   parentPort?.postMessage(message, transferred);

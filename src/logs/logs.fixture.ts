@@ -25,7 +25,6 @@ export const NOON = Date.UTC(2026, 2, 4, 10, 15);
 
 const local = (at: number): string => isoDate(at).slice(0, 23).replace('T', ' ');
 
-/** One line each. */
 export const WRITERS = {
   text: ({ who, did, key, at }: Deed) => `${isoDate(at)} ${who} INFO  lock ${key} ${did}`,
   sentence: ({ who, did, key, at }: Deed) =>

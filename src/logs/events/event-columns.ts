@@ -6,7 +6,7 @@
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * The types of event. A hold is the time that a worker spends in the critical section of a lock.
+ * The types of event.
  * - `enter`, `exit`: a hold begins or ends. `enter-shared` is the `enter` of a reader.
  * - `inside`: a worker that entered earlier is still at work.
  * - `holds`: the worker has the lock now, even if the log lacks its `enter`.

@@ -55,8 +55,6 @@ export const mergeEvents = async (
  * Passes on the cursor's next event, and the following ones of its batch up to the time `limit`.
  */
 const emitUntil = (limit: number, cursor: Cursor, see: SeeEvent): void => {
-  // The events are stored in columns, one array for each field. Types, workers and locks are
-  // indexes into lists of names.
   const { events, who: workerNames, key: lockNames } = cursor.batch;
   const { count, types, at, line: lines, until, who: whoIds, key: keyIds } = events;
   let { next } = cursor;
@@ -92,7 +90,6 @@ const withNextBatch = async ({
   }
 };
 
-/** The cursor with the earliest event, and the one with the second earliest. */
 const earliestTwo = (cursors: readonly Cursor[]): readonly [Cursor, Cursor | undefined] => {
   let first = cursors[0] as Cursor;
   let second = undefined as Cursor | undefined;

@@ -25,7 +25,6 @@ export const LATE: Nanos = millisToNanos(1_000);
 
 const NEVER = Number.POSITIVE_INFINITY;
 const INTERRUPT = EVENT_TYPES.indexOf('interrupt');
-/** The types of events whose lines may not be about a lock at all. */
 const VAGUE = [EVENT_TYPES.indexOf('vague-enter'), EVENT_TYPES.indexOf('vague-exit')];
 
 /** A line whose time is earlier than that of a line above it. */
@@ -46,10 +45,7 @@ export interface EventBatch {
 }
 
 export class TimeOrder {
-  /**
-   * Events store numbers instead of names. These tables number the workers (`who`) and the locks
-   * (`key`).
-   */
+  /** These tables number the workers (`who`) and the locks (`key`). */
   who = new Names();
   key = new Names();
   readonly #name: string;
@@ -77,10 +73,6 @@ export class TimeOrder {
    */
   isInOrder = true;
 
-  /**
-   * @param name The name of the log.
-   * @param by Whether to sort by line or by time.
-   */
   constructor(name: string, by: 'line' | 'at') {
     this.#name = name;
     this.#sortBy = by;

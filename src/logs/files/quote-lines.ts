@@ -49,8 +49,6 @@ const textsOf = async (
   // The first line of the JSON object that is being collected, if any.
   let openObject = undefined as number | undefined;
   let linesInObject = 0;
-  // `push` and `end` call this function at once for each complete line, which lies between `from`
-  // and `to`.
   const splitter = new LogLines(source.name, (bytes, from, to) => {
     number += 1;
     if (openObject !== undefined) {

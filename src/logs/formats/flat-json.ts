@@ -57,7 +57,7 @@ export class FlatJson {
   /**
    * @param names The fields whose values are wanted.
    * @param watched Fields of which only the presence is reported, in lower case. They match in any
-   *   case, and after a prefix such as `event.` or `_`.
+   * case, and after a prefix such as `event.` or `_`.
    */
   constructor(names: readonly string[], watched: readonly string[]) {
     this.#watched = watched
@@ -125,7 +125,6 @@ export class FlatJson {
     return to;
   }
 
-  /** Sets `hasWatched` if the name between these offsets is a watched one. */
   #noteIfWatched(data: Buffer, from: number, to: number): void {
     if (to - from >= (this.#shortest[endingAt(data, to)] ?? 0)) {
       this.hasWatched ||= this.#isWatched(data, from, to);

@@ -18,7 +18,6 @@ export interface LineReader {
 }
 
 export interface ReaderOutput {
-  /** Reports a lock event, such as a worker that acquired or released a lock. */
   readonly add: (event: NamedEvent) => void;
   /** Reports a line that may have changed who has this lock, and is not understood. */
   readonly unknown: (key: string, line: number) => void;

@@ -14,7 +14,6 @@ import type { Millis } from '../../model/time.ts';
 const SLICE_BYTES = 64 << 10;
 const SLICE_TIMEOUT: Millis = 5_000;
 
-/** The option whose pattern is being matched. */
 let optionBeingMatched: string | undefined;
 
 /** Matches a pattern of the user. If the match times out, the error names this option. */
@@ -37,11 +36,7 @@ export class LogLines {
    */
   #lineCount = 0;
 
-  /**
-   * @param name The name of the log.
-   * @param see Called for each line.
-   * @param hasPatterns Whether `see` matches patterns of the user, and so needs a timeout.
-   */
+  /** @param hasPatterns Whether `see` matches patterns of the user, and so needs a timeout. */
   constructor(name: string, see: EachLine, hasPatterns = false) {
     this.#name = name;
     this.#context = hasPatterns ? createContext({}) : undefined;

@@ -1,11 +1,9 @@
 /**
- * A record is one entry of a log as a flat map of named fields, whether the entry was JSON,
- * `name=value` pairs or a sentence. Besides the log's own fields, it has fields that we add for
- * what we found in its text.
+ * The record of a log entry, and the fields that we add for what we found in its text.
  *
  * For example, `10:15:02 worker-2 acquired lock orders` gets the fields `its time` (10:15:02),
- * `the 1st word` (worker-2), `its sentence` (enter) and `the name in its sentence` (orders). The
- * sentence is the part of the message that speaks of the lock.
+ * `the 1st word` (worker-2), `its sentence` (enter) and `the name in its sentence` (orders). These
+ * names are shown to users, for whom a statement is a "sentence".
  */
 
 export type LogRecord = Record<string, string>;
@@ -26,12 +24,11 @@ export const ADDED = {
   innerTime: 'its last time',
   /** Set if the time begins the line, so that no field can be a better one. */
   leadingTime: 'its leading time',
-  /**
-   * What the sentence says happened to the lock: for example `enter` (it was acquired) or `exit`
-   * (it was released).
-   */
+  /** What the sentence says happened to the lock. */
   change: 'its sentence',
-  /** The same, if the sentence has no word for a lock, as in `acquired orders`. */
+  /**
+   * Takes the place of `change` if the sentence has no word for a lock, as in `acquired orders`.
+   */
   vagueChange: 'its verb',
   /** The known program, such as Patroni, that wrote this message. */
   source: 'its source',
@@ -74,7 +71,6 @@ export const ADDED = {
   asked: { change: '--enter and --exit', who: '--who', key: '--key', time: '--at' },
 } as const;
 
-/** Whether a field is one that we add, and not one of the log's own. */
 export const isAdded = (field: string): boolean => /^(?:its|the|a) |^--/.test(field);
 
 const ORDINALS = ['1st', '2nd', '3rd', '4th', '5th', '6th', '7th', '8th'];

@@ -4,8 +4,7 @@
  *
  * A client counts as holding the lock from the reply to its acquire until it calls release, since
  * the lock may be free from then on. These two moments are reported as the events `enter` and
- * `exit`. `changeInField` tells from a name such as `acquire` or `unlock` which of them an
- * operation is.
+ * `exit`.
  */
 
 import type { LogMoment } from '../events/event-columns.ts';

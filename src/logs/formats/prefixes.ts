@@ -50,7 +50,7 @@ const ANY_PREFIX = new RegExp(
 );
 const MOST_PREFIXES = 4;
 
-/** Splits a line into its prefixes and the rest. Undefined if it has no prefix. */
+/** Undefined if the line has no prefix. */
 export const splitPrefixes = (line: string): PrefixedLine | undefined => {
   if (!ANY_PREFIX.test(line)) return undefined;
   let result: PrefixedLine = { rest: line, names: [] };

@@ -1,11 +1,9 @@
 /**
- * Turns each entry of one log into a record: a flat map of the entry's own fields, plus the fields
- * in `ADDED` for what we find in its text. An entry may mix formats, such as a syslog prefix before
- * JSON whose message has `name=value` pairs, so the methods here call each other recursively.
+ * Turns each entry of one log into a record. An entry may mix formats, such as a syslog prefix
+ * before JSON whose message has `name=value` pairs, so the methods here call each other
+ * recursively.
  *
- * A statement is the part of a message that speaks of a lock. In
- * `10:15:02 worker-2 acquired lock orders`, it is `acquired lock orders`. The words around it are
- * stored too, since one of them may name the worker or the lock.
+ * The words around the statement are stored too, since one of them may name the worker or the lock.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import type { LogTimes } from '../time/log-times.ts';
@@ -86,7 +84,7 @@ const objectIn = (
   return object && { object, before: text.slice(0, from) };
 };
 
-/** A message of a known program (`source`) is a statement even if it changes nothing. */
+/** A message of a source is a statement even if it changes nothing. */
 const hasStatement = (record: LogRecord): boolean =>
   record[ADDED.change] !== undefined || record[ADDED.source] !== undefined;
 
@@ -140,8 +138,8 @@ export class RecordMaker {
   readonly #times: LogTimes;
   readonly #findStatement: FindStatement;
   /**
-   * For each program whose messages we know, such as Patroni, the worker that it named last. Later
-   * messages that name no worker are attributed to that one.
+   * By source: the worker that it named last. Later messages that name no worker are attributed to
+   * that worker.
    */
   readonly #lastWorkerOfProgram = new Map<string, string>();
 
@@ -313,13 +311,9 @@ export class RecordMaker {
     return time && (this.#lastTimeIn(head.slice(time.to)) ?? head.slice(time.from, time.to));
   }
 
-  /**
-   * Copies the statement into the record. `change` is what happened to the lock, and `key` is the
-   * lock's name. Fields such as `ifHeld` are flags, of which only the presence matters.
-   */
+  /** Fields such as `ifHeld` are flags, of which only the presence matters. */
   #noteStatement(statement: Statement, record: LogRecord): void {
     const { change, key, otherKey, wholeKey, source, slots } = statement;
-    // A vague statement has no word for a lock, as in `acquired orders`.
     if (change) record[statement.isVague ? ADDED.vagueChange : ADDED.change] = change;
     if (statement.isIfHeld) record[ADDED.ifHeld] = 'if held';
     if (statement.hasFailed) record[ADDED.failed] = 'failed';
@@ -329,8 +323,7 @@ export class RecordMaker {
     if (otherKey !== undefined) record[ADDED.otherKey] = otherKey;
     if (wholeKey !== undefined) record[ADDED.wholeKey] = wholeKey;
     if (source === undefined) return;
-    // The message matched a template of a known program (`source`), such as
-    // `node {who} takes over {key}`. `slots` has the values of its placeholders.
+    // `slots` has the values for the source's template, such as `node {who} takes over {key}`.
     const { who = this.#lastWorkerOfProgram.get(source), ...fields } = slots ?? {};
     Object.assign(record, fields, { [ADDED.source]: source });
     if (who === undefined) return;

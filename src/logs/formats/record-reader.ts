@@ -1,12 +1,11 @@
 /**
- * Splits a log into entries, and passes each on as a record, which is a flat map of its fields.
- * There is one reader for each layout of a log:
+ * Splits a log into entries, and passes each on as a record. There is one reader for each layout of
+ * a log:
  * - `lines`: one entry on each line, as text or JSON.
  * - `table`: CSV or the like, with a header row.
  * - `objects`: JSON objects that may each take several lines.
  *
- * A reader's `see` gets each line as a range of bytes. An entry that cannot be parsed becomes a
- * record with only the field `ADDED.broken`.
+ * An entry that cannot be parsed becomes a record with only the field `ADDED.broken`.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import { headingIn } from './headings.ts';
@@ -71,7 +70,6 @@ class TextReader implements LineReader {
     this.#mayMatter = mayMatter;
   }
 
-  /** Counts a line that another reader has handled. */
   skip(): void {
     this.#line += 1;
   }

@@ -5,9 +5,6 @@
  *
  * A token is the unique value that a client stores in the lock's key. A release is matched to its
  * holder by that token, since clients take their connections from a pool.
- *
- * A grant is reported as the event `enter`, and the ways in which it can end are listed at
- * `#report`. `output.unknown` marks a line whose effect on a lock cannot be simulated.
  */
 
 import { millisToNanos, type Nanos } from '../../model/time.ts';
@@ -58,7 +55,6 @@ interface Script {
   readonly commands: (readonly string[])[];
 }
 
-/** A command that a client sent. */
 interface Command {
   /** In capitals. */
   readonly name: string;

@@ -3,9 +3,8 @@
  * `--who ''`. Each `enter` event begins a new run of the job or lock, called `run 1`, `run 2` and
  * so on, and each later event is assigned to a run that is still open.
  *
- * A run ends with `exit` ("released"), `releasing`, `left` (such as a release that failed) or
- * `failed` (the job failed). A log may have two such lines for one run, and only one of them must
- * end a run.
+ * A log may have two lines about the end of one run, such as "releasing" and "released", and only
+ * one of them must end a run.
  */
 import type { LogEventType } from '../events/event-columns.ts';
 

@@ -1,8 +1,7 @@
 /**
  * Reads the logs of other programs, and collects the facts on which the verdict of `check` rests.
  * It recognises how to read each log, merges their lock events in order, and feeds them to two
- * finders: one for overlaps (two workers in the critical section of one lock at once), and one for
- * repeats (a job that ran twice in one period).
+ * finders: one for overlaps, and one for repeats.
  *
  * It also says if the lines cannot be put in order. `verdict/log-verdict.ts` turns the result into
  * a verdict.
@@ -57,11 +56,7 @@ export interface SomeNames {
   readonly isCut: boolean;
 }
 
-/**
- * Why nothing can be said of the order of the lines of these logs. An epoch is what the times of a
- * log count from: `utc`, `local`, `yearless` (dates without a year), `daytime` (no dates), or
- * `unknown` (plain numbers, such as uptimes). A log without times has none.
- */
+/** Why nothing can be said of the order of the lines of these logs. */
 export type Disorder =
   | { readonly why: 'untimed-logs'; readonly logs: readonly string[] }
   | {
@@ -84,17 +79,11 @@ export type Disorder =
     };
 
 export interface JudgedLogs {
-  /**
-   * For each log, what was found in it, and its `reading`: the format and the fields that were
-   * recognised.
-   */
   readonly logs: readonly (LogSummary & { readonly name: string; readonly reading: LogReading })[];
   readonly finder: OverlapFinder;
   /** Absent unless jobs are checked for running twice. */
   readonly repeats?: RepeatFinder;
-  /** Tells whether one line is certainly earlier than another. */
   readonly chronology: Chronology;
-  /** Turns the times of lines into dates. */
   readonly calendar: Calendar;
   /** Set if the lines cannot be put in order, so that no overlap is certain. */
   readonly disorder?: Disorder;
@@ -119,10 +108,7 @@ export interface JudgedLogs {
   readonly redelivery?: readonly LogLine[];
 }
 
-/**
- * Formats whose times are all of one clock: the output of Redis' MONITOR, and the histories of
- * Jepsen and of Porcupine (`operations`). Ordinary logs have the format `records`.
- */
+/** Formats whose times all come from one clock. */
 const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
 
 /**
@@ -189,8 +175,7 @@ const checkDates = (
       { hint: 'Try 1d.' },
     );
   }
-  // A log has no `roles` (the fields for worker, lock and time) if none of its lines was
-  // recognised.
+  // A log has no field map if none of its lines was recognised.
   const undated = readings.findIndex(
     ({ roles, epoch }) => roles.length > 0 && (epoch === undefined || epoch === 'unknown'),
   );
@@ -225,8 +210,7 @@ const linesContradictTimes = async (
   judged: JudgedLogs,
   judgeByTime: () => Promise<JudgedLogs>,
 ): Promise<Disorder | undefined> => {
-  // Lines decide only if there is a single log. `backwards` is a line in it whose time is earlier
-  // than that of a line above.
+  // Lines decide only if there is a single log.
   const [{ backwards, reading } = {}] = judged.logs;
   if (
     judged.chronology.by === 'at' ||
@@ -242,7 +226,6 @@ const linesContradictTimes = async (
   if (backwards.by >= LATE) return { why: 'backwards', lines, by: backwards.by };
   if (judged.finder.overlapCount > 0) return undefined;
   const { finder } = await judgeByTime();
-  // `doubts` are the finder's reasons for not being sure that there was no overlap.
   const meetOnlyByTime = finder.overlapCount > 0 || finder.doubts.length > 0;
   return meetOnlyByTime ? { why: 'backwards', lines, by: backwards.by } : undefined;
 };
@@ -286,8 +269,7 @@ const judgeInOrder = async (
     }),
     ...(ttl !== undefined && { ttl }),
   });
-  // The known programs, such as Celery, whose messages these logs have. All readings have the same
-  // list.
+  // All readings have the same sources.
   const programs = readings[0]?.wording.sources ?? [];
   const analysis = new EventAnalysis(finder, programs, options, calendar, clockError);
   await mergeEvents(
@@ -323,11 +305,7 @@ const judgeInOrder = async (
   };
 };
 
-/**
- * Passes each merged event to the finders that apply, and collects the names in the events. The
- * options `key` and `who` are the user's `--key` and `--who`, which say what names the lock and the
- * worker.
- */
+/** Passes each merged event to the finders that apply, and collects the names in the events. */
 class EventAnalysis {
   readonly workers = new NameList();
   readonly keys = new NameList();
@@ -355,14 +333,11 @@ class EventAnalysis {
     const period = this.#logsResults && (key === undefined || !oncePer) ? EVER : oncePer;
     this.repeats = period && new RepeatFinder(period, calendar, clockError);
     this.deliveries = period === EVER && key === undefined ? new Deliveries() : undefined;
-    // `--who ''` says that the lines name no worker, so names are made up.
     this.#anonymousRuns = who === '' ? new AnonymousRuns() : undefined;
-    // Only for programs whose workers compete for a lock or for leadership.
     this.contenders = programs.some(isContested) ? new LoggedContenders() : undefined;
   }
 
   readonly see: SeeEvent = (statedType, worker, key, line, until) => {
-    // A reader of a read-write lock.
     const shared = statedType === 'enter-shared';
     const type = shared ? 'enter' : statedType;
     this.deliveries?.see(type, worker, key, line);
@@ -428,7 +403,6 @@ const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
 
 const MOST_NAMES_COUNTED = 10_000;
 
-/** Collects distinct names, up to a limit. */
 class NameList {
   readonly #names = new Set<string>();
   #latest: string | undefined;

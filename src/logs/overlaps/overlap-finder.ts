@@ -1,10 +1,9 @@
 /**
- * Finds overlaps in the lock events of logs. A hold is the time from a worker's `enter` to its
- * `exit`, and an overlap is more holds of one lock at once than the lock allows. A case that the
- * logs leave uncertain, such as a hold without an exit, is reported as a doubt instead.
+ * Finds overlaps in the lock events of logs. A case that the logs leave uncertain, such as a hold
+ * without an exit, is reported as a doubt instead.
  *
- * Events arrive in the order of their lines or times. Little more
- * than the open holds is remembered, so that memory does not grow with the length of a log.
+ * Events arrive in the order of their lines or times. Little more than the open holds is
+ * remembered, so that memory does not grow with the length of a log.
  */
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../model/contract.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -12,7 +11,6 @@ import type { LogEventType } from '../events/event-columns.ts';
 import type { Chronology, LogLine } from '../time/chronology.ts';
 import { VagueHolds } from './vague-holds.ts';
 
-/** A time for which the worker `who` had the lock `key`. */
 export interface LoggedHold {
   readonly who: string;
   readonly key: string;
@@ -25,7 +23,6 @@ export interface LoggedHold {
   readonly leaseEnd?: Nanos;
 }
 
-/** More holders at once than the lock allows. */
 export interface LoggedOverlap {
   /** In the order in which they entered. */
   readonly holds: readonly LoggedHold[];
@@ -98,7 +95,6 @@ interface Encounter {
   stillOpen: number;
 }
 
-/** What is remembered about one lock. */
 interface KeyState {
   readonly open: OpenHold[];
   /** The number of entries into the critical section. */
@@ -127,9 +123,7 @@ const EXCERPT_AFTER = 50;
 const KEYS_KEPT = 50_000;
 
 export interface OverlapFinderOptions {
-  /** Decides whether one line certainly precedes another, allowing for clock error. */
   readonly chronology: Chronology;
-  /** What the lock with this name promises, such as how many workers it lets in at once. */
   readonly contractOf: (key: string) => Contract;
   /** The log names its locks. */
   readonly hasNames: boolean;
@@ -150,7 +144,6 @@ export class OverlapFinder {
    * logs do not pay for it.
    */
   #allOpen: Set<OpenHold> | undefined;
-  /** The possible holds that `seeVague` has been given. */
   #vague: VagueHolds | undefined;
   #holdsSinceOverlap = 0;
   #keyLimit = KEYS_KEPT;
@@ -256,12 +249,7 @@ export class OverlapFinder {
     }
   }
 
-  /**
-   * Handles the events that change an open hold without showing the worker inside.
-   * - `extend`: the lease was prolonged.
-   * - `abandon`: this hold has ended at an unknown time. `interrupt`: so have all of the worker's.
-   * - `undo`: the worker's last `enter` never happened.
-   */
+  /** Handles the events that change an open hold without showing the worker inside. */
   #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
     if (type === 'interrupt') this.#interrupt(who);
     const own = state.open.findLast((hold) => hold.who === who);
@@ -277,7 +265,6 @@ export class OverlapFinder {
     }
   }
 
-  /** Takes an event from a line such as `took orders`, which may not be about a lock at all. */
   seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
     if ((this.#vague?.meetings.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
     this.#vague ??= new VagueHolds(this.#options.contractOf);
@@ -376,8 +363,7 @@ export class OverlapFinder {
     state.open.push(hold);
     this.#vague?.granted(hold, state.open);
     state.enters += 1;
-    // The open holds that should have kept this one out. There are none if the lock has room for
-    // it, as a semaphore or a read lock may.
+    // There are no blockers if the lock has room for this hold, as a semaphore or a read lock may.
     const blockers = others && blockersOf(this.#options.contractOf(key), hold, others);
     if (blockers?.length) this.#beginEncounter(hold, blockers);
   }
@@ -393,7 +379,6 @@ export class OverlapFinder {
     const { latest } = state;
     if (latest && !state.hasFailed) this.retaken ??= hold.key;
     state.hasFailed = false;
-    // Any two holds conflict, unless both are readers.
     const isHandover = latest !== undefined && latest.who !== hold.who && conflicts(latest, hold);
     this.wasShared ||= isHandover || others?.some((other) => conflicts(other, hold)) === true;
     if (!isHandover || !latest.exit) return;

@@ -118,9 +118,7 @@ export class RepeatFinder {
     return periodOf(this.#calendar.wallClock(line), this.period);
   }
 
-  /**
-   * Takes the next event of the job `key` on the worker `who`. An `enter` is the start of a run.
-   */
+  /** An `enter` is the start of a run of the job `key`. */
   see(type: LogEventType, who: string, key: string, enter: LogLine): void {
     // After a failure, the next start is a retry and not a repeat.
     if (type === 'failed') this.#latest.delete(key);

@@ -1,16 +1,13 @@
 /**
  * Tracks vague holds for `OverlapFinder`. A log may say `acquired lock orders` in most lines, and
- * `took orders` and `freed orders` in others. Those two lines are vague: they may be a hold (a
- * worker's time in the critical section), or be about something else. Such a pair never proves an
- * overlap, but it prevents a pass if it would be one.
+ * `took orders` and `freed orders` in others. Those two lines are vague: they may be a hold, or be
+ * about something else. Such a pair never proves an overlap, but it prevents a pass if it would be
+ * one.
  */
 import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
-/**
- * The start of a hold: a worker (`who`) entered the lock `key` at this line. `Claim` adds whether
- * it is a reader.
- */
+/** The start of a hold. */
 interface Entry extends Claim {
   readonly who: string;
   readonly key: string;
@@ -25,7 +22,6 @@ const KEYS_KEPT = 10_000;
 const WORKERS_KEPT = 100;
 
 export class VagueHolds {
-  /** What the lock with this name promises, such as how many workers it lets in at once. */
   readonly #contractOf: (key: string) => Contract;
   /**
    * For each name, the vague holds that have not ended, each with the first hold that it
@@ -81,8 +77,6 @@ export class VagueHolds {
     if (!open) return;
     const everyone = [...holders, ...open.map(({ entry }) => entry)];
     for (const hold of open) {
-      // The blockers are the other holds that should have kept this one out. There are none if the
-      // lock has room for it, as a semaphore may.
       hold.overlapped ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
     }
   }

@@ -1,8 +1,6 @@
 /**
- * If logs leave the verdict open, `check` suggests commands that could settle it, such as "if all
- * lines are about one lock, add `--key ''`". This file defines such a suggestion, whose options are
- * called its answer. It can also judge the logs again with an answer, to see whether that helps
- * before it is suggested.
+ * Defines a suggestion, and judges the logs again with its answer, to see whether that helps before
+ * it is suggested.
  */
 import { UsageError } from '../../model/errors.ts';
 import { parsePeriod } from '../../model/period.ts';
@@ -12,7 +10,7 @@ import type { AskedRoles } from '../reading/asked-roles.ts';
 
 /**
  * Options as the user would type them. Each replaces the option of the same name in the command
- * that was run. `AskedRoles` adds `--enter`, `--exit`, `--holds`, `--who` and `--key`.
+ * that was run.
  */
 export interface SuggestedOptions extends AskedRoles {
   readonly source?: string;
@@ -27,7 +25,6 @@ export interface Suggestion {
   readonly answer: SuggestedOptions;
 }
 
-/** The options of the command that was run, with those of the answer applied. */
 export const withAnswer = <Options extends JudgeLogsOptions>(
   options: Options,
   { oncePer, clockError, ...unparsed }: SuggestedOptions,
@@ -44,10 +41,7 @@ export const isNew = (answer: SuggestedOptions, options: JudgeLogsOptions): bool
     ([name, value]) => String(value) !== String(options[name as keyof SuggestedOptions]),
   );
 
-/**
- * Judges the logs again with the answer applied. Resolves to undefined if the options then do not
- * fit these logs.
- */
+/** Resolves to undefined if the options then do not fit these logs. */
 export const judgeWithAnswer = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,

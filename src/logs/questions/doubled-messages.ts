@@ -4,13 +4,7 @@
  * probably marks a job that runs twice.
  *
  * Each candidate is tried as `--enter` (the message with which a job starts) together with
- * `--once-per`. Only commands that then show a repeat (two starts of a job in one period) are
- * suggested. A suggestion has conditions for the user to confirm, and an answer: the options to
- * add.
- *
- * A message is given as a shape, whose parts are fixed words or sets of values. The lines
- * `Job 17 started` and `Job 18 started` have the parts `Job`, {17, 18} and `started`, and a `count`
- * of 2.
+ * `--once-per`. Only commands that then show a repeat are suggested.
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
@@ -58,7 +52,6 @@ const enterOptionFor = (shape: MessageShape): string | undefined => {
     .filter((part, place) => !isRunId(part, place))
     .toSorted((one, other) => other.values.length - one.values.length);
   if (key?.values.length === shape.count) return undefined;
-  // Every variable part without a named slot becomes the wildcard `{*}`.
   const slotsByIndex = new Map<number, string>(
     key && key.values.length > 1 ? [[key.at, '{key}']] : [],
   );
@@ -149,11 +142,10 @@ export const doubledMessages = async (
   options: JudgeLogsOptions,
   messages: readonly MessageShape[],
 ): Promise<Suggestion[]> => {
-  // The hints are guesses from a message's words. If they suggest a lock, a doubled message is
-  // normal: the workers that lose the lock log the same tick as the winner.
+  // If the hints suggest a lock, a doubled message is normal: the workers that lose the lock log
+  // the same tick as the winner.
   const isContested = messages.some((shape) => hintsOf(shape).topic === 'lock');
   if (isContested || files.reduce((sum, { bytes }) => sum + bytes, 0) > MOST_BYTES) return [];
-  // Words such as `failed`, `skipping` or `waiting` say that the work was not done.
   const candidates = messages.filter((shape) => shape.count > 1 && !isNotDone(hintsOf(shape)));
   const found: RepeatSuggestion[] = [];
   for (const shape of candidates.slice(0, MOST_TRIED)) {

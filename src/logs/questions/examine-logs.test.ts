@@ -77,7 +77,7 @@ it('proposes only the exit where entries are plain', async () => {
   expect(await followed(lines)).toEqual([[{ exit: ['done with the lock'] }, 1]]);
 });
 
-it('proposes nothing for what every copy of a program starts', async () => {
+it('proposes nothing for what every instance of a program starts', async () => {
   expect(
     await followed(
       timed('w1 Starting server', 'w2 Starting server', 'w1 Stopping server', 'w2 Stopping server'),

@@ -5,9 +5,6 @@
  * - If the verdict is inconclusive, commands are suggested that could settle it, such as the same
  *   one with `--key` or `--enter`.
  * - After a violation, there is nothing to ask.
- *
- * A suggestion's `answer` is the options that it adds to the command. A source is a program whose
- * messages are known, such as Sidekiq.
  */
 
 import type { Expectation } from '../../model/expectation.ts';
@@ -31,13 +28,11 @@ export interface ExamineOptions extends JudgeLogsOptions {
 }
 
 export interface Examined {
-  /** The facts that were found in the logs, and (below) the verdict on them. */
   readonly judged: JudgedLogs;
   readonly result: RunResult;
   readonly question: Question;
 }
 
-/** A question that suggests commands, and lists no log messages to pick from. */
 const onlySuggesting = (suggestions: readonly Suggestion[]): Question => ({
   messages: [],
   moreMessages: 0,

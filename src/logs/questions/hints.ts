@@ -17,7 +17,7 @@ const EXIT = wordSet(`
   succeeded end ends ended ending stopped stopping stop lost losing demoted demoting resigned resigning revoked stepping stepped exiting exited
   exit gave leaving left longer relinquished relinquishing`);
 const HOLDS = wordSet('still renewed renewing extended refreshed heartbeat holding holds remains');
-/** Words for the role of the worker that has the lock, and (below) for the role of the others. */
+/** Words for the worker that has the lock, and (below) for the others. */
 const HOLDER = wordSet('leader leading master primary active');
 const NON_HOLDER = wordSet('follower standby backup secondary passive slave replica');
 /** Words which say that the action failed, was skipped or is only being tried. */
@@ -29,7 +29,6 @@ const NO_CHANGE = new Set([
   ...NOT_DONE,
   ...wordSet('another other new current will election candidate'),
 ]);
-/** Words of the topics `lock`, and (below) `work` and `service`. */
 const LOCKS = wordSet(
   'lock locks locked unlocked mutex lease semaphore critical leader leading leadership master primary active elected election follower',
 );
@@ -91,7 +90,7 @@ const hasAny = (words: readonly string[], set: ReadonlySet<string>): boolean =>
 const hasMatch = (words: readonly string[], pattern: RegExp): boolean =>
   words.some((word) => pattern.test(word));
 
-/** The meaning of `no longer …`, and of a change of role such as `from follower to leader`. */
+/** The meaning of `no longer …`, and of a change of state such as `from follower to leader`. */
 const transitionIn = (words: readonly string[]): Hints['meaning'] => {
   const [from = '', to = ''] = ['from', 'to'].map((word) =>
     words.includes(word) ? words[words.indexOf(word) + 1] : undefined,
@@ -113,7 +112,7 @@ const becomesHolder = (words: readonly string[]): boolean =>
   (words.includes('lock') && hasMatch(words, /^(?:has|have|success(?:ful(?:ly)?)?)$/));
 
 /**
- * The first rule that applies decides. A change of role comes first, since `no longer` and
+ * The first rule that applies decides. A change of state comes first, since `no longer` and
  * `from candidate` have words of `NO_CHANGE`.
  */
 const meaningOf = (words: readonly string[]): Hints['meaning'] => {
@@ -122,7 +121,7 @@ const meaningOf = (words: readonly string[]): Hints['meaning'] => {
   if (hasAny(words, NO_CHANGE)) return undefined;
   const verb = words.find((word) => ENTER.has(word) || EXIT.has(word) || HOLDS.has(word)) ?? '';
   if (EXIT.has(verb) || becomesNonHolder(words)) return 'exit';
-  // With both roles in a message, it is unclear which one this worker has.
+  // If a message has words for both states, it is unclear which one this worker is in.
   if (hasAny(words, NON_HOLDER) && hasAny(words, HOLDER)) return undefined;
   if (HOLDS.has(verb)) return hasAny(words, LOCKS) ? 'holds' : undefined;
   if (ENTER.has(verb) || becomesHolder(words)) return 'enter';

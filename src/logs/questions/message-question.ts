@@ -1,13 +1,8 @@
 /**
  * Asks the user which messages of a log mean that a lock was taken or given up, if too few lines
  * were understood for a verdict. It lists the log's messages, guesses from their words which ones
- * begin and end a hold (a worker's time in the critical section), and tries that guess on the logs.
- * A guess that works is suggested as a command, such as
- * `--enter 'BEGIN job {key}' --exit 'END job {key}'`.
- *
- * A suggestion has conditions for the user to confirm, and an answer: the options to add. A change
- * is what a message means: `enter`, `exit` or `holds` (still has the lock), as the options are
- * named.
+ * begin and end a hold, and tries that guess on the logs. A guess that works is suggested as a
+ * command, such as `--enter 'BEGIN job {key}' --exit 'END job {key}'`.
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
@@ -46,11 +41,7 @@ const LARGEST_REREAD_BYTES = 32 << 20;
 /** The kinds of doubt about an overlap that a line which was not understood could explain. */
 const MISSING_LINE_DOUBTS = ['no-exit', 'no-enter', 'twice', 'vague', 'unseen'];
 
-/**
- * Whether reading other messages of the log could decide the verdict. `finder` counts the holds and
- * exits that were understood, and `missed` lists lines that look like lock events but were not
- * understood.
- */
+/** Whether reading other messages of the log could decide the verdict. */
 export const lacksLines = ({ finder, missed, logs, disorder, repeats }: JudgedLogs): boolean => {
   // If the lines cannot be put in order, more of them do not help.
   if (disorder) return false;

@@ -1,17 +1,15 @@
 /**
  * Lists the distinct messages of logs, so that the user can pick those that mean that a lock was
- * acquired or released. Lines are grouped by their shape, which is the message with its variable
- * parts masked. For example, `Job 17 started` and `Job 18 started` have one shape, whose second
- * part has the values 17 and 18.
+ * acquired or released. Lines are grouped by their shape.
  */
 
 import type { LogFile } from '../files/log-files.ts';
 import { headingIn } from '../formats/headings.ts';
 import { LogLines } from '../formats/log-lines.ts';
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
+import { lockChangeIn } from '../reading/change-field.ts';
 import { entryReader, hasPatterns } from '../reading/entries.ts';
 import type { LogReading } from '../reading/log-reading.ts';
-import { lockChangeIn } from '../reading/roles.ts';
 import { LogTimes } from '../time/log-times.ts';
 import type { LoggedChange } from '../wording/statement.ts';
 import { isHint } from './hints.ts';
@@ -155,8 +153,6 @@ const EVENT_FIELD = /(?:^|\.)(?:event|action|op|operation|type|status|state|phas
 
 /** The message of an entry, and the values of fields that name an event. */
 const messagesOf = (record: LogRecord): { readonly text: string; readonly field?: string }[] => {
-  // A record has the entry's own fields, and some that we add (`ADDED`): here the message, and the
-  // name of the field that it came from.
   const text = record[ADDED.text];
   const textField = record[ADDED.textField];
   const events = Object.entries(record).flatMap(([field, value]) =>
@@ -178,14 +174,12 @@ const messagesOf = (record: LogRecord): { readonly text: string; readonly field?
       ];
 };
 
-/** Counts the lines of each shape. */
 class ShapeCounter {
   readonly drafts = new Map<string, Draft>();
   /** Whether a shape was dropped because there were too many. */
   hasOverflowed = false;
 
   see(record: LogRecord, { roles }: LogReading): void {
-    // `roles` says which field states what happened, for each program that writes to this log.
     const change = roles
       .map((ownRoles) => lockChangeIn(record, ownRoles))
       .find((found) => found !== undefined);
@@ -264,7 +258,6 @@ const surveyLog = async (
   return hasMore;
 };
 
-/** Lists the shapes of the messages in these logs. `readings` says how to read each of them. */
 export const surveyMessages = async (
   files: readonly LogFile[],
   readings: readonly LogReading[],

@@ -38,7 +38,7 @@ describe('two names that begin and end the same work', () => {
     ['web-7d4b9-x2k8p', 'web-5fc6d-q9z7w'],
     ['[main]', '[pool-1-thread-2]'],
     ['alpha1 leader', 'beta2 leader'],
-  ])('are workers if they are copies, threads or leaders: %s', async (one, other) => {
+  ])('are workers if they are instances, threads or leaders: %s', async (one, other) => {
     expect(await answerOn([sideBySide(one, other)], options)).toMatch(/^1/);
   });
 });

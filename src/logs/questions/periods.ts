@@ -24,8 +24,8 @@ const periodWithin = (gap: Nanos): string =>
  * @param byMinute The result of judging the logs with `--once-per 1m`.
  */
 export const likelyPeriod = (byMinute: RepeatFinder): string => {
-  // `interval` is an upper bound for the time between runs of the most frequent job. It is known
-  // only from four starts on. Three starts (two gaps) are enough if no minute had two starts.
+  // `interval` is known only from four starts on. Three starts (two gaps) are enough if no minute
+  // had two starts.
   const hasNoRepeats = byMinute.count === 0;
   const fewestGaps = 2;
   const gap = byMinute.interval ?? (hasNoRepeats ? byMinute.longestGap(fewestGaps) : undefined);

@@ -4,17 +4,13 @@
  * (`--holds`). This file orders that list, proposes a pick, and turns a pick into the values of
  * those options.
  *
- * A message is given as a shape: a list of parts, each either a fixed word or the set of values
- * seen there. For example, `Job 17 started` and `Job 18 started` may become
- * `--enter 'Job {key} started'`. A change is one of the three meanings `enter`, `exit` and `holds`.
- * A shape has a `change` only if its lines are already understood.
+ * For example, `Job 17 started` and `Job 18 started` may become `--enter 'Job {key} started'`.
  */
 import { ASKED_CHANGES, type AskedChange, type AskedRoles } from '../reading/asked-roles.ts';
 import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
 import { type Hints, hintsIn } from './hints.ts';
 import type { MessagePart, MessageShape } from './message-shapes.ts';
 
-/** The messages that were picked for each of the three options. */
 export type Picks = Partial<Readonly<Record<AskedChange, readonly MessageShape[]>>>;
 
 /** What the fixed words of a message suggest about its meaning and topic. */

@@ -3,10 +3,6 @@
  * what was promised: no job may have overlapped with itself, and yet one may have run twice in a
  * row, or two of one class at once. So the logs are judged again with other options. If that shows
  * something, the pass becomes an open question, with a command for each possible answer.
- *
- * A source is a program whose messages are known, such as Sidekiq. A repeat is a job that ran twice
- * in one period. A suggestion has conditions for the user to confirm, and an answer: the options to
- * add.
  */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -78,8 +74,7 @@ const repeatsOfScheduler = async (
   judged: JudgedLogs,
   source: string,
 ): Promise<SecondLook | undefined> => {
-  // `tryPeriods` judges the logs with a guessed `--once-per`. It gives nothing if the user has
-  // stated a period, which is then used.
+  // `tryPeriods` gives nothing if the user has stated a period, which is then used.
   const periods = await tryPeriods(files, { ...options, source });
   const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { source })))?.repeats;
   // If a lock was judged, only a repeat by another worker speaks against it. If jobs were judged,
@@ -88,8 +83,7 @@ const repeatsOfScheduler = async (
     ({ kind }) => kind !== 'jobs',
   );
   const repeat = possibleRepeats(repeats).find((found) => !wasLockJudged || isByTwoWorkers(found));
-  // With a guessed period, even starts in different periods may be too many. `tightest` is the job
-  // whose starts are closest.
+  // With a guessed period, even starts in different periods may be too many.
   const anySecondStartCounts = !wasLockJudged && periods !== undefined;
   const job = repeat?.key ?? (anySecondStartCounts ? repeats?.tightest?.key : undefined);
   if (job === undefined) return undefined;
@@ -173,7 +167,6 @@ const asOneLock = async (
   };
 };
 
-/** Tries the other readings of logs that have passed, and says what they leave open. */
 export const secondLook = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,

@@ -1,11 +1,6 @@
 /**
- * Suggests options that could settle an open verdict on logs whose lock events were understood.
- * Each suggestion has conditions for the user to confirm, and the options (its answer) to add if
- * they are true. For example: if all times come from one machine, add `--clock-error 0ms`.
- *
- * A hold is a worker's time in the critical section. An overlap is two holds of one lock at once,
- * and a repeat is a job that ran twice in one period. In judged logs, `finder` has the holds and
- * overlaps, and `repeats` is present only if repeats were looked for.
+ * Suggests options that could settle an open verdict on logs whose lock events were understood. For
+ * example: if all times come from one machine, add `--clock-error 0ms`.
  */
 import { EVER } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -148,7 +143,6 @@ export const settlingSuggestions = (
     const isNamedByUser = keyField === ADDED.asked.key;
     return oneOrSeveralLocks(keys.first, isNamedByUser ? {} : { key: keyField });
   }
-  // A `close` doubt is an overlap that is shorter than clocks may differ.
   const isTooCloseToCall = finder.doubts.some(
     ({ kind, holds }) => kind === 'close' && !mayBeHandover(holds),
   );

@@ -3,11 +3,7 @@
  * the messages that a worker logs when it gets a lock and gives it up, and `--holds` a message that
  * only the holder logs. `--who` and `--key` say where the names of the worker and the lock are.
  *
- * "Asked" means given by these options. What they find in a log entry is written into its record (a
- * flat map of the entry's fields), under the names in `ADDED.asked`. The other `ADDED` fields hold
- * what was understood without options. A change is what happened to the lock, such as `enter`.
- *
- * A template is a message with slots, such as `BEGIN job {key}`.
+ * What the options find in an entry is written into its record, under the names in `ADDED.asked`.
  */
 import { UsageError } from '../../model/errors.ts';
 import { asSeen } from '../formats/line-reader.ts';
@@ -46,7 +42,6 @@ export type AskedChange = (typeof ASKED_CHANGES)[number];
  */
 const GROUP_NAMES = ['who', 'key', 'time'] as const;
 
-/** Whether the user has given `--enter`, `--exit` or `--holds`. */
 export const namesMessages = (asked: AskedRoles): boolean =>
   ASKED_CHANGES.some((change) => asked[change] !== undefined);
 
@@ -81,8 +76,8 @@ export class AskedLines {
   /** @throws UsageError for a pattern that cannot be read */
   constructor(asked: AskedRoles) {
     this.#asked = asked;
-    // `asSeen` removes colour codes and invisible characters, as is done for the lines of the log.
-    // Text that was pasted from a log may have them.
+    // Text that was pasted from a log may have colour codes and invisible characters, which are
+    // removed from the log's lines too.
     this.#conditions = ASKED_CHANGES.flatMap((change) =>
       [asked[change] ?? []].flat().map((typed) => conditionOf(change, asSeen(typed))),
     );
@@ -98,8 +93,6 @@ export class AskedLines {
   /** Finds the part of a message that one of the patterns matches. */
   readonly spanIn: FindStatement = (message) => {
     for (const { option, pattern } of this.#conditions) {
-      // `matchOf` is `pattern.exec`, but names the option in the error if the pattern takes too
-      // long.
       const match = matchOf(option, pattern, message);
       if (match) return { from: match.index, to: match.index + match[0].length };
     }

@@ -1,20 +1,17 @@
 /**
- * Decides whose messages are judged if known programs (sources, such as Patroni or Sidekiq) wrote
- * to the logs. One log often has several layers, such as a job queue and the lock that guards its
- * jobs, and judging them together would mix unrelated locks.
+ * Decides whose messages are judged if known sources wrote to the logs. One log often has several
+ * layers, such as a job queue and the lock that guards its jobs, and judging them together would
+ * mix unrelated locks.
  *
  * The user's `--source` or `--enter` decides if given. Otherwise the application's own messages
  * about a lock come first, then sources of locks and leaders, and last those of jobs.
  */
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 import { hasEvents, type LogSource } from '../sources/log-source.ts';
+import { changeField, explicitChanges } from './change-field.ts';
 import type { Wording } from './entries.ts';
-import { changeField, explicitChanges } from './roles.ts';
 import { type SampledLog, wordingOf } from './sampling.ts';
 
-/**
- * What gives messages their meaning: the user's options (`asked`) and the sources that are judged.
- */
 export interface ChosenWording extends Wording {
   /** The names of the sources that were recognised, and are not judged. */
   readonly passedOver: readonly string[];
@@ -34,7 +31,6 @@ const hasOwnLockMessages = (logs: readonly SampledLog[], hasLeader: boolean): bo
     .filter(isOwnAndClearlyAboutLock)
     .filter((record) => !hasLeader || !isAboutLeadership(record))
     .map((record) => ({ log: 0, record }));
-  // What these entries say in the field that tells an acquire (`enter`) from a release (`exit`).
   const changes = explicitChanges(samples, changeField(samples) ?? '');
   return changes.includes('enter') && changes.includes('exit');
 };

@@ -1,8 +1,7 @@
 /**
  * Finds out whether the lines of one log also appear in another, as when the user passes both a
  * worker's own log and a combined log of all workers. The name of a file must then not be taken for
- * the name of a worker. It works on samples of the logs, whose records are maps of each entry's
- * fields.
+ * the name of a worker. It works on samples of the logs.
  */
 import { ADDED, type LogRecord } from '../formats/log-record.ts';
 

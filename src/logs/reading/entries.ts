@@ -1,8 +1,7 @@
 /**
- * Builds the reader that turns the entries of one log into records, which are flat maps of their
- * fields. Each record also says what its message states about a lock. Three things can give a
- * message that meaning: the templates of known programs (sources), plain wording such as
- * `acquired lock orders`, and the user's options such as `--enter`.
+ * Builds the reader that turns the entries of one log into records. Each record also says what its
+ * message states about a lock. Three things can give a message that meaning: the templates of
+ * sources, plain wording such as `acquired lock orders`, and the user's options such as `--enter`.
  */
 import { type LogFile, writerOf } from '../files/log-files.ts';
 import type { LineReader } from '../formats/line-reader.ts';
@@ -27,7 +26,6 @@ import { AskedLines, type AskedRoles, namesMessages } from './asked-roles.ts';
  * thread.
  */
 export interface Wording {
-  /** The user's options. */
   readonly asked: AskedRoles;
   readonly sources: readonly LogSource[];
   /**
@@ -38,9 +36,7 @@ export interface Wording {
 }
 
 export interface EntryOptions {
-  /** Whether the entries are lines, rows of a table or JSON objects. */
   readonly layout: LogLayout;
-  /** Finds the timestamp in each entry. */
   readonly times: LogTimes;
   readonly wording: Wording;
   /**
@@ -60,11 +56,7 @@ export type SeeEntry = (record: LogRecord, line: number, isAsked: boolean) => vo
 export const hasPatterns = ({ asked, sources }: Wording): boolean =>
   Object.keys(asked).length > 0 || sources.some(({ origin }) => origin === undefined);
 
-/**
- * Returns a function that finds the statement in a message: the part that is about a lock, with
- * what happened (`change`) and the lock's name (`key`). It tries the known sources first, and then
- * plain wording and the user's patterns.
- */
+/** The finder tries the known sources first, and then plain wording and the user's patterns. */
 const statementFinder = ({ sources, plainLocks }: Wording, asked: AskedLines): FindStatement => {
   const findKnown = sourceStatements(sources);
   // The messages of Vault and of Consul name no lock. If several sources are judged together, such

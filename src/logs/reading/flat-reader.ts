@@ -22,15 +22,11 @@ import {
   LONGEST_MESSAGE,
 } from '../wording/field-values.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
-import { NO_NAME, OUTCOME_FIELDS, type Roles } from './roles.ts';
+import { OUTCOME_FIELDS } from './field-names.ts';
+import { NO_NAME, type Roles } from './roles.ts';
 
 export interface FlatReaderOptions {
-  /**
-   * The names of the fields for what happened (`change`), the lock (`key`), the worker (`who`) and
-   * the time.
-   */
   readonly roles: Roles;
-  /** Receives the events, and sorts them. */
   readonly order: TimeOrder;
   /** @returns undefined if the text is no time */
   readonly timeIn: (text: string) => Nanos | undefined;
@@ -45,9 +41,9 @@ export interface FlatReaderOptions {
 }
 
 /**
- * Whether the roles are all top-level fields of the log, and a single field names the worker, with
- * no prefix to cut off. A name with a dot is nested. One with a space or a leading `--` exists only
- * in the general reader's records.
+ * Whether the field map names only top-level fields of the log, and a single field names the
+ * worker, with no prefix to cut off. A name with a dot is nested. A name with a space or a leading
+ * `--` exists only in the general reader's records.
  */
 export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
   whoPrefix === undefined &&
@@ -89,9 +85,8 @@ export class FlatReader implements LineReader {
   constructor(options: FlatReaderOptions) {
     this.#options = options;
     const { change, key = '', who, time = '' } = options.roles;
-    // A scan leaves the byte offsets of each value in `from` and `to`, in this order: 0 is the
-    // change, 1 the lock, 2 the worker, 3 the time. `from` is -1 for a missing field. `hasWatched`
-    // says whether the line has one of `QUALIFIERS`.
+    // A scan leaves the offsets of the values in this order: 0 is the change, 1 the lock, 2 the
+    // worker, 3 the time.
     this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
   }
 
@@ -126,8 +121,6 @@ export class FlatReader implements LineReader {
     const time = from[3] ?? -1;
     const { order, onMatch } = this.#options;
     const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
-    // Workers and locks are stored as numbers, which `idOf` gives for a string and `idIn` for
-    // bytes.
     order.put(
       type,
       who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[2] ?? 0),
@@ -154,8 +147,6 @@ export class FlatReader implements LineReader {
   /** An index into `EVENT_TYPES`, or else `QUALIFIED`, `VAGUE` or `OTHER`. */
   #typeOfMessage(text: string): number {
     if (text.length > LONGEST_MESSAGE) return QUALIFIED;
-    // `enter`, `exit`, or a word for a worker that is still in the critical section, such as
-    // `inside`.
     const change = text.toLowerCase() === 'inside' ? 'inside' : changeInMessage(text);
     // A sentence may have a verb such as `took` without stating a change. `took 5 rows` only counts
     // things.

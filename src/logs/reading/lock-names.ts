@@ -1,26 +1,14 @@
 /**
  * Works out which field of a log names the lock. A wrong guess matters: two locks that are taken
  * for one look like an overlap, and one lock that is taken for two hides an overlap.
- *
- * It looks at samples: the first entries about a lock, as records of named fields. Besides the
- * log's own fields, a record has fields that we add for the parts of its message, such as
- * `the 2nd word`, or `ADDED.key` for `orders` in `acquired lock orders`. Throughout this file,
- * `change` is the field that says whether a worker entered or left, and `who` lists the fields that
- * name the worker.
  */
 
 import { ADDED, isAdded, type LogRecord, WORDS, WORDS_AFTER } from '../formats/log-record.ts';
 import { changeInField, mentionsLock } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
-import {
-  changeIn,
-  fieldsNamed,
-  namesOf,
-  namesWorker,
-  type Sample,
-  USUAL_SHARE,
-  whoIn,
-} from './roles.ts';
+import { changeIn } from './change-field.ts';
+import { fieldsNamed, namesOf, namesWorker, type Sample, USUAL_SHARE } from './field-names.ts';
+import { whoIn } from './roles.ts';
 import { isThreadName } from './workers.ts';
 
 /** The usual names of a field that names a lock, the likeliest first. */
@@ -159,7 +147,6 @@ export const isVaguelyNamed = (samples: readonly Sample[], key: string | undefin
 const REQUEST_FIELD =
   /trace|span|request|correlation|transaction|session|token|uuid|duration|took|elapsed|ms$|time$|timestamp|^(?:id|msg|message|text|level|severity|seq|sequence|offset|line|lineno|caller|file|filename|date|ts|v)$/;
 
-/** The fields that we add for the words around the sentence about the lock. */
 const WORD_FIELDS: readonly string[] = [ADDED.before, ...WORDS_AFTER, ...WORDS];
 const WORKER_WORD =
   /work|node|pod|host|web|app|serv|instance|replica|sched|thread|pool|exec|main|pid|proc|client|consumer/i;

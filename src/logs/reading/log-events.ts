@@ -1,14 +1,7 @@
 /**
- * Reads one whole log, and yields its lock events in order and in batches. An event says that a
- * worker entered or left the critical section of a lock, or the like (see `EVENT_TYPES`).
- *
- * How to read the log was decided before, from samples: the `LogReading` gives the format, and the
- * roles, which say what field names the worker, the lock, the change and the time. While it reads,
- * this class also notes all that could make a verdict unreliable, such as broken lines and times
- * that cannot be compared.
- *
- * Each entry arrives as a record: a flat map of its own fields, and of those that we add (`ADDED`)
- * for what was recognised in its text.
+ * Reads one whole log as its `LogReading` says, and yields its lock events in order and in batches.
+ * It also notes all that could make a verdict unreliable, such as broken lines and times that
+ * cannot be compared.
  */
 
 import type { EachLine } from '../../history/lines.ts';
@@ -28,11 +21,13 @@ import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
 import { announcesRelease, isCount, mentionsLock } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
 import { namesMessages } from './asked-roles.ts';
+import { changeIn, lockChangeIn } from './change-field.ts';
 import { entryReader, hasPatterns, type SeeEntry } from './entries.ts';
+import { isOutcome, isRefused } from './field-names.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { stemOf } from './lock-names.ts';
 import type { LogReading } from './log-reading.ts';
-import { changeIn, isOutcome, isRefused, lockChangeIn, type Roles, whoIn } from './roles.ts';
+import { type Roles, whoIn } from './roles.ts';
 
 export interface ReadOptions {
   /** Whether events are sorted by their line numbers or by their times. */
@@ -114,7 +109,6 @@ export class LogEvents implements LogStream {
   readonly #file: LogFile;
   readonly #reading: LogReading;
   readonly #options: ReadOptions;
-  /** Collects the events, and hands them out in sorted batches. */
   readonly #order: TimeOrder;
   readonly #times: LogTimes;
   #lines = 0;
@@ -143,7 +137,6 @@ export class LogEvents implements LogStream {
     this.#options = options;
     this.#order = new TimeOrder(file.name, options.by);
     this.#times = new LogTimes(reading.zone);
-    // A source is a program whose messages are known, such as Patroni.
     this.#processes = reading.wording.sources.some(({ kind, enter }) => kind === 'leader' && enter)
       ? new Map()
       : undefined;
@@ -177,9 +170,9 @@ export class LogEvents implements LogStream {
 
   async *batches(): AsyncGenerator<EventBatch> {
     const reader = this.#reader();
-    const [roles] = this.#reading.roles;
+    const [fieldMap] = this.#reading.roles;
     const isShortFormat =
-      roles?.change === 'type' && roles.key === 'key' && roles.who.join() === 'who';
+      fieldMap?.change === 'type' && fieldMap.key === 'key' && fieldMap.who.join() === 'who';
     const see: EachLine = (bytes, from, to, end) => {
       this.#lines += 1;
       if (end === 'too-long') this.#tooLong ??= this.#lines;
@@ -206,7 +199,6 @@ export class LogEvents implements LogStream {
     yield this.#order.finish();
   }
 
-  /** Picks the reader for this log's format. */
   #reader(): LineReader {
     const { format, layout, wording, roles, fields, epoch } = this.#reading;
     const output: ReaderOutput = {
@@ -274,7 +266,6 @@ export class LogEvents implements LogStream {
 
   /** Notes an entry that gave no event, if it looks as if it should have. */
   #noteUnread(record: LogRecord, line: number): void {
-    // The whole line, if it should be JSON and cannot be parsed.
     const broken = record[ADDED.broken];
     const isAboutLock =
       broken === undefined
@@ -284,26 +275,28 @@ export class LogEvents implements LogStream {
       this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
     }
     const {
-      roles: [roles],
+      roles: [fieldMap],
       wording: { asked },
     } = this.#reading;
     // `unread` is only shown to the user, but a `missed` line can prevent a pass. So it excludes
     // lines that the user's `--enter` or `--exit` leave out, and failed attempts such as
     // `ok=false`.
     const isLeftOutByUser = namesMessages(asked) && broken === undefined;
-    if (!roles || isLeftOutByUser || isRefused(record)) return;
+    if (!fieldMap || isLeftOutByUser || isRefused(record)) return;
     // Either the line is about a lock but lacks the field in which this log says what happened, or
     // it names a lock and has vague words in that field.
     const mayBeEvent =
-      record[roles.change] === undefined
+      record[fieldMap.change] === undefined
         ? isAboutLock
-        : record[roles.key ?? ''] !== undefined && changeIn(record, roles.change);
+        : record[fieldMap.key ?? ''] !== undefined && changeIn(record, fieldMap.change);
     if (!mayBeEvent) return;
     // A missed line is later excused if other lines of its worker were read. It gets no worker, and
     // so no excuse, if it is broken, or if the log's events rest on vague words such as
     // `took orders`.
     const who =
-      broken === undefined && roles.change !== ADDED.vagueChange ? whoIn(record, roles) : undefined;
+      broken === undefined && fieldMap.change !== ADDED.vagueChange
+        ? whoIn(record, fieldMap)
+        : undefined;
     if (!this.#missed.has(who) && this.#missed.size < MISSED_KEPT) this.#missed.set(who, line);
   }
 
@@ -350,7 +343,7 @@ export class LogEvents implements LogStream {
     const unreadEnd = record[ADDED.cut];
     if (unreadEnd !== undefined && mentionsLock(unreadEnd)) this.#tooLong ??= line;
     let event: RecordEvent | undefined;
-    for (const roles of this.#reading.roles) event ??= eventIn(record, roles);
+    for (const fieldMap of this.#reading.roles) event ??= eventIn(record, fieldMap);
     if (!event) {
       this.#noteUnread(record, line);
       this.#addVague(record, line);
@@ -373,7 +366,6 @@ export class LogEvents implements LogStream {
     this.#noteTime(line, at !== undefined);
     this.#matched += 1;
     if (this.#hasRestarted(event, record, at ?? 0)) {
-      // `abandon` ends the old process's hold at an unknown time.
       this.#order.add({ type: 'abandon', who, key, line, at: at ?? 0 });
     }
     // If the name was a list in JSON, the line is about each lock in it.
@@ -408,22 +400,22 @@ interface RecordEvent {
   readonly time: string | undefined;
 }
 
-/** The lock event in a log entry, read with these roles. Undefined if the entry has none. */
-export const eventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
+/** Undefined if the entry has no lock event. */
+export const eventIn = (record: LogRecord, fieldMap: Roles): RecordEvent | undefined => {
   const type =
-    lockChangeIn(record, roles) ??
-    (record[roles.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
+    lockChangeIn(record, fieldMap) ??
+    (record[fieldMap.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
   if (!type || ((type === 'enter' || type === 'holds') && isRefused(record))) return undefined;
   // A known program's message has the lock's name in a known place, unless `--key` overrides it.
-  const usesNameInMessage = record[ADDED.source] !== undefined && roles.key !== ADDED.asked.key;
+  const usesNameInMessage = record[ADDED.source] !== undefined && fieldMap.key !== ADDED.asked.key;
   const key =
     (usesNameInMessage ? record[ADDED.key] : undefined) ??
-    (roles.key === undefined ? '' : (record[roles.key] ?? ''));
+    (fieldMap.key === undefined ? '' : (record[fieldMap.key] ?? ''));
   return {
-    type: eventTypeOf(type, key, record, roles),
-    who: whoIn(record, roles),
+    type: eventTypeOf(type, key, record, fieldMap),
+    who: whoIn(record, fieldMap),
     key,
-    time: timeOf(record, roles),
+    time: timeOf(record, fieldMap),
   };
 };
 
@@ -431,9 +423,9 @@ const eventTypeOf = (
   change: LoggedChange,
   key: string,
   record: LogRecord,
-  roles: Roles,
+  fieldMap: Roles,
 ): LogEventType => {
-  if (change === 'exit') return exitTypeOf(record, roles);
+  if (change === 'exit') return exitTypeOf(record, fieldMap);
   if (change !== 'outside') return change;
   // `outside` says that the worker does not have the lock. `abandon` ends its hold of this lock,
   // and `interrupt` ends all of its holds, which is right if the line names no lock.
@@ -443,11 +435,11 @@ const eventTypeOf = (
 /**
  * The possible event in an entry that gave no certain one. Counts such as `got 5 rows` are none.
  */
-const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined => {
-  const key = record[roles.key ?? ''] || record[ADDED.key];
+const vagueEventIn = (record: LogRecord, fieldMap: Roles): RecordEvent | undefined => {
+  const key = record[fieldMap.key ?? ''] || record[ADDED.key];
   if (key === undefined) return undefined;
   const explicit = record[ADDED.change];
-  const change = changeIn(record, roles.change) ?? explicit ?? record[ADDED.vagueChange];
+  const change = changeIn(record, fieldMap.change) ?? explicit ?? record[ADDED.vagueChange];
   if (
     (change !== 'enter' && change !== 'exit') ||
     isRefused(record) ||
@@ -455,22 +447,22 @@ const vagueEventIn = (record: LogRecord, roles: Roles): RecordEvent | undefined 
   ) {
     return undefined;
   }
-  return { type: `vague-${change}`, who: whoIn(record, roles), key, time: timeOf(record, roles) };
+  return {
+    type: `vague-${change}`,
+    who: whoIn(record, fieldMap),
+    key,
+    time: timeOf(record, fieldMap),
+  };
 };
 
 const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
   (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
 
-/**
- * `failed` is the end of a job that may be retried. `left` is an exit of a worker that may not have
- * had the lock, such as a failed release. `releasing` announces a release, which a second line may
- * confirm.
- */
-const exitTypeOf = (record: LogRecord, roles: Roles): LogEventType => {
+const exitTypeOf = (record: LogRecord, fieldMap: Roles): LogEventType => {
   if (record[ADDED.failed] !== undefined) return 'failed';
   if (isRefused(record)) return 'left';
   // A field that we add says only `exit`, so the words are in the message.
-  const words = record[roles.change] === 'exit' ? record[ADDED.text] : record[roles.change];
+  const words = record[fieldMap.change] === 'exit' ? record[ADDED.text] : record[fieldMap.change];
   return announcesRelease(words ?? '') ? 'releasing' : 'exit';
 };
 

@@ -1,13 +1,6 @@
 /**
- * Works out how each log is to be read, before it is read in full. It samples the first entries
- * about a lock in every log, and infers the format, the known programs (sources) that wrote them,
- * and the roles: which field says what happened, which names the lock, which the worker, and which
- * has the time.
- *
- * For example, the roles of a pino log may be `msg`, `lock`, `hostname` and `time`. In a log of
- * plain text they are fields that we add, such as `the 1st word`. `ADDED` has their names, and
- * `ADDED.asked` those for what the user's options, such as `--who`, found. `change` is the field
- * that says what happened.
+ * Works out how each log is to be read, before it is read in full. From samples of every log, it
+ * infers the format, the sources that wrote it, and its field map.
  */
 
 import { UsageError } from '../../model/errors.ts';
@@ -19,9 +12,11 @@ import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import type { LogSource } from '../sources/log-source.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
 import { ASKED_CHANGES, type AskedRoles } from './asked-roles.ts';
+import { changeField, changeIn, explicitChanges, lockChangeIn } from './change-field.ts';
 import { type ChosenWording, chooseSources } from './choose-sources.ts';
 import { withoutCopies } from './copied-lines.ts';
 import type { Wording } from './entries.ts';
+import type { Sample } from './field-names.ts';
 import {
   isVaguelyNamed,
   keyField,
@@ -30,16 +25,7 @@ import {
   stemOf,
   wholeKey,
 } from './lock-names.ts';
-import {
-  changeField,
-  changeIn,
-  explicitChanges,
-  lockChangeIn,
-  type Roles,
-  type Sample,
-  sharedPrefix,
-  whoIn,
-} from './roles.ts';
+import { type Roles, sharedPrefix, whoIn } from './roles.ts';
 import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
 import { timeField } from './time-field.ts';
 import { datesIn, looksPasted } from './unread-order.ts';
@@ -61,13 +47,12 @@ export interface LogReading {
   /** What people call the format. */
   readonly formatName: string;
   /**
-   * The field roles of each program in this log. Empty if no line was recognised, and for formats
+   * The field map of each program in this log. Empty if no line was recognised, and for formats
    * that need none.
    */
   readonly roles: readonly Roles[];
   /** Whether some logs repeat the lines of others. */
   readonly hasCopies: boolean;
-  /** What gives the messages their meaning: the user's options and the chosen sources. */
   readonly wording: ChosenWording;
   readonly zone?: string;
   /** The first line that is not empty. */
@@ -165,8 +150,8 @@ export const readingsOf = async (
     ...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf))),
   ];
   return logs.map((log): LogReading => {
-    // A log gets the common roles that occur in it. If the logs differ in format, each gets its
-    // own.
+    // A log gets the common field maps that occur in it. If the logs differ in format, each gets
+    // its own.
     const shared = commonRoles.filter(({ change }) =>
       log.records.some((record) => record[change] !== undefined),
     );
@@ -201,7 +186,7 @@ export const readingsOf = async (
   });
 };
 
-/** What the options and the sources say, for inferring the roles. */
+/** What the options and the sources say, for inferring the field map. */
 interface Context {
   readonly countsStarts: boolean;
   /** A known source says that a whole process has the lock. */
@@ -211,8 +196,8 @@ interface Context {
 }
 
 /**
- * Whether a log can be read with the roles that were found for all logs together. It can if it has
- * their fields, or has no other fields for those roles.
+ * Whether a log can be read with the field maps that were found for all logs together. It can if it
+ * has their fields, or has no other fields for the same purposes.
  */
 const canShareRoles = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
   const has = (field: string | undefined): boolean =>
@@ -222,9 +207,9 @@ const canShareRoles = (log: SampledLog, shared: readonly Roles[], context: Conte
   return (
     !own ||
     shared.some(
-      (roles) =>
-        has(roles.change) &&
-        (['key', 'time'] as const).every((role) => own[role] === undefined || has(roles[role])),
+      (fieldMap) =>
+        has(fieldMap.change) &&
+        (['key', 'time'] as const).every((role) => own[role] === undefined || has(fieldMap[role])),
     )
   );
 };
@@ -246,9 +231,8 @@ const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
 };
 
 /**
- * Finds one set of roles, or two if two programs write to the logs, each in its own way. If the
- * second way has the same workers, one program says the same thing twice, and only the first way
- * counts.
+ * Finds one field map, or two if two programs write to the logs, each in its own way. If the second
+ * way has the same workers, one program says the same thing twice, and only the first way counts.
  */
 const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   const first = rolesOf(logs, context);
@@ -267,10 +251,12 @@ const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   ) {
     return [first];
   }
-  const workersIn = (all: readonly SampledLog[], roles: Roles): Set<string> =>
+  const workersIn = (all: readonly SampledLog[], fieldMap: Roles): Set<string> =>
     new Set(
       all.flatMap(({ records }) =>
-        records.flatMap((record) => (changeIn(record, roles.change) ? whoIn(record, roles) : [])),
+        records.flatMap((record) =>
+          changeIn(record, fieldMap.change) ? whoIn(record, fieldMap) : [],
+        ),
       ),
     );
   const known = workersIn(logs, first);
@@ -306,7 +292,7 @@ const exampleValues = (samples: readonly Sample[], change: string, field: string
   return [...new Set(values)].slice(0, 2);
 };
 
-/** Infers the roles from the samples of these logs. Undefined if no field says what happened. */
+/** Undefined if no field of the samples says what happened. */
 const rolesOf = (
   logs: readonly SampledLog[],
   { countsStarts, isLeader, namesWorker }: Context,
@@ -318,8 +304,6 @@ const rolesOf = (
   const isKnownProgram = hasField(all, ADDED.source);
   const change = chooseChangeField(all);
   if (change === undefined) return undefined;
-  // The changes for which this log has clear words, such as `lock acquired`. Vague words for the
-  // same changes, such as `got request`, are then ignored.
   const explicit = explicitChanges(all, change);
   // Entries without a change are left out, and so are renewals (`inside`). A renewal may come from
   // a watchdog's thread, and so says little about names.
@@ -361,7 +345,7 @@ const rolesOf = (
   };
 };
 
-/** The field with the time, for formats that need no roles. */
+/** The field with the time, for formats that need no field map. */
 const FIXED_TIME_FIELDS: Readonly<Partial<Record<Format, string>>> = {
   monitor: ADDED.time,
   operations: 'Call',
@@ -370,9 +354,9 @@ const FIXED_TIME_FIELDS: Readonly<Partial<Record<Format, string>>> = {
 /** The first time in the samples, with the finest precision of all of them. */
 const firstTimeOf = (
   { format, records, times }: SampledLog,
-  roles: Roles | undefined,
+  fieldMap: Roles | undefined,
 ): LogTime | undefined => {
-  const field = FIXED_TIME_FIELDS[format] ?? roles?.time;
+  const field = FIXED_TIME_FIELDS[format] ?? fieldMap?.time;
   const read = records.map((record) =>
     field === undefined ? undefined : times.read(record[field] ?? ''),
   );
@@ -387,11 +371,11 @@ const SECOND: Nanos = 1e9;
  * The precisions of the workers that write whole seconds, which may share a log with others that
  * write fractions. A single such time proves nothing, since it may have lost its trailing zeros.
  */
-const coarsePrecisions = ({ records }: SampledLog, roles: Roles): Nanos[] => {
+const coarsePrecisions = ({ records }: SampledLog, fieldMap: Roles): Nanos[] => {
   const byWorker = new Map<string, Nanos[]>();
   for (const record of records) {
-    const time = new LogTimes().read(record[roles.time ?? ''] ?? '');
-    const who = whoIn(record, roles);
+    const time = new LogTimes().read(record[fieldMap.time ?? ''] ?? '');
+    const who = whoIn(record, fieldMap);
     if (time) byWorker.set(who, [...(byWorker.get(who) ?? []), time.precision]);
   }
   return [...byWorker.values()].flatMap((own) =>

@@ -1,10 +1,6 @@
 /**
  * Samples a log: it recognises the format from the first lines, and collects the first few hundred
- * entries about a lock as records, which are flat maps of their fields. From these samples,
- * `log-reading.ts` works out which fields name the worker, the lock and the time.
- *
- * Besides the log's own fields, a record has some that we add (`ADDED`). Its `change` is what the
- * message says happened, such as `enter`, and its `source` is the known program that wrote it.
+ * entries about a lock.
  */
 import { parseObject } from '../../history/parse-object.ts';
 import type { LogFile } from '../files/log-files.ts';
@@ -42,7 +38,6 @@ interface Recognised {
   readonly firstLine: string;
 }
 
-/** What the sample shows about a source, which is a program whose messages are known. */
 interface SourceSeen {
   /** One of its lines shows that a worker had the lock. */
   readonly hasHolds: boolean;
@@ -109,10 +104,7 @@ export const wordingOf = (record: LogRecord): 'explicit' | 'known' | 'vague' | u
   return values.length > 0 || record[ADDED.vagueChange] !== undefined ? 'vague' : undefined;
 };
 
-/**
- * @param wording What gives messages their meaning: the user's options and the known programs.
- * @param zone The time zone of timestamps that name none.
- */
+/** @param zone The time zone of timestamps that name none. */
 export const sample = async (
   file: LogFile,
   wording: Wording,
@@ -144,7 +136,6 @@ export const sample = async (
       const source = record[ADDED.source];
       if (source !== undefined) {
         const before = sources.get(source);
-        // `ifHeld` marks an exit that a worker without the lock logs too.
         const hasHolds =
           ['enter', 'exit', 'holds'].includes(record[ADDED.change] ?? '') &&
           record[ADDED.ifHeld] === undefined;

@@ -12,7 +12,6 @@ import type { EventBatch } from '../events/time-order.ts';
 import type { LogFacts, LogStream, ReadOptions } from './log-events.ts';
 import type { LogReading } from './log-reading.ts';
 
-/** What the thread is given: the log, and how to read it. */
 export interface ThreadTask {
   readonly path: string;
   readonly name: string;
@@ -42,19 +41,15 @@ export type ThreadMessage =
   | { readonly refusal: string; readonly hint?: string };
 
 /**
- * `programOf` gives the file of a program and the Node.js options that it needs. The built program
- * needs none. The TypeScript source needs `--import tsx`, and Node.js 20 cannot start a thread from
- * source.
+ * Node.js 20 cannot start a thread from TypeScript source. Only the source needs options for
+ * Node.js (`--import tsx`), so their absence shows that this is the built program.
  */
 export const canStartThreads = (): boolean => programOf('src/logs/log-thread').options.length === 0;
 
 export class ThreadedLog implements LogStream {
   readonly #task: ThreadTask;
   readonly #onRead: (bytes: number) => void;
-  /**
-   * What is known about the log besides its events, such as its broken lines. The thread sends a
-   * new version with each batch.
-   */
+  /** The thread sends a new version with each batch. */
   #facts: LogFacts = {
     summary: {
       lines: 0,

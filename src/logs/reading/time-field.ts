@@ -7,7 +7,7 @@
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import { ADDED } from '../formats/log-record.ts';
 import { type LogTime, LogTimes } from '../time/log-times.ts';
-import { fieldsNamed, type Sample, USUAL_SHARE } from './roles.ts';
+import { fieldsNamed, type Sample, USUAL_SHARE } from './field-names.ts';
 
 /** The usual names of a field with a time, the likeliest first. */
 const TIME_FIELD_NAMES =
@@ -98,9 +98,6 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
   );
 };
 
-/**
- * Whether `time` has a date, or is at least of the same kind as `other`. `daytime` is a time of day
- * alone, and `unknown` a number such as an uptime.
- */
+/** Whether `time` has a date, or is at least of the same kind as `other`. */
 const isAsComplete = (time: LogTime, other: LogTime): boolean =>
   time.epoch === other.epoch || (time.epoch !== 'daytime' && time.epoch !== 'unknown');

@@ -2,8 +2,6 @@
  * Looks in the samples of a log for signs that its lines cannot be put in order: dates in a form
  * that we cannot parse, or several logs without times pasted into one file. In either case an
  * overlap of two lock holders could be invented or missed, so the verdict stays open.
- *
- * A record is one entry as a flat map of its own fields, and of some that we add (`ADDED`).
  */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import { type Roles, whoIn } from './roles.ts';
@@ -51,8 +49,6 @@ export const datesIn = (records: readonly LogRecord[]): string[] => [
 export const looksPasted = (records: readonly LogRecord[], roles: Roles): boolean => {
   const countDistinct = (nameOf: (record: LogRecord) => string | undefined): number =>
     new Set(records.map(nameOf)).size;
-  // A heading is a line such as `==> node-1 <==` above the entry, and `whoIn` gives the entry's
-  // worker.
   const headings = countDistinct((record) => record[ADDED.heading]);
   const workers = countDistinct((record) => whoIn(record, roles));
   const pairs = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);

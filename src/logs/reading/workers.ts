@@ -1,15 +1,12 @@
 /**
- * Works out which fields of a log name the worker, which is the process or thread that takes the
- * lock. It looks at samples: the first entries about a lock, as records of named fields. Besides
- * the log's own fields, a record has fields that we add (`ADDED`), such as its file, the prefix of
- * Compose, or `the 1st word`.
+ * Works out which fields of a log name the worker.
  *
- * Unless a field is plainly called `worker`, several candidates are tried. The right one is that
- * with which each worker enters and leaves in turn. A misfit is a line that breaks this pattern.
+ * Unless a field is plainly called `worker`, several candidates are tried. With the right
+ * candidate, each worker enters and leaves in turn. A misfit is a line that breaks this pattern.
  */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
+import { changeIn } from './change-field.ts';
 import {
-  changeIn,
   fieldsNamed,
   HOSTS,
   namesOf,
@@ -18,8 +15,8 @@ import {
   THREADS,
   USUAL_SHARE,
   WORKERS,
-  whoIn,
-} from './roles.ts';
+} from './field-names.ts';
+import { whoIn } from './roles.ts';
 
 /**
  * A candidate is rejected if its share of misfits exceeds that of the best candidate by more than
@@ -34,9 +31,8 @@ const THREAD = /schedul|thread|pool|exec/i;
 export const isThreadName = (name: string): boolean => THREAD.test(name) || name === 'MainProcess';
 
 /**
- * Fields that we add, and whose values tell processes apart: the file, the heading above a pasted
- * log, the container's name before a line, and the speaker. The speaker is the name that a known
- * program gives itself, as in Patroni's `I am (node-1)`.
+ * Added fields whose values tell processes apart. The speaker is the name that a source gives
+ * itself, as in Patroni's `I am (node-1)`.
  */
 const PROCESS_FIELDS: readonly string[] = [ADDED.file, ADDED.heading, ADDED.prefix, ADDED.speaker];
 
@@ -46,9 +42,7 @@ export const namesProcess = (field: string): boolean =>
   namesOf(field).some((name) => [WORKERS, HOSTS, PROCESSES].some((names) => names.includes(name)));
 
 export interface WorkerOptions {
-  /** The field that says whether the worker entered or left. */
   readonly change: string;
-  /** The field that names the lock, if any. */
   readonly key: string | undefined;
   /** A whole process has the lock, so its threads are one worker. */
   readonly isProcess: boolean;

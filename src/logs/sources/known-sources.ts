@@ -1,15 +1,7 @@
 /**
- * The programs whose logs `check` understands without options, with templates for their messages
- * about locks, leadership and jobs. In a template, `{key}` stands for the name of the lock or job,
- * `{who}` for the worker, `{*}` for any text and `{$}` for the end. `{key...}` may be several
- * words.
- *
- * `enter` lists the messages with which a worker gets the lock, `exit` those with which it gives
- * the lock up, `holds` those that only the holder logs, and `outside` those of a worker without it.
- * `exitIfHeld` is an exit that a worker without the lock logs too, `failed` the end of a job that
- * may be retried, and `refused` a failed attempt to get the lock. `ignore` keeps a message from
- * being read as any of these. Each message is taken from the file that `origin` names, in its
- * present or an earlier version.
+ * The programs whose logs `check` understands without options. log-source.ts explains the fields,
+ * and wording/template.ts the templates. Each message is taken from the file that `origin` names,
+ * in its present or an earlier version.
  */
 import type { LogSource } from './log-source.ts';
 
@@ -20,11 +12,6 @@ const sidekiq = (word: string): string[] => [
   `jid={key} {*}class={*}: ${word}{$}`,
 ];
 
-/**
- * The `kind` says what counts as the lock. With `leader`, a whole process holds it, whichever
- * thread logs. With `jobs`, each job is a lock of its own, and `group` names the slot by which jobs
- * can be judged together instead. `schedule` is like `jobs`, and each job is due once in a period.
- */
 export const KNOWN_SOURCES: readonly LogSource[] = [
   {
     name: 'client-go',
@@ -164,7 +151,6 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
   {
     name: 'ShedLock',
     kind: 'lock',
-    // Its locks guard scheduled jobs, which a second worker may run again right after the first.
     guardsSchedule: true,
     origin: 'lukas-krecan/ShedLock shedlock-core/…/DefaultLockingTaskExecutor.java',
     enter: ["Locked '{key}', lock will be held at most until"],

@@ -1,7 +1,6 @@
 /**
- * A log source is a program whose log messages are known, such as Patroni or Sidekiq. It is either
- * built in (`known-sources.ts`) or described by the user in redlock-chaos.yaml. This file defines
- * the description, and finds a source's messages in a line of a log.
+ * Defines how a source is described, and finds its messages in a line of a log. A source is either
+ * built in (`known-sources.ts`) or described by the user in redlock-chaos.yaml.
  */
 import type { FindStatement, LoggedChange, Statement } from '../wording/statement.ts';
 import { escapePattern, literalsOf, slotValue, templatePattern } from '../wording/template.ts';
@@ -29,16 +28,14 @@ export type MessageKind = (typeof MESSAGE_KINDS)[number];
 
 export const SOURCE_KINDS = ['lock', 'leader', 'jobs', 'schedule'] as const;
 
-/**
- * Plain data, with a list of templates for each kind of message. In a template such as
- * `node {who} takes over {key}`, `{key}` names the lock and `{who}` the worker.
- */
+/** Plain data, with a list of templates for each kind of message. */
 export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly string[]>>> {
   readonly name: string;
   /**
-   * `lock`: an ordinary lock. `leader`: a whole process holds the lock, whichever thread logs.
-   * `jobs`: each job counts as a lock of its own. `schedule`: the same, and each job is due once in
-   * a period.
+   * - `lock`: an ordinary lock.
+   * - `leader`: a whole process holds the lock, whichever thread logs.
+   * - `jobs`: each job counts as a lock of its own.
+   * - `schedule`: each job counts as a lock, and is due once in a period.
    */
   readonly kind: (typeof SOURCE_KINDS)[number];
   /**
@@ -141,10 +138,6 @@ export const sourceStatements = (sources: readonly LogSource[]): FindStatement =
   };
 };
 
-/**
- * Describes a match: where it stands in the text, what happened, and the values of the template's
- * slots without their quotes.
- */
 const statementOf = (source: LogSource, kind: MessageKind, match: RegExpExecArray): Statement => {
   const { key, ...slots } = Object.fromEntries(
     Object.entries(match.groups ?? {}).map(([name, value]) => [name, slotValue(value)]),

@@ -5,7 +5,6 @@
  */
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 
-/** A line of a log. */
 export interface LogLine {
   /** Which log, counted from 0. */
   readonly log: number;

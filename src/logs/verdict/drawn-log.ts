@@ -1,8 +1,7 @@
 /**
- * Converts what was found in the user's logs into a history, which is the file of events that a
- * chaos run writes. The reports that draw a run's timeline can then draw the logs too. The history
- * has only the `enter` and `exit` events around the overlaps, or the last ones if there is no
- * overlap.
+ * Converts what was found in the user's logs into a history. The reports that draw a run's timeline
+ * can then draw the logs too. The history has only the `enter` and `exit` events around the
+ * overlaps, or the last ones if there is no overlap.
  */
 
 import { type EventOf, HISTORY_VERSION, type HistoryEvent } from '../../model/event.ts';
@@ -18,11 +17,7 @@ export interface DrawnLog {
   readonly history: string;
 }
 
-/**
- * The `begin` event with which every history starts. Logs have no scenario, servers or seed, so
- * most fields are empty. The lock is expected to have no violations. `conductor` is the history's
- * name for the test runner, and `contenders` are the workers.
- */
+/** Logs have no scenario, servers or seed, so most fields are empty. */
 const beginOf = (
   { calendar, span, logs }: JudgedLogs,
   contenders: readonly string[],
@@ -54,8 +49,6 @@ const beginOf = (
 });
 
 export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
-  // The stays in the critical section that were kept for drawing. Each has its worker (`who`), its
-  // lock (`key`), and the log lines at which it began and ended, as far as they are known.
   const { excerpt } = judged.finder;
   const marks = excerpt.flatMap(({ who, key, enter, exit }) => [
     ...(enter ? [{ who, key, type: 'enter' as const, line: enter }] : []),
@@ -66,8 +59,7 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
   const events = inOrder.map(({ who, key, type, line }): HistoryEvent => {
     const seq = (lastSeqByWorker.get(who) ?? 0) + 1;
     lastSeqByWorker.set(who, seq);
-    // A history numbers each writer's lines (`seq`), its restarts (`incarnation`) and its
-    // operations (`op`). Logs show neither of the last two, so those get placeholders.
+    // Logs show neither restarts nor operations, so `incarnation` and `op` get placeholders.
     return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
   });
   // Maps a line of a log to its line in the history, whose line 1 is the `begin` event.

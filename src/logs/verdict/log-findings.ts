@@ -1,15 +1,4 @@
-/**
- * Writes the sentences with which `check` reports what it found in the user's logs. There is one
- * method for each kind of finding:
- * - an overlap: two workers were in the critical section of one lock at once;
- * - a repeat: a job ran twice in one period;
- * - a doubt: the logs leave open whether there was an overlap;
- * - disorder: the lines cannot be put in order at all.
- *
- * A hold is the stay of one worker (`who`) in the critical section of a lock (`key`). A log's epoch
- * is what its times count from: `daytime` means no dates, and `unknown` means numbers such as
- * uptimes.
- */
+/** Writes the sentences with which `check` reports what it found in the user's logs. */
 
 import { EVER } from '../../model/period.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -33,7 +22,6 @@ export class LogWords {
     this.#judged = judged;
   }
 
-  /** `isOverrun` says that the earlier worker's lease had ended before the later one entered. */
   overlap({ holds, from, to, isOverrun }: LoggedOverlap): string {
     const names = list(holds.map(({ who }) => who));
     const [earlier] = holds;

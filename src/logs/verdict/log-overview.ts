@@ -26,8 +26,7 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
   const { logs, span, calendar, workers, keys } = judged;
   const eventLines = logs.reduce((sum, log) => sum + log.matched, 0);
   const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - eventLines);
-  // `span` is the first and the last lock event. Times of an `unknown` epoch, such as uptimes, are
-  // no times of day.
+  // Times of an `unknown` epoch, such as uptimes, are no times of day.
   const isTimed =
     span !== undefined &&
     logs.some(({ reading }) => reading.epoch !== undefined && reading.epoch !== 'unknown');
@@ -49,7 +48,6 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
       ...new Set(
         logs.flatMap(({ reading, matched }) => (matched > 0 ? readingsInWords(reading) : [])),
       ),
-      // Known programs, such as Sidekiq, that were recognised while another one was judged.
       ...(logs[0]?.reading.wording.passedOver ?? []).map(
         (name) =>
           `the lines of ${name} are not judged: --source ${name.includes(' ') ? `'${name}'` : name} judges them`,
@@ -67,10 +65,7 @@ const unreadInWords = (logs: JudgedLogs['logs']): string => {
     : '';
 };
 
-/**
- * Such as `workers w1, w2`. `first` has the first few names, and `isCut` says that counting stopped
- * early.
- */
+/** Such as `workers w1, w2`. */
 const namesInWords = (what: string, { first, count, isCut }: SomeNames): string => {
   const [only] = first;
   if (count <= 1) return only ? `${what} ${only}` : `one ${what}`;
@@ -90,7 +85,6 @@ const namesInWords = (what: string, { first, count, isCut }: SomeNames): string 
 const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
   // Formats such as a Jepsen history have fixed fields, so nothing was guessed.
   if (format !== 'records') return [`read as ${formatName}`];
-  // The known programs whose lock events were read.
   const sources = wording.sources.filter(hasEvents).map(({ name }) => name);
   const what = sources.length > 0 ? `${list(sources)} (${formatName})` : formatName;
   return roles.map(({ change, key, who }, index) => {
@@ -102,11 +96,7 @@ const readingsInWords = ({ format, formatName, roles, fields, wording }: LogRead
   });
 };
 
-/**
- * Says what tells an acquire from a release, unless it is simply the sentence in each line.
- * `change` is one of the log's own `fields`, or a field that we added, such as the one for matches
- * of `--enter` and `--exit`.
- */
+/** Says what tells an acquire from a release, unless it is simply the sentence in each line. */
 const changeFieldInWords = (change: string, fields: readonly string[]): string[] => {
   if (fields.includes(change)) return [`${change} says what happened`];
   return change === ADDED.asked.change ? ['your options say what happened'] : [];

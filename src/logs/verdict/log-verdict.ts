@@ -2,13 +2,7 @@
  * Turns the facts that `judgeLogs` collected from the user's logs into a verdict. It has the same
  * form as the result of a chaos run, so that the same reports can show it.
  *
- * There are two checks. `mutual-exclusion` fails on an overlap: more holds of one lock at once than
- * it allows, where a hold is a worker's time in the critical section. `once-per` fails on a repeat:
- * a job that ran twice in one period. A doubt is anything that leaves the answer open, such as a
- * missing line, and it prevents a pass.
- *
- * In the facts, `finder` has the holds and overlaps, `repeats` is present if repeats were looked
- * for, and `disorder` is set if the lines cannot be put in order.
+ * There are two checks. `mutual-exclusion` fails on an overlap, and `once-per` on a repeat.
  */
 
 import { judge } from '../../judge/verdict/judge.ts';
@@ -37,7 +31,6 @@ export interface LogVerdictOptions {
   readonly version: string;
 }
 
-/** Every line that a verdict quotes. */
 export const quotedLines = ({
   finder,
   repeats,
@@ -124,7 +117,6 @@ export const logVerdict = ({
     })),
   );
   const isEmpty = logs.every(({ matched }) => matched === 0);
-  // `judge` combines the checks into a verdict and an exit code, as it does for a chaos run.
   // Unreadable lines (`damage`) and logs without any lock event (`unproved`) prevent a pass.
   const judgement = judge(
     { checks, damage, unproved: isEmpty ? [nothingMatched(judged)] : [] },
@@ -134,7 +126,7 @@ export const logVerdict = ({
     findings.filter(({ counts }) => counts).map(({ text }) => text),
   );
   const { verdict, expected, asExpected, accepted, exitCode } = judgement;
-  // The verdict `holds` is a pass. The fields that describe a chaos run are left empty.
+  // The fields that describe a chaos run are left empty.
   return {
     scenario: '',
     lock: '',
@@ -177,7 +169,6 @@ const overlapFindings = (
     .map((overlap) => {
       const objection = objectionTo(judged, overlap);
       return makeFinding(words.overlap(overlap), linesOfOverlap(overlap), {
-        // In an overrun, the earlier worker's lease had ended. Any other overlap is a split brain.
         class: overlap.isOverrun ? 'overrun' : 'split-brain',
         key: overlap.holds[0]?.key ?? '',
         contenders: overlap.holds.map(({ who }) => who),
@@ -373,7 +364,6 @@ const doubtsOf = (
 
 /** A log without a lock event may be of a program that has other words for them. */
 const unreadLogDoubts = ({ logs }: JudgedLogs): string[] => {
-  // `writerOf` gives rotated files, such as `app.log` and `app.log.1`, one name.
   const understood = new Set(
     logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])),
   );
@@ -523,7 +513,6 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   return [
     `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
     ...limits,
-    // `haveRivals`: two workers wanted the same lock, even if only one of them ever got it.
     ...(finder.wasShared || haveRivals || only ? [] : ['No two workers had the same lock.']),
     ...(words.closest === undefined ? [] : [words.closest]),
     ...assumptionsOf(judged),

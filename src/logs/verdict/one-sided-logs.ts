@@ -2,9 +2,6 @@
  * Finds out whether the user's logs are one-sided, which means that they could not have shown a
  * violation. For example, they have only one worker, or no two workers ever took the same lock.
  * Such logs earn no pass, and the sentences here tell the user what to add.
- *
- * The logs have already been searched. `finder` has looked for overlapping holds (stays in the
- * critical section), and `repeats`, if present, for jobs that ran twice in one period.
  */
 
 import { EVER } from '../../model/period.ts';
@@ -18,7 +15,6 @@ import { isThreadName, namesProcess } from '../reading/workers.ts';
 /** Whether the log is from a program whose messages we recognise, such as Patroni. */
 const isOfKnownProgram = ({ wording }: LogReading): boolean => wording.plainLocks !== undefined;
 
-/** The value of `--who`, with which the user says where a line names its worker. */
 const whoOptionOf = ({ wording }: LogReading): string | undefined => wording.asked.who;
 
 /** Whether the user's options, such as `--key`, have found the names of the locks in the lines. */
@@ -39,7 +35,6 @@ const hasCertainNames = (reading: LogReading): boolean =>
 /**
  * Whether the workers of a known program may all be threads of one process. That shows nothing: the
  * program is meant to keep processes apart, and a pool gives each run to another thread.
- * `workers.first` has the first hundred names.
  */
 const hasOnlyThreads = ({ logs, workers }: JudgedLogs): boolean =>
   workers.first.every(isThreadName) &&
@@ -70,8 +65,8 @@ const whyNoCompetition = (judged: JudgedLogs): string | undefined => {
   if (hasOnlyThreads(judged)) {
     return `${list(workers.first.slice(0, 3))} may be threads of one process. Add the logs of the other processes; or say which field names the worker, with --who.`;
   }
-  // `haveRivals` says whether two workers wanted the same lock. It is undefined unless the logs are
-  // from a known lock or election, whose losers log too.
+  // `haveRivals` is undefined unless the logs are from a known lock or election, whose losers log
+  // too.
   if (haveRivals === false) {
     return `Each lock has the lines of only one worker. Add the logs of the others that wanted it. ${KEY_ADVICE}`;
   }
@@ -88,7 +83,7 @@ const whyNoCompetition = (judged: JudgedLogs): string | undefined => {
 
 /**
  * Whether a log has lines but no lock event. A worker on standby begins no job, so such a log is
- * the only sign of it. `writerOf` gives rotated files, such as `app.log` and `app.log.1`, one name.
+ * the only sign of it.
  */
 const hasStandby = ({ logs }: JudgedLogs): boolean => {
   const withEvents = new Set(
@@ -116,7 +111,6 @@ const whyNoOtherStarts = (judged: JudgedLogs): string | undefined => {
   if (isAlone) {
     return "These logs show only one process, and another may have run the job too. Add the logs of the others, or name the worker with --who. If these are all runs of all workers, say so: --who ''";
   }
-  // `tightest` is the job with the least time between two starts.
   const hasJobWithTwoStarts = repeats?.tightest !== undefined;
   return hasJobWithTwoStarts || finder.wasShared ? undefined : whyNoCompetition(judged);
 };

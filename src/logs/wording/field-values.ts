@@ -1,11 +1,7 @@
 /**
  * Reads the value of a log field such as `event` or `msg`, which is the name of an event or a short
- * message, and says what change it states. `lock.acquired` states `enter`: the worker has entered
- * the critical section. `RELEASE` states `exit`, and `lock lost` states `inside`: the worker is
- * still at work.
- *
- * A value is explicit if it is clearly about a lock, and vague if it may be about anything, as
- * `got ticket` is.
+ * message, and says what change it states. `lock.acquired` states `enter`, `RELEASE` states `exit`,
+ * and `lock lost` states `inside`.
  */
 import { plainStatementIn } from './plain-wording.ts';
 import type { LoggedChange } from './statement.ts';
@@ -53,8 +49,6 @@ export const changeInField = (value: string): LoggedChange | undefined => {
   ) {
     return undefined;
   }
-  // `VERBS` maps forms such as `acquired` to their change, and `BASE_VERBS` forms such as
-  // `acquire`.
   const changes = words.map((word) => VERBS.get(word) ?? BASE_VERBS.get(word));
   if (changes.includes('exit')) return 'exit';
   // A leader that has lost its leadership stops. A worker that has lost a lock may work on.

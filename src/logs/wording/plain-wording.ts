@@ -3,12 +3,7 @@
  * or `lock orders released`. Only such messages decide a verdict without options from the user.
  *
  * The message is split into tokens, and each of `FORMS` is tried at each token. A match is dropped
- * if the words around it may negate it, as in `has not acquired lock orders`. The result is a
- * `Statement`, whose change is `enter` for an acquire, `exit` for a release, or `inside` for a
- * worker that is still at work.
- *
- * A token's `word` is its text in lower case, and is empty for a quoted name. A phrase is explicit
- * if it has a word for a lock, and otherwise vague, as `acquired orders` is.
+ * if the words around it may negate it, as in `has not acquired lock orders`.
  */
 import type { LoggedChange, Statement } from './statement.ts';
 import { type Token, tokensOf, wordSet } from './tokens.ts';
@@ -33,9 +28,7 @@ type Tokens = readonly Token[];
 
 /**
  * A statement that is still described by indexes of tokens: its first and last token, and those
- * that name the lock. `isKind`: the name may only be a kind of lock, as in `shipping lock`.
- * `isLeading`: the phrase is about leadership. `isIfHeld`: it is an exit only if the worker had the
- * lock.
+ * that name the lock.
  */
 interface Phrase extends Pick<Statement, 'isVague' | 'isKind' | 'isLeading' | 'isIfHeld'> {
   readonly change: LoggedChange;

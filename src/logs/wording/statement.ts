@@ -5,7 +5,7 @@
  */
 
 /**
- * What a message says happened. A hold is the time that a worker spends in the critical section.
+ * What a message says happened.
  * - `enter`, `exit`: a hold begins or ends.
  * - `holds`: the worker has the lock now, even if the log lacks its `enter`.
  * - `inside`: a worker that entered earlier is still at work.
@@ -20,7 +20,6 @@ export interface Span {
   readonly to: number;
 }
 
-/** The part of a message that is about a lock. */
 export interface Statement extends Span {
   /** Absent if the words are known to change nothing. */
   readonly change?: LoggedChange;

@@ -1,14 +1,11 @@
-/**
- * Splits a log message into tokens (words, quoted names and punctuation), in linear time.
- * `plain-wording.ts` looks in these tokens for sentences such as `acquired lock 'orders'`.
- */
+/** Splits a log message into tokens (words, quoted names and punctuation), in linear time. */
 import type { Span } from './statement.ts';
 
 export interface Token extends Span {
   /** Without quotes, and without punctuation at its end. */
   readonly text: string;
   /**
-   * The same in lower case. It is empty for a quoted name, so that a name never matches our
+   * The text in lower case. It is empty for a quoted name, so that a name never matches our
    * vocabulary.
    */
   readonly word: string;

@@ -1,7 +1,6 @@
 /**
  * The English words by which a log message is recognised as plain wording: a sentence such as
- * `acquired lock orders`, which needs no options from the user. Verbs map to the change that they
- * state: `enter` (acquired), `exit` (released) or `inside` (still at work).
+ * `acquired lock orders`, which needs no options from the user.
  *
  * Do not add the phrases of a product here: they belong in `sources/known-sources.ts`. A message
  * that is neither plain nor known is shown to the user, who can then say what it means.
