@@ -22,7 +22,7 @@ it('knows a slow heartbeat by its first beat', () => {
   expect(keysOfCall({ 'alive:1': [2, 40], 'alive:2': [3, 41] })).toEqual([]);
 });
 
-it('keeps work that follows the reply, even if the copies did the same at their start', () => {
+it('keeps work that follows the reply, even if the instances did the same at their start', () => {
   expect(keysOfCall({ 'job:1': [30], 'job:2': [31], cache: [1, 2, 32], mail: [70] })).toEqual([
     'job:1',
     'job:2',

@@ -1,8 +1,6 @@
 /**
- * Separates the requests that a call causes from background traffic. A call is one request of the
- * test to the user's service; the requests here are the queries and commands that the service then
- * sends to its servers. Background traffic is what an idle instance sends too, such as polls and
- * heartbeats. It is learnt once from the first call, and filtered out of later ones.
+ * Separates the queries that a call causes from background traffic. The background is learnt once
+ * from the first call, and filtered out of later ones.
  */
 
 import type { CallProfile } from '../model/data.ts';
@@ -14,10 +12,8 @@ import { plainName } from './queries/sql-names.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
- * What identifies background traffic:
- * - `background`: the signatures of its requests. A signature has the use, server, command and
- *   outcome of a request, such as `read redis-1 GET: empty`.
- * - `idleKeys`: the patterns of their keys (key families), such as `worker:*:alive`.
+ * The signatures of the background queries, and the patterns of their keys, such as
+ * `worker:*:alive`.
  */
 export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 
@@ -25,9 +21,9 @@ export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 type CallTimes = Readonly<Record<'from' | 'returnedAt' | 'settledAt', Nanos>>;
 
 /**
- * Learns the background traffic from the requests around the first call. A kind of request counts
- * as background if it comes more than once after the call's reply, and also comes at a time when
- * the call cannot have caused it.
+ * Learns the background traffic from the queries around the first call. A kind of query counts as
+ * background if it comes more than once after the call's reply, and also comes at a time when the
+ * call cannot have caused it.
  */
 export const backgroundOf = (
   requests: readonly Exchange[],
@@ -50,8 +46,8 @@ export const backgroundOf = (
 };
 
 /**
- * The background without the requests that a call is known to send too. A job that awards points
- * may use the same INSERT as a call that spends them, and the call's write must not be dropped.
+ * The background without the queries that a call is known to send too. A job that awards points may
+ * use the same INSERT as a call that spends them, and the call's write must not be dropped.
  */
 export const backgroundBeside = ({
   background,
@@ -67,22 +63,20 @@ export const backgroundBeside = ({
   };
 };
 
-/**
- * Whether the request is one that idle instances send in vain, and has found something this time.
- */
+/** Whether the query is one that idle instances send in vain, and has found something this time. */
 export const isPollWithWork = (request: Exchange, { background }: Background): boolean =>
   hasSucceeded(request) && background.includes(signatureOf(request).replace(/done$/, 'empty'));
 
 /**
- * Removes the background traffic, and the commits of transactions that had no other requests. A
- * poll that has found something is kept, because its reply gives it another signature.
+ * Removes the background traffic, and the commits of transactions that had no other queries. A poll
+ * that has found something is kept, because its reply gives it another signature.
  */
 export const withoutBackground = (
   requests: readonly Exchange[],
   { background, idleKeys = [] }: Background = { background: [] },
 ): Exchange[] => {
   const connectionsWithWork = new Set<number>();
-  // A signature ends with the outcome, and a background request may still lack its reply.
+  // A signature ends with the outcome, and a background query may still lack its reply.
   const idleSignatures = new Set(
     background.flatMap((signature) => [signature, signature.replace(/\w+$/, 'pending')]),
   );
@@ -93,7 +87,7 @@ export const withoutBackground = (
     }
     // Bytes that the proxy cannot parse all look alike, so they are always kept.
     const isParsed = request.topic !== 'burst';
-    // A request without a key has the empty key family.
+    // A query without a key has the empty key family.
     const isBackground =
       isParsed &&
       idleSignatures.has(signatureOf(request)) &&

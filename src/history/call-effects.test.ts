@@ -34,7 +34,7 @@ it('sees that a query touches the tables of its joins', () => {
   expect(names.filter((name) => touches(join, name))).toEqual(['carts', 'coupons']);
 });
 
-it('dates a request by its reply, if it has one', () => {
+it('dates a query by its reply, if it has one', () => {
   const requests = recorded(sql('UPDATE stock'), sql('UPDATE stock', { reply: null }));
   expect(requests.map((request) => doneAt(request) > request.at)).toEqual([true, false]);
 });

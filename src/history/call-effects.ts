@@ -1,11 +1,7 @@
 /**
- * Works out what the recorded queries and commands of a service did to its data: which tables they
- * touched, which of them wrote, and when a write became visible to others. The tests of the data
- * use this to choose where to hold a call back, and to explain a failure.
- *
- * An `Exchange` is a recorded request with its reply, and `line` numbers the requests in the order
- * in which they were sent. For example, in BEGIN, UPDATE stock, COMMIT the UPDATE is a write to
- * `stock`, and it takes effect with the COMMIT.
+ * Works out what the recorded queries of a service did to its data: which tables they touched,
+ * which of them wrote, and when a write became visible to others. For example, in BEGIN, UPDATE
+ * stock, COMMIT the UPDATE is a write to `stock`, and it takes effect with the COMMIT.
  */
 
 import { coversKey } from '../model/data-names.ts';
@@ -15,19 +11,19 @@ import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-requests.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
- * When a request had certainly been carried out. A held or blocked request is carried out long
- * after it was sent.
+ * When a query had certainly been carried out. A held or blocked query is carried out long after it
+ * was sent.
  */
 export const doneAt = ({ at, reply }: Exchange): Nanos => reply?.at ?? at;
 
 /**
- * The key, table or function that the request is mainly about. For a write, that is the one it
+ * The key, table or function that the query is mainly about. For a write, that is the one it
  * changes. The work address counts as one table.
  */
 export const targetOf = ({ node, traits, keys }: Exchange): string | undefined =>
   node === WORK_NODE ? WORK_NODE : (keys?.[0] ?? traits.target);
 
-/** Whether the request names this key or table anywhere, also in a join or a subquery. */
+/** Whether the query names this key or table anywhere, also in a join or a subquery. */
 export const touches = (request: Exchange, name: string | undefined): boolean => {
   const { reads = [], writes = [] } = request.traits;
   return (
@@ -50,19 +46,19 @@ export const isNamedIn = (texts: readonly string[], write: Exchange): boolean =>
     });
 };
 
-/** A write, or a request that may be one, such as a script or bytes that the proxy cannot read. */
+/** A write, or a query that may be one, such as a script or bytes that the proxy cannot read. */
 export const mayWrite = (request: Exchange): boolean =>
   ['write', 'unknown'].includes(useOf(request)) || request.traits.hasUnknownEffects === true;
 
 /**
- * The commit of the transaction that this request was part of. Undefined if the request was outside
- * a transaction, if that was rolled back, or if `requests` lacks its commit.
+ * The commit of the transaction that this query was part of. Undefined if the query was outside a
+ * transaction, if that was rolled back, or if `queries` lacks its commit.
  */
 export const commitAfter = (
   request: Exchange,
   requests: readonly Exchange[],
 ): Exchange | undefined => {
-  // The reply to a write says whether it waits for a commit. That to a function does not.
+  // The reply to a write says whether it waits for a commit. The reply to a function does not.
   const mayBeInTransaction =
     request.reply?.deferred || !hasSucceeded(request) || request.traits.hasUnknownEffects;
   if (!mayBeInTransaction) return undefined;
@@ -75,26 +71,23 @@ export const commitAfter = (
   );
 };
 
-/**
- * The request with which a write becomes visible to others: its commit, or else the write itself.
- */
+/** The query with which a write becomes visible to others: its commit, or else the write itself. */
 export const effectOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
   commitAfter(write, requests) ?? write;
 
 /**
- * The queries of its transaction. For a query outside any, these are its neighbours up to the next
- * transaction.
+ * The queries of this query's transaction. For a query outside any, these are its neighbours up to
+ * the next transaction.
  */
 export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Exchange[] =>
   sent.filter(
     ({ connection, segment }) => connection === query.connection && segment === query.segment,
   );
 
-/** The requests of one call that take or release a lock. */
 export const lockRequestsIn = (requests: readonly Exchange[]): Exchange[] =>
   locksIn(requests).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));
 
-/** Whether an earlier one of these requests has read the table or key that this one writes. */
+/** Whether an earlier one of these queries has read the table or key that this one writes. */
 export const followsRead = (write: Exchange, requests: readonly Exchange[]): boolean =>
   requests.some(
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
@@ -119,9 +112,9 @@ export const writesCache = (write: Exchange, requests: readonly Exchange[]): boo
     : fillsCache(write, requests);
 
 /**
- * The requests of one call that may have changed data for good. That leaves out locks, writes that
+ * The queries of one call that may have changed data for good. That leaves out locks, writes that
  * failed, and transactions that did not commit.
- * @param unanswered a request whose reply the test has dropped after the server had carried it out
+ * @param unanswered a query whose reply the test has dropped after the server had carried it out
  */
 export const lastingWrites = (requests: readonly Exchange[], unanswered?: Exchange): Exchange[] => {
   const lockRequests = lockRequestsIn(requests);

@@ -1,11 +1,4 @@
-/**
- * Interprets the SQL queries and Redis commands that the user's service sends while it handles one
- * call from the test: which of them do work, and which locks they hold. The tests of the user's
- * data need this to compare two calls, and to choose where to inject a fault.
- *
- * An `Exchange` is a recorded request with its reply. Its `shape` is its text without the values,
- * such as `SET NX` or `UPDATE stock 3f2a1b`.
- */
+/** Interprets the queries of one call: which of them do work, and which locks they hold. */
 
 import { namesKey } from '../model/conversation.ts';
 import type { QueryUse } from '../model/query-traits.ts';
@@ -20,8 +13,8 @@ export const useOf = ({ node, topic, traits, isEffect }: Exchange): QueryUse => 
 };
 
 /**
- * Whether the request may have read or changed data. One that Redis has answered with NOSCRIPT has
- * done neither: the client must send it again with the script.
+ * Whether the query may have read or changed data. A query that Redis has answered with NOSCRIPT
+ * has done neither: the client must send it again with the script.
  */
 export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) &&
@@ -31,11 +24,10 @@ export const isSqlWork = ({ traits }: Exchange): boolean => traits.reads !== und
 
 export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
 
-/** Whether it is a Redis command that removes its keys. */
 export const deletesKeys = ({ traits }: Exchange): boolean =>
   ['DEL', 'UNLINK'].includes(traits.verb);
 
-/** A `refused` reply is empty or zero, by which a conditional request says that it did nothing. */
+/** A `refused` reply is empty or zero, by which a conditional query says that it did nothing. */
 export const hasSucceeded = ({ reply }: Exchange): boolean =>
   reply !== undefined && !reply.error && !reply.refused;
 
@@ -46,7 +38,7 @@ const outcomeOf = ({ reply }: Exchange): string => {
 };
 
 /**
- * A text that is equal for requests that do the same thing with the same outcome. It has the use,
+ * A text that is equal for queries that do the same thing with the same outcome. It has the use,
  * the server, the shape and the outcome: `write data UPDATE stock 3f2a1b: done`.
  */
 export const signatureOf = (exchange: Exchange): string =>
@@ -62,8 +54,8 @@ export const missingFrom = (
 
 /**
  * Whether a call with these `signatures` has done the same work as a reference call. Only writes
- * and commits must match, since a cache may save a read. An `unknown` request counts as a write. If
- * the reference has no writes, all of its requests must match.
+ * and commits must match, since a cache may save a read. An `unknown` query counts as a write. If
+ * the reference has no writes, all of its queries must match.
  */
 export const doesWorkOf = (
   reference: readonly string[],
@@ -74,7 +66,6 @@ export const doesWorkOf = (
   return missingFrom(signatures, hasWrites ? writes : reference).length === 0;
 };
 
-/** A lock that one call has taken. */
 export interface CallLock {
   readonly acquire: Exchange;
   /** Absent if the lock ends with its transaction. */
@@ -84,7 +75,7 @@ export interface CallLock {
   readonly lease: Millis | undefined;
 }
 
-/** The lock that this request takes, as a list of one. Empty if the request takes none. */
+/** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { traits, changes, node, keys } = acquire;
   const lock = hasSucceeded(acquire) ? traits.takesLock : undefined;
@@ -92,8 +83,7 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
     const release = lock === 'session' ? later.find((one) => one.traits.releasesLock) : undefined;
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
-  // In Redis, a lock is a key that SET NX or a script has created. `changes` are the request's
-  // observed effects on keys.
+  // In Redis, a lock is a key that SET NX or a script has created.
   const createdByScript =
     useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
   const key = lock === 'key' ? keys?.[0] : createdByScript?.key;
@@ -116,6 +106,6 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
 };
 
-/** The locks that were taken in `requests`, which are those of one instance, in order. */
+/** @param queries the queries of one instance, in order */
 export const locksIn = (requests: readonly Exchange[]): CallLock[] =>
   requests.flatMap((request, index) => lockAt(request, requests.slice(index + 1)));

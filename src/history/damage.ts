@@ -1,7 +1,6 @@
 /**
- * Collects what is wrong with a history file (the JSON Lines record of a run), such as a missing or
- * unreadable line. The reader fills the log, and the judge reports it. A run with a damaged history
- * never passes.
+ * Collects what is wrong with a history file, such as a missing or unreadable line. A run with a
+ * damaged history never passes.
  */
 
 /**

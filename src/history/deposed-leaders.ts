@@ -1,7 +1,6 @@
 /**
  * Finds the leaders from which a fault has taken the lead, and says by when they must have stepped
- * down. A run uses this to know how long to keep watching (run/conductor/leader-watch.ts), and the
- * judge uses it to tell a limit of elections from a bug (judge/duties/step-down.ts).
+ * down. That deadline separates a limit of elections from a bug.
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';

@@ -7,10 +7,7 @@ import { isUtf8 } from 'node:buffer';
 import { TextDecoder } from 'node:util';
 import { encodingOf } from '../model/text-encoding.ts';
 
-/**
- * Chunks of a file, in UTF-8 and without a byte-order mark. Bytes in an unknown encoding pass
- * unchanged.
- */
+/** Bytes in an unknown encoding pass unchanged. */
 export async function* asUtf8(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   let decoder: TextDecoder | undefined;
   let head = Buffer.alloc(0);

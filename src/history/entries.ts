@@ -2,13 +2,10 @@
  * Reconstructs what the lock had stored on each server over time, so that the judge can ask who
  * owned a key at any moment.
  *
- * An entry is one stored item of the lock: a key, a hash field, a set member or a place in a queue.
- * It ends when it is removed, gets another owner, or is marked as free.
+ * An entry ends when it is removed, gets another owner, or is marked as free.
  *
- * The input is the `change` lines that the test's proxy (the proxy) writes. Each says `what` happened
- * to an entry, and `by` which contender (a process that competes for the lock), if any. The lines
- * are complete only during a watch, which is a time in which the proxy follows all changes on a
- * server. Where there is no watch, snapshots.ts is the fallback.
+ * The input is the proxy's `change` lines, which are complete only during a watch. Where there is
+ * no watch, key-readings.ts is the fallback.
  */
 
 import { PROXY } from '../model/conversation.ts';
@@ -54,7 +51,7 @@ export interface Entry {
    */
   stored?: StoredLock & { readonly at: Nanos };
   readonly from: Nanos;
-  /** When it or its watch ended. `NEVER` (infinity) while it exists. */
+  /** When it or its watch ended. `NEVER` while it exists. */
   to: Nanos;
 }
 
@@ -66,7 +63,6 @@ const PLAIN_WRITES = ['SET', 'SETEX', 'PSETEX'];
 
 const latestChangeOf = ({ created, updates }: Entry): Change => updates.at(-1) ?? created;
 
-/** The updates that the entry's owner made itself. */
 export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
   updates.filter(({ by }) => by === owner);
 
@@ -77,7 +73,7 @@ export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
 export const releaseOf = ({ ended, owner }: Entry): Change | undefined =>
   ended?.what === 'deleted' && ended.by === owner ? ended : undefined;
 
-/** Whether another contender's request has replaced or removed the entry. */
+/** Whether another contender's query has replaced or removed the entry. */
 export const wasTakenOver = ({ ended, owner }: Entry): boolean =>
   ended?.by !== undefined && ended.by !== owner;
 
@@ -86,13 +82,12 @@ export const lastWrite = (entry: Entry, before: Nanos): Change =>
   entry.updates.findLast(({ by, at }) => by === entry.owner && at <= before) ?? entry.created;
 
 /**
- * Whether the entry ended without any contender's request: its lease or its session ran out, or its
+ * Whether the entry ended without any contender's query: its lease or its session ran out, or its
  * server lost it.
  */
 export const endedWithoutRequest = ({ ended }: Entry): boolean =>
   ended !== undefined && ended.by === undefined;
 
-/** The names of the servers that have these entries. */
 export const storesOf = (entries: readonly Entry[]): Set<string> =>
   new Set(entries.map(({ node }) => node));
 
@@ -152,7 +147,6 @@ const fieldsIn = ({ entry, value, score }: Change): StoredFields => {
 /** The open entries of one key on one server, by their names. */
 type OpenEntries = Map<string | undefined, Entry>;
 
-/** All entries of a run. Feed it each line of the history through `see`. */
 export class Entries {
   /** In the order of their creation, and without the copies that replicas keep. */
   readonly all: Entry[] = [];
@@ -182,7 +176,7 @@ export class Entries {
     traffic: Traffic,
     pauses: Pauses,
   ) {
-    // If the lock is one field of a hash, only the kinds of request that were seen to acquire it
+    // If the lock is one field of a hash, only the kinds of query that were seen to acquire it
     // create entries of the lock.
     this.#isData = ({ exchange }) =>
       foundLock?.isField === true &&
@@ -224,10 +218,6 @@ export class Entries {
     return this.#byOwner.touching(process, from, to);
   }
 
-  /**
-   * The entries that the turn's process had for the turn's key. A turn is one attempt to take the
-   * lock, with its hold and release.
-   */
   ofTurn(turn: Turn, from: Nanos, to: Nanos = from): Entry[] {
     return this.ofProcess(turn.process, from, to).filter(({ key }) => isKeyOf(turn, key));
   }
@@ -265,7 +255,6 @@ export class Entries {
     this.#endWatches(this.end);
   }
 
-  /** Applies a `watch` line, which turns the watch of a server on or off. */
   #watched({ node = STORE, state, at }: EventOf<'watch'>): void {
     this.#endWatches(at, [node]);
     if (state === 'off') return;
@@ -292,8 +281,8 @@ export class Entries {
     // Without a watch, a removal may be missing.
     if (!keys) return;
     const exchange = this.#traffic.exchange(event.request);
-    // A change cannot precede its request. Without a known request, allow for the usual delay of
-    // the recording, and for a recent pause of the proxy itself.
+    // A change cannot precede its query. Without a known query, allow for the usual delay of the
+    // recording, and for a recent pause of the proxy itself.
     const earliestAt =
       exchange?.at ?? at - RECORDING_LAG - this.#pauses.longest(PROXY, at - 2 * RECORDING_LAG, at);
     const open: OpenEntries = keys.get(key) ?? new Map();

@@ -1,13 +1,13 @@
 /**
- * Builds recorded requests with their replies (`Exchange`) for unit tests. For example,
- * `recorded(inTransaction('UPDATE stock'), commit())` is a transaction of c1 on its connection 1.
+ * Builds exchanges for unit tests. For example, `recorded(inTransaction('UPDATE stock'), commit())`
+ * is a transaction of c1 on its connection 1.
  */
 
 import type { ReplyLine } from '../model/conversation.ts';
 import type { Millis } from '../model/time.ts';
 import { type Exchange, Traffic } from './traffic.ts';
 
-/** A request that has no position in a history yet. */
+/** A query that has no position in a history yet. */
 export type Sent = Partial<Omit<Exchange, 'reply'>> & {
   readonly shape: string;
   /** Default: a success. `null` means that no reply has come. */
@@ -49,7 +49,7 @@ export const expiring = (command: string, key: string, ttl: Millis): Sent =>
 
 export const EMPTY = { reply: { refused: true, text: '0' } } as const;
 
-/** The requests in this order. Each is answered before the next is sent. */
+/** The queries in this order. Each is answered before the next is sent. */
 export const recorded = (...requests: readonly Sent[]): Exchange[] => {
   const traffic = new Traffic();
   return requests.map(({ reply = {}, ...request }, index) => {

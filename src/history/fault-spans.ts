@@ -1,11 +1,10 @@
 /**
- * Tracks the faults of a run, so that the judge can ask what may have disturbed a contender (a
- * process that competes for the lock) at some time.
+ * Tracks the faults of a run, so that the judge can ask what may have disturbed a contender at some
+ * time.
  *
  * The history has a line for each phase of a fault: `inject` before it acts, `proved` once a check
  * has shown its effect, `heal` before it is undone, and `healed` afterwards. These lines are joined
- * into one span. The fault may act from `inject` to `healed`, and certainly acts from `proved` to
- * `heal`.
+ * into one span.
  */
 
 import type { EventOf } from '../model/event.ts';
@@ -15,7 +14,7 @@ import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import { longestWithin, NEVER } from './time-span.ts';
 
-/** One fault. A phase that has not happened has the time `NEVER` (infinity). */
+/** A phase that has not happened has the time `NEVER`. */
 export interface FaultSpan {
   /** The name of the scenario's step that injected it. */
   readonly step: string;
@@ -25,10 +24,7 @@ export interface FaultSpan {
   readonly words: string;
   /** Nodes whose keys it can affect; none for a fault of a contender. */
   readonly nodes: readonly string[];
-  /**
-   * The servers, contenders or links that it acts on. A link is the proxy between a client and a
-   * server, and is named like `c1>redis-2`.
-   */
+  /** The servers, contenders or links that it acts on. A link is named like `c1>redis-2`. */
   readonly targets: readonly string[];
   /** How long it was planned to last, if the scenario says so. */
   readonly meantFor: Millis | undefined;
@@ -112,8 +108,8 @@ export class FaultSpans {
   }
 
   /**
-   * The faults that may have disturbed this contender between `from` and `to`. Those that hinder
-   * none of a holder's requests (`sparesLock`), such as failed work, never count.
+   * The faults that may have disturbed this contender between `from` and `to`. Faults that hinder
+   * none of a holder's queries (`sparesLock`), such as failed work, never count.
    */
   disturbing(
     contender: string,
@@ -121,7 +117,6 @@ export class FaultSpans {
     from: Nanos = -NEVER,
     to: Nanos = NEVER,
   ): readonly FaultSpan[] {
-    // For a thread such as `c1/2`, this is `c1`.
     const process = processOf(contender);
     const isWithinReach = (target: string): boolean => {
       if (reach === 'servers') {
@@ -158,10 +153,7 @@ export class FaultSpans {
     );
   }
 
-  /**
-   * Applies a `fault` line.
-   * @returns the fault that the line is about; undefined if its `inject` line is unknown
-   */
+  /** @returns the fault that the line is about; undefined if its `inject` line is unknown */
   see(event: EventOf<'fault'>, line: number): FaultSpan | undefined {
     const { step, phase, at } = event;
     if (phase === 'inject') this.#inject(event, line);

@@ -1,12 +1,6 @@
 /**
- * The types for a grant (a successful acquire) and for the hold that follows it (the holder's time
- * in the critical section), with functions that compute when the lease ends. holds.ts fills them in
- * while it reads a history, and the judge uses them to decide whether two holders had the lock at
- * once.
- *
- * A contender (a process that competes for the lock) records an acquire as an `invoke` line and an
- * `ok` line, and a hold as an `enter` line and an `exit` line. Fields that end in `Line` are line
- * numbers in the history.
+ * The types of a grant and of the hold that follows it, with functions that compute when the lease
+ * ends.
  */
 
 import type { Claim } from '../model/contract.ts';
@@ -21,7 +15,7 @@ export interface Theft {
   readonly owner: Grant;
   readonly node: string;
   readonly thief: string;
-  /** The request was an extension, and no release. */
+  /** The thief extended the key, and did not remove it. */
   readonly extended: boolean;
   readonly at: Nanos;
   readonly line: number;
@@ -74,8 +68,8 @@ export interface Grant {
    */
   start: Nanos;
   /**
-   * Whether the lock reported `start`. If it did not, a pause between `invoke` and the first
-   * request counts as part of the attempt.
+   * Whether the lock reported `start`. If it did not, a pause between `invoke` and the first query
+   * counts as part of the attempt.
    */
   readonly startReported: boolean;
   /** Lease end at the `ok`: start + ttl, or `until` if that is earlier. `Infinity`: no ttl. */
@@ -105,10 +99,7 @@ export interface Grant {
   releasedAt: Nanos | undefined;
 }
 
-/**
- * The time a contender spends in the critical section. `Claim` adds what decides whether two holds
- * may coexist, such as being a reader.
- */
+/** `Claim` adds what decides whether two holds may coexist, such as being a reader. */
 export interface Hold extends Claim {
   readonly contender: string;
   readonly incarnation: number;
@@ -146,7 +137,7 @@ export interface Hold extends Claim {
    * was killing the program, and its connection closed first.
    */
   readonly abandoned: 'left' | 'killed' | undefined;
-  /** The snapshots that may show its key. For a hold with a grant, those of the grant. */
+  /** The readings that may show its key. For a hold with a grant, those of the grant. */
   readonly snapshots: readonly Snapshot[];
   readonly endAt: Nanos;
   readonly endLine: number;
@@ -244,6 +235,5 @@ export const decisionOf = (grant: Grant, when: 'earliest' | 'latest'): GrantDeci
   };
 };
 
-/** The nodes that granted the lock. */
 export const grantingNodes = ({ answers }: Pick<Grant, 'answers'>): string[] =>
   answers.flatMap(({ node, said }) => (said === 'granted' ? [node] : []));

@@ -1,5 +1,5 @@
 /**
- * Reads from the recorded requests which keys an acquire has set. A program's own grant is less
+ * Reads from the recorded queries which keys an acquire has set. A program's own grant is less
  * exact, since it is read from the servers when the program enters. By then its keys may have
  * expired, and the keys of a rival that has yet to enter may be taken for its own.
  */
@@ -11,7 +11,7 @@ import type { Grant, Hold } from './holds.ts';
 import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
 
-/** The keys that the last request of the acquire to each server has set. */
+/** The keys that the last query of the acquire to each server has set. */
 export const grantedEntriesOf = ({ contender, key, okAt }: Grant, run: RunState): Entry[] => {
   const process = processOf(contender);
   const from =

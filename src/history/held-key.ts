@@ -1,10 +1,7 @@
 /**
- * Connects a hold (a holder's time in the critical section) with the key that the holder had on the
- * servers, so that the judge can tell when its lease began, was renewed and ended.
- *
- * There are two sources. Where a watch records every change on a server, the key is a list of
- * entries (stored items with an owner and a lifetime, see entries.ts). Elsewhere there are only
- * snapshots, which are occasional readings of the key.
+ * Connects a hold with the key that the holder had on the servers, so that the judge can tell when
+ * its lease began, was renewed and ended. During a watch the source is the entries. Elsewhere there
+ * are only occasional readings of the key.
  */
 
 import type { Begin } from '../model/event.ts';
@@ -30,11 +27,10 @@ interface KeyRecord {
  * Empty if the servers were not watched.
  */
 export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
-  // The turn is the whole attempt around the hold: asking for the lock, holding and releasing it.
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
-  // A change may be recorded late, but the request behind it never is. So an entry belongs to the
-  // grant if its request was sent (`earliestAt`) before the holder entered.
+  // A change may be recorded late, but the query behind it never is. So an entry belongs to the
+  // grant if its query was sent (`earliestAt`) before the holder entered.
   const requestedBy = (moment: Nanos): Entry[] => {
     const until = Math.max(moment, turn.to);
     const ofKey = entries.ofKey(key, earliestGrant, until).filter(({ owner }) => owner === process);
@@ -80,12 +76,12 @@ const endOfLease = (entry: Entry): Nanos =>
     ? Math.min(entry.to, expiryOf(entry))
     : expiryOf(entry);
 
-/** The lease of a hold. Undefined if no watch saw the grant. */
+/** Undefined if no watch saw the grant. */
 export const leaseOf = (hold: Hold, run: KeyRecord): WatchedLease | undefined => {
   const granted = grantedEntriesOf(hold, run);
   if (granted.length === 0) return undefined;
   const renewals = granted.flatMap((entry) => {
-    // A lock may set the expiry in a second request, as in SETNX and EXPIRE. That is not a renewal.
+    // A lock may set the expiry in a second query, as in SETNX and EXPIRE. That is not a renewal.
     const firstExpiry = [entry.created, ...entry.updates].find(({ ttl }) => ttl !== undefined);
     return renewalsOf(entry).flatMap((change) =>
       change !== firstExpiry && change.earliestAt > hold.enterAt ? change.at : [],
@@ -121,7 +117,7 @@ export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos 
 
 /**
  * The value of the holder's key. A program that takes its locks by itself has no recorded grant, so
- * the first value that a snapshot shows is assumed to be its own.
+ * the first value that a reading shows is assumed to be its own.
  */
 export const tokenOf = ({ grant, snapshots }: Hold): string | undefined =>
   grant
@@ -137,7 +133,7 @@ export interface KeySighting {
   readonly expiry: Nanos | undefined;
 }
 
-/** The last snapshot that showed the holder's key. */
+/** The last reading that showed the holder's key. */
 export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const token = tokenOf(hold);
   const snapshot = hold.snapshots.findLast((candidate) => keysWith(candidate, token).length > 0);

@@ -1,6 +1,6 @@
 /**
- * Builds a history (the event log of a run) for a unit test, line by line in file order. It fills
- * in sequence numbers, times and the `end` line. For example, two holders at once are `new
+ * Builds a history for a unit test, line by line in file order. It fills in sequence numbers, times
+ * and the `end` line. For example, two holders at once are `new
  * HistoryBuilder().acquireAndEnter('c1').acquireAndEnter('c2').exit('c1').finish()`.
  */
 
@@ -199,19 +199,16 @@ export class HistoryBuilder {
     return this.line(writer, { type: 'exit', op: this.#acquireOf(writer), key });
   }
 
-  /** `acquire`, then `enter`. */
   acquireAndEnter(writer: string, more: Parameters<HistoryBuilder['acquire']>[1] = {}): this {
     return this.acquire(writer, more).enter(writer, more.key);
   }
 
-  /** `exit`, then `release`. */
   exitAndRelease(writer: string, key = KEY): this {
     this.exit(writer, key);
     const op = this.invoke(writer, 'release', { token: writer, key });
     return this.line(writer, { type: 'ok', op, f: 'release', key });
   }
 
-  /** An extension with this outcome. */
   extend(
     writer: string,
     outcome: 'ok' | 'fail' | 'info' = 'ok',
@@ -309,10 +306,6 @@ export class HistoryBuilder {
     });
   }
 
-  /**
-   * Appends `end`.
-   * @returns all lines
-   */
   finish(): HistoryEvent[] {
     const counts = {
       ...Object.fromEntries(this.#seqs),

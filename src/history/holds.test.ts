@@ -96,7 +96,7 @@ describe('a lease', () => {
   const granted = (story: HistoryBuilder) =>
     changes(story, 1_000).flatMap((change) => change.granted ?? []);
 
-  it('runs from the request, even if its answer came after a timeout', () => {
+  it('runs from the query, even if its answer came after a timeout', () => {
     const story = new HistoryBuilder();
     const op = story.invoke('c1', 'acquire');
     const { now } = story;

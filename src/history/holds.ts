@@ -3,10 +3,6 @@
  * and how long each holder was certainly in the critical section. The checks for mutual exclusion
  * are built on this.
  *
- * A grant is a successful acquire, a hold is the time in the critical section, and a contender is a
- * process that competes for the lock. A self-driven program takes its locks by itself and reports
- * only `enter` and `exit`, so its holds have no grants.
- *
  * An `enter` opens a hold. It is closed in one of five ways:
  * - `#exit`: its contender writes `exit`. This is the only regular end.
  * - `#death`: the test records the death of its contender.
@@ -64,7 +60,6 @@ export interface HoldChange {
 /** What is known about one process of a contender. A restart begins a new state. */
 interface ContenderState {
   readonly pending: PendingOperations;
-  /** The times in which the process did not run. */
   readonly gaps: EventOf<'gap'>[];
   /** Its grants, the latest last. */
   readonly grants: Grant[];
@@ -116,28 +111,24 @@ export class Holds {
   readonly #ttl: Millis | undefined;
   readonly #contenders = new Map<string, ContenderState>();
   readonly #keys = new Map<string, KeyState>();
-  /** Whether the lines have sequence numbers. Those of other tools have none. */
+  /** Whether the lines have sequence numbers. The logs of other tools have none. */
   #hasSequenceNumbers = false;
   #now: Nanos = 0;
 
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
 
-  /** The line of the first snapshot that showed the token of a grant as the value of its key. */
+  /** The line of the first reading that showed the token of a grant as the value of its key. */
   storesTokensSince = NEVER;
 
   /** Undefined unless the work is due once in each period. */
   readonly periods: RunPeriods | undefined;
 
-  /** What the lock promises: one holder, readers and a writer, or a number of permits. */
   readonly #contract: Contract;
   readonly #selfDriven: boolean;
   readonly #faults: FaultSpans;
   readonly #servers: ServerState;
-  /**
-   * Each hold is a call to the work address (the test's HTTP endpoint that stands for the protected
-   * work), and the lock may end with its connection.
-   */
+  /** Each hold is a call to the work address, and the lock may end with its connection. */
   readonly #isCallUnderConnectionLock: boolean;
 
   constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
@@ -151,7 +142,6 @@ export class Holds {
     this.#servers = servers;
   }
 
-  /** The open holds of a key. */
   open(key: string): readonly Hold[] {
     return this.#keys.get(key)?.open ?? NONE;
   }
@@ -210,10 +200,7 @@ export class Holds {
     };
   }
 
-  /**
-   * Applies the next line of the history.
-   * @returns what the line changed, if anything
-   */
+  /** @returns what the line changed, if anything */
   observe(event: HistoryEvent, line: number): HoldChange | undefined {
     const { type, writer, incarnation, seq, at } = event;
     this.endedOperation = undefined;
@@ -256,7 +243,6 @@ export class Holds {
     return holds;
   }
 
-  /** Passes the line to the handler for its type. */
   #change(state: ContenderState, event: HistoryEvent, line: number): HoldChange | undefined {
     switch (event.type) {
       case 'invoke':
@@ -326,7 +312,6 @@ export class Holds {
     return state;
   }
 
-  /** An operation begins. `event.f` says which: acquire, extend or release. */
   #invoke(state: ContenderState, event: EventOf<'invoke'>, line: number): void {
     state.pending.begin({ event, line });
     if (event.f === 'acquire') state.acquiringSince ??= event.at;
@@ -347,7 +332,6 @@ export class Holds {
     }
   }
 
-  /** An operation ends: with success (`ok`), without effect (`fail`), or nobody knows (`info`). */
   #outcome(state: ContenderState, event: Outcome, line: number): HoldChange | undefined {
     const invoked = state.pending.end(event);
     this.endedOperation = invoked;
@@ -499,8 +483,8 @@ export class Holds {
       selfReported: this.#isSelfReported,
       period: this.periods?.numberOf(event),
     };
-    // A self-reporting program may fail unnoticed in the middle of its work, so only its `exit`
-    // proves that it was inside until then.
+    // A self-driven program may fail unnoticed in the middle of its work, so only its `exit` proves
+    // that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);
@@ -606,8 +590,8 @@ export class Holds {
   }
 
   /**
-   * Adds a snapshot (a reading of the key from all servers) to the holds that it may show. The last
-   * grant is included, since its holder may have left before the snapshot was written.
+   * Adds a reading of the key to the holds that it may show. The last grant is included, since its
+   * holder may have left before the reading was written.
    */
   attach(snapshot: Snapshot): void {
     const { open = [], lastGrant } = this.#keys.get(snapshot.key) ?? {};

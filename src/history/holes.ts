@@ -1,7 +1,6 @@
 /**
- * Remembers the holes in a history: the places where lines are missing or damaged. The judge does
- * not count a finding that such a line could refute. For example, two holds only seem to overlap if
- * the `exit` of the first one is missing.
+ * Remembers the holes in a history. The judge does not count a finding that a missing line could
+ * refute. For example, two holds only seem to overlap if the `exit` of the first one is missing.
  */
 
 /**
@@ -24,9 +23,8 @@ interface Basis {
 const MAX_HOLES = 100;
 
 /**
- * The test's own writers: `conductor` sets up and ends the run, and `nemesis` injects faults. Their
- * lines, such as a moved clock or a healed fault, affect every later line, so their holes never
- * end.
+ * The lines of these writers, such as a moved clock or a healed fault, affect every later line. So
+ * their holes never end.
  */
 const GLOBAL_WRITERS = ['conductor', 'nemesis'];
 
@@ -38,7 +36,6 @@ export class Holes {
     const holes = this.#byWriter.get(writer) ?? [];
     this.#byWriter.set(writer, holes);
     const last = holes.at(-1);
-    // A hole that overlaps the writer's last one is merged with it.
     if (last && (holes.length >= MAX_HOLES || from < last.to)) {
       last.to = Math.max(last.to, to);
       return last;
@@ -52,7 +49,6 @@ export class Holes {
     return hole;
   }
 
-  /** Whether a missing line may refute the finding. */
   mayRefute({ writers, lines }: Basis): boolean {
     const first = Math.min(...lines);
     const last = Math.max(...lines);

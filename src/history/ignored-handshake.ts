@@ -23,8 +23,6 @@ export const awaitsHandshake = (
   // The end of a run closes every connection, so the last moments (1.5 s) are left out.
   const end = to - BUSY_DELAY;
   const lastRequest = traffic.sentBy(process, START_OF_RUN, end).at(-1);
-  // The process's last request must be the handshake (`connect`), sent before `from` and
-  // unanswered.
   if (lastRequest?.shape !== 'connect' || lastRequest.reply || lastRequest.at > from) return false;
   const wasCut = faults.all.some(
     ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= lastRequest.at,

@@ -1,7 +1,5 @@
 /**
  * Lists the jobs of an application that works off a queue, and computes how long each had to wait.
- * A run uses this to know when to stop waiting for jobs, and the judge uses it to find overdue
- * ones. A try is one attempt of an instance to do a job.
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -16,7 +14,7 @@ import { type JobAttempt, withEffect } from './work-record.ts';
 
 export interface QueuedJob {
   readonly key: string;
-  /** The attempts to do the job. Empty if it never began. */
+  /** Empty if the job never began. */
   readonly tries: readonly JobAttempt[];
   /** When the test submitted it, or else when it first began. */
   readonly known: Moment;
@@ -69,8 +67,7 @@ export const waitOf = (
   { work, faults }: RunState,
 ): TimeSpan | undefined => {
   const { tries, known } = job;
-  // A try is `interrupted` if its instance died or hung up, and `fenced` if its fencing token was
-  // too old. Either way the job must be tried again.
+  // A try that was interrupted or fenced must be repeated.
   const lastInterrupted = tries.findLast(
     ({ outcome, ended }) =>
       (outcome === 'interrupted' || outcome === 'fenced') && (ended?.at ?? NEVER) < now,
@@ -90,7 +87,7 @@ export const waitOf = (
     lastInterrupted?.ended?.at ??
     Math.max(known.at, withEffect(work.attempts).findLast(isSubmitted)?.began.at ?? 0);
   // A fault that hinders the queue restarts the wait: at its healing, or at its injection if it
-  // still lasts. Faults with `sparesLock`, such as failed work, hinder no requests.
+  // still lasts. Faults with `sparesLock`, such as failed work, hinder no queries.
   const faultTimes = faults.all.flatMap(({ kind, injectAt, healAt }) => {
     if (effectsOf(kind).sparesLock || injectAt > to) return [];
     return healAt < to ? healAt : injectAt;

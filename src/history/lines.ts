@@ -22,7 +22,6 @@ const NEWLINE = 0x0a;
  */
 const LONGEST_LINE = 16 << 20;
 
-/** Resolves after the last line. */
 export const eachLine = async (
   chunks: AsyncIterable<Uint8Array>,
   onLine: EachLine,

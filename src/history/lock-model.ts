@@ -1,9 +1,6 @@
 /**
  * Interprets the `begin` line of a history: how the lock under test ends, and how much the history
  * can show of it. That line has many optional fields, so the judge reads this summary instead.
- *
- * A lock may end with a lease (a time to live), with a session (which the client keeps alive by
- * heartbeats), with its connection, or never.
  */
 
 import { certainLeaseOf } from '../model/application.ts';
@@ -48,7 +45,7 @@ export interface LockModel {
    * behind, which must first expire. Then the waiter may still be asleep for `BACKOFF`.
    */
   readonly longestWait: Nanos;
-  /** The preflight (the first, exploring run) saw a holder renew the lock. */
+  /** The preflight saw a holder renew the lock. */
   readonly renews: boolean;
 }
 
@@ -62,7 +59,6 @@ const mayBeEstimate = ({ topology, contract }: Begin): boolean => {
   return isProtocolUnknown || isPlainMutex;
 };
 
-/** See `LockModel.outlivesOwner`. */
 const outlivesOwner = (begin: Begin): Millis => {
   const { ttl, session, unseen, lockDelay, topology } = begin;
   if (session === undefined) return ttl ?? 0;
@@ -83,8 +79,8 @@ const inNanos = (length: Millis | undefined): Nanos | undefined =>
   length === undefined ? undefined : millisToNanos(length);
 
 const earliestExpiryOf = (begin: Begin): Nanos => {
-  // The lease of an application (a whole service) was measured, and includes a rival's wait for its
-  // next attempt. `certainLeaseOf` takes that off.
+  // The lease of an application was measured, and includes a rival's wait for its next attempt.
+  // `certainLeaseOf` takes that off.
   if (begin.application) {
     return millisToNanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
   }
@@ -98,7 +94,7 @@ const evidenceOf = ({ work: isSelfDriven, unseen }: Begin): HoldSource => {
   return unseen ? 'unseen' : 'grants';
 };
 
-/** See `LockModel.hiddenLease`. Older histories call the field `hiddenTtl`. */
+/** Older histories call the field `hiddenTtl`. */
 const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
 
 export const lockModelOf = (begin: Begin): LockModel => ({

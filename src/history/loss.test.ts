@@ -248,7 +248,7 @@ describe('a lock on a watched server', () => {
   const row = (owner: string | null, until: number): string =>
     JSON.stringify({ locked_by: owner, lock_until: new Date(until).toISOString() });
 
-  it('is lost when a request removes its key, or when its time to live has run out unreported', () => {
+  it('is lost when a query removes its key, or when its time to live has run out unreported', () => {
     const held = (): Watched =>
       new Watched().takes('c1', { what: 'created', ttl: 1_000 }).wait(500);
     expect(held().loss).toBeUndefined();

@@ -1,15 +1,10 @@
 /**
- * Decides whether a holder lost its key on the servers while it was in the critical section (its
- * hold), and when. All of the judge's rules take that answer from here.
+ * Decides whether a holder lost its key on the servers during its hold, and when.
  *
  * The method is to collect views. A view says for one moment which servers have the holder's key.
- * There is one for the end of each entry (a stored key or field, recorded while a server is
- * watched), for each restart or promotion of a Redis, and for each snapshot (a reading of the key
- * from all servers). The key is lost in the first view in which the deciding servers lack it: a
+ * There is one for the end of each entry, for each restart or promotion of a Redis, and for each
+ * reading of the key. The key is lost in the first view in which the deciding servers lack it: a
  * majority of independent servers, a consensus cluster, or the primary.
- *
- * A server is watched while the test records all changes of its keys. An entry exists `from` one
- * time `to` another, and `ended` is the change that removed it. `NEVER` is infinity.
  */
 
 import type { ObservedKey } from '../model/event.ts';
@@ -31,11 +26,11 @@ export interface Loss extends Moment {
   /**
    * - `expired`: its time to live, or its session, ran out.
    * - `lapsed`: a lease that only the lock knows ran out, such as a time in its value.
-   * - `removed`: a request or the server took it away. `entry.ended` says which.
-   * - `missing`: a snapshot does not show it.
+   * - `removed`: a query or the server took it away. `entry.ended` says which.
+   * - `missing`: a reading does not show it.
    */
   readonly how: 'expired' | 'lapsed' | 'removed' | 'missing';
-  /** The entry whose end decided it. Absent if a snapshot showed the loss. */
+  /** The entry whose end decided it. Absent if a reading showed the loss. */
   readonly entry?: Entry;
   /** The deciding servers that were seen without the key. */
   readonly without: readonly string[];
@@ -62,8 +57,8 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
  * is not a loss, unless the holder was still inside.
  */
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
-  // The watch of PostgreSQL polls for an expiry. A snapshot may show the expiry a moment sooner,
-  // but names no entry, so it is sorted after the watch's view.
+  // The watch of PostgreSQL polls for an expiry. A reading may show the expiry a moment sooner, but
+  // names no entry, so it is sorted after the watch's view.
   const isPostgresLock = (): boolean => lockNameOf(hold.key) !== undefined;
   const order = ({ at, entry }: View): Nanos =>
     !entry && isPostgresLock() ? at + RECORDING_LAG : at;
@@ -169,12 +164,12 @@ const decidingServersWithoutKey = (
 type EntryEnd = Pick<Loss, 'at' | 'line' | 'how'>;
 
 /**
- * Whether a request removed the entry because it was too old. That is how a lock enforces a lease
+ * Whether a query removed the entry because it was too old. That is how a lock enforces a lease
  * that the server does not know.
  */
 const wasRemovedByAge = (entry: Entry, ended: Change, { lock }: RunState): boolean => {
   const { owner = '', to, created } = entry;
-  // No request removed it, or it belongs to a session, which has no age limit.
+  // No query removed it, or it belongs to a session, which has no age limit.
   if (ended.by === undefined || created.ephemeral) return false;
   const isOld = to - lastWrite(entry, to).earliestAt >= nearlyAll(lock.hiddenLease ?? NEVER);
   return ended.what === 'expired' || (ended.by !== owner && isOld);
@@ -185,8 +180,7 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
   const { ended, owner = '', from, to } = entry;
   const line = ended?.line ?? lastWrite(entry, to).line;
   const isClockMoved = run.faults.movedClockFor(ended?.by ?? owner, from, to);
-  // The end of a lease that the lock has written into the value. It says nothing if a clock was
-  // moved.
+  // An end that is stored in the value says nothing if a clock was moved.
   const storedEnd = storedEndOf(entry);
   if (!isClockMoved && storedEnd !== undefined && storedEnd <= to + (ended ? CLOCK_ERROR : 0)) {
     return { at: Math.min(storedEnd, to), line, how: 'lapsed' };
@@ -206,12 +200,11 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
 const watchedViews = (hold: Hold, run: RunState): View[] => {
   const { turns, entries, servers } = run;
   const granted = grantedEntriesOf(hold, run);
-  // The proxy cannot name the author of every entry. If a snapshot shows the key after all known
+  // The proxy cannot name the author of every entry. If a reading shows the key after all known
   // entries had ended, the hold rests on a grant that is not among them.
   const isOtherGrant =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
   if (storesOf(granted).size < servers.grantsNeeded || isOtherGrant) return [];
-  // The turn is the whole attempt around the hold, from asking for the lock to releasing it.
   const turn = turns.of(hold);
   const until = turn.exited?.at ?? entries.end;
   const later = entries
@@ -222,7 +215,7 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
 
   // Whether this server had the holder's key at the moment when the given entry ended.
   const presenceOn = (store: string, { key, ended }: Entry, { at, line }: EntryEnd): Presence => {
-    // One request may end an entry and create its successor, which then counts as present.
+    // One query may end an entry and create its successor, which then counts as present.
     const hasBegun = (entry: Entry): boolean =>
       granted.includes(entry) ||
       entry.from < at ||
@@ -259,8 +252,7 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
  */
 const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
   const { begin, entries, servers } = run;
-  // `work`: the program takes its locks by itself. `witness` would name another source of its
-  // holds, such as its log.
+  // `witness` would name another source of the holds, such as a log.
   const usesEventsFile = begin.work && !begin.witness;
   if (!usesEventsFile || !isRedis(begin) || hold.snapshots.length > 0) return [];
   const [granted] = grantedEntriesOf(hold, run);
@@ -276,8 +268,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
       ? 'own'
       : 'absent';
   };
-  // A restart begins a new watch. `certainAt` is the last moment at which the holder was surely
-  // inside.
+  // A restart begins a new watch.
   const restarts = entries.stores.map((store) => ({
     at: entries.watchedSince(store, hold.certainAt),
     line: hold.certainLine,
@@ -292,9 +283,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
     }));
 };
 
-/** One view for each snapshot of the hold. */
 const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
-  // The value that identifies the holder in its key.
   const token = tokenOf(hold);
   if (token === undefined) return [];
   /** When each server was last seen with the token. */
@@ -307,7 +296,6 @@ const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =
         effectsOf(kind).losesKeys && nodes.includes(node) && healedAt >= from && healedAt <= to,
     );
   const presenceOf = (node: string, key: ObservedKey, at: Nanos): Presence => {
-    // `null`: the server has no such key. `error`: it did not answer.
     if (key !== null && 'error' in key) return 'unknown';
     if (key?.value === token) return 'own';
     const lastSeenAt = seenAt.get(node);
@@ -338,10 +326,9 @@ export const lapseOf = (hold: Hold, run: RunState): Nanos => {
 };
 
 /**
- * The latest end of a lease that no server shows (`unseen`), if a first, exploring run has timed
- * its length (`session`) and nothing renews it; otherwise `NEVER`. The next `enter` would be a poor
- * estimate: a rival may enter much later, as when one of its abandoned requests takes the lock
- * first.
+ * The latest end of a lease that no server shows (`unseen`), if the preflight has timed its length
+ * (`session`) and nothing renews it; otherwise `NEVER`. The next `enter` would be a poor estimate:
+ * a rival may enter much later, as when one of its abandoned queries takes the lock first.
  */
 export const timedExpiryOf = (
   { grant }: Hold,
@@ -382,7 +369,7 @@ const endedWithItsSession = (
   { faults, servers }: RunState,
 ): boolean => {
   const { contender, grant } = hold;
-  // Not so for a lock with a ttl, or one that another contender has removed or extended (a theft).
+  // The loss is not normal if the lock has a ttl, or if another contender has stolen it.
   if (!grant || grant.firstLeaseEnd < NEVER || grant.thefts.some((theft) => theft.at <= at)) {
     return false;
   }
@@ -390,7 +377,7 @@ const endedWithItsSession = (
     .disturbing(contender, 'servers', grant.invokedAt, at)
     .some(({ targets }) => targets.some((target) => servers.nodes.includes(target)));
   if (wasServerHit) return false;
-  // A session's entry is `ephemeral`, and ends without a request. In a snapshot, it has no expiry.
+  // A session's entry is `ephemeral`, and ends without a query. In a reading, it has no expiry.
   const sighting = lastSightingOf(hold);
   const hasSession = entry
     ? entry.created.ephemeral === true && entry.ended?.by === undefined
@@ -402,7 +389,7 @@ const endedWithItsSession = (
 };
 
 /**
- * When a snapshot last showed the holder's unexpired key on a majority of the servers; 0 if none
+ * When a reading last showed the holder's unexpired key on a majority of the servers; 0 if none
  * did. This matters because a lock may renew its key without reporting it. A key that is back after
  * its loss does not count.
  */

@@ -1,6 +1,6 @@
 /**
  * Upgrades the lines of histories that older versions recorded, so that stored runs can still be
- * judged. There, the proxy described a Redis request or reply only by a text for people, such as
+ * judged. There, the proxy described a Redis query or reply only by a text for people, such as
  * `WAIT 2 100`. Current lines have fields for such facts (`replicas: 2`), and this file derives
  * them from the text, as it does the `traits` of a query. Apart from the reports, nothing else
  * reads that text. The wording that is parsed here is frozen in stored runs.
@@ -32,7 +32,6 @@ const errorKindOf = (text: string): ErrorKind | undefined => {
   return text.startsWith('NOSCRIPT') ? 'unknown-script' : undefined;
 };
 
-/** `replicas`: how many a WAIT asks for. `commits`: the request commits a transaction. */
 const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>> => {
   const replicas = Number(WAIT.exec(text)?.[1]);
   return {
@@ -42,10 +41,6 @@ const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>>
   };
 };
 
-/**
- * `refused`: a conditional request did nothing. `deferred`: the request was queued in a
- * transaction. `replicas`: how many have confirmed a WAIT.
- */
 const replyFacts = (
   { text, error }: EventOf<'reply'>,
   request: string,
@@ -59,7 +54,6 @@ const replyFacts = (
   };
 };
 
-/** For a `change` line, which records the effect of `command` on a key. */
 const changeFacts = (command: string): Partial<EventOf<'change'>> => {
   const score = Number(SCORING.exec(command)?.[1]);
   return { ...(ADDING.test(command) && { adds: true }), ...(Number.isFinite(score) && { score }) };
@@ -74,12 +68,12 @@ const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
 
 /**
  * Returns a function that upgrades the lines of one history. Call it for each line in order, since
- * it remembers the requests for their replies. It leaves current lines as they are.
+ * it remembers the queries for their replies. It leaves current lines as they are.
  */
 export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) => {
   const olderRequests = new Map<number | undefined, string>();
   return (event) => {
-    // Current request lines always have `keys`.
+    // A current line always has `keys`.
     if (event.type === 'request' && !event.keys) {
       olderRequests.set(event.id, event.text);
       return withFacts(event, requestFacts(event));
@@ -142,7 +136,7 @@ const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
 };
 
 /**
- * Returns a function that gives the traits of any request. It derives them if the line has none,
+ * Returns a function that gives the traits of any query. It derives them if the line has none,
  * because it is older, or of a protocol other than SQL and Redis. A derived `use` must stay what
  * older versions made of the line, since the profiles in their histories quote it. For example,
  * each WITH query is `unknown` there.
@@ -152,7 +146,7 @@ export const createTraitsReader = (): ((line: EventOf<'request'>) => QueryTraits
   return (line) => {
     if (line.traits) return line.traits;
     const { shape, topic, commits, tables, text } = line;
-    // The text of any other request may have values, and then never repeats.
+    // The text of any other query may have values, and then never repeats.
     const isSql = STATEMENT.test(shape) || SQL_CONTROL.test(shape);
     const key = `${topic} ${commits} ${shape} ${tables} ${isSql ? text : ''}`;
     const traits = known.get(key) ?? deriveTraits(line);

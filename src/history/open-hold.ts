@@ -1,8 +1,7 @@
 /**
- * The mutable form of a hold (a holder's time in the critical section), which holds.ts updates
- * while it reads a history. If a process dies inside, nobody knows exactly when it left. So a hold
- * counts as certain only up to the last line that proves that its contender (the competing process)
- * was alive. Overlaps are judged by that certain part.
+ * The mutable form of a hold, which holds.ts updates while it reads a history. If a process dies
+ * inside, nobody knows exactly when it left. So a hold counts as certain only up to the last line
+ * that proves that its contender was alive. Overlaps are judged by that certain part.
  */
 
 import type { EventOf } from '../model/event.ts';
@@ -38,9 +37,7 @@ export class LastSign implements Moment {
 
 /** What the lines before an `enter` say about it. */
 interface EnterContext {
-  /** The successful acquire behind the hold, if it is recorded. */
   readonly grant: Grant | undefined;
-  /** For a program that entered without a running lease: when it began to acquire the lock. */
   readonly keylessSince: Nanos | undefined;
   /** The program reports its own `enter` and `exit`, and nothing else. */
   readonly selfReported: boolean;
@@ -48,7 +45,6 @@ interface EnterContext {
   readonly period: number | undefined;
 }
 
-/** `Hold` in grant.ts documents the public fields. This class only maintains the certain part. */
 export class OpenHold implements Hold {
   readonly contender: string;
   readonly incarnation: number;

@@ -1,8 +1,7 @@
 /**
- * Detects thefts: a contender (a process that competes for the lock) releases or extends a key that
- * belongs to another. It uses only the servers' answers that the lock has reported, so it also
- * works where the test cannot watch the servers. For example, if redis-1 has granted the key to c2,
- * and then answers 1 to c1's release while c2's lease is running, c1 has deleted c2's key.
+ * Detects thefts. It uses only the servers' answers that the lock has reported, so it also works
+ * where the test cannot watch the servers. For example, if redis-1 has granted the key to c2, and
+ * then answers 1 to c1's release while c2's lease is running, c1 has deleted c2's key.
  */
 
 import type { EventOf, Outcome } from '../model/event.ts';
@@ -11,16 +10,14 @@ import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 
 /**
- * An acquire attempt. One that failed, or whose outcome is unknown (`info`), may still have set its
- * key on the nodes that granted it.
+ * An acquire that failed, or whose outcome is unknown, may still have set its key on the nodes that
+ * granted it.
  */
 type Attempt = Grant | EventOf<'fail' | 'info'>;
 
 const isGrant = (attempt: Attempt): attempt is Grant => 'thefts' in attempt;
 
-/**
- * Whether two nodes share one key, as all nodes (servers) of a replicated quorum such as etcd do.
- */
+/** Whether two nodes share one key, as all nodes of a replicated quorum such as etcd do. */
 type SharesKey = (nodeA: string, nodeB: string) => boolean;
 
 /** When the node answered this attempt; `Infinity` if it did not. */
@@ -31,7 +28,7 @@ const answeredAt = ({ answers = [] }: Attempt, node: string, sharesKey: SharesKe
 export class Owners {
   /** By `#slotOf`: the last attempt that the node granted. */
   readonly #byNode = new Map<string, Attempt>();
-  /** By contender: when the recording proxy last saw it delete the key. */
+  /** By contender: when the proxy last saw it delete the key. */
   readonly #deletions = new Map<string, Nanos>();
   readonly #isReplicatedQuorum: boolean;
   readonly #sharesKey: SharesKey;
@@ -67,8 +64,8 @@ export class Owners {
   }
 
   /**
-   * Records an acquire attempt. Two contenders may write their lines in either order, so the later
-   * answer decides who owns the key.
+   * Two contenders may write their lines in either order, so the later answer decides who owns the
+   * key.
    */
   attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {
@@ -80,7 +77,6 @@ export class Owners {
     }
   }
 
-  /** Notes a deletion that the proxy has seen. `by` is the process whose request caused it. */
   changed({ what, by, at }: EventOf<'change'>): void {
     if (what === 'deleted' && by !== undefined) this.#deletions.set(by, at);
   }
@@ -97,7 +93,7 @@ export class Owners {
 
   /**
    * Finds stolen keys: the nodes that answered 1 to a release or extension while they had another
-   * contender's key. That is certain only if the owner had the node's grant before the request was
+   * contender's key. That is certain only if the owner had the node's grant before the query was
    * sent, and if the owner's lease was running and not being released when the answer came.
    */
   stolenBy(event: Outcome, sentAt: Nanos, line: number): readonly Theft[] {

@@ -3,9 +3,9 @@
  * blocked or short of CPU time. Each is a `gap` line in the history. The judge uses them to tell a
  * slow machine from a faulty lock.
  *
- * Pauses are recorded for contenders (the processes that compete for the lock), and for the proxy
- * (the proxy that all their requests pass). A contender may run the user's lock as a child program.
- * A pause of that program is listed under the contender's name, and is marked with `program`.
+ * Pauses are recorded for contenders and for the proxy. A contender may run the user's lock as a
+ * child program. A pause of that program is listed under the contender's name, and is marked with
+ * `program`.
  */
 
 import { PROXY } from '../model/conversation.ts';
@@ -58,7 +58,7 @@ export class Pauses {
 
   /**
    * Whether the machine kept the proxy from running for much of this time, which delays every
-   * request.
+   * query.
    */
   starvedProxy(from: Nanos, to: Nanos): boolean {
     return this.total(PROXY, from, to) > STARVED_SHARE * (to - from);

@@ -1,10 +1,9 @@
 /**
- * Tracks which contenders (the processes that compete for the lock) are waiting for it, and since
- * when. The judge uses this to measure waits, and to notice a lock that stops granting.
+ * Tracks which contenders are waiting for the lock, and since when. The judge uses this to measure
+ * waits, and to notice a lock that stops granting.
  *
  * A wait may span many refused attempts. It lasts from the first attempt until the contender is
- * granted the lock, is held back by the test before its next attempt (at its acquire gate), stops
- * or dies.
+ * granted the lock, waits at its acquire gate, stops or dies.
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
@@ -41,7 +40,6 @@ export interface PendingAcquire {
   readonly answeredAt: Nanos | undefined;
 }
 
-/** How long a contender waited for a lock. */
 export interface AcquireWait extends PendingAcquire {
   readonly to: Nanos;
   /** False: the wait was broken off, and would have lasted longer. */
@@ -71,13 +69,8 @@ export class PendingAcquires {
     this.#longestPause = longestPause(ttl);
   }
 
-  /**
-   * Applies the next line of the history.
-   * @returns the wait that this line ends, if any
-   */
+  /** @returns the wait that this line ends, if any */
   observe(event: HistoryEvent): AcquireWait | undefined {
-    // `f` names an operation. Each has an `invoke` line, and then `ok`, `fail` or `info` (outcome
-    // unknown).
     if ('f' in event && event.f !== 'acquire') return undefined;
     if (
       event.type === 'ok' ||
@@ -86,7 +79,6 @@ export class PendingAcquires {
     ) {
       return this.#ended(event);
     }
-    // A `gap` is a pause of the contender's process, or with `program`, only of its child program.
     if (event.type === 'invoke') this.#invoked(event);
     else if (event.type === 'fail' || event.type === 'info') this.#failed(event);
     else if (event.type === 'gap' && !event.program) this.#paused(event);
@@ -94,7 +86,6 @@ export class PendingAcquires {
     return undefined;
   }
 
-  /** Whether any contender wants a lock now. */
   get any(): boolean {
     return this.#pendingCount > 0;
   }
@@ -138,16 +129,13 @@ export class PendingAcquires {
     slot.answeredAt = undefined;
   }
 
-  /** An attempt failed. The contender still wants the lock. */
+  /** After a failed attempt, the contender still wants the lock. */
   #failed(event: EventOf<'fail' | 'info'>): void {
     const slot = this.#slots.get(incarnationOf(event));
     if (slot) slot.answeredAt = event.at;
   }
 
-  /**
-   * The contender was granted the lock, waits at a gate, or has stopped.
-   * @returns its wait, if it wanted a lock
-   */
+  /** @returns the contender's wait, if it wanted a lock */
   #ended(event: EventOf<'ok' | 'gate' | 'stopped'>): AcquireWait | undefined {
     const slot = this.#slots.get(incarnationOf(event));
     if (!slot?.isPending) return undefined;

@@ -1,12 +1,10 @@
 /**
- * Matches the outcome of an operation (`ok`, `fail` or `info`) with the `invoke` line that began
- * it, while a history is read. One instance serves one contender, which is a process that competes
- * for the lock. It usually has one pending operation, and two while it extends its lease.
+ * Matches the outcomes of one contender's operations with their `invoke` lines. A contender usually
+ * has one pending operation, and two while it extends its lease.
  */
 
 import type { EventOf, Outcome } from '../model/event.ts';
 
-/** The `invoke` line of an operation. */
 export interface InvokedOperation {
   readonly event: EventOf<'invoke'>;
   readonly line: number;

@@ -19,7 +19,7 @@ export interface ProgramLine extends StatedClaim, Safeguards {
 /** @returns undefined if the line is not a valid `enter` or `exit` */
 export const readProgramLine = (line: string): ProgramLine | undefined => {
   const fields: Readonly<Record<string, unknown>> = { ...parseObject(line) };
-  // The claim is the line's `permits` and `shared`, or an error text if `permits` is invalid.
+  // A string is an error text, which means that `permits` is invalid.
   const claim = statedClaim(fields);
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
@@ -32,7 +32,6 @@ export const readProgramLine = (line: string): ProgramLine | undefined => {
   return { who: worker, type: change, key: name, ...(change === 'enter' && claim) };
 };
 
-/** Reads a name, which may be a number. Undefined for any other type. */
 const nameIn = (value: unknown): string | undefined => {
   if (typeof value === 'string') return value.trim();
   return typeof value === 'number' ? String(value) : undefined;

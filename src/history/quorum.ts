@@ -1,11 +1,7 @@
 /**
  * Answers questions about the servers of a recorded run, above all how many must agree to grant a
- * lock. The `begin` line of a history names the arrangement of servers in `topology`, such as
- * `sentinel`, and states the quorum rule in `deciding`. Old histories lack that field, so there the
- * rule is looked up by the topology.
- *
- * A quorum rule has two parts. `grants` says whether a client must ask `one` server or a
- * `majority`, as Redlock does. `needs` says which servers must be up for that to succeed.
+ * lock. The `begin` line states the quorum rule in `deciding`. Old histories lack that field, so
+ * there the rule is looked up by the topology.
  */
 
 import type { Begin } from '../model/event.ts';
@@ -13,10 +9,7 @@ import { ARRANGEMENTS, type Arrangement, type QuorumRule } from '../model/topolo
 
 export type ServersOfHistory = Pick<Begin, 'topology' | 'deciding'>;
 
-/**
- * What is known about a topology, including its quorum rule. Undefined for a name that this version
- * does not know.
- */
+/** Undefined for a topology that this version does not know. */
 export const arrangementOf = (topology: string): Arrangement | undefined =>
   Object.hasOwn(ARRANGEMENTS, topology)
     ? ARRANGEMENTS[topology as keyof typeof ARRANGEMENTS]

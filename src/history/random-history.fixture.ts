@@ -1,8 +1,8 @@
 /**
- * Generates a random history (the event log of a run) from a seed, for property tests. Several
- * contenders take the lock, fail, pause and die. Each is a generator that yields between its lines,
- * and a scheduler interleaves them at random. The result says how many overlaps were planted, so
- * that a test can compare that with what the judge finds.
+ * Generates a random history from a seed, for property tests. Several contenders take the lock,
+ * fail, pause and die. Each is a generator that yields between its lines, and a scheduler
+ * interleaves them at random. The result says how many overlaps were planted, so that a test can
+ * compare that with what the judge finds.
  */
 
 import type { HistoryEvent, NodeAnswer } from '../model/event.ts';
@@ -55,7 +55,7 @@ export const randomHistory = (
   const builder = new HistoryBuilder({ ttl: drawOne(random, TTLS), nodes: NODES });
   let turns = 4 + Math.floor(random() * 30);
 
-  /** The answers of some nodes, at random times since the request. */
+  /** The answers of some nodes, at random times since the query. */
   const answers = (said: NodeAnswer['said'], since: Nanos): NodeAnswer[] =>
     NODES.filter(() => chance(0.7)).map((node) => ({
       node,
@@ -105,7 +105,6 @@ export const randomHistory = (
     });
   };
 
-  /** One attempt, followed by a hold and a release if it succeeds. */
   function* turn(name: string, key: string): LineGenerator {
     const op = builder.invoke(name, 'acquire', { key });
     const start = chance(0.3) ? { start: builder.now } : {};

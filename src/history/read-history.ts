@@ -1,7 +1,7 @@
 /**
- * Reads a history, which is the JSON Lines file with every event of a run, from `begin` to `end`.
- * It passes each valid line to the caller, and records all damage, such as unreadable, missing or
- * repeated lines. It never throws for damaged bytes, and never drops a line silently.
+ * Reads a history, passes each valid line to the caller, and records all damage, such as
+ * unreadable, missing or repeated lines. It never throws for damaged bytes, and never drops a line
+ * silently.
  */
 
 import { createReadStream } from 'node:fs';
@@ -22,7 +22,6 @@ export type HistorySource = string | AsyncIterable<Uint8Array>;
 export class HistoryReader {
   readonly #source: HistorySource;
   readonly #damage = new DamageLog();
-  /** Where lines are missing, so that the judge can discount findings that depend on them. */
   readonly holes = new Holes();
   readonly #sequenceNumbers = new SequenceNumbers(this.holes);
   #line = 0;
@@ -42,7 +41,6 @@ export class HistoryReader {
       typeof this.#source === 'string'
         ? createReadStream(this.#source, { highWaterMark: CHUNK_BYTES })
         : this.#source;
-    // Rewrites the lines of older releases into the present format.
     const upgrade = createLineUpgrader();
     await eachLine(asUtf8(chunks), (bytes, from, to, end) => {
       this.#line += 1;
@@ -60,7 +58,6 @@ export class HistoryReader {
         'the history has no `end`: the run was interrupted, or the file was cut off',
       );
     }
-    // Each process numbers its own lines, so the numbers that never came reveal lost lines.
     for (const damage of this.#sequenceNumbers.conclude(this.#end)) this.#damage.add(damage);
   }
 
@@ -102,10 +99,7 @@ export class HistoryReader {
     return this.#line;
   }
 
-  /**
-   * Undefined for an empty line, and for an unreadable one, which is recorded as damage. `end` is
-   * `cut` if the file ended before the line's newline.
-   */
+  /** Undefined for an empty line, and for an unreadable one, which is recorded as damage. */
   #parse(bytes: Buffer, end: LineEnd): HistoryEvent | undefined {
     if (end === 'too-long') return this.#unreadable('too long for a line of a history');
     const text = textOf(bytes);
@@ -122,7 +116,7 @@ export class HistoryReader {
     return isHistoryEvent(value) ? value : this.#unreadable('not a line of a history');
   }
 
-  /** Records an unreadable line. The gap in the sequence numbers shows later whose line it was. */
+  /** The gap in the sequence numbers shows later whose line it was. */
   #unreadable(text: string, kind: Damage['kind'] = 'unreadable'): undefined {
     this.#addDamage(kind, text);
   }

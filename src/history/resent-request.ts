@@ -19,14 +19,14 @@ export interface ResentRequest {
   readonly repeat: Exchange;
 }
 
-/** A request of the lock claims or renews a job, and a blocking read only fetches one. */
+/** A query of the lock claims or renews a job, and a blocking read only fetches one. */
 const mayAddJob = ({ topic, listens }: Exchange): boolean => topic === 'other' && !listens;
 
 /**
- * A command that may have added a job twice, whose two attempts began at these times. The command
- * was first sent before the first attempt, and again before the second. Its connection must have
- * ended since the latest fault began, so that one lost reply does not explain all later jobs of a
- * run with many faults.
+ * Finds a command that may have added a job twice. The two attempts at the job began at `firstAt`
+ * and `secondAt`. The command was first sent before the first attempt, and again before the second.
+ * Its connection must have ended since the latest fault began, so that one lost reply does not
+ * explain all later jobs of a run with many faults.
  */
 export const resentRequestBefore = (
   firstAt: Nanos,

@@ -1,8 +1,5 @@
 /**
- * Follows the roll call of a run through its history. In the roll call, the test waits until each
- * instance that has survived the faults works again. The run uses this record to know who is still
- * idle (run/conductor/roll-call.ts), and the judge uses it to find a hung instance
- * (judge/duties/hung-instance.ts).
+ * Follows the roll call of a run through its history, to learn which instances are still idle.
  *
  * An instance that stays idle may be a standby, or may just have got no job. So the test makes an
  * experiment, in which it kills the other instances. Those kills are no part of the scenario, so
@@ -27,7 +24,6 @@ interface RollCallSubject {
   readonly holds: { readonly periods?: RunPeriods | undefined };
 }
 
-/** A line of the roll call, with its place in the history. */
 export type RollCallStep = EventOf<'roll-call'> & Moment;
 
 /** An instance has got the lock, or has begun a job. */
@@ -60,7 +56,7 @@ export class RollCallRecord {
   readonly steps: RollCallStep[] = [];
   /** The work of all instances since the roll call began. */
   readonly work: SeenWork[] = [];
-  /** The requests since the experiment began. The rest of the run's state ends before them. */
+  /** The queries since the experiment began. The rest of the run's state ends before them. */
   readonly traffic = new Traffic();
   readonly #begin: Pick<Begin, 'work' | 'application'>;
   /** By instance: how many pieces of work its present process did before the experiment. */

@@ -1,14 +1,11 @@
 /**
- * Everything that is known about a run, as far as its history (its event log) has been read. Feed
- * it each line through `observe`. The judge's rules query it, mainly for three things:
+ * Everything that is known about a run, as far as its history has been read. The judge's rules
+ * consult it, mainly for three things:
  * - Who asked for the lock, and who was in the critical section? `turns` has each attempt, and
  *   `holds` has the proof of each time inside.
  * - What was stored on which server, whose was it, and until when? `entries` knows that where every
- *   change was recorded, and `snapshots` has occasional readings. loss.ts combines both.
+ *   change was recorded, and `readings` is the fallback. loss.ts combines both.
  * - What disturbed a process? `faults.disturbing` and `pauses`.
- *
- * A contender is a process that competes for the lock. An application is a user's service that
- * decides for itself when to take it.
  */
 
 import { type Contract, MUTEX } from '../model/contract.ts';
@@ -32,10 +29,7 @@ import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
 import { WorkRecord } from './work-record.ts';
 
-/**
- * What one line changed. It may grant the lock, or open or close a hold (a stay in the critical
- * section). `waited`: a contender stopped waiting for a lock.
- */
+/** What one line changed. `waited` is set if a contender stopped waiting for a lock. */
 export type StateChange = HoldChange & { readonly waited?: AcquireWait };
 
 /** Stands in for the first line of a history that lacks it. */
@@ -59,28 +53,21 @@ const UNKNOWN_RUN: Begin = {
 
 export class RunState {
   readonly begin: Begin;
-  /** How the lock ends: with a lease, a session or a connection. */
   readonly lock: LockModel;
-  /** How many holders the lock allows at once, for example one for a mutex. */
   readonly contract: Contract;
   readonly faults: FaultSpans;
   readonly pauses = new Pauses();
   readonly servers: ServerState;
-  /** Who is waiting for the lock. */
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
   /** The jobs of an application. Empty unless the contenders have work of their own. */
   readonly work: WorkRecord;
-  /** The rounds of a repeated experiment, such as timing the takeover from a killed holder. */
   readonly rounds = new Rounds();
-  /** The recorded requests to the servers, with their replies. */
   readonly traffic = new Traffic();
   readonly entries: Entries;
   readonly snapshots = new Snapshots();
-  /** Whether the test gave up on a stall, or the lock came late. */
   readonly stallWaits: StallWaits;
-  /** Which instances have worked again after the faults. */
   readonly rollCall: RollCallRecord;
   /**
    * Contenders that the test killed at the end of the run, with the time of that kill. Their deaths
@@ -120,7 +107,7 @@ export class RunState {
     this.holds = new Holds(begin, this.faults, this.servers);
   }
 
-  /** Applies the next line. `line`: its number, from 1. */
+  /** @param line its number, from 1 */
   observe(event: HistoryEvent, line: number): StateChange | undefined {
     if (event.type === 'fault') {
       this.servers.fault(event, this.faults.see(event, line));
@@ -139,7 +126,7 @@ export class RunState {
     this.rollCall.see(event, line);
     const mayHaveJobs = this.begin.work || this.begin === UNKNOWN_RUN;
     if (mayHaveJobs) this.work.see(event, line);
-    // `entries` looks up the request behind each change, so `traffic` comes first.
+    // `entries` looks up the query behind each change, so `traffic` comes first.
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
@@ -167,7 +154,7 @@ export class RunState {
     const { foundLock, contenders } = this.begin;
     this.entries.finish(at);
     // An application reports no attempts. If the test has detected its lock on the servers, they
-    // are reconstructed from its requests.
+    // are reconstructed from its queries.
     if (foundLock) inferTurns(foundLock, contenders, this);
   }
 
@@ -199,8 +186,8 @@ export class RunState {
   }
 
   /**
-   * Whether the kill is part of the clean-up: it comes from the process that leads the run (the
-   * conductor), and no unhealed fault is aimed at that contender.
+   * Whether the kill is part of the clean-up: it comes from the conductor, and no unhealed fault is
+   * aimed at that contender.
    */
   #isFinalKill({ writer, contender }: EventOf<'kill'>): boolean {
     return (

@@ -1,8 +1,8 @@
 /**
- * Finds lost, duplicated and moved lines in a history (the event log of a run). Several processes
- * append to the file, and each such writer numbers its own lines 1, 2, 3, … A restarted process
- * begins again at 1, under a new name such as `c1#2`. The `end` line states how many lines each
- * wrote, which reveals missing last lines too.
+ * Finds lost, duplicated and moved lines in a history. Several processes append to the file, and
+ * each such writer numbers its own lines 1, 2, 3, … A restarted process begins again at 1, under a
+ * new name such as `c1#2`. The `end` line states how many lines each wrote, which reveals missing
+ * last lines too.
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
@@ -43,10 +43,6 @@ export class SequenceNumbers {
   /** The writer of the last line, which usually writes the next one too. */
   #latest: WriterState | undefined;
 
-  /**
-   * `holes` receives the ranges of the file in which lines are missing, so that the judge can
-   * discount findings there.
-   */
   constructor(holes: Holes) {
     this.#holes = holes;
   }

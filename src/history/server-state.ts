@@ -24,11 +24,9 @@ export interface Promotion {
 
 export class ServerState {
   readonly nodes: readonly string[];
-  /** Which servers must be up: the only `one`, the `primary`, or a `majority`. */
   readonly needs: QuorumRule['needs'];
   /** How many nodes must grant a lock or an extension. */
   readonly grantsNeeded: number;
-  /** The servers replicate by majority, so each has the grants of all. */
   readonly isReplicatedQuorum: boolean;
   /** Each server grants independently. */
   readonly areIndependent: boolean;
@@ -93,7 +91,6 @@ export class ServerState {
     return nodes.length === 0 && !targets.every(isContenderName) ? this.nodes : nodes;
   }
 
-  /** Applies a `fault` line. */
   fault({ phase, at }: EventOf<'fault'>, fault: FaultSpan | undefined): void {
     // After a fault of the primary, another node may be promoted without a `milestone` line.
     if (
@@ -107,7 +104,6 @@ export class ServerState {
     this.#update(at);
   }
 
-  /** Applies a `milestone` line. Only promotions matter here. */
   milestone({ what, node, at }: EventOf<'milestone'>, line: number): void {
     if (what !== 'promoted' || node === undefined) return;
     this.promotions.push({ node, at, line });
@@ -121,15 +117,12 @@ export class ServerState {
   }
 
   #areEnoughUntouched(): boolean {
-    // `lasting` are the faults that are not healed yet.
     const hit = this.#faults.lasting.flatMap((fault) => this.hitBy(fault));
     if (this.needs === 'majority') return this.#countExcept(hit) > this.nodes.length / 2;
     return this.primary === undefined ? hit.length === 0 : !hit.includes(this.primary);
   }
 
   #areTooManyStopped(): boolean {
-    // A fault certainly acts from when the test has confirmed it (`provedAt`) until the test begins
-    // to undo it (`healAt`). Each time is infinite until it has come.
     const isStopping = ({ kind, provedAt, healAt }: FaultSpan): boolean =>
       effectsOf(kind).stopsNode === true && Number.isFinite(provedAt) && !Number.isFinite(healAt);
     const stopped = this.#faults.lasting.filter(isStopping).flatMap(({ nodes }) => nodes);

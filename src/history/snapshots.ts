@@ -1,7 +1,6 @@
 /**
- * Stores the snapshots of a run. A snapshot is a reading of the lock's key from all servers, which
- * the test takes over its own connections, for example when a holder enters or a fault begins.
- * Snapshots are the only evidence where the servers' changes are not recorded (see entries.ts), and
+ * Stores the readings of the lock's key. The test takes them over its own connections, for example
+ * when a holder enters or a fault begins. They are the only evidence where there is no watch, and
  * they show what a restart or a failover has left.
  */
 
@@ -10,7 +9,7 @@ import type { Nanos } from '../model/time.ts';
 import { SpanIndex } from './span-index.ts';
 import type { Moment, TimeSpan } from './time-span.ts';
 
-/** One reading. `from` is the time of its first request, and `to` that of its last answer. */
+/** `from` is the time of its first query, and `to` that of its last answer. */
 export interface Snapshot extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, TimeSpan, Moment {}
 
 /** A key that the server had, as opposed to a missing key or an error. */
@@ -19,7 +18,6 @@ export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 export const isStored = (key: ObservedKey | undefined): key is StoredKey =>
   key !== null && key !== undefined && 'value' in key;
 
-/** Whether this server had the key with this value. */
 export const hasKey = ({ nodes }: Snapshot, node: string, token: string | undefined): boolean => {
   const key = nodes[node];
   return isStored(key) && key.value === token;
@@ -45,8 +43,8 @@ export class Snapshots {
   }
 
   /**
-   * The snapshots that began and ended in this time. One that began earlier may have read a server
-   * before the key was set there.
+   * The readings that began and ended in this time. A reading that began earlier may have read a
+   * server before the key was set there.
    */
   within(key: string, from: Nanos, to: Nanos): Snapshot[] {
     return this.#byKey

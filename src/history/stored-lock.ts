@@ -94,18 +94,15 @@ export const certainlyAhead = ({ ahead, isWholeSeconds }: StoredTime): Millis =>
 export const fieldsOf = (value: string): StoredFields =>
   (value.startsWith('{') && (parseObject(value) as StoredFields | undefined)) || { '': value };
 
-/**
- * Reads the holder and the lease from a record. `now` is the time of the write, in Unix
- * milliseconds.
- */
+/** `now` is the time of the write, in Unix milliseconds. */
 export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const named = Object.entries(fields).map(([name, value]) => ({
     name,
-    word: normalizeName(name),
+    normalName: normalizeName(name),
     text: textOf(value),
   }));
   const textsOf = (pattern: RegExp): string[] =>
-    named.filter(({ word }) => pattern.test(word)).map(({ text }) => text);
+    named.filter(({ normalName }) => pattern.test(normalName)).map(({ text }) => text);
   const timesOf = (texts: readonly string[]): StoredTime[] =>
     texts.flatMap((text) => timesIn(text, now)).toSorted((a, b) => a.ahead - b.ahead);
   const owners = textsOf(OWNER);
@@ -120,8 +117,8 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
   // Times and counters change with each renewal. But without a field for the holder, a number may
   // be all that identifies it.
-  const isChanging = ({ word, text }: (typeof named)[number]): boolean =>
-    !OWNER.test(word) &&
+  const isChanging = ({ normalName, text }: (typeof named)[number]): boolean =>
+    !OWNER.test(normalName) &&
     (timesIn(text, now).length > 0 || (owners.length > 0 && Number.isFinite(Number(text))));
   return {
     owner: named

@@ -1,7 +1,7 @@
 /**
  * Turns the callback-based `HistoryReader` into an async generator with backpressure: the next
  * chunk of the file is read only when the consumer has taken the events of the last one. So a slow
- * consumer can go through a large history (the event log of a run) without holding it in memory.
+ * consumer can go through a large history without holding it in memory.
  */
 
 import type { HistoryEvent } from '../model/event.ts';

@@ -1,7 +1,6 @@
 /**
  * Follows a growing file, as `tail -f` does: each call returns the lines that were completed since
- * the last call. A run uses it to react to its own history (its event log) while other processes
- * append to it.
+ * the last call. A run uses it to react to its own history while other processes append to it.
  */
 
 import { closeSync, openSync, readSync } from 'node:fs';
@@ -11,7 +10,6 @@ import type { HistoryEvent } from '../model/event.ts';
 const CHUNK_BYTES = 64 * 1024;
 const PROXY_LINE_PREFIX = `{"writer":"${PROXY}",`;
 
-/** Whether the proxy (the proxy that records requests) wrote this line. The line is not parsed. */
 export const isProxyLine = (line: string): boolean => line.startsWith(PROXY_LINE_PREFIX);
 
 export class Tail implements Disposable {
@@ -65,7 +63,6 @@ export class Tail implements Disposable {
   }
 }
 
-/** The event as a list of one, or an empty list if the line is unreadable. */
 const parse = (line: string): HistoryEvent[] => {
   try {
     const value = JSON.parse(line);

@@ -19,10 +19,8 @@ export interface TimeSpan {
   readonly to: Nanos;
 }
 
-/** The length of the part of `span` that lies between `from` and `to`. */
 export const lengthWithin = (span: TimeSpan, from: Nanos, to: Nanos): Nanos =>
   Math.max(0, Math.min(span.to, to) - Math.max(span.from, from));
 
-/** The greatest `lengthWithin` of these spans; 0 if there are none. */
 export const longestWithin = (spans: readonly TimeSpan[], from: Nanos, to: Nanos): Nanos =>
   spans.reduce((longest, span) => Math.max(longest, lengthWithin(span, from, to)), 0);

@@ -1,7 +1,6 @@
 /**
  * Indexes the traffic in a history by process and time, so that the judge can look up what a
- * process sent to the servers. The lines come from the proxy, which is the proxy between the
- * processes and the servers. Each request is joined with its reply, and entries.ts adds the changes
+ * process sent to the servers. Each query is joined with its reply, and entries.ts adds the changes
  * that it made to the lock's keys.
  */
 
@@ -12,7 +11,7 @@ import { createTraitsReader } from './older-lines.ts';
 import { SpanIndex } from './span-index.ts';
 import type { TimeSpan } from './time-span.ts';
 
-/** A request, with its reply and its effects. Its span is the moment when it was sent. */
+/** The span of an exchange is the moment when its query was sent. */
 export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly line: number;
   readonly traits: QueryTraits;
@@ -28,16 +27,13 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
 /** A change of a lock's key on a server. */
 export interface Change extends EventOf<'change'> {
   readonly line: number;
-  /** The request that made the change, if it is known. */
+  /** The query that made the change, if it is known. */
   readonly exchange: Exchange | undefined;
   /** The earliest time at which it can have happened. `at` is the latest. */
   readonly earliestAt: Nanos;
 }
 
-/**
- * The shapes of the requests that made these changes. A shape is a request without its values, such
- * as `SET NX`. The shapes in `except` are left out.
- */
+/** The shapes of the queries that made these changes. */
 export const shapesOf = (
   changes: readonly (Change | undefined)[],
   except: readonly string[] = [],
@@ -98,7 +94,6 @@ export class Traffic {
     return this.#exchanges.touching(process, from, to);
   }
 
-  /** The requests of the process in this time that concern the lock. */
   lockRequestsOf(process: string, from: Nanos, to: Nanos): Exchange[] {
     return this.sentBy(process, from, to).filter(({ topic }) => topic === 'lock');
   }
@@ -107,7 +102,9 @@ export class Traffic {
     return this.#notifications.touching(process, from, to);
   }
 
-  /** The last request with which the process has asked to be notified, if that still holds at `at`. */
+  /**
+   * The last query with which the process has asked to be notified, if that still holds at `at`.
+   */
   subscriptionOf(process: string, at: Nanos): Exchange | undefined {
     const last = this.sentBy(process, 0, at).findLast(
       ({ listens, shape }) => listens || UNSUBSCRIBES.test(shape),

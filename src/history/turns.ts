@@ -1,13 +1,8 @@
 /**
- * Follows who asked for the lock and who was inside, through the lines of a history. The judge's
- * rules use this to put a request into context, and a running test uses it to see who is inside
- * now.
+ * Follows who asked for the lock and who was inside, through the lines of a history.
  *
- * A turn is one attempt to take the lock, followed by the hold (the time in the critical section)
- * and the release if the attempt succeeds. An asker is the thread or task that takes turns: `c1/2`
- * is the second asker of the process c1. A self-driven program takes its locks by itself and
- * reports only its holds, so its turns have no `asked`. After the run, inferred/infer-turns.ts may
- * replace them by complete turns, which it infers from the recorded requests.
+ * A self-driven program reports only its holds, so its turns have no `asked`. After the run,
+ * inferred/infer-turns.ts may replace them by complete turns.
  */
 
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
@@ -26,7 +21,7 @@ export interface Turn {
   readonly process: string;
   readonly key: string;
   /**
-   * The program has reported only the hold, and the rest was inferred from its requests. `key` is
+   * The program has reported only the hold, and the rest was inferred from its queries. `key` is
    * then the key on the servers.
    */
   readonly isInferred?: true;
@@ -35,15 +30,15 @@ export interface Turn {
    * it.
    */
   readonly grantedAt?: Nanos;
-  /** The request that released the lock, or tried to. Only inferred turns have it. */
+  /** The query that released the lock, or tried to. Only inferred turns have it. */
   readonly release?: Exchange;
   /**
    * The start of the attempt. Absent for a hold whose attempt was neither reported nor inferred.
    */
   readonly asked?: Moment;
   /**
-   * The earliest possible time of its grant: the time of its request, or else of its process's
-   * previous hold of the key.
+   * The earliest possible time of its grant: the start of its attempt, or else the time of its
+   * process's previous hold of the key.
    */
   readonly earliestGrant: Nanos;
   entered?: Moment;
@@ -103,7 +98,6 @@ const exitKindOf = ({
   return rejected ? 'failed' : 'done';
 };
 
-/** The fields that a line about an asker and a key has. */
 interface AskerLine {
   readonly writer: string;
   readonly key: string;
@@ -128,7 +122,6 @@ export class Turns {
     return [...new Set(this.#byEnterLine.values())];
   }
 
-  /** The turn that contains this hold. */
   of({ enterLine }: Pick<Hold, 'enterLine'>): HeldTurn {
     return this.#byEnterLine.get(enterLine) as HeldTurn;
   }
@@ -157,7 +150,6 @@ export class Turns {
     for (const [hold, turn] of ofHold) this.#byEnterLine.set(hold.entered.line, turn);
   }
 
-  /** The turns that have not ended yet. */
   get open(): Turn[] {
     return [...this.#open.values()].flatMap((ofAsker) => [...ofAsker.values()]);
   }
@@ -173,8 +165,7 @@ export class Turns {
 
   /**
    * The holders that must keep this asker out now, in a run with one key. Empty if there is room
-   * for it. `contract` says how many holders the lock allows, and `claim` whether the asker is only
-   * a reader.
+   * for it.
    */
   blockersOf(name: string, contract: Contract, claim: Claim = {}): readonly Turn[] {
     return blockersOf(
@@ -194,10 +185,6 @@ export class Turns {
     });
   }
 
-  /**
-   * Applies the next line of the history. An operation (`f`: acquire, extend or release) has an
-   * `invoke` line, and then `ok`, `fail` or `info`, which means that its outcome is unknown.
-   */
   see(event: HistoryEvent, line: number): void {
     const { type } = event;
     if (type === 'invoke') this.#invoked(event, line);
@@ -265,10 +252,6 @@ export class Turns {
     if (turn) turn.lateReport = { at, line, said };
   }
 
-  /**
-   * A gate is a point at which the test can make an asker wait: before an attempt (`acquire`), or
-   * before it leaves (`exit`).
-   */
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
     for (const turn of this.#open.get(writer)?.values() ?? []) {
       // An acquire with an unknown outcome may still lead to an `enter`. If the asker is back at

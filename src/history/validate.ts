@@ -1,7 +1,7 @@
 /**
- * Checks that a parsed line of a history (the event log of a run) is a valid event. The file may be
- * damaged or come from another tool, so every field that the judge relies on must have its type.
- * Unknown fields are allowed. model/event.ts explains what the fields mean.
+ * Checks that a parsed line of a history is a valid event. The file may be damaged or come from
+ * another tool, so every field that the judge relies on must have its type. Unknown fields are
+ * allowed. model/event.ts explains what the fields mean.
  *
  * The checks run for every line, so they are small predicates that combine, as in
  * `fields({ key: text })`. Only the rare, large `begin` and `call-profile` lines use zod.
@@ -34,7 +34,6 @@ type FieldTests = Readonly<Record<string, FieldTest>>;
 
 const text: FieldTest = (value) => typeof value === 'string';
 const number: FieldTest = (value) => typeof value === 'number' && Number.isFinite(value);
-/** A non-negative integer. */
 const count: FieldTest = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
 const isTrue: FieldTest = (value) => value === true;
 const object: FieldTest = (value) =>
@@ -51,7 +50,6 @@ const oneOf =
   (...words: readonly string[]): FieldTest =>
   (value) =>
     words.includes(value as string);
-/** An object whose named fields pass their tests. */
 const fields =
   (tests: FieldTests): FieldTest =>
   (value) => {
@@ -76,7 +74,6 @@ const answers = optional(
     }),
   ),
 );
-/** A fencing token is a non-negative integer in decimal. */
 const fencing = optional((value) => typeof value === 'string' && /^\d+$/.test(value));
 const operation = {
   op: count,
@@ -154,7 +151,6 @@ const begin = z.object({
   coverage: z.object({ faultsMeetLiveLock: z.union([z.boolean(), z.array(z.string())]) }),
 });
 
-/** The test for each type of line. */
 const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   begin: (value) => {
     const { data } = begin.safeParse(value);

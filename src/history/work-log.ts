@@ -1,15 +1,13 @@
 /**
- * Writes the holds (times in the critical section) of self-driven programs into the history of a
- * run. Such programs take their locks by themselves and cannot write history lines, so this class
- * adds the sequence numbers and times for them.
+ * Writes the holds of self-driven programs into the history of a run. Such programs cannot write
+ * history lines, so this class adds the sequence numbers and times for them.
  *
  * The holds come from one of two sources. The programs may append `enter` and `exit` lines to a
  * shared events file, which is polled here. Or another observer, such as a parser of the service's
  * log, passes them to `record`.
  *
- * A contender, such as `c1`, is the test's process that runs one instance of the program. A writer
- * is the name under which lines appear in the history, such as `c1/job-7`, and its incarnation is 1
- * until a restart makes it 2.
+ * Each instance of the program is run by a process of the test, which has the contender's name,
+ * such as `c1`.
  */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';

@@ -1,8 +1,7 @@
 /**
  * Records each attempt of an application to do a job, and how it ended. The judge uses this to find
  * jobs that were lost or done twice. A job is identified by the key that the work has, such as an
- * order number. This file is about the work, while turns.ts is about the lock that protects it. A
- * copy is one instance of the application.
+ * order number. This file is about the work, while turns.ts is about the lock that protects it.
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
@@ -27,7 +26,10 @@ export interface JobAttempt {
    * its instance hung up, or died.
    */
   outcome: 'open' | 'done' | 'failed' | 'fenced' | 'interrupted';
-  /** It is `done`, but a fault has kept the answer from its instance, which so cannot know that. */
+  /**
+   * The attempt is `done`, but its instance cannot know that, because a fault has kept the answer
+   * from it.
+   */
   isUnanswered?: true;
 }
 
@@ -40,7 +42,6 @@ export interface WorkFailure extends Moment {
 export class WorkRecord {
   /** All attempts, in the order of their `enter` lines. */
   readonly attempts: JobAttempt[] = [];
-  /** The jobs that the test has submitted. */
   readonly submissions: (Moment & { readonly job: string })[] = [];
   readonly failures: WorkFailure[] = [];
   /** When the test stopped waiting for jobs. */
@@ -68,7 +69,6 @@ export class WorkRecord {
     );
   }
 
-  /** Applies the next line of the history. */
   see(event: HistoryEvent, line: number): void {
     const moment = { at: event.at, line };
     if (event.type === 'enter') {
@@ -89,7 +89,7 @@ export class WorkRecord {
 
   /**
    * Whether a fault that fails the work is active. Other faults inject errors too, but into the
-   * lock's requests.
+   * lock's queries.
    */
   #isWorkBeingFailed(): boolean {
     return this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork);

@@ -1,7 +1,7 @@
 /**
- * Appends events to a history, the JSON Lines file that all processes of a run share. Each line is
- * one write in append mode, so the lines of different processes do not mix. Each writer numbers its
- * lines, so that a reader can tell if one is missing.
+ * Appends events to the history that all processes of a run share. Each line is one write in append
+ * mode, so the lines of different processes do not mix. Each writer numbers its lines, so that a
+ * reader can tell if one is missing.
  */
 
 import { closeSync, openSync, writeSync } from 'node:fs';
@@ -11,9 +11,7 @@ import type { Clock, Nanos } from '../model/time.ts';
 
 export interface HistoryWriterOptions {
   readonly file: string;
-  /** The name under which this process writes, such as `c1` for the first client. */
   readonly writer: string;
-  /** 1 for the first process of that name, 2 after a restart, and so on. */
   readonly incarnation: number;
   readonly clock: Clock;
   /** Called before each line, to write something in front of it. */

@@ -1,12 +1,8 @@
 /**
- * Groups the requests that one process sent for one key into attempts to take the lock. An
- * application does not report its attempts, so infer-turns.ts reconstructs them from the recorded
- * requests.
+ * Groups the queries that one process sent for one key into attempts to take the lock.
  *
- * An attempt is a series of requests without a pause between them. For example, `SETNX` followed at
- * once by `EXPIRE` is one attempt, while two `SETNX` to the same server are two. An entry is what a
- * request has stored on a server, such as a key or a place in a queue. An `Exchange` is a request
- * with its reply.
+ * An attempt is a series of queries without a pause between them. For example, `SETNX` followed at
+ * once by `EXPIRE` is one attempt, while two `SETNX` to the same server are two.
  */
 
 import { grouped } from '../../model/grouped.ts';
@@ -19,7 +15,7 @@ import type { KeyActivity } from './key-activity.ts';
 
 export interface Attempt {
   readonly requests: [Exchange, ...Exchange[]];
-  /** The entries that its requests created. */
+  /** The entries that its queries created. */
   readonly entries: Entry[];
   readonly from: Nanos;
   /** When it got its last reply, or stopped waiting in a queue. */
@@ -27,8 +23,7 @@ export interface Attempt {
 }
 
 /**
- * When the client knew the outcome of a request: at its reply, or else at the end of its
- * connection.
+ * When the client knew the outcome of a query: at its reply, or else at the end of its connection.
  */
 export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traffic): Nanos =>
   reply?.at ??
@@ -37,18 +32,16 @@ export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traf
     .find((line) => line.connection === connection && line.state === 'closed')?.at ??
   NEVER;
 
-/** The requests that created entries, with those entries. */
 type EntriesByRequest = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
 
-/** Whether the request belongs to this attempt, and does not begin a new one. */
+/** Whether the query belongs to this attempt, and does not begin a new one. */
 const continues = (attempt: Attempt, request: Exchange, createdBy: EntriesByRequest): boolean => {
   // A waiter keeps its place in a queue for as long as it waits, whatever it reads meanwhile.
   const isQueued =
     attempt.entries.some((entry) => entry.created.queued && entry.to > request.at) &&
     !createdBy.has(request);
   if (isQueued) return true;
-  // A retry sends the attempt's first request again, or one that had stored an entry. A `shape` is
-  // a request without its values, such as `SET NX`.
+  // A retry sends the attempt's first query again, or a query that had stored an entry.
   const isRepeat = attempt.requests.some(
     (earlier, index) =>
       (index === 0 || createdBy.has(earlier)) &&
@@ -59,21 +52,21 @@ const continues = (attempt: Attempt, request: Exchange, createdBy: EntriesByRequ
   return !isRepeat && followsAtOnce;
 };
 
-/** Begins an attempt with this request. The previous attempt ends there at the latest. */
+/** The previous attempt ends at this query at the latest. */
 const beginAttempt = (request: Exchange, previous: Attempt | undefined): Attempt => {
   if (previous) previous.to = Math.min(previous.to, request.at);
   return { requests: [request], entries: [], from: request.at, to: request.at };
 };
 
-/** The attempts in the order of time. `mayAsk` says whether a request can begin an attempt. */
+/** The attempts in the order of time. `mayAsk` says whether a query can begin an attempt. */
 export const attemptsIn = (
   { requests, entries, holds }: KeyActivity,
   mayAsk: (request: Exchange) => boolean,
   traffic: Traffic,
 ): Attempt[] => {
   const createdBy = grouped(entries, ({ created }) => created.exchange);
-  // No attempt spans the start or the end of a hold (a stay in the critical section). These times
-  // are sorted latest first, so that `pop` removes the earliest.
+  // No attempt spans the start or the end of a hold. These times are sorted latest first, so that
+  // `pop` removes the earliest.
   const bounds = holds.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => b - a);
   const nextBound = (): Nanos => bounds.at(-1) ?? NEVER;
   const attempts: Attempt[] = [];
@@ -93,7 +86,7 @@ export const attemptsIn = (
       continue;
     }
     open.entries.push(...created);
-    // The attempt lasts until its requests are answered and its places in a queue are gone, but not
+    // The attempt lasts until its queries are answered and its places in a queue are gone, but not
     // into a hold.
     const waitsUntil = created.flatMap((entry) => (entry.created.queued ? entry.to : []));
     open.to = Math.min(nextBound(), Math.max(open.to, settledAt(request, traffic), ...waitsUntil));

@@ -1,16 +1,14 @@
 /**
- * Reconstructs how an application used its lock. A turn is one attempt to take the lock, with the
- * hold (the time in the critical section) and the release if it succeeds. An application reports
- * only its holds, so this file infers the rest from its recorded requests. The judge can then apply
- * the same rules as to a program that reports everything. These are two turns:
+ * Reconstructs how an application used its lock. An application reports only its holds, so this
+ * file infers the rest from its recorded queries. The judge can then apply the same rules as to a
+ * program that reports everything. These are two turns:
  *
  *     SET NX → nil      SET NX → OK    enter … exit    DEL → 1
  *     └─ refused ─┘     └───────────────── held ─────────────┘
  *
- * A grant shows as an entry, which is a key or a field that the process has stored on a server.
- * Requests do not show which thread sent them, or what an instance does beside its work. So every
- * doubt is resolved in the application's favour: a hold gets any grant that can explain it, and an
- * instance may use its grant until it sends a release.
+ * A grant shows as an entry. Queries do not show which thread sent them, or what an instance does
+ * beside its work. So every doubt is resolved in the application's favour: a hold gets any grant
+ * that can explain it, and an instance may use its grant until it sends a release.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -48,17 +46,9 @@ const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
 const ONLY_GROUP = '';
 
 class TurnInference {
-  /**
-   * What a first run has learnt about the lock. Its `tenure` says how long an instance keeps it:
-   * for one hold (`work`), beyond that hold on purpose (`period`), or for many holds, as a leader
-   * does (`term`).
-   */
   readonly #lock: FoundLock;
   readonly #evidence: Evidence;
-  /**
-   * The shapes (texts without values, such as `DEL`) of the requests that release and renew the
-   * lock.
-   */
+  /** The shapes of the queries that release and renew the lock. */
   readonly #releases: ReadonlySet<string>;
   readonly #renewals: ReadonlySet<string>;
   /** The attempts that have led to a hold. */
@@ -75,9 +65,8 @@ class TurnInference {
     this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
 
-  /** Infers all turns of one process for one key. */
   add(activity: KeyActivity): void {
-    // A client of PostgreSQL announces the end of its connection with the request `disconnect`.
+    // A client of PostgreSQL announces the end of its connection with the query `disconnect`.
     const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
       !unlocks &&
       shape !== 'disconnect' &&
@@ -255,7 +244,7 @@ class TurnInference {
   }
 
   /**
-   * The request that gave up the grant that the turn had at `heldAt`, or else the first one that
+   * The query that gave up the grant that the turn had at `heldAt`, or else the first one that
    * tried to.
    */
   #releaseAfter(
@@ -268,7 +257,7 @@ class TurnInference {
     const removal = grant && releaseOf(grant)?.exchange;
     if (removal && removal.at <= before && removal.at >= heldAt) return removal;
     // A PostgreSQL lock may end with its transaction, so that its release is a COMMIT. Other
-    // transactions end in the same way, so only a request on the lock's own connection counts.
+    // transactions end in the same way, so only a query on the lock's own connection counts.
     const isPostgresLock = lockNameOf(turn.key) !== undefined;
     const ownConnection =
       isPostgresLock && grant?.created.ephemeral ? grant.created.exchange?.connection : undefined;

@@ -1,8 +1,4 @@
-/**
- * Groups what an application did by process and by lock key: the requests that it sent, the entries
- * that it stored on the servers (keys, fields or places in a queue), and its holds (times in the
- * critical section). infer-turns.ts reconstructs the attempts and releases from each group.
- */
+/** Groups the queries, entries and holds of an application by process and by lock key. */
 
 import { namesKey } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
@@ -17,7 +13,6 @@ import type { HeldTurn, Turns } from '../turns.ts';
 export interface KeyActivity {
   readonly process: string;
   readonly key: string;
-  /** Each request comes with its reply, and with the changes that it made. */
   readonly requests: Exchange[];
   readonly entries: Entry[];
   readonly holds: HeldTurn[];
@@ -32,7 +27,7 @@ export interface Evidence {
 }
 
 /**
- * The `known` keys that a request has changed or names. It may name a key in full, by a beginning
+ * The `known` keys that a query has changed or names. It may name a key in full, by a beginning
  * that ends in `…`, or by a place in the key's queue, such as `/orders/lock-0001`.
  */
 const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
@@ -65,8 +60,8 @@ export const activitiesOf = (
     return activity;
   };
   const keys = new Set([...serverKeys.values(), ...entries.all.map(({ key }) => key)]);
-  // A PostgreSQL statement, or a request about a session, names no key. If all holds use the same
-  // key, every request of the lock must be about that key.
+  // A PostgreSQL statement, or a query about a session, names no key. If all holds use the same
+  // key, every query of the lock must be about that key.
   const hasKeyForEveryHold = serverKeys.size === turns.held.length;
   const hasOneKey = keys.size === 1 && hasKeyForEveryHold;
   for (const [hold, key] of serverKeys) activityOf(hold.process, key).holds.push(hold);
@@ -82,18 +77,16 @@ export const activitiesOf = (
 };
 
 /**
- * The last entry whose request the process had sent by this time. The entry itself may be recorded
+ * The last entry whose query the process had sent by this time. The entry itself may be recorded
  * later.
  */
 export const lastGrantOf = ({ entries }: KeyActivity, at: Nanos): Entry | undefined => {
-  // Count the entries that were recorded before `at`, and then those whose request was sent by
-  // then.
+  // Count the entries that were recorded before `at`, and then those whose query was sent by then.
   let count = countBefore(entries, at);
   while ((entries[count]?.created.earliestAt ?? NEVER) <= at) count += 1;
   return entries[count - 1];
 };
 
-/** The first request between `from` and `to` for which `fits` is true. */
 export const firstRequestOf = (
   { requests }: KeyActivity,
   from: Nanos,

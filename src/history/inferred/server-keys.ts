@@ -1,10 +1,10 @@
 /**
- * Finds the key on the servers for each hold (time in the critical section) of an application. The
- * application names a hold after its work, such as `42`, while its lock may be `lock:order:42`.
+ * Finds the key on the servers for each hold of an application. The application names a hold after
+ * its work, such as `42`, while its lock may be `lock:order:42`.
  *
- * Three ways are tried in order: the pairs of names that the preflight (the first, exploring run)
- * has found, the key pattern with the work's name filled in, and the one key that the process had
- * just been granted. A hold that could belong to several keys gets none.
+ * Three ways are tried in order: the pairs of names that the preflight has found, the key pattern
+ * with the work's name filled in, and the one key that the process had just been granted. A hold
+ * that could belong to several keys gets none.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -14,10 +14,6 @@ import { type Entry, endedWithoutRequest } from '../entries.ts';
 import type { HeldTurn } from '../turns.ts';
 import type { Evidence } from './key-activity.ts';
 
-/**
- * `keys` has the known pairs of names, and `pattern` is a key such as `lock:order:*`. `entries` are
- * the keys that were recorded on the servers, each with its owner and its lifetime (`from`, `to`).
- */
 export const serverKeysOf = (
   holds: readonly HeldTurn[],
   { keys, pattern }: FoundLock,
@@ -39,7 +35,7 @@ export const serverKeysOf = (
     entered: { at },
   }: HeldTurn): string | undefined => {
     // The grant may be a few seconds older than the hold (`BACKOFF`), or be recorded just after it
-    // (`RECORDING_LAG`). In any case its request was sent before the hold (`earliestAt`).
+    // (`RECORDING_LAG`). In any case its query was sent before the hold (`earliestAt`).
     const own = entries
       .ofProcess(process, at - BACKOFF, at + RECORDING_LAG)
       .filter(

@@ -39,7 +39,8 @@ const MORE_READS = new Set(
 const verbOf = (shape: string): string => shape.split(' ', 1)[0] ?? shape;
 
 const useOfCommand = (shape: string): QueryUse => {
-  // `USES` mistakes it for a variant of ZRANGE, but it writes a key that the proxy does not record.
+  // `USES` mistakes this command for a variant of ZRANGE, but it writes a key that the proxy does
+  // not record.
   if (shape === 'ZRANGESTORE') return 'unknown';
   return MORE_READS.has(verbOf(shape)) ? 'read' : olderUseOf(shape);
 };
