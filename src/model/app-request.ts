@@ -1,9 +1,6 @@
 /**
- * The requests that a test of the data sends to the user's service, such as `POST /orders/7/pay`.
- * The test either sends one itself over HTTP, or runs a shell command that does.
- *
- * Two requests meet in each experiment, and each comes from its own client, which is called a
- * *side*. So a request that races with itself can come from two different users.
+ * The requests that a test of the data sends to the user's service. Each side of a trial has its
+ * own client, so a request that races with itself can come from two different users.
  */
 
 /** Every request is raced against every other, so 20 requests make 210 pairs. */
@@ -21,7 +18,7 @@ export const ONLY_PAIR: Pair = [0, 0];
 export interface HttpRequest {
   /** In upper case. */
   readonly method: string;
-  /** With its query, such as `/orders?page=2`. */
+  /** With its query string, such as `/orders?page=2`. */
   readonly path: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body?: string;

@@ -1,20 +1,13 @@
 /**
- * Describes an application: a user's service that is judged by its work alone, so that nothing need
- * be known about its lock. Several instances of it (copies) run at once, and a hold is the time in
- * which one of them does the protected work.
- *
- * A first run without a plan, the preflight, measures how the lock behaves: for example, how soon
- * another copy takes over from a killed one. The functions here turn these figures into the waiting
- * times of the stories, which are the scripts of faults.
+ * Describes what the preflight has measured of an application, such as how soon another instance
+ * takes over from a killed one. The functions here turn these figures into the waiting times of the
+ * stories.
  */
 
 import type { Delivery } from './delivery.ts';
 import type { Millis } from './time.ts';
 
-/**
- * The environment variable with a copy's work address: an HTTP endpoint of the test that stands for
- * the protected work. A request to `WORK_URL/KEY` is a hold of KEY.
- */
+/** The environment variable with the work address. A call to `WORK_URL/KEY` is a hold of KEY. */
 export const WORK_URL = 'WORK_URL';
 
 /**
@@ -26,8 +19,8 @@ export const USUAL_WORK: Millis = 200;
 export const WORK_LIMIT: Millis = 65_000;
 
 /**
- * The longest wait for another copy to take over from a dead holder. `ttl`: the lease that the user
- * has stated, or that was measured.
+ * The longest wait for another instance to take over from a dead holder. `ttl`: the lease that the
+ * user has stated, or that was measured.
  */
 export const takeoverLimitOf = (ttl: Millis = 0): Millis => Math.max(WORK_LIMIT, 2 * ttl);
 
@@ -41,21 +34,23 @@ export const SHORTEST_LEASE: Millis = 1_000;
 export interface ApplicationTraits {
   /** The longest pause between two holds. A free lock is taken within about this time. */
   readonly interval: Millis;
-  /** How long a refused copy may sleep before it asks again, if that is longer than `interval`. */
+  /**
+   * How long a refused instance may sleep before it asks again, if that is longer than `interval`.
+   */
   readonly backOff?: Millis;
   /**
    * The lease was read from the time to live of the key. It was not timed by a takeover, so it
-   * includes no wait for the next copy's attempt.
+   * includes no wait for the next instance's attempt.
    */
   readonly isLeaseSeen?: true;
   /**
-   * How soon another copy took over from a killed holder. `null`: none did within the limit. Absent
-   * if it was not measured.
+   * How soon another instance took over from a killed holder. `null`: none did within the limit.
+   * Absent if it was not measured.
    */
   readonly takeover?: Millis | null;
-  /** In the preflight, which runs two copies, each got work without any fault. */
+  /** In the preflight, which runs two instances, each got work without any fault. */
   readonly takesTurns?: true;
-  /** An instance that waited for the lock had a place in a queue, or a blocked request. */
+  /** An instance that waited for the lock had a place in a queue, or a blocked query. */
   readonly waitsOnServer?: true;
   /** Its work has several keys, so an instance that waits for one may hold another. */
   readonly hasSeveralKeys?: true;
@@ -74,14 +69,11 @@ export interface ApplicationTraits {
   readonly jobs?: { readonly promise?: Delivery; readonly deadline?: Millis };
   /** The value of `--grace`: the time between SIGTERM and SIGKILL. */
   readonly grace?: Millis;
-  /**
-   * The shape (the text without values) of a statement that its work sends to PostgreSQL under the
-   * lock.
-   */
+  /** The shape of a statement that its work sends to PostgreSQL under the lock. */
   readonly workStatement?: string;
   /**
-   * For a migration or a periodic job: the last requests before a hold. Each is the `count`-th
-   * request with that text, ignoring values.
+   * For a migration or a periodic job: the last queries before a hold. Each is the `count`-th query
+   * with that shape.
    */
   readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
@@ -92,7 +84,7 @@ export interface Application extends ApplicationTraits {
   readonly callsWork: boolean;
   /** The measured lease. Undefined if the lock ends with its holder, or was not seen to end. */
   readonly lease: Millis | undefined;
-  /** The longest wait for another copy to take over. */
+  /** The longest wait for another instance to take over. */
   readonly takeoverLimit: Millis;
   /** A holder kept its lock through long work. */
   readonly renews: boolean;
@@ -100,7 +92,7 @@ export interface Application extends ApplicationTraits {
   readonly longestHold: Millis;
   /** It keeps its lock between its pieces of work. */
   readonly isLeader: boolean;
-  /** After successful work, another copy gets the same key. */
+  /** After successful work, another instance gets the same key. */
   readonly handsOver: boolean;
   /** The length of the period in which its work is due once. */
   readonly period: Millis | undefined;
@@ -114,25 +106,26 @@ const LEAST_PATIENCE: Millis = 8_000;
 const LATE_TAKEOVER: Millis = 2_000;
 
 /**
- * How long to wait for a takeover: if a holder's lock can end at all, another copy has it within
- * this time. The factor 1.5 is there because a renewed lease may have been measured with only two
- * thirds left.
+ * How long to wait for a takeover: if a holder's lock can end at all, another instance has it
+ * within this time. The factor 1.5 is there because a renewed lease may have been measured with
+ * only two thirds left.
  */
 export const patienceOf = ({ lease, interval, backOff = interval }: LeaseTiming): Millis =>
   Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
 
 /**
  * How long work must last to test whether the lock is renewed. When the lease ends, a queue may
- * hand the job to the busy copy again, where it waits unseen. So the work also outlasts a second
- * lease, though at most `LEAST_PATIENCE` is added for that.
+ * hand the job to the busy instance again, where it waits unseen. So the work also outlasts a
+ * second lease, though at most `LEAST_PATIENCE` is added for that.
  */
 export const longWorkOf = (timing: LeaseTiming): Millis =>
   patienceOf(timing) + Math.round(Math.min(0.75 * (timing.lease ?? 0), LEAST_PATIENCE));
 
 /**
  * A lower bound for the real lease. A lease that was timed by a takeover includes the wait for the
- * other copy's next attempt, so that wait is subtracted, after a margin of a tenth. For example, 10
- * s with a back-off of 2 s gives 7 s. The result is never below half of the measured lease.
+ * other instance's next attempt, so that wait is subtracted, after a margin of a tenth. For
+ * example, 10 s with a back-off of 2 s gives 7 s. The result is never below half of the measured
+ * lease.
  */
 export const certainLeaseOf = ({
   lease,
@@ -145,7 +138,7 @@ export const certainLeaseOf = ({
     : Math.round(Math.max(lease / 2, 0.9 * lease - (isLeaseSeen ? 0 : backOff)));
 
 /**
- * Whether the lock belongs to its holder's connection: another copy took over, and no lease was
+ * Whether the lock belongs to its holder's connection: another instance took over, and no lease was
  * found.
  */
 export const endsWithHolder = ({
@@ -158,8 +151,8 @@ export const endsWithHolder = ({
 export const RARE_WORK: Millis = 10_000;
 
 /**
- * Whether the copies start only when the story begins. If their work is rare or happens only once,
- * the story would otherwise miss their first hold.
+ * Whether the instances start only when the story begins. If their work is rare or happens only
+ * once, the story would otherwise miss their first hold.
  */
 export const startsWithStory = ({ worksOnce, interval }: ApplicationTraits): boolean =>
   worksOnce === true || interval > RARE_WORK;

@@ -2,11 +2,9 @@
  * Works out which of the user's questions a test answers, such as "What if the holder dies?" (see
  * question.ts). Reports group their results by these questions.
  *
- * A `Story` is a scenario's list of steps. Each step waits for its trigger (`when`), and may then
- * inject a fault while contenders (processes) compete for the lock. The story's question follows
- * from the effects of its faults and from whom they hit, so a new scenario needs no entry here. For
- * example, a story that kills a contender inside the critical section asks `holder-dies`. A fault
- * is `mild` if a pass says little, such as a pause that is shorter than the lease.
+ * A story's question follows from the effects of its faults and from whom they hit, so a new
+ * scenario needs no entry here. For example, a story that kills a contender inside the critical
+ * section asks `holder-dies`.
  */
 
 import { DATA_FAULTS } from './data.ts';
@@ -123,8 +121,7 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
  * ones.
  */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
-  // A jump of a server's (node's) clock is the full test. A jump of a contender's clock alone is
-  // mild.
+  // A jump of a server's clock is the full test. A jump of a contender's clock alone is mild.
   [
     'clock-jump',
     ({ effects }) =>
@@ -182,7 +179,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     ({ effects, hitsHolder, isBrief }) =>
       effects.hitsContender && effects.stallsHolder && hitsHolder ? strength(!isBrief) : undefined,
   ],
-  // Lost requests cut a holder off only if it stays inside. Otherwise the next rule takes them.
+  // Lost queries cut a holder off only if it stays inside. Otherwise the next rule takes them.
   [
     'holder-cut-off',
     ({ effects, hitsHolder, holderStays, isBrief }) =>
@@ -192,7 +189,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     'slow-request',
     ({ effects }) => (effects.losesRequests || effects.holdsReplies ? 'full' : undefined),
   ],
-  // These faults only delay requests, and lose none.
+  // These faults only delay queries, and lose none.
   [
     'slow-request',
     ({ effects }) =>
@@ -205,8 +202,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
  * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
-  // A trial is one fault at one request. A story whose only trial checks the user's data asks the
-  // first question that `DATA_FAULTS` lists for its fault. `learn` is a trial without a fault.
+  // A story whose only trial checks the user's data asks the first question that `DATA_FAULTS`
+  // lists for its fault. `learn` is a trial without a fault.
   const [dataTrial, ...more] = dataTrialsIn(story);
   const [dataQuestion] =
     dataTrial && dataTrial.fault !== 'learn' && more.length === 0
@@ -230,13 +227,13 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
 };
 
 /**
- * The question that a failure in this trial (one fault at one request) answers. It is always mild:
- * a trial tolerates a holder that overruns its lease, so a pass would answer nothing.
+ * The question that a failure in this trial answers. It is always mild: a trial tolerates a holder
+ * that overruns its lease, so a pass would answer nothing.
  */
 export const askedByTrial = ({ phase, fault, lasts }: Trial): Asked | undefined => {
   const effects = typeof fault === 'object' ? effectsOf(fault.kind) : undefined;
   const asks = (question: QuestionId): Asked => ({ question, mild: true });
-  // A string names something that the proxy does to one request, such as `late-reply`.
+  // A string names something that the proxy does to one query, such as `late-reply`.
   if (typeof fault === 'string') {
     const blocksHolderForWholeLease = phase === 'holding' && lasts === 'lease';
     return asks(blocksHolderForWholeLease ? 'holder-cut-off' : 'slow-request');

@@ -1,7 +1,6 @@
 /**
- * What the test's own listening sockets see of one contender (a process that competes for the
- * lock). This shows whether a pause or a kill has really reached its program: a paused one sends
- * nothing, and a killed one has no connections.
+ * What the test's own listening sockets see of one contender. This shows whether a pause or a kill
+ * has really reached its program: a paused one sends nothing, and a killed one has no connections.
  */
 export interface ClientTraffic {
   readonly openConnections: number;

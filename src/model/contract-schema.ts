@@ -1,7 +1,6 @@
 /**
- * Validates a contract (what a lock promises, such as three permits) that is read from a file. It
- * is kept apart from `contract.ts`, because the published types include that file and must not need
- * zod.
+ * Validates a contract that is read from a file. It is kept apart from `contract.ts`, because the
+ * published types include that file and must not need zod.
  */
 
 import { z } from 'zod';

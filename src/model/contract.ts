@@ -1,8 +1,6 @@
 /**
- * Defines what a lock promises, its contract: for example, that it is a mutex, a semaphore or a
- * read-write lock. A claim is what one holder asks for, such as shared access. `blockersOf`
- * combines the two, and says which holders may not be in the critical section together. Both the
- * judge of test runs and the checker of logs use it.
+ * The types of contracts and claims. `blockersOf` combines the two, and says which holders may not
+ * be in the critical section together.
  */
 
 import type { Period } from './period.ts';

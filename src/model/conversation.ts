@@ -1,8 +1,7 @@
 /**
- * The lines that the proxy writes into a history (the event log of a run). The proxy is a proxy between
- * the contenders, which compete for the lock, and the servers. It records each request and reply,
- * and each change of the lock's keys. For example, a granted `SET orders c1 NX` gives a `request`,
- * a `change` (`created`) and a `reply`.
+ * The lines that the proxy writes into a history. It records each query and reply, and each change
+ * of the lock's keys. For example, a granted `SET orders c1 NX` gives a `request`, a `change`
+ * (`created`) and a `reply`.
  *
  * The fields `text` and `command` are only for reports. The judge's rules read the other fields, so
  * a better wording changes no verdict.
@@ -19,7 +18,6 @@ export const PROXY = 'tap';
 interface OnConnection {
   /** The contender whose process has the connection. */
   readonly by: string;
-  /** The name of the server. */
   readonly node: string;
   /** Unique in the run. */
   readonly connection: number;
@@ -31,7 +29,7 @@ export interface ConnectionLine extends OnConnection {
 }
 
 /**
- * What a request is about.
+ * What a query is about.
  * - `lock`: it names the lock's key, a key or channel that is named after it, or the lock's
  *   session. A transaction's MULTI, EXEC and WAIT count too.
  * - `heartbeat`: it keeps a connection or a session alive.
@@ -42,7 +40,7 @@ export interface ConnectionLine extends OnConnection {
 export const TOPICS = ['lock', 'heartbeat', 'other', 'burst'] as const;
 export type Topic = (typeof TOPICS)[number];
 
-/** Written when the proxy has read a request, and before it passes the request on. */
+/** Written when the proxy has read a query, and before it passes the query on. */
 export interface RequestLine extends OnConnection {
   readonly type: 'request';
   /** Unique in the run. */
@@ -54,7 +52,7 @@ export interface RequestLine extends OnConnection {
    */
   readonly text: string;
   /**
-   * The same for each repetition of a request, whatever its key and values: `SET NX`,
+   * The same for each repetition of a query, whatever its key and values: `SET NX`,
    * `script 3f2a1b`, `create`.
    */
   readonly shape: string;
@@ -66,14 +64,14 @@ export interface RequestLine extends OnConnection {
    */
   readonly keys?: readonly string[];
   /**
-   * The tables that an SQL statement names, in lower case and without schema and quotes, at most
-   * 12. Present only if there are several, since `shape` has the first.
+   * The tables that an SQL statement names, in lower case and without schema and quotes. At most 12
+   * are listed, and only if there are several, since `shape` has the first.
    */
   readonly tables?: readonly string[];
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
   /**
-   * It commits a transaction: the earlier requests whose replies were `deferred` now take effect.
+   * It commits a transaction: the earlier queries whose replies were `deferred` now take effect.
    */
   readonly commits?: true;
   /**
@@ -82,24 +80,24 @@ export interface RequestLine extends OnConnection {
    */
   readonly unlocks?: true;
   /**
-   * The request asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or
-   * client tracking.
+   * The query asks the server to announce a change: SUBSCRIBE, a blocking read, a watch, or client
+   * tracking.
    */
   readonly listens?: true;
   /** It is EXPIRE or one of its variants, or a script whose source has such a command. */
   readonly setsExpiry?: true;
   /** It is a call to the work address that changes something there, as a charge does. */
   readonly isEffect?: true;
-  /** The errors that PostgreSQL can give to it. Only the first request of each shape lists them. */
+  /** The errors that PostgreSQL can give to it. Only the first query of each shape lists them. */
   readonly errors?: readonly string[];
   /**
-   * The number of earlier requests with the same contender and `shape` that were not recorded. None
+   * The number of earlier queries with the same contender and `shape` that were not recorded. None
    * of them concerned the lock.
    */
   readonly omitted?: number;
 }
 
-/** Whether the request names this key, in full or by a beginning that ends in `…`. */
+/** Whether the query names this key, in full or by a beginning that ends in `…`. */
 export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string): boolean =>
   keys.some(
     (named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))),
@@ -117,7 +115,7 @@ export type ErrorKind = (typeof ERROR_KINDS)[number];
 export interface ReplyLine extends OnConnection {
   readonly type: 'reply';
   /**
-   * The `id` of its request. Absent for a message that the server sends by itself, such as a
+   * The `id` of its query. Absent for a message that the server sends by itself, such as a
    * notification.
    */
   readonly request?: number;
@@ -126,30 +124,30 @@ export interface ReplyLine extends OnConnection {
   readonly error?: true;
   /** Absent for any other error. */
   readonly errorKind?: ErrorKind;
-  /** The reply is empty or zero, which is how a conditional request says that it did nothing. */
+  /** The reply is empty or zero, which is how a conditional query says that it did nothing. */
   readonly refused?: true;
-  /** The request is part of a transaction, and takes effect with its commit. */
+  /** The query is part of a transaction, and takes effect with its commit. */
   readonly deferred?: true;
   /**
-   * Within one run, two replies to requests of the same `shape` have the same number if they
+   * Within one run, two replies to queries of the same `shape` have the same number if they
    * returned the same content in the same encoding, and only then. The content is the values of all
    * rows in their order, the counts of changed rows and an error's code, or a whole reply of Redis.
    * Each shape counts from 1. Absent means unknown, as for a cursor, or in a test of a lock.
    */
   readonly answer?: number;
-  /** For a request with `replicas`: how many replicas have the writes. */
+  /** For a query with `replicas`: how many replicas have the writes. */
   readonly replicas?: number;
-  /** The proxy gave this error in the server's place, and the request never arrived. */
+  /** The proxy gave this error in the server's place, and the query never arrived. */
   readonly injected?: true;
 }
 
 /**
- * What happened to an entry, which is a key, or a field, member or queue place of one.
+ * What happened to an entry.
  * - `created`: the entry did not exist. A write to an entry that exists is `overwritten` if it
  *   changes the value, and else `renewed`.
  * - `renewed`: only its time to live or its score was set.
- * - `deleted`: a request removed it, or ended its session.
- * - `expired`: its lease or session ran out, or a request removed it by its age.
+ * - `deleted`: a query removed it, or ended its session.
+ * - `expired`: its lease or session ran out, or a query removed it by its age.
  * - `dropped`: the server was emptied, or evicted it.
  */
 export const CHANGES = [
@@ -180,9 +178,9 @@ export interface ChangeLine {
    */
   readonly entry?: string;
   readonly what: ChangeKind;
-  /** The contender whose request did it. Absent if none did, or the proxy cannot tell. */
+  /** The contender whose query did it. Absent if none did, or the proxy cannot tell. */
   readonly by?: string;
-  /** The `id` of that request. */
+  /** The `id` of that query. */
   readonly request?: number;
   /** What a script did to the key, such as `DEL orders`. */
   readonly command?: string;
@@ -239,19 +237,19 @@ export interface UnreadableLine extends OnConnection {
 }
 
 /**
- * Since `from`, the proxy has been too busy with requests that do not concern the lock to pass any on
- * in time. Written once.
+ * Since `from`, the proxy has been too busy with queries that do not concern the lock to pass any
+ * on in time. Written once.
  */
 export interface ProxyOverloaded {
   readonly type: 'tap-overloaded';
   readonly from: Nanos;
-  /** How many such requests it passed on in a second. */
+  /** How many such queries it passed on in a second. */
   readonly rate: number;
 }
 
 /**
- * The lines that say that the proxy's record is incomplete: from such a line on, requests are missing
- * in the history, or their times mean nothing.
+ * The lines that say that the proxy's record is incomplete: from such a line on, queries are
+ * missing in the history, or their times mean nothing.
  */
 export type Blindness = ProxyFull | ProxyOverloaded | UnreadableLine;
 
@@ -261,13 +259,11 @@ export const isBlindness = <Line extends { readonly type: string }>(
   line.type === 'tap-full' || line.type === 'tap-overloaded' || line.type === 'unreadable';
 
 /**
- * Whether this problem makes the recorded holds (stays in the critical section) unreliable.
- * `witness` is the evidence from which a service's holds are derived, such as its `log` or its
- * `requests`. It is undefined if the lock reports its own holds, which no problem of the proxy
- * affects.
+ * Whether this problem makes the recorded holds unreliable. `witness` is undefined if the lock
+ * reports its own holds, which no problem of the proxy affects.
  *
- * A full record only stops the writing of requests, so it matters only if they are that evidence.
- * Unreadable or delayed requests spoil any evidence: even holds from a log need them to date a
+ * A full record only stops the writing of queries, so it matters only if they are the witness.
+ * Unreadable or delayed queries spoil any witness: even holds from a log need them to date a
  * release.
  */
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
@@ -275,7 +271,7 @@ export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): b
 
 /** The most that the proxy adds to one history. */
 export const MOST_PROXY_MEGABYTES = 64;
-/** The same for a run of the data, which needs three times its history's size in memory. */
+/** The limit for a run of the data, which needs three times its history's size in memory. */
 export const MOST_PROXY_BYTES_OF_DATA = 256 * 1_024 * 1_024;
 
 export const blindnessInWords = (line: Blindness): string => {

@@ -1,11 +1,6 @@
 /**
- * Describes a custom lock, which is the user's own lock as opposed to a built-in one. Its source
- * says how to start it. Its traits are what the preflight, a first exploring run, has found out:
- * for example its key, its lease, and whether it renews. Later runs are planned from the traits.
- *
- * A contender is one of the test's processes that compete for the lock. Its driver is the code that
- * talks to the user's program or module. A copy is one instance of that program. A story is the
- * script of faults for one run.
+ * Describes a custom lock. Its source says how to start it, and later runs are planned from its
+ * traits.
  */
 
 import { relative } from 'node:path';
@@ -102,7 +97,7 @@ export interface ReportedTraits {
   readonly contract?: Contract;
   /** How many threads or tasks share its client or its lock object, if there are several. */
   readonly askers?: number;
-  /** It cancels an acquire or a release on request. */
+  /** It cancels an acquire or a release when the test asks it to. */
   readonly cancels?: true;
 }
 
@@ -139,8 +134,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   /** The names of the user's servers, where no server shows the lock. */
   readonly serverNames?: readonly string[];
   /**
-   * Its servers tell clients which address to use. So all contenders share one proxy (link) to each
-   * server, instead of having their own.
+   * Its servers tell clients which address to use. So all contenders share one link to each server,
+   * instead of having their own.
    */
   readonly sharesLinks?: true;
   /** It renews its lease or its session during a hold. */
@@ -170,10 +165,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * servers.
    */
   readonly confined?: true;
-  /**
-   * How long one job takes. Set only for a self-driven program, such as a job queue. It decides
-   * itself when to acquire and release locks, may have several, and reports them in its work log.
-   */
+  /** How long one job takes. Set only for a self-driven program, such as a job queue. */
   readonly jobDuration?: Millis;
   /**
    * Only in the runs of older versions, in place of `foundLock`: how its keys are named after its
@@ -184,9 +176,11 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    * The lock behind the holds of a self-driven program. Absent if the preflight has not found it.
    */
   readonly foundLock?: FoundLock;
-  /** Its servers hand out the jobs, so every copy that takes a job has competed for all of them. */
+  /**
+   * Its servers hand out the jobs, so every instance that takes a job has competed for all of them.
+   */
   readonly isQueue?: true;
-  /** Set for a self-driven program whose log or requests show its holds. */
+  /** Set for a self-driven program whose log or queries show its holds. */
   readonly service?: ServiceTraits;
   /**
    * What the test has learnt from calling the service. Only if the user's invariants are checked.
@@ -226,28 +220,23 @@ export const hasHiddenLease = ({ on, traits }: CustomLock): boolean => {
   return isPlainValue && !hasLease(traits) && !traits.renews;
 };
 
-/**
- * The facts about an application (a service that is judged by its work alone). Undefined for any
- * other lock.
- */
+/** Undefined for a lock that is not an application's. */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
   if (!traits?.service?.application) return undefined;
   const { application, log, callsWork = false } = traits.service;
-  // `hasPhases`: the lock is released after each piece of work. Assume so if it was not found.
+  // If the lock was not found, assume that it is released after each piece of work.
   const mayReleaseAfterWork = !traits.foundLock || hasPhases(traits.foundLock);
-  // The test can prolong work that calls its HTTP endpoint, and a leader stays until it is deposed.
+  // The test can prolong work that calls the work address, and a leader stays until it is deposed.
   const canStayInside = callsWork || log?.leader;
   return {
     ...application,
     callsWork,
     lease: fixedLease(traits),
-    // The longest wait for another copy to take over from a dead holder.
     takeoverLimit: Math.max(
       takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
       application.jobs?.deadline ?? 0,
     ),
-    // Another copy gets the same key after successful work. A job is done only once, and a leader
-    // keeps its lock.
+    // A job is done only once, and a leader keeps its lock.
     handsOver:
       application.takesTurns === true &&
       !application.jobs &&
@@ -262,7 +251,6 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
 
 export interface CustomLock {
   readonly source: Source;
-  /** The arrangement of servers that it runs on. */
   readonly on: TopologyKind;
   readonly traits: LockTraits;
 }
@@ -285,7 +273,7 @@ export interface Templates {
   >;
 }
 
-/** What one copy needs to fill in its placeholders, beside the addresses of its servers. */
+/** What one instance needs to fill in its placeholders, beside the addresses of its servers. */
 export interface CopyAssignment extends Templates {
   /** Its folder and its free ports, by the names of their placeholders. */
   readonly values: Readonly<Record<string, string>>;
@@ -295,7 +283,6 @@ export interface CopyAssignment extends Templates {
   readonly databaseGuard?: readonly [program: string, ...words: string[]];
 }
 
-/** Everything that a contender needs to connect to a custom lock. */
 export interface CustomLockAssignment {
   readonly source: Source;
   readonly on: TopologyKind;
@@ -309,8 +296,8 @@ export interface CustomLockAssignment {
   /** The file in REDLOCK_CHAOS_EVENTS, in which a self-driven program reports its holds. */
   readonly workLog: string;
   /**
-   * The story has only trials (single faults at single requests). These neither count attempts nor
-   * classify overlaps, so a contender may check on its program less often.
+   * The story has only trials. These neither count attempts nor classify overlaps, so a contender
+   * may check on its program less often.
    */
   readonly mayBackOff?: boolean;
   /** The test calls the program itself, so the contender only has to keep it running. */

@@ -1,7 +1,6 @@
 /**
- * Validates the types of model/data.ts, which describe a test of an application's data, when they
- * are read from a file: a history, or the `run.json` from which a run is replayed. That file
- * explains each field.
+ * Validates the types of data.ts when they are read from a history, or from the `run.json` of a
+ * replay.
  */
 
 import { z } from 'zod';

@@ -1,14 +1,6 @@
 /**
  * The types of the test of an application's data, and the lines that it writes into a history.
- *
- * A *call* is one unit of the application's work, such as the handling of one `--request`. It sends
- * *requests* to the servers, such as SQL statements. In a *trial*, the test holds back one request
- * of a call, while a second instance (the *rival*) makes another call. Then it checks the user's
- * *invariants*: conditions that the data must always meet, such as "the stock is not negative". The
- * *serial check* needs no such condition, and asks whether the calls have ended as they do one
- * after the other. A *copy* is an instance of the application. A *self-driven* application needs no
- * `--request` or `--load`, because it works in a loop of its own. If the application has *workers*
- * (see workers.ts), a call includes the job that it enqueues.
+ * These types are stored, so some fields named `request` or `requests` are about queries.
  */
 
 import type { Pair, Side } from './app-request.ts';
@@ -30,8 +22,8 @@ export const DEFAULT_SETTLE: Millis = 3_000;
 export const LONGEST_SETTLE: Millis = 300_000;
 
 /**
- * The faults that a trial can inject while a request is held back. Each lists the questions of the
- * report that it answers, such as what happens when a holder is paused. `race` injects no fault.
+ * The faults that a trial can inject while a query is held back. Each lists the questions of the
+ * report that it answers. `race` injects no fault.
  */
 export const DATA_FAULTS = {
   race: [],
@@ -56,7 +48,7 @@ export const interruptsCall = (fault: string): boolean =>
   fault === 'kill' || fault === 'lost-reply' || fault === 'deploy';
 
 /**
- * What a request does in its call, which decides the trials that it gets.
+ * What a query does in its call, which decides the trials that it gets.
  * - `commit`: it commits a transaction that has written.
  * - `statement`: an SQL statement that may write, outside a transaction. It commits itself.
  * - `write`: an SQL statement that may write, inside a transaction.
@@ -80,34 +72,33 @@ export const REQUEST_ROLES = [
 export type RequestRole = (typeof REQUEST_ROLES)[number];
 
 /**
- * A request of a call, described so that it can be found again in the next call. A *trap*, which is
- * a rule in the test's proxy, then holds it back.
+ * A query of a call, described so that it can be found again in the next call. A trap then holds it
+ * back.
  */
 export interface CallRequest {
   /** The name of the server that gets it. */
   readonly node: string;
-  /** The request without its values, such as `SET NX`. */
   readonly shape: string;
-  /** Which of the call's requests of this shape it is, from 1. */
+  /** Which of the call's queries of this shape it is, from 1. */
   readonly count: number;
   /**
-   * Set if background work may send the request to hold back too, as it does a commit. It then has
-   * that request's shape, and the other fields describe an earlier statement of the call. The trap
-   * first finds that statement, and then holds back the request that follows on its connection.
+   * Set if background work may send the query to hold back too, as it does a commit. It then has
+   * that query's shape, and the other fields describe an earlier statement of the call. The trap
+   * first finds that statement, and then holds back the query that follows on its connection.
    */
   readonly followedBy?: string;
   /**
    * Patterns of keys, such as `worker:*:alive`, that the trap must ignore, because idle instances
-   * send the same request on them.
+   * send the same query on them.
    */
   readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
   /** Absent in the runs of older versions, like the fields below. */
   readonly role?: RequestRole;
-  /** Background work sends the same request, so a trap may catch that one instead. */
+  /** Background work sends the same query, so a trap may catch that one instead. */
   readonly isShared?: true;
-  /** The call has a lock at this point, which its requests show. */
+  /** The call has a lock at this point, which its queries show. */
   readonly isLocked?: true;
   /** Only the very first call of an instance sends it, so its trials need fresh instances. */
   readonly isFirstOnly?: true;
@@ -129,7 +120,7 @@ export const CAUSE_KINDS = ['stale-read', 'old-snapshot', 'exposure'] as const;
 
 /**
  * What the races on both sides of some queries of the held call have shown. In a trial, the numbers
- * are positions in that call's profile. In a history, they are the ids of requests.
+ * are positions in that call's profile. In a history, they are the ids of queries.
  */
 export interface RaceCause {
   readonly kind: (typeof CAUSE_KINDS)[number];
@@ -147,16 +138,16 @@ export interface RaceCause {
 
 /** The part of a trial that is about the data. */
 export interface DataTrial {
-  /** `learn`: no fault. The calls are made one after the other, to see which requests they send. */
+  /** `learn`: no fault. The calls are made one after the other, to see which queries they send. */
   readonly fault: DataFault | 'learn';
   /**
-   * The request to hold back. Without it, the two calls of a `race` simply begin at once, and any
+   * The query to hold back. Without it, the two calls of a `race` simply begin at once, and any
    * other fault comes between two calls, which shows whether it destroys data by itself.
    */
   readonly at?: CallRequest;
   /** The statement `at` runs, and only its commit is held back. */
   readonly beforeCommit?: true;
-  /** The request `at` arrives, and the instance is killed while its reply is held back. */
+  /** The query `at` arrives, and the instance is killed while its reply is held back. */
   readonly beforeReply?: true;
   /** Both calls go to the same instance. */
   readonly oneInstance?: true;
@@ -167,7 +158,7 @@ export interface DataTrial {
    * data.
    */
   readonly repairTime?: Millis;
-  /** The request is held back for this long, even if nothing keeps the rival out. */
+  /** The query is held back for this long, even if nothing keeps the rival out. */
   readonly holdsFor?: Millis;
   /**
    * The fault hits a worker, and there is no rival. The trial waits up to this long for the job to
@@ -199,16 +190,13 @@ export interface DataAccess {
   readonly writes: readonly string[];
   /** It may use any others too, through a function, a view, a trigger or an unknown protocol. */
   readonly isOpen?: true;
-  /** It changes nothing on the data of `--setup`, although it may after another request. */
+  /** It changes nothing on the data of `--setup`, although it may after another query. */
   readonly isIdle?: true;
 }
 
-/**
- * What the first run has learned by making calls one after the other. A *signature* is a string
- * that stands for a request and its kind of reply, so that two calls can be compared.
- */
+/** What the first run has learned by making calls one after the other. */
 export interface CallProfile {
-  /** The requests of one call. The list is empty if the test cannot tell one call from the next. */
+  /** The queries of one call. The list is empty if the test cannot tell one call from the next. */
   readonly requests: readonly CallRequest[];
   /** The start of the call's first SQL transaction, if it has one. */
   readonly begin?: CallRequest;
@@ -220,15 +208,15 @@ export interface CallProfile {
    * The second call was seen to change data too. Redeeming a voucher again, for example, does not.
    */
   readonly repeats: boolean;
-  /** The signatures of the requests that idle instances send, such as polls. */
+  /** The signatures of the queries that idle instances send, such as polls. */
   readonly background: readonly string[];
-  /** The key patterns of those requests. The same command on another key belongs to a call. */
+  /** The key patterns of those queries. The same command on another key belongs to a call. */
   readonly idleKeys?: readonly string[];
-  /** The longest time between two requests of a call. */
+  /** The longest time between two queries of a call. */
   readonly gap: Millis;
   /** How long a usual call takes until it returns. Absent in the runs of older versions. */
   readonly duration?: Millis;
-  /** The work goes on after the reply, perhaps in another copy. */
+  /** The work goes on after the reply, perhaps in another instance. */
   readonly isAsync: boolean;
   /** Only workers do that work, so the other web instance has no part in a call. */
   readonly isAsyncInWorkers?: true;
@@ -236,7 +224,7 @@ export interface CallProfile {
   readonly queues?: readonly string[];
   /** The roles that ignore SIGTERM, each with the reason as a clause. */
   readonly deafRoles?: Readonly<Record<string, string>>;
-  /** The data can be restored under running copies. Otherwise each trial needs fresh servers. */
+  /** The data can be restored under running instances. Otherwise each trial needs fresh servers. */
   readonly restores: boolean;
   /**
    * The tables and keys that a restore leaves alone. An instance writes them in its first call and
@@ -244,17 +232,17 @@ export interface CallProfile {
    */
   readonly remembered?: readonly string[];
   /**
-   * The request with which each round of the application's loop begins. Only a self-driven
+   * The query with which each round of the application's loop begins. Only a self-driven
    * application has one. One round then counts as one call.
    */
   readonly loop?: CallRequest;
-  /** The invariant also holds while a self-driven copy works. */
+  /** The invariant also holds while a self-driven instance works. */
   readonly isSteady?: true;
   /** The call reaches the test's HTTP server, `WORK_URL`, which stands for protected work. */
   readonly callsWork?: true;
   /** A second call has the same effect there as the first, such as another deposit to one account. */
   readonly repeatsWork?: true;
-  /** The call takes a lock that its requests show. */
+  /** The call takes a lock that its queries show. */
   readonly locks?: true;
   /** The longest time to live of such a lock. */
   readonly lease?: Millis;
@@ -266,7 +254,7 @@ export interface CallProfile {
   readonly whyNoComparison?: string;
   /** The longest time between two writes of background jobs. Absent if they write nothing. */
   readonly writesEvery?: Millis;
-  /** Its preparation leaves work behind, which pauses for up to this long between two requests. */
+  /** Its preparation leaves work behind, which pauses for up to this long between two queries. */
   readonly preparationGap?: Millis;
   /** It uses up something of its preparation that no restore brings back, such as a file. */
   readonly needsPreparing?: true;
@@ -309,7 +297,7 @@ export const profilesOfTrial = (
 export const isStickyPair = (profile: CallProfile, pair: Pair = [0, 0]): boolean =>
   pair.some((index) => profilesIn(profile)[index]?.recorded?.isSticky);
 
-/** A copy begins or ends a call. */
+/** An instance begins or ends a call. */
 export interface CallLine {
   readonly type: 'call';
   readonly step: string;
@@ -322,7 +310,7 @@ export interface CallLine {
 /**
  * How the rival was seen to be kept out.
  * - `blocked`: the database said that its statement was waiting for a lock.
- * - `refused`: it repeated a request or gave up, after a reply that a usual call does not get.
+ * - `refused`: it repeated a query or gave up, after a reply that a usual call does not get.
  * - `silent`: it sent nothing for much longer than a usual call does, and used no processor.
  */
 export const KEPT_OUT = ['blocked', 'refused', 'silent'] as const;
@@ -341,20 +329,20 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly type: 'race';
   readonly step: string;
   readonly fault: DataFault;
-  /** The `id` of the held request. Absent if the calls simply began at once. */
+  /** The `id` of the held query. Absent if the calls simply began at once. */
   readonly request?: number;
   /** That statement had run, and only its commit was held back. */
   readonly beforeCommit?: true;
-  /** That request had arrived, and only its reply was held back. */
+  /** That query had arrived, and only its reply was held back. */
   readonly beforeReply?: true;
-  /** The instance that made the first call. Older versions leave it to the held request. */
+  /** The instance that made the first call. Older versions leave it to the held query. */
   readonly first?: string;
   /** If `first` is a worker, this is the web instance that got the first call. */
   readonly home?: string;
   readonly rival: string;
   /** Present if the trial has waited for the job of the first call, and had no rival. */
   readonly job?: JobFate;
-  /** When the first call began, and when its request was let go. */
+  /** When the first call began, and when its query was let go. */
   readonly from: Nanos;
   readonly releasedAt: Nanos;
   /** The server at which the rival's first try stopped. Absent if nothing kept it out. */
@@ -365,7 +353,7 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly foundDone?: true;
   /** Both calls went to one instance, and the rival's was over before the release. */
   readonly hasRivalEnded?: true;
-  /** The rival got past the barrier while the request was held, after this time. */
+  /** The rival got past the barrier while the query was held, after this time. */
   readonly enteredAfter?: Millis;
   /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */
   readonly names?: readonly [string, string];

@@ -22,9 +22,9 @@ export const pause = (duration: Millis, signal?: AbortSignal): Promise<void> =>
   });
 
 /**
- * Returns a signal with a timeout. Aborts after the limit, or with `signal`. `AbortSignal.timeout`
- * would not do: `AbortSignal.any` does not keep its sources alive, so the timeout could be
- * garbage-collected, and the result would never abort.
+ * Returns a signal that aborts after the limit, or with `signal`. `AbortSignal.timeout` would not
+ * do: `AbortSignal.any` does not keep its sources alive, so the timeout could be garbage-collected,
+ * and the result would never abort.
  */
 export const abortedAfter = (limit: Millis, signal?: AbortSignal): AbortSignal => {
   const late = new AbortController();

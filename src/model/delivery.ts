@@ -1,7 +1,6 @@
 /**
  * What a job queue promises about its jobs (`--delivery`), and the HTTP headers with which a job's
- * work can protect itself. The work is a call to an endpoint of the test, which honours these
- * headers as a payment API would.
+ * work can protect itself. The work address honours these headers as a payment API would.
  */
 
 export const DELIVERIES = ['at-least-once', 'at-most-once', 'exactly-once'] as const;

@@ -1,8 +1,4 @@
-/**
- * The types for a proved bug in a lock. A duty is a rule that a correct lock keeps under any fault,
- * such as "touch only your own key". A breach is a violation of one, and comes with the lines of
- * the run's history that prove it. The judge creates breaches, and the reports show them.
- */
+/** The types for a breach, and for the lines of the history that prove it. */
 
 import type { BreachName } from './failures.ts';
 import type { Nanos } from './time.ts';
@@ -21,17 +17,17 @@ export interface ProofLine {
   /** A contender, a server, or `test`. */
   readonly actor: string;
   /**
-   * The server to which a request was sent. Absent for an event, such as `enters` or
+   * The server to which a query was sent. Absent for an event, such as `enters` or
    * `orders expires`.
    */
   readonly node?: string;
-  /** The request, or the event. */
+  /** The query, or the event. */
   readonly text: string;
-  /** The reply, and what the request did. */
+  /** The reply, and what the query did. */
   readonly outcome?: string;
   /** Set on the lines that reports highlight. A proof need not have any, as when a job is lost. */
   readonly decides?: DecidingPart;
-  /** When the request took effect, and when its reply was delivered, if the history has that. */
+  /** When the query took effect, and when its reply was delivered, if the history has that. */
   readonly arrivedAt?: Nanos;
   readonly answeredAt?: Nanos;
 }
@@ -80,7 +76,7 @@ export interface CodeLocation {
   readonly hint?: string;
 }
 
-/** The requests and events that show a finding. */
+/** The queries and events that show a finding. */
 export interface Proof {
   /** Sorted by time, and short enough to be shown in full. */
   readonly proof: readonly ProofLine[];

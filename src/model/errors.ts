@@ -26,7 +26,6 @@ interface ErrorDetails {
   readonly cause?: unknown;
 }
 
-/** An error meant for people: one clear line, saying what happened, to what, and what to try. */
 export abstract class RedlockChaosError extends Error {
   abstract readonly exitCode: number;
   /** What to try, as a sentence. */
@@ -88,8 +87,8 @@ export class InfrastructureError extends RedlockChaosError {
 }
 
 /**
- * A contender (a process that competes for the lock) or its program has ended unexpectedly.
- * `choices` has the program's last lines of output, unless the message has them all.
+ * A contender or its program has ended unexpectedly. `choices` has the program's last lines of
+ * output, unless the message has them all.
  */
 export class CrashError extends InfrastructureError {
   constructor(message: string, lastLines: readonly string[], hint?: string) {
@@ -126,8 +125,8 @@ export const reportingTo =
 export class TooLateError extends InfrastructureError {}
 
 /**
- * The proxy no longer records the requests that show when a service holds its lock, or what a
- * trial of the data does, so the run cannot prove anything. Exit 3.
+ * The proxy no longer records the queries that show when a service holds its lock, or what a trial
+ * of the data does, so the run cannot prove anything. Exit 3.
  */
 export class BlindProxyError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;
@@ -146,7 +145,6 @@ export class InterruptedError extends RedlockChaosError {
   }
 }
 
-/** The message of anything that was thrown. */
 export const messageOf = (thrown: unknown): string =>
   thrown instanceof Error ? thrown.message : String(thrown);
 

@@ -1,18 +1,10 @@
 /**
- * The types of the lines of a history, which is the JSON Lines file with every event of a run. The
- * judge reads nothing else. This is a stored format, and `docs/history-format.md` refers users to
- * these declarations.
+ * The types of the lines of a history. The judge reads nothing else. This is a stored format, and
+ * `docs/history-format.md` refers users to these declarations.
  *
- * Four kinds of writer append to the file:
- * - The contenders (`c1`, `c2`, …) compete for the lock. A typical turn is `invoke` and `ok` of an
- *   acquire, `enter`, `exit`, and `invoke` and `ok` of a release. The time from `enter` to `exit`
- *   is a hold, in which the holder updates the test's own data, the ledger.
- * - The conductor leads the run, and reads the lock's keys from the servers (nodes).
- * - The nemesis injects faults, by the steps of the run's script, the story.
- * - The proxy is the proxy that records requests. Its lines are in conversation.ts.
- *
- * The preflight is an earlier run that finds out how a user's lock behaves. A self-driven program
- * or application takes its locks by itself, and a copy is one instance of it.
+ * The writers are the contenders, the conductor, the nemesis and the proxy, whose lines are in
+ * conversation.ts. A typical turn of a contender is `invoke` and `ok` of an acquire, `enter`,
+ * `exit`, and `invoke` and `ok` of a release.
  */
 
 import type { ApplicationTraits } from './application.ts';
@@ -31,10 +23,7 @@ import type { RoundKind } from './trial.ts';
 
 export const HISTORY_VERSION = 1;
 
-/**
- * What every line has: its writer, the writer's incarnation, the line's number within that, and the
- * time of the event.
- */
+/** The fields that every line has. */
 export interface Stamp {
   /** `conductor`, `nemesis`, `tap` or a contender's name. */
   readonly writer: string;
@@ -105,12 +94,12 @@ export interface Begin {
    */
   readonly staysWhenFree?: true;
   /**
-   * The contenders are copies of one program with work of its own. Its log tells only who held
+   * The contenders are instances of one program with work of its own. Its log tells only who held
    * which lock, and not who asked for it.
    */
   readonly work?: true;
   /**
-   * What such a program locks on Redis, if its locks have a lease. `key`: each copy chooses its
+   * What such a program locks on Redis, if its locks have a lease. `key`: each instance chooses its
    * keys. `job`: a queue hands out the jobs.
    */
   readonly lockPer?: 'key' | 'job';
@@ -132,7 +121,7 @@ export interface Begin {
   /** Each key of its work is a job. `deadline`: how long a job may wait for its next try. */
   readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
   /**
-   * The lock behind its holds. The judge then infers its attempts and releases from its requests.
+   * The lock behind its holds. The judge then infers its attempts and releases from its queries.
    */
   readonly foundLock?: FoundLock;
   /**
@@ -170,7 +159,6 @@ export interface Begin {
   readonly askedTtl?: Millis;
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];
-  /** How the run should come out. */
   readonly expectation: Expectation;
   /** How it would come out with the built-in lock of the same kind. */
   readonly reference?: Reference;
@@ -249,7 +237,7 @@ export interface Ok {
   readonly f: OperationKind;
   readonly key: string;
   readonly token?: string;
-  /** acquire: start of the winning attempt, before its first request, where the lock tells. */
+  /** acquire: start of the winning attempt, before its first query, where the lock tells. */
   readonly start?: Nanos;
   /** acquire and extend: until when the lock itself says the lease is safe to use. */
   readonly until?: Nanos;
@@ -327,9 +315,9 @@ export interface Exit {
   /** It left because its lock said that it was lost. */
   readonly lost?: true;
   /**
-   * The latest possible end of its lease, as the servers showed it when the work was over. Only of
-   * a lock that shows its lease (custom locks, and ours on ZooKeeper), and of work longer than the
-   * ttl.
+   * The latest possible end of its lease, as the servers showed it when the work was over. It is
+   * set only if the work was longer than the ttl, and the lock shows its lease (custom locks, and
+   * ours on ZooKeeper).
    */
   readonly leaseEnd?: Nanos;
 }
@@ -346,8 +334,8 @@ export interface Inside {
 }
 
 /**
- * The story has chosen this hold of an application for its fault. Its call to the work address (the
- * test's HTTP endpoint that stands for the work) is not answered until the story ends.
+ * The story has chosen this hold of an application for its fault. Its call to the work address is
+ * not answered until the story ends.
  */
 export interface Kept {
   readonly type: 'kept';
@@ -377,7 +365,7 @@ export interface Rerun {
 
 /**
  * What shows that an application has work left.
- * - `locked`: its copies keep asking for a lock that is taken, although nobody works.
+ * - `locked`: its instances keep asking for a lock that is taken, although nobody works.
  * - `failing`: its command fails at every start.
  * - `unstarted`: it has done nothing on new servers, where it worked before.
  */
@@ -388,7 +376,7 @@ export interface Standstill {
   readonly type: 'standstill';
   readonly from: Nanos;
   readonly sign: (typeof SIGNS_OF_WORK)[number];
-  /** The line that its copies printed most often. */
+  /** The line that its instances printed most often. */
   readonly printed?: { readonly line: string; readonly times: number };
 }
 
@@ -418,10 +406,7 @@ export interface Cancel {
   readonly key: string;
 }
 
-/**
- * A contender came to a closed gate, or went on through it. A gate is a point at which the test can
- * make a contender wait.
- */
+/** A contender came to a closed gate, or went on through it. */
 export interface GateLine {
   readonly type: 'gate';
   readonly gate: GateName;
@@ -504,7 +489,7 @@ export interface FaultLine {
   readonly detail: string;
   /** inject: how long the fault is to last, if the story says so. */
   readonly meantFor?: Millis;
-  /** inject of a `cut`: it holds back requests (upstream), replies (downstream) or both. */
+  /** inject of a `cut`: it holds back queries (upstream), replies (downstream) or both. */
   readonly direction?: 'upstream' | 'downstream' | 'both';
 }
 
@@ -514,10 +499,10 @@ export interface FaultLine {
  * - `refused`: the lock refused all contenders, and the story goes on.
  * - `promoted`, `demoted`: a node became the primary, or the old primary follows the new one.
  * - `recovered`: the lock was granted again after the faults.
- * - A trial (one fault at one request) has `entered-phase`, then `left-phase` if it has no fault,
- *   and ends as `settled`, `stuck` or `missed`.
+ * - A trial has `entered-phase`, then `left-phase` if it has no fault, and ends as `settled`,
+ *   `stuck` or `missed`.
  * - `empty`: the servers run, and hold no data yet. Only for work that is due once per period.
- * - `ready`: the copies of an application have started.
+ * - `ready`: the instances of an application have started.
  * - `probing`: a round of an experiment begins, and lasts until the next milestone.
  * - `drained`: the test waits for no more jobs.
  */
@@ -554,7 +539,7 @@ interface OvertimeLine {
 }
 
 /**
- * The steps of the roll call, in which every instance must work again after the faults.
+ * The steps of the roll call.
  * - `begin`: from now on, these instances must work or exit.
  * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
  * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
@@ -571,13 +556,13 @@ export interface RollCallLine {
   readonly why?: string;
 }
 
-/** A snapshot of the lock's key on every node, read over the test's own connections. */
+/** A reading of the lock's key on every node, taken over the test's own connections. */
 export interface Observed {
   readonly type: 'observed';
   /** What made the conductor look: `enter c1 4`, `cut proved`, `end`. */
   readonly on: string;
   readonly key: string;
-  /** When the first request was sent; `at` is when the last answer came. */
+  /** When the first query was sent; `at` is when the last answer came. */
   readonly from: Nanos;
   readonly nodes: Readonly<Record<string, ObservedKey>>;
   /** What dead contenders have left in the lock's queue. Only where a run looks for it. */
@@ -629,13 +614,13 @@ export interface End {
   readonly type: 'end';
   readonly counts: Readonly<Record<string, number>>;
   /**
-   * Set in a snapshot, which is a copy of the history of a run that went on. The snapshot is kept
-   * as the evidence of these steps, and the checks after other steps are not judged.
+   * Set in an excerpt, which is saved from the history of a run that went on. It is kept as the
+   * evidence of these steps, and the checks after other steps are not judged.
    */
   readonly about?: readonly string[];
   /**
-   * The snapshot is an excerpt, and lacks this many lines of each writer, which belong to other
-   * steps. `seq` and `counts` do not count them.
+   * The excerpt lacks this many lines of each writer, which belong to other steps. `seq` and
+   * `counts` do not count them.
    */
   readonly omitted?: Readonly<Record<string, number>>;
   /** An invariant failed in those steps, and no repeat had confirmed that yet. */
@@ -679,10 +664,8 @@ export type Body =
   | DataLine
   | End;
 
-/** One line of a history. */
 export type HistoryEvent = Stamp & Body;
 
-/** A line of one type. */
 export type EventOf<T extends Body['type']> = Stamp & Extract<Body, { type: T }>;
 
 /** The line that reports the outcome of an operation. */

@@ -1,7 +1,7 @@
 /**
- * Validates an expectation (how a run should come out, see expectation.ts) that is read from a
- * file. The schema comes in two forms. The strict one rejects unknown fields, for files that a
- * person writes. The lenient one ignores them, for files that a later version may have written.
+ * Validates an expectation that is read from a file. The schema comes in two forms. The strict one
+ * rejects unknown fields, for files that a person writes. The lenient one ignores them, for files
+ * that a later version may have written.
  */
 
 import { z } from 'zod';

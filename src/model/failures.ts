@@ -2,12 +2,8 @@
  * The tables of all the ways in which a lock can fail, with the texts that the judge, the reports
  * and the `hunt` command use for them. The names are released, and docs/verdicts.md explains them.
  *
- * - A check is one property that every run is judged by, such as `mutual-exclusion`.
- * - A violation is a failed check, sometimes with a class: `mutual-exclusion:overrun`.
- * - A duty is a rule that a correct lock keeps under any fault. A breach is a violation for which
- *   the recorded requests prove that the lock broke a duty: `release:foreign-delete`.
- * - A precaution is an optional safeguard, such as renewing the lease.
- * - A cause is a heading under which `hunt`, the search for bugs, groups its findings.
+ * A violation is named after its check, sometimes with a class: `mutual-exclusion:overrun`. A cause
+ * is a heading under which `hunt` groups its findings.
  */
 
 // Checks
@@ -301,10 +297,7 @@ export const violationNamed = (name: string): ViolationRow | undefined =>
 
 // Breaches
 
-/**
- * The rules that every lock must keep under any fault. Each maps to the cause under which `hunt`
- * groups its breaches.
- */
+/** Each duty maps to the cause under which `hunt` groups its breaches. */
 export const DUTIES = {
   'enter only on a grant': 'false-grant',
   'touch only your own': 'stolen-key',

@@ -2,9 +2,6 @@
  * Lists the kinds of fault that the test can inject, and the effects of each. Planning, judging and
  * reporting ask for an effect, as in `effectsOf(kind).losesKeys`, and never for a fault's name. So
  * a new fault only needs a row here, and does not compile without one.
- *
- * A node is a server, and a contender is a process that competes for the lock. A link is the proxy
- * between the two. To heal a fault is to undo it.
  */
 
 export interface FaultEffects {
@@ -31,20 +28,17 @@ export interface FaultEffects {
   readonly cutsReplication?: true;
   /** All traffic of contenders arrives, only later. No connection ends. */
   readonly delaysLinks?: true;
-  /** Requests are applied, and their replies wait for the healing. */
+  /** Queries are applied, and their replies wait for the healing. */
   readonly holdsReplies?: true;
   /** Nothing passes on contenders' links in at least one direction, and their connections stand. */
   readonly cutsLinks?: true;
   /**
-   * Requests or replies on contenders' links do not arrive, whether their connections stand or not.
+   * Queries or replies on contenders' links do not arrive, whether their connections stand or not.
    */
   readonly losesRequests?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
-  /**
-   * The recording proxy (the proxy) applies it to a single request. Scenarios cannot name it as a
-   * fault.
-   */
+  /** The proxy applies it to a single query. Scenarios cannot name it as a fault. */
   readonly atRequest?: true;
   /** It acts on a contender's process. */
   readonly hitsContender?: true;
@@ -60,9 +54,9 @@ export interface FaultEffects {
   readonly terminates?: true;
   /** The work of a holder ends with an error. */
   readonly failsWork?: true;
-  /** One request of an application is delayed before it takes its lock. */
+  /** One query of an application is delayed before it takes its lock. */
   readonly slowsApproach?: true;
-  /** It hinders no holder's requests, so it excuses nothing that a lock does. */
+  /** It hinders no holder's queries, so it excuses nothing that a lock does. */
   readonly sparesLock?: true;
   /**
    * A contender is asked to cancel an acquire or a release. Only a custom lock can support that.

@@ -1,7 +1,6 @@
 /**
- * Validates a `FoundLock` (the lock that the test has detected in an application) when it is read
- * from a history or from `run.json`. It is kept apart from found-lock.ts, so that the package's
- * type declarations do not import zod.
+ * Validates a `FoundLock` when it is read from a history or from `run.json`. It is kept apart from
+ * found-lock.ts, so that the package's type declarations do not import zod.
  */
 
 import { z } from 'zod';

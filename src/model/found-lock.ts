@@ -1,9 +1,8 @@
 /**
- * Describes the lock that the test has detected in an application, which is a user's service that
- * only shows its work. A first run, the preflight, finds the lock by comparing the service's
- * requests with its holds (the times in which an instance works). For example, the work `42` may
- * always be preceded by `SET order:42 … NX`. Later runs record the changes of those keys, and the
- * judge connects each hold with its key.
+ * Describes the lock that the test has detected in an application. The preflight finds the lock by
+ * comparing the service's queries with its holds. For example, the work `42` may always be preceded
+ * by `SET order:42 … NX`. Later runs record the changes of those keys, and the judge connects each
+ * hold with its key.
  */
 
 /**
@@ -24,9 +23,7 @@ export interface FoundLock {
    * work.
    */
   readonly pattern?: string;
-  /**
-   * The shapes (texts without values, such as `SET NX`) of the requests that were seen to take it.
-   */
+  /** The shapes of the queries that were seen to take it. */
   readonly acquires: readonly string[];
   readonly tenure: Tenure;
   /** A queue hands out the keys, so an instance asks for no key in particular. */

@@ -2,15 +2,14 @@
  * The types with which a kind of server, such as Redis or etcd, describes itself. Each folder of
  * src/servers/kinds exports such a layout from its layout.ts.
  *
- * A layout has roles and arrangements. A role is what one server does, such as primary or sentinel.
- * An arrangement is a set of servers that a lock can run on, such as `sentinel`. A link is a proxy
- * between two parties, at which network faults are injected.
+ * A layout lists what its servers can be, such as a primary or a sentinel (`NodeRole`), and their
+ * arrangements, which are the topologies that a lock can run on.
  */
 
 export interface RoleDefinition {
   /**
-   * The role's name in messages, singular and plural. Absent if messages do not mention such
-   * servers.
+   * The name of such a server in messages, singular and plural. Absent if messages do not mention
+   * such servers.
    */
   readonly words?: readonly [one: string, many: string];
   /** It keeps the lock's keys. */
@@ -52,7 +51,7 @@ export type Ability =
   | 'erasure'
   /** Another server can take the place of the primary or leader. */
   | 'succession'
-  /** The primary or leader hands over to another server on request. */
+  /** The primary or leader hands over to another server on demand. */
   | 'handover'
   /** Servers reach each other through links, so that a fault can cut one off from the others. */
   | 'server-links'
@@ -93,10 +92,7 @@ export interface Layout<Role extends string = string, Topology extends string = 
   readonly downloads?: Readonly<Record<string, string>>;
 }
 
-/**
- * Returns the layout unchanged. It exists so that TypeScript infers the names of the roles and
- * arrangements.
- */
+/** Returns the layout unchanged. It exists so that TypeScript infers the names in it. */
 export const defineLayout = <Role extends string, Topology extends string>(
   layout: Layout<Role, Topology>,
 ): Layout<Role, Topology> => layout;

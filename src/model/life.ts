@@ -1,7 +1,6 @@
 /**
- * Names the processes that write to a history (the event log of a run). A writer such as `c1` may
- * be killed and restarted, and each of its processes is an incarnation: `c1#2` is the second. The
- * names are cached, because reading a history needs several for each line.
+ * Names the incarnations of the writers of a history, such as `c1#2`. The names are cached, because
+ * reading a history needs several for each line.
  */
 
 /** By writer, and then by the number of the incarnation. */
@@ -48,7 +47,7 @@ export const holderIncarnation = ({
   readonly incarnation: number;
 }): string => incarnationName(contender, incarnation);
 
-/** The process that a `kill` or `death` line is about. Its field `of` has the incarnation. */
+/** The process that a `kill` or `death` line is about. */
 export const endedIncarnation = ({
   contender,
   of,

@@ -1,7 +1,7 @@
 /**
  * The public types for testing your own lock as a JavaScript module. The module exports a
- * `ConnectOwnLock` function. The test calls it once in each contender (a process that competes for
- * the lock), and then acquires and releases the returned `OwnLock` while it injects faults.
+ * `ConnectOwnLock` function. The test calls it once in each process that competes for the lock, and
+ * then acquires and releases the returned `OwnLock` while it injects faults.
  */
 
 import type { Contract } from './contract.ts';

@@ -1,11 +1,7 @@
 /**
- * Summarises what a custom lock (the user's own) does, and how the test can steer it, for the code
- * that plans runs. A first run, the preflight, stores its raw observations as traits. This is the
- * one place that draws conclusions from them, so planning need not care whether a server showed a
- * fact or an experiment measured it.
- *
- * A contender is a process that competes for the lock, and a story is the script of faults for one
- * run.
+ * Summarises what a custom lock does, and how the test can steer it. This is the one place that
+ * draws conclusions from its traits, so planning need not care whether a server showed a fact or an
+ * experiment measured it.
  */
 
 import {
@@ -24,10 +20,10 @@ import { ARRANGEMENTS, hasAbility } from './topology.ts';
  * How the test controls who asks for the lock, and how long a holder stays.
  * - `orders`: each contender waits for an order before it asks for the lock, and before it leaves.
  *   This is for modules, and for programs that print `try`.
- * - `gates`: a service whose lock is known. The test withholds its load or its requests, and keeps
- *   a holder inside with SIGSTOP.
- * - `work-address`: a service whose work is a call to the test's HTTP endpoint. The test keeps a
- *   holder inside by not answering that call, and has no say in who asks.
+ * - `gates`: a service whose lock is known. The test withholds its load or its queries, and keeps a
+ *   holder inside with SIGSTOP.
+ * - `work-address`: a service whose work is a call to the work address. The test keeps a holder
+ *   inside by not answering that call, and has no say in who asks.
  * - `none`: the test only starts the instances, as with the workers of a job queue.
  */
 export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
@@ -36,8 +32,7 @@ export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
 export const steeringOf = (traits: LockTraits | undefined): Steering => {
   // Only a program that takes its locks by itself has a `jobDuration`.
   if (traits?.jobDuration === undefined) return 'orders';
-  // `busiestKey` is a key that the service takes again and again. It is set only if the test can
-  // hold the instances back.
+  // `busiestKey` is set only if the test can hold the instances back.
   if (traits.service?.busiestKey !== undefined) return 'gates';
   return traits.service?.callsWork ? 'work-address' : 'none';
 };
@@ -57,10 +52,7 @@ export interface LockProfile {
   readonly steering: Steering;
   /** How long its own work takes. Zero if it takes orders, since the story then decides that. */
   readonly usualHold: Millis;
-  /**
-   * The evidence of when a service holds its lock, such as its log. Undefined if the lock reports
-   * them itself.
-   */
+  /** Undefined if the lock reports its holds itself. */
   readonly witness: Witness | undefined;
   /** Its instances stop asking for the lock when the test wants them to. */
   readonly fallsIdle: boolean;
@@ -96,9 +88,9 @@ export interface LockProfile {
   readonly hasKnownKey: boolean;
   /** One server grants the lock, and a majority then has its key. */
   readonly isGrantedByLeader: boolean;
-  /** While its server is dead, a request fails at once. Clients of other servers wait, or exit. */
+  /** While its server is dead, a query fails at once. Clients of other servers wait, or exit. */
   readonly failsFast: boolean;
-  /** Its servers replace their primary on request. */
+  /** Its servers replace their primary on demand. */
   readonly canHandOver: boolean;
 }
 
@@ -110,7 +102,6 @@ const renewalOf = ({ traits }: CustomLock): Renewal => {
 export const profileOf = (customLock: CustomLock): LockProfile => {
   const { source, on, traits } = customLock;
   const { service } = traits;
-  // How many servers must grant the lock, and how many must be up for that.
   const { grants, needs } = ARRANGEMENTS[on];
   const steering = steeringOf(traits);
   return {
@@ -136,8 +127,6 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
       (traits.waitsForReplicas === true && hasAbility(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
     isObserved: isOnRecord(on, traits),
-    // `unseen`: the preflight did not find the lock on the servers. `locks`: a service's keys on
-    // Redis.
     hasKnownKey:
       (steering === 'orders' && !traits.unseen) ||
       (steering === 'gates' && service?.locks !== undefined),

@@ -1,8 +1,7 @@
 /**
- * The interface through which the test uses any lock, whether it is built in or the user's own (a
- * custom lock). A `LockDefinition` describes a lock. Each contender, which is a process that
- * competes for the lock, calls its `connect` to get a `Lock`, and then acquires and releases that
- * in a loop.
+ * The interface through which the test uses any lock, whether it is built in or custom. A
+ * `LockDefinition` describes a lock. Each contender calls its `connect` to get a `Lock`, and then
+ * acquires and releases that in a loop.
  *
  * An operation has three kinds of outcome: it succeeded, it was refused, or its effect is unknown.
  * Its `answers` say what each server replied, and go into the history of the run.
@@ -28,13 +27,12 @@ export interface LockContext {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** The contender has the lock. */
 export interface Granted {
   readonly outcome: 'granted';
   /** Identifies this grant in `release` and `extend`. It is usually the value of the key. */
   readonly token: string;
   /**
-   * When the successful attempt began, before its first request. Required for a lock that retries
+   * When the successful attempt began, before its first query. Required for a lock that retries
    * inside `acquire`.
    */
   readonly start?: Nanos;
@@ -136,7 +134,7 @@ export interface Lock extends AsyncDisposable {
    * decides.
    */
   lockRequested?(signal: AbortSignal): Promise<void>;
-  /** One attempt. It must settle, so each of its requests needs a timeout. */
+  /** One attempt. It must settle, so each of its queries needs a timeout. */
   acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered>;
   release(key: string, token: string): Promise<ReleaseOrExtension>;
   /** Makes the lease last the whole ttl from now on. Absent where the lock does not support it. */
@@ -157,13 +155,12 @@ export interface Lock extends AsyncDisposable {
    * closed with this one.
    */
   readonly siblings?: readonly Lock[];
-  /** Absent for most locks. Their holders update the test's own data, the ledger. */
+  /** Absent for most locks. Their holders update the ledger. */
   readonly resource?: OwnResource;
   /** Only for a custom lock. */
   readonly traits?: ReportedTraits;
 }
 
-/** An option of a lock. */
 export interface LockOption<T = unknown> {
   /** What it is, with its default. */
   readonly meaning: string;
@@ -179,7 +176,6 @@ export interface LockDefinition {
   readonly name: string;
   /** One sentence for `redlock-chaos list`. */
   readonly sentence: string;
-  /** The topologies that it supports. */
   readonly topologies: readonly TopologyKind[];
   /** Whether its grants expire after the ttl. */
   readonly lease: boolean;

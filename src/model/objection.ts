@@ -11,7 +11,7 @@ export interface Objection {
   readonly why: string;
   readonly hint?: string;
   /**
-   * The same for the summary of the `test` command, which names no scenario. It follows "not
+   * The reason for the summary of the `test` command, which names no scenario. It follows "not
    * tested:". Default: "the test", and then `why`.
    */
   readonly inShort?: string;
@@ -19,7 +19,7 @@ export interface Objection {
 
 /**
  * The objection for a program whose work the test can neither prolong nor make fail, because it
- * does not call the test's HTTP endpoint.
+ * does not call the work address.
  */
 export const needsWorkAddress = (why: string): Objection => ({
   why: `${why}. Let its work call $WORK_URL/KEY`,

@@ -40,7 +40,7 @@ export interface AcceptedFinding {
   readonly date: string;
 }
 
-/** The same for both orders. A single `--load` has no name. */
+/** The name of a pair, which is the same for both orders. A single `--load` has no name. */
 export const pairOf = (names: readonly string[] = []): string => {
   const [first = 'the request', second = 'itself'] = [...new Set(names)].sort();
   return `${first} with ${second}`;

@@ -1,6 +1,6 @@
 /**
- * The questions that a user has about a lock, such as "What if the holder dies?". Reports group
- * their results by them, and asked-by.ts decides which question a test answers.
+ * The situations that a user asks about, such as "What if the holder dies?". Reports group their
+ * results by them.
  */
 
 /** By their stable ids, in the order of a report. subject.ts rewords them for other subjects. */

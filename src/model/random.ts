@@ -28,7 +28,6 @@ export const randomFrom = (...words: readonly (string | number)[]): (() => numbe
 export const drawOne = <T>(random: () => number, items: readonly T[]): T =>
   items[Math.floor(random() * items.length)] as T;
 
-/** A random duration from the range. */
 export const draw = (random: () => number, [min, max]: Range): Millis =>
   min + random() * (max - min);
 

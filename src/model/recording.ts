@@ -71,7 +71,7 @@ export interface RecordingFacts {
   readonly writing: number;
   /** The routes whose requests could be replayed, and so are raced. */
   readonly routes: readonly string[];
-  /** Those of them that are raced within one instance, and get no faults. */
+  /** The routes that are raced within one instance, and get no faults. */
   readonly sticky: readonly string[];
   readonly leftOut: readonly RouteLeftOut[];
   readonly pairs: PairCounts;

@@ -1,6 +1,6 @@
 /**
- * The *roles* of an application: its kinds of process, such as `web` and `worker`. Each role has
- * instances of its own, so that a fault can hit a worker and leave the web process alone.
+ * Says which instances belong to which role. Each role has instances of its own, so that a fault
+ * can hit a worker and leave the web process alone.
  *
  * The instances are numbered through all roles. `c1` and `c2` belong to the first role, which gets
  * the requests, and `c3` and `c4` to the second.

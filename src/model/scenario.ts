@@ -1,12 +1,9 @@
 /**
- * The types of a scenario, which is a named chaos test as plain data. It has one story for each
- * arrangement of servers (topology) that it supports.
+ * The types of a scenario, which is plain data with one story for each topology that it supports.
  *
- * A story has a workload and steps. The workload says how the contenders, which are the processes
- * c1, c2, …, compete for the lock. Each step waits for a trigger, and then acts: for example, "when
- * c1 enters, kill the primary". A fault is injected, proved to have taken effect, and later healed.
- * After the steps comes the recovery, in which the lock must work again. A gate is a point at which
- * the test can make a contender wait: before it acquires, or before it leaves the critical section.
+ * Each step of a story waits for a trigger, and then acts: for example, "when c1 enters, kill the
+ * primary". A fault is injected, proved to have taken effect, and later healed. After the steps
+ * comes the recovery, in which the lock must work again.
  */
 
 import type { Contract } from './contract.ts';
@@ -56,7 +53,7 @@ export interface Role {
   readonly timer?: Millis;
   /**
    * How many of its threads or tasks ask for the lock. Default: 1. The second of c1 is called
-   * `c1/2`, and may have a role of its own.
+   * `c1/2`, and may have a behaviour of its own.
    */
   readonly askers?: number;
 }
@@ -94,16 +91,12 @@ export interface ContenderSettings {
   readonly companions?: readonly string[];
 }
 
-/** Contenders are called c1, c2, … */
 export const CONTENDER_NAME = /^c[1-9]\d*$/;
 export const isContenderName = (name: string): boolean => CONTENDER_NAME.test(name);
 export const contenderNames = (count: number): string[] =>
   Array.from({ length: count }, (_, index) => `c${index + 1}`);
 
-/**
- * An asker is a thread or task that takes the lock in a loop. The first has its contender's name,
- * and the others are `c1/2`, `c1/3`, …
- */
+/** The first asker has its contender's name, and the others are `c1/2`, `c1/3`, … */
 export const ASKER_NAME = /^c[1-9]\d*(?:\/[2-9])?$/;
 export const MOST_ASKERS = 9;
 
@@ -115,7 +108,6 @@ export const askersOf = (
     index === 0 ? contender : `${contender}/${index + 1}`,
   );
 
-/** The askers of all contenders. */
 export const askerNames = (workload: Pick<ContenderSettings, 'contenders' | 'roles'>): string[] =>
   contenderNames(workload.contenders).flatMap((contender) => askersOf(workload, contender));
 
@@ -220,7 +212,7 @@ export type Action =
    */
   | { readonly keep: readonly string[] }
   /**
-   * Directs all contenders through one trial, which is one fault at one request. They wait at their
+   * Directs all contenders through one trial, which is one fault at one query. They wait at their
    * gates afterwards, until a step or the recovery lets them go on.
    */
   | { readonly trial: Trial };
@@ -228,7 +220,6 @@ export type Action =
 /** The default for a step's `limit`. */
 export const DEFAULT_LIMIT: Millis = 10_000;
 
-/** Converts `ttl` to the length of the lease. */
 export const inMillis = (time: Millis | 'ttl', ttl: Millis): Millis =>
   time === 'ttl' ? ttl : time;
 
@@ -244,9 +235,9 @@ export type Step = {
    */
   readonly atLatest?: Millis;
   /**
-   * The fault must take effect within this time after its event, or after the request that led to
-   * an `enter`. Otherwise the run proves nothing. This is for a short-lived weakness, such as a
-   * write that is not on disk yet.
+   * The fault must take effect within this time after its event, or after the query that led to an
+   * `enter`. Otherwise the run proves nothing. This is for a short-lived weakness, such as a write
+   * that is not on disk yet.
    */
   readonly landsWithin?: Millis;
   /**
@@ -405,7 +396,6 @@ export const wherever = (
 export const isLongWork = (story: Story): boolean =>
   faultsOf(story).length === 0 && longestHold(story) > story.workload.ttl;
 
-/** Whether a step is a trial: a directed experiment with one fault at one request. */
 export const hasTrials = ({ steps }: Story): boolean => steps.some((step) => 'trial' in step);
 
 /** The trials that check the user's data, and not the lock. */
@@ -414,7 +404,7 @@ export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
 
 /**
  * Whether the story tests the user's data. It then records no holds, and is judged only by the
- * user's invariants, the conditions that the data must always meet.
+ * user's invariants.
  */
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 
@@ -424,7 +414,7 @@ export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =
 const faultsOfStep = (step: Step): FaultSpec[] => {
   if ('inject' in step) return [step.inject];
   // A trial's fault may also be a string, such as `late-reply`. The proxy applies that to one
-  // request, and it has no `FaultSpec`.
+  // query, and it has no `FaultSpec`.
   return 'trial' in step && typeof step.trial.fault === 'object' ? [step.trial.fault] : [];
 };
 
@@ -436,8 +426,7 @@ export const faultsOf = ({ random, steps }: Story): FaultSpec[] => [
 
 /**
  * Whether the story kills a Redis that has no primary to copy its keys from. Its own disk then
- * decides whether it still has the lock's keys. `single` is one Redis, and `independent` several
- * that do not replicate.
+ * decides whether it still has the lock's keys.
  */
 export const restartsFromDisk = (topology: TopologyKind, story: Story): boolean =>
   (topology === 'single' || topology === 'independent') &&

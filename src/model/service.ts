@@ -1,11 +1,6 @@
 /**
- * Describes a service: a user's program that is tested as it is, without a change to its code. It
- * takes its locks by itself, and does not follow the test's orders. The test starts several
- * instances (copies) of it, and needs some evidence of its holds, the times in which a copy is in
- * the critical section. That evidence is called the witness.
- *
- * `ServiceOptions` is what the user states, and `ServiceTraits` is what a first run, the preflight,
- * finds out.
+ * Describes a service. `ServiceOptions` is what the user states, and `ServiceTraits` is what the
+ * preflight finds out.
  */
 
 import type { AppRequest } from './app-request.ts';
@@ -15,16 +10,16 @@ import { UsageError } from './errors.ts';
 import type { Millis } from './time.ts';
 
 /**
- * Stands for a free port of each copy, in the command, in `--load` and in the values of `--env`.
+ * Stands for a free port of each instance, in the command, in `--load` and in the values of
+ * `--env`.
  */
 export const LISTEN = '{listen}';
 
 /** The default of `--start-timeout`. */
 const SERVICE_START_LIMIT: Millis = 300_000;
 
-/** What the user says about a service. */
 export interface ServiceOptions {
-  /** A shell command that makes a copy take its lock. */
+  /** A shell command that makes an instance take its lock. */
   readonly load?: string;
   /** The keys of its locks on Redis, such as `order:*`. */
   readonly key?: string;
@@ -32,9 +27,8 @@ export interface ServiceOptions {
   readonly enter?: readonly string[];
   readonly exit?: readonly string[];
   /**
-   * The route that it calls under its lock on the work address (the test's HTTP endpoint that
-   * stands for the protected work), such as `POST /orders/{key}/charge`. Default: every call, and
-   * its path is the key.
+   * The route that it calls under its lock on the work address, such as
+   * `POST /orders/{key}/charge`. Default: every call, and its path is the key.
    */
   readonly call?: string;
   /** The field of such a call that has the key, such as `body.order`. */
@@ -118,8 +112,8 @@ export const checksData = (options: ServiceOptions): boolean =>
  *   its lock.
  * - `log`: its own output. A hold lasts from the message for the grant to the message for the
  *   release.
- * - `requests`: its requests to Redis. A hold lasts from the reply that grants the key to the
- *   request that releases it.
+ * - `requests`: its queries to Redis. A hold lasts from the reply that grants the key to the query
+ *   that releases it.
  */
 export const WITNESSES = ['work', 'events', 'log', 'requests'] as const;
 export type Witness = (typeof WITNESSES)[number];
@@ -134,13 +128,13 @@ export interface ServiceLocks {
    */
   readonly parts?: readonly number[];
   /**
-   * The shapes (texts without values, such as `SET NX`) of the requests that were seen to acquire
-   * such a key. Absent in the runs of older versions.
+   * The shapes of the queries that were seen to acquire such a key. Absent in the runs of older
+   * versions.
    */
   readonly acquires?: readonly string[];
   /**
-   * The shapes of the requests with which a release begins or ends. Empty if no such request names
-   * its key.
+   * The shapes of the queries with which a release begins or ends. Empty if no such query names its
+   * key.
    */
   readonly releases: readonly string[];
 }
@@ -165,13 +159,12 @@ export interface ServiceLog {
   readonly leader?: 'repeating' | 'silent';
 }
 
-/** What the preflight has found out about a service. */
 export interface ServiceTraits {
   /** It takes its lock without `--load`. */
   readonly hasOwnWork: boolean;
   /**
    * A key that it takes again and again. Scenarios are about this key. Absent if keys seldom
-   * repeat, or the test cannot hold its copies back.
+   * repeat, or the test cannot hold its instances back.
    */
   readonly busiestKey?: string;
   /** Absent on other servers than Redis. */
@@ -218,7 +211,7 @@ export const countParts = (key: string): number => key.split(/[:/|#]/).length;
 export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolean =>
   matchesPattern(pattern, key) && (parts?.includes(countParts(key)) ?? true);
 
-/** The file in a folder of logs that has everything that the copy's service prints. */
+/** The file in a folder of logs that has everything that this instance prints. */
 export const serviceOutputOf = (copy: string): string => `${copy}.out`;
 
 /**

@@ -3,10 +3,7 @@
  * the planned work has an answer. These facts are stored in the JSON report. The exit code follows
  * from them and the runs alone, so `merge` and `report` come to the same answer later.
  *
- * A trial injects one fault at one request, and has an answer if it clearly passed or failed. The
- * sweep is the series of trials that tries each fault at each request of the lock. Other trials
- * interrupt one call of the application, and then check the user's invariants, the conditions that
- * the data must always meet.
+ * A trial has an answer if it clearly passed or failed.
  */
 
 import { isServerFault } from './data.ts';
@@ -43,9 +40,9 @@ export interface TestFacts {
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
   readonly sweep: {
-    /** How many requests of the lock get faults. */
+    /** How many queries of the lock get faults. */
     readonly requests: number;
-    /** Further requests of the lock, which got no faults. */
+    /** Further queries of the lock, which got no faults. */
     readonly leftOut?: number;
     readonly trials: number;
     /** How many of the planned trials have an answer. */
@@ -211,7 +208,10 @@ export interface SerialFacts {
   readonly databases?: readonly string[];
   /** The requests of which no write was compared. */
   readonly uncompared?: readonly string[];
-  /** Those of them that were not even seen to change anything. They alone cannot pass a test. */
+  /**
+   * The requests in `uncompared` that were not even seen to change anything. They alone cannot pass
+   * a test.
+   */
   readonly withoutData?: readonly string[];
 }
 
@@ -289,7 +289,7 @@ export const joinedPairs = (first: PairFacts, second: PairFacts): PairFacts => {
 
 export interface DataFacts {
   /**
-   * The requests of one call, or of one call of each `--request`. It is 0 if the invariants were
+   * The queries of one call, or of one call of each `--request`. It is 0 if the invariants were
    * only checked after each scenario.
    */
   readonly requests: number;
@@ -307,7 +307,7 @@ export interface DataFacts {
   readonly hasInvariant?: true;
   /** Set if the calls show neither a lock nor jobs. */
   readonly showsNoLock?: true;
-  /** How many trials were not planned, because a call has too many requests. */
+  /** How many trials were not planned, because a call has too many queries. */
   readonly leftOut?: number;
   /** The milliseconds for which calls were held back, to pass the application's own timeouts. */
   readonly heldFor?: number;
@@ -351,7 +351,7 @@ export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
  * trial.
  */
 export const SWEEP_PREFIX = 'sweep/';
-/** The same for a finding in the data. */
+/** The prefix for a finding in the data. */
 export const DATA_PREFIX = 'data/';
 
 export interface SlowestRecovery {

@@ -33,7 +33,6 @@ export type Origin = string;
 
 export const newOrigin = (): Origin => process.hrtime.bigint().toString();
 
-/** A clock that counts from `origin`. */
 export const clockFrom = (origin: Origin): Clock => {
   const zero = BigInt(origin);
   return {

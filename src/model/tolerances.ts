@@ -1,9 +1,8 @@
 /**
- * All tolerances of the judge, which decides from a run's history whether a lock has failed.
- * Measurements are imprecise and correct locks need time, so each rule allows some slack before it
- * blames a lock. It uses one of these durations, or derives its own from them. A scenario that must
- * outlast a tolerance derives its wait from it too. Changing a value changes the verdicts of stored
- * runs.
+ * All tolerances of the judge. Measurements are imprecise and correct locks need time, so each rule
+ * allows some slack before it blames a lock. It uses one of these durations, or derives its own
+ * from them. A scenario that must outlast a tolerance derives its wait from it too. Changing a
+ * value changes the verdicts of stored runs.
  */
 
 import { type Millis, millisToNanos, type Nanos } from './time.ts';
@@ -37,7 +36,7 @@ export const SAMPLING_DELAY: Nanos = millisToNanos(1_000);
 // How long a correct lock and its servers may take.
 
 /**
- * A request without a fault is answered within this time. So two requests that are closer than this
+ * A query without a fault is answered within this time. So two queries that are closer than this
  * were under way together, and a lease is seen up to this long after it began.
  */
 export const ROUND_TRIP: Nanos = millisToNanos(100);

@@ -1,11 +1,6 @@
 /**
- * The topologies that a lock can be tested on, and the types for addressing their servers. A
- * topology (or arrangement) is a named set of servers, such as `single` for one Redis, or
- * `sentinel` for a primary with replicas and sentinels. The tables here merge the layouts that the
- * kinds of server declare.
- *
- * A contender (a process that competes for the lock) reaches each server through a link, which is a
- * proxy at which the test injects network faults.
+ * The topologies that a lock can be tested on, and the types for addressing their servers. The
+ * tables here merge the layouts that the kinds of server declare.
  */
 
 import { LAYOUTS } from '../servers/layouts.ts';
@@ -25,7 +20,6 @@ const ROLES: Readonly<Record<NodeRole, RoleDefinition>> = Object.assign(
 export const NODE_ROLES = Object.keys(ROLES) as NodeRole[];
 export const roleDefinition = (role: NodeRole): RoleDefinition => ROLES[role];
 
-/** Servers that keep the lock's keys. */
 export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter(
   (role) => roleDefinition(role).storesKeys,
 );
@@ -41,7 +35,6 @@ export const ARRANGEMENTS: Readonly<Record<TopologyKind, Arrangement<NodeRole>>>
 );
 export const TOPOLOGY_KINDS = Object.keys(ARRANGEMENTS) as readonly TopologyKind[];
 
-/** Whether the servers of this topology have the ability. */
 export const hasAbility = (topology: TopologyKind, ability: Ability): boolean =>
   ARRANGEMENTS[topology].abilities.includes(ability);
 
@@ -50,7 +43,6 @@ export const isSameKindOfServer = (a: TopologyKind, b: TopologyKind): boolean =>
   (hasAbility(a, 'redis') && hasAbility(b, 'redis')) ||
   LAYOUTS.some(({ arrangements }) => a in arrangements && b in arrangements);
 
-/** A place to connect to. */
 export interface Address {
   readonly host: string;
   readonly port: number;
@@ -88,7 +80,7 @@ export const topologyInWords = (kind: string): string =>
 export interface LockServers {
   /**
    * The servers that store keys, each with the address of the contender's link. `unproxied` reaches
-   * the link without the proxy that records requests, and is for requests that are not the lock's.
+   * the link without the proxy, and is for queries that are not the lock's.
    */
   readonly nodes: readonly {
     readonly name: string;

@@ -1,79 +1,76 @@
 /**
- * The interface for injecting a fault at one exact request. The proxy is the proxy through which a
- * contender (a process that competes for the lock) talks to the servers. A trap tells it to catch a
- * certain request, such as "the second lock request of c1". When that request comes, the trap
- * springs: the proxy holds back the request or its reply. The test then closes the connection,
- * answers with an error, or lifts the trap to let the traffic go on.
+ * The interface for injecting a fault at one exact query. A trap tells the proxy to catch a certain
+ * query, such as "the second lock query of c1". When that query comes, the trap springs: the proxy
+ * holds back the query or its reply. The test then closes the connection, answers with an error, or
+ * lifts the trap to let the traffic go on.
  */
 
 import type { Topic } from './conversation.ts';
 
 export interface TrapSpec {
   readonly contender: string;
-  /** Only requests to these servers count. Default: all that store keys. */
+  /** Only queries to these servers count. Default: all that store keys. */
   readonly nodes?: readonly string[];
-  /** Only requests about these things count, such as the `lock` or a `heartbeat`. */
+  /** Only queries about these things count, such as the `lock` or a `heartbeat`. */
   readonly topics: readonly Topic[];
-  /** Only requests of this shape (their text without values, such as `SET NX`) count. */
+  /** Only queries of this shape count. */
   readonly shape?: string;
-  /** Requests on these key families (see `keyFamilyOf`) do not count. */
+  /** Queries on these key families (see `keyFamilyOf`) do not count. */
   readonly notOn?: readonly string[];
-  /** It springs at the `count`-th such request from now on. */
+  /** It springs at the `count`-th such query from now on. */
   readonly count: number;
   /**
-   * If set, the `count`-th request passes. The trap springs at the next request on its connection
-   * that has this shape, such as `COMMIT`.
+   * If set, the `count`-th query passes. The trap springs at the next query on its connection that
+   * has this shape, such as `COMMIT`.
    */
   readonly followedBy?: string;
   /**
-   * - `request`: the request is held back, and the trap springs at once.
-   * - `reply`: the request goes on, and its reply is held back. The trap springs when the reply has
+   * - `request`: the query is held back, and the trap springs at once.
+   * - `reply`: the query goes on, and its reply is held back. The trap springs when the reply has
    *   come, or after a moment without one. On PostgreSQL and MySQL, a reply counts as come only
    *   once its statement's commit is done.
    * - `commit`: for an SQL statement outside a transaction. The statement runs, but its implicit
    *   commit and its reply wait until the trap is lifted. The trap springs when the statement has
    *   run, or after a moment if it blocks. Where the commit cannot be held, such as inside a
-   *   transaction or on Redis, this acts like `request`. `TrappedRequest.hasRun` tells which.
+   *   transaction or on Redis, this acts like `request`. `TrappedQuery.hasRun` tells which.
    */
   readonly holds: 'request' | 'reply' | 'commit';
   /**
    * What else the trap holds back once it has sprung.
-   * - `connection`: it holds back only what follows on the request's connection, in the same
+   * - `connection`: it holds back only what follows on the query's connection, in the same
    *   direction.
    * - `contender`: it holds back all further traffic between the contender and `nodes`, in both
    *   directions and on new connections too.
    * - `machine`: like `contender`, but for all servers. `Trap.close` then leaves the connection of
-   *   the caught request open.
+   *   the caught query open.
    */
   readonly scope: 'connection' | 'contender' | 'machine';
 }
 
 /**
- * A request's first key, with `*` in place of its numbers and ids: `worker:17:alive` gives
+ * A query's first key, with `*` in place of its numbers and ids: `worker:17:alive` gives
  * `worker:*:alive`. A part of eight or more characters with a digit counts as an id. Empty if the
- * request has no key.
+ * query has no key.
  */
 export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | undefined }): string =>
   (keys?.[0] ?? '').replaceAll(/[^:]+/g, (part) =>
     part.length >= 8 && /\d/.test(part) ? '*' : part.replaceAll(/\d+/g, '*'),
   );
 
-/**
- * The request that has sprung a trap, with the `id` and `text` that the run's history has for it.
- */
+/** The query that has sprung a trap, with the `id` and `text` that the run's history has for it. */
 export interface TrappedRequest {
   readonly id: number;
   readonly node: string;
   readonly text: string;
   readonly keys: readonly string[];
   /**
-   * The errors that the real server could give to this request here. Only PostgreSQL has any, and
+   * The errors that the real server could give to this query here. Only PostgreSQL has any, and
    * Redis outside a transaction.
    */
   readonly errors: readonly ServerError[];
   /**
    * Only for a trap that holds a `commit`: the statement has gone to the server, and its commit
-   * waits. If this is absent, the trap holds the request itself.
+   * waits. If this is absent, the trap holds the query itself.
    */
   readonly hasRun?: true;
   /** The comments in its SQL. They may have values, and are never recorded. */
@@ -82,7 +79,7 @@ export interface TrappedRequest {
 
 /**
  * The errors that a trap can give in place of Redis, each only where Redis could. `READONLY` needs
- * a request that is known to write, `OOM` one whose first write takes memory, and `NOSCRIPT` an
+ * a query that is known to write, `OOM` one whose first write takes memory, and `NOSCRIPT` an
  * EVALSHA.
  */
 const REDIS_ERRORS = ['NOSCRIPT', 'READONLY', 'LOADING', 'OOM'] as const;
@@ -110,13 +107,13 @@ export interface Trap {
    */
   close(): Promise<void>;
   /**
-   * For a trap that holds a request. The contender gets this error, and the request never arrives.
-   * `NOSCRIPT` is real: the server forgets its scripts, and the request goes on. It lifts the trap.
+   * For a trap that holds a query. The contender gets this error, and the query never arrives.
+   * `NOSCRIPT` is real: the server forgets its scripts, and the query goes on. It lifts the trap.
    */
   fail(error: ServerError): Promise<void>;
   /**
    * Like `fail`, but with an error that no client takes for a passing one, and that has this
-   * message. A request that cannot fail, such as one inside MULTI, goes on instead.
+   * message. A query that cannot fail, such as one inside MULTI, goes on instead.
    * @param message at most 128 characters, without quotes or line breaks
    */
   reject(message: string): Promise<void>;

@@ -1,13 +1,10 @@
 /**
- * Describes a trial: a short, directed experiment that injects one fault at one request of one
- * contender (a process that competes for the lock), and then checks that the lock still works. For
- * example: while c1 releases the lock, hold its first request back until its lease is over, and let
- * c2 in meanwhile.
+ * Describes a trial: a short, directed experiment that injects one fault at one query of one
+ * contender, and then checks that the lock still works. For example: while c1 releases the lock,
+ * hold its first query back until its lease is over, and let c2 in meanwhile.
  *
- * The victim is the contender that the fault hits, and the rival is the one that competes with it.
- * The proxy is the proxy that can catch a single request. A trial's fault is either something that
- * the proxy does to that request (`RequestFault`), or an ordinary fault, such as a kill or a pause
- * (`FaultSpec`).
+ * A trial's fault is either something that the proxy does to that query (`QueryFault`), or an
+ * ordinary fault, such as a kill or a pause (`FaultSpec`).
  */
 
 import type { DataTrial } from './data.ts';
@@ -46,8 +43,8 @@ export const PHASES = [
 export type LockPhase = (typeof PHASES)[number];
 
 /**
- * What the proxy does to a request. `close-before`: the request never arrives. `close-after`: its
- * reply is lost.
+ * What the proxy does to a query. `close-before`: the query never arrives. `close-after`: its reply
+ * is lost.
  */
 export const REQUEST_FAULTS = [
   'late-request',
@@ -60,7 +57,7 @@ export type RequestFault = (typeof REQUEST_FAULTS)[number];
 
 /**
  * How long the fault lasts.
- * - `moment`: shorter than usual timeouts. The proxy then disturbs only the request's connection. For
+ * - `moment`: shorter than usual timeouts. The proxy then disturbs only the query's connection. For
  *   any longer fault, it disturbs all of the victim's connections.
  * - `lease`: until the contender's lease or session is over.
  * - `timeouts`: until its acquire or release has ended, with all of its retries.
@@ -113,22 +110,22 @@ export interface Trial {
    */
   readonly race?: true;
   /**
-   * The fault comes at this request of the phase, from 1. Without it, an ordinary fault comes when
+   * The fault comes at this query of the phase, from 1. Without it, an ordinary fault comes when
    * the phase begins.
    */
   readonly request?: number;
-  /** `request` counts the requests that keep a session alive, and not those about the lock. */
+  /** `request` counts the queries that keep a session alive, and not those about the lock. */
   readonly heartbeat?: true;
-  /** Only requests of this shape (their text without values, such as `SET NX`) count. */
+  /** Only queries of this shape count. */
   readonly shape?: string;
   /**
-   * On independent servers: the fault hits that request to each of these. Default: all servers
-   * count together.
+   * On independent servers: the fault hits that query to each of these. Default: all servers count
+   * together.
    */
   readonly nodes?: readonly string[];
   /**
-   * An ordinary fault comes while the reply is held back. Without a fault, the trial only
-   * shows the lock's requests.
+   * An ordinary fault comes while the reply is held back. Without a fault, the trial only shows the
+   * lock's queries.
    */
   readonly fault?: RequestFault | FaultSpec;
   /** Default: `moment`. Without a fault, how long the victim waits or holds. */
@@ -141,24 +138,22 @@ export interface Trial {
   readonly rival?: 'inside' | 'gone';
   /** The rival is the victim's sibling, which shares its client or its lock object. */
   readonly sibling?: true;
-  /** A second fault, for a moment, at the contender's next request. */
+  /** A second fault, for a moment, at the contender's next query. */
   readonly next?: RequestFault;
   /** It tests the data of an application. Of the other fields, only `fault` counts then. */
   readonly data?: DataTrial;
 }
 
 /**
- * Which requests a trial may aim at, apart from heartbeats. Usually these are the lock's own
- * requests (`lock`), and bytes that the proxy cannot parse (`burst`). All `other` requests are added
- * where any of them may matter to the lock: in a new process, and in an application whose phases
- * are not known.
+ * Which queries a trial may aim at, apart from heartbeats. Usually these are the lock's own queries
+ * (`lock`), and bytes that the proxy cannot parse (`burst`). All `other` queries are added where
+ * any of them may matter to the lock: in a new process, and in an application whose phases are not
+ * known.
  */
 export const sweptTopics = (
   { witness }: { readonly witness?: Witness } = {},
   phase?: LockPhase,
 ): TrapSpec['topics'] => {
-  // The witness `work` means that the application shows its holds by calling the test's HTTP
-  // endpoint.
   const hasUnknownPhases = witness === 'work' && phase === 'working';
   return hasUnknownPhases || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 };
@@ -180,7 +175,7 @@ const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
   readers: { field: 'shared', purpose: 'two readers' },
 };
 
-/** The role that the trial's probe gives the third contender, if any. */
+/** The behaviour that the trial's probe gives the third contender, if any. */
 export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
 
 /**

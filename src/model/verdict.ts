@@ -1,8 +1,8 @@
 /**
  * The types for the result of a run. The judge applies several checks, such as `mutual-exclusion`,
- * to the run's history (its event log). Each check gives a `CheckResult` with its findings, and
- * together they give one verdict. These objects are stored in `result.json` and printed by
- * `--json`, so their field names are a public format.
+ * to the run's history. Each check gives a `CheckResult` with its findings, and together they give
+ * one verdict. These objects are stored in `result.json` and printed by `--json`, so their field
+ * names are a public format.
  */
 
 import type { Breach, Proof, ProofLine } from './duty.ts';
@@ -46,13 +46,13 @@ export interface RepeatedError {
   /** As the history has it, such as `NOSCRIPT` or `25006 read_only_sql_transaction`. */
   readonly error: string;
   readonly count: number;
-  /** Only some of these requests were recorded, so the error came more often than `count`. */
+  /** Only some of these queries were recorded, so the error came more often than `count`. */
   readonly isSample?: true;
   /** The instances that received this error. */
   readonly contenders: readonly string[];
   readonly from: Nanos;
   readonly to: Nanos;
-  /** The first request of the kind that got it most often. */
+  /** The first query of the kind that got it most often. */
   readonly example: ProofLine;
 }
 
@@ -101,12 +101,15 @@ export interface Finding {
    * limit that all locks of its kind have.
    */
   readonly breach?: Breach;
-  /** The same for a warning or a failure that was seen once, which prove no bug. */
+  /**
+   * Takes the place of `breach` for a warning, or for a failure that was seen once. Neither proves
+   * a bug.
+   */
   readonly notice?: Breach;
   /**
-   * The requests with which instances claimed the job, and the requests that a server kept answering
-   * with an error. A finding with a `breach` has both kinds in its proof instead. A failure without a
-   * named cause also has the faults, and each instance's last commands and last printed error.
+   * The queries with which instances claimed the job, and the queries that a server kept answering
+   * with an error. A finding with a `breach` has both kinds in its proof instead. A failure without
+   * a named cause also has the faults, and each instance's last commands and last printed error.
    */
   readonly evidence?: Proof;
   /** The errors that a server kept returning during a stall, or while a job was stuck or repeated. */
@@ -116,7 +119,6 @@ export interface Finding {
 /** The caveat of a lock or an instance that recovers, but only after its deadline. */
 export const SLOW = 'slow';
 
-/** The findings that have a `caveat`. */
 export const caveatsIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ caveat }) => caveat));
 
@@ -128,7 +130,9 @@ export interface CheckResult {
   readonly measured: { readonly what: string; readonly value: string };
   /** The measurements by name. `null`: there was nothing to measure. */
   readonly values: Readonly<Record<string, number | string | null>>;
-  /** The same by contender, or by step of the scenario, where the check tells them apart. */
+  /**
+   * The measurements by contender, or by step of the scenario, where the check tells them apart.
+   */
   readonly by?: Readonly<Record<string, Readonly<Record<string, number | null>>>>;
   /**
    * `values` counts all findings. Only the first 100, and the longest of each class and key, are
@@ -223,7 +227,7 @@ export interface RunResult {
    * read.
    */
   readonly asked?: Asked;
-  /** What showed when a service held its lock, such as its log or its requests. */
+  /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */
   readonly lockNotFound?: true;
@@ -241,7 +245,7 @@ export interface RunResult {
   readonly checks: readonly CheckResult[];
   /** The reason in plain words, one sentence per entry. */
   readonly outcome: readonly string[];
-  /** The same in a few words, where two were inside at once. */
+  /** The reason in a few words, if two holders were inside at once. */
   readonly inShort?: string;
   /**
    * If the lock failed: the violations that a lock of this kind can avoid, such as

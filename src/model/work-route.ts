@@ -1,7 +1,6 @@
 /**
- * Describes an HTTP call to the *work address*, the test's stand-in for an API such as a payment
- * provider's (`{work}`, or `WORK_URL`). In a test of the data, such a call is recorded like a query.
- * Its *route* is its method and its path without ids, such as `POST /orders/{id}/charges`.
+ * Describes an HTTP call to the work address, which stands in for an API such as a payment
+ * provider's. In a test of the data, such a call is recorded like a query.
  */
 
 import { UsageError } from './errors.ts';
@@ -22,7 +21,9 @@ const WORDS = /^(?:v\d{1,2}|[A-Za-z][a-z]{0,19}(?:[A-Z][a-z]{2,19}|[_.:-][a-z]{1
 
 export const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|\/+$/g, '');
 
-/** Splits the target of a request, such as `/a%20b?x=1`, into its decoded path and its query. */
+/**
+ * Splits the target of a request, such as `/a%20b?x=1`, into its decoded path and its query string.
+ */
 export const partsOfTarget = (target: string): { path: string; query: URLSearchParams } => {
   const [encodedPath = '', ...rest] = target.split('?');
   const query = new URLSearchParams(rest.join('?'));

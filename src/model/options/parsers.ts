@@ -241,7 +241,6 @@ export const loadCommands = (text: string, before?: readonly string[]): string[]
   return repeated(text, before);
 };
 
-/** Takes any text. */
 export const anyText = (text: string): string => text;
 
 /**

@@ -10,7 +10,6 @@ export const isPlainObject = (value: unknown): value is Record<string, unknown> 
 
 const isText = (value: unknown): boolean => typeof value === 'string';
 
-/** Whether the value is a non-empty list of strings. */
 export const isNames = (value: unknown): boolean =>
   Array.isArray(value) && value.length > 0 && value.every(isText);
 
@@ -50,7 +49,7 @@ export const COMMAND = text('a shell command');
 export const BOOLEAN = oneOfRule([true, false], 'true or false');
 export const INFRA_RULE = oneOfRule(['auto', 'docker', 'local'], "'auto', 'docker' or 'local'");
 
-/** A URL is none, since it may have a password, and a run stores these addresses. */
+/** A URL is refused, since it may have a password, and a run stores these addresses. */
 export const isDatabaseAddress = (value: unknown): boolean => {
   if (typeof value !== 'string' || value.includes('://')) return false;
   const [isHost, port] = /^(?:\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?$/i.exec(value) ?? [];

@@ -51,7 +51,7 @@ export const ONLY_OF_TEST: readonly string[] = optionsWhere(
   ({ groups }) => groups.test && !groups.run,
 );
 
-/** The values of those of these options that are set. */
+/** The values of the named options, without any that are not set. */
 export const valuesOf = <Flags extends object, Name extends keyof Flags>(
   flags: Flags,
   names: readonly Name[],
