@@ -63,6 +63,13 @@ class TurnInference {
   readonly #renewals: ReadonlySet<string>;
   /** The attempts that have led to a hold. */
   readonly #used = new Set<Attempt>();
+  /** The turns that a grant has led to. */
+  readonly #granted = new Set<Turn>();
+  /**
+   * The attempts that got the key while an earlier hold of their process still had to release it.
+   * The next release may be that hold's, so it does not show that their own thread has let go.
+   */
+  readonly #besideHold = new Set<Attempt>();
   readonly all: Turn[] = [];
   /** For each reported hold: the inferred turn that replaces it. */
   readonly ofHold = new Map<HeldTurn, HeldTurn>();
@@ -94,16 +101,20 @@ class TurnInference {
     // The attempts that may have led to the present hold.
     let candidates: Attempt[] = [];
     let seen = 0;
+    let lastToLeave: HeldTurn | undefined;
     for (const hold of activity.holds) {
       const count = Math.max(seen, countBefore(attempts, hold.from));
       // An unused grant stays a candidate, since it may wait for its hold while another thread
       // enters. A refused attempt can only explain the next hold.
       const isSpare = (attempt: Attempt): boolean =>
-        !this.#used.has(attempt) && attempt.entries.some((entry) => mayRelyOn(entry, hold.from));
-      candidates = [...candidates.filter(isSpare), ...attempts.slice(seen, count)];
+        !this.#used.has(attempt) && this.#isGrantAt(attempt, hold.from);
+      const latest = attempts.slice(seen, count);
+      if (lastToLeave) this.#markGrantsBeside(lastToLeave, latest, activity);
+      candidates = [...candidates.filter(isSpare), ...latest];
       seen = count;
       const turn = this.#turnOf(hold, held.at(-1), candidates, activity);
       if (turn !== held.at(-1)) held.push(turn);
+      if (this.#granted.has(turn) && turn.to > (lastToLeave?.to ?? 0)) lastToLeave = turn;
       this.ofHold.set(hold, turn);
     }
     const spans = new SpanIndex<Turn>();
@@ -112,6 +123,25 @@ class TurnInference {
       spans.add(ONLY_GROUP, turn);
     }
     return spans;
+  }
+
+  #markGrantsBeside(turn: HeldTurn, attempts: readonly Attempt[], activity: KeyActivity): void {
+    for (const attempt of attempts) {
+      const hasGrant = attempt.entries.some(
+        ({ created }) => !created.queued && created.exchange?.reply,
+      );
+      if (hasGrant && this.#isUnreleased(turn, attempt.from, activity)) {
+        this.#besideHold.add(attempt);
+      }
+    }
+  }
+
+  #isUnreleased(turn: HeldTurn, at: Nanos, activity: KeyActivity): boolean {
+    return !this.#releaseAfter(turn, turn.entered.at, at, activity) && !this.#deathAfter(turn, at);
+  }
+
+  #isGrantAt(attempt: Attempt, at: Nanos): boolean {
+    return this.#besideHold.has(attempt) || attempt.entries.some((entry) => mayRelyOn(entry, at));
   }
 
   /** Makes a turn of each remaining attempt, unless it began during a turn in `held`. */
@@ -165,17 +195,12 @@ class TurnInference {
   ): HeldTurn {
     const { process, key } = activity;
     const { at } = hold.entered;
-    const grants = candidates.filter(({ entries }) =>
-      entries.some((entry) => mayRelyOn(entry, at)),
-    );
+    const grants = candidates.filter((attempt) => this.#isGrantAt(attempt, at));
     const overlapsPrevious = previous !== undefined && previous.to > at;
     // A grant that is still on the server is preferred to one that has expired.
     const grant =
       grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
-    const isUnreleased =
-      previous &&
-      !this.#releaseAfter(previous, previous.entered.at, at, activity) &&
-      !this.#deathAfter(previous, at);
+    const isUnreleased = previous && this.#isUnreleased(previous, at, activity);
     if (!grant && isUnreleased && this.#continues(previous, hold, activity)) {
       return Object.assign(
         previous,
@@ -205,7 +230,9 @@ class TurnInference {
     // up to `BACKOFF` (a few seconds) before the hold.
     const grantedAt =
       attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
-    return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
+    const askedTurn = { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
+    if (grant) this.#granted.add(askedTurn);
+    return askedTurn;
   }
 
   /** Whether a hold without a grant of its own is further work of the previous turn. */
