@@ -1,9 +1,9 @@
 /**
  * What the proxy costs. Build first, and run `./bin/check` once: it prepares redis-py.
- * - `npx tsx bench/proxy.ts grants [seconds]`: grants a second of two redis-py loops through the proxy,
- *   and of the same loops on their links alone.
- * - `npx tsx bench/proxy.ts postgresql [seconds]`: the same for two node-postgres loops, with a lease
- *   row and with an advisory lock.
+ * - `npx tsx bench/proxy.ts grants [seconds]`: grants a second of two redis-py loops through the
+ *   proxy, and of the same loops on their links alone.
+ * - `npx tsx bench/proxy.ts postgresql [seconds]`: the same for two node-postgres loops, with a
+ *   lease row and with an advisory lock.
  * - `npx tsx bench/proxy.ts memory [seconds]`: the command's memory and the history's size, during
  *   one long run of a busy lock.
  * - `npx tsx bench/proxy.ts growth [factor]`: the proxy's processor time for a large value, a long
@@ -84,8 +84,8 @@ interface Loop {
 }
 
 /**
- * From source, the proxy runs in this thread, which has nothing else to do. Each measurement has new
- * servers, so none has an earlier proxy's trigger.
+ * From source, the proxy runs in this thread, which has nothing else to do. Each measurement has
+ * new servers, so none has an earlier proxy's trigger.
  */
 const grantsPerSecond = async (
   { on, key, command: [program, ...words], env }: Loop,

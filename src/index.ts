@@ -10,10 +10,10 @@ export type { Expectation, Violation } from './model/expectation.ts';
 export { holds, mayViolate, unavailable, violates } from './model/expectation.ts';
 export type { FaultKind } from './model/fault-kinds.ts';
 export type {
+  Behaviour as Role,
   ContenderSettings as Workload,
   FaultSpec,
   Recovery,
-  Role,
   Scenario,
   Servers,
   Step,

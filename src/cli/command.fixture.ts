@@ -48,12 +48,12 @@ export class RunningCommand implements Disposable {
     words: readonly string[],
     env: Readonly<Record<string, string>> = {},
     files: Readonly<Record<string, string>> = {},
-    under: readonly string[] = [],
+    wrapper: readonly string[] = [],
   ) {
     for (const [name, content] of Object.entries(files)) {
       writeFileSync(join(this.folder, name), content);
     }
-    const [program = '', ...rest] = [...under, process.execPath, BIN, ...words];
+    const [program = '', ...rest] = [...wrapper, process.execPath, BIN, ...words];
     // The runs of tests must not appear in the CI job's summary.
     const { GITHUB_STEP_SUMMARY: _, ...inherited } = process.env;
     // Print each step of the progress, so that `says` can wait for it.

@@ -9,7 +9,7 @@ import { cacheFolder } from '../servers/runtime/programs.ts';
 export const ownLocks = (): string => cacheFolder('own-locks');
 
 export interface StarterLock {
-  readonly there: boolean;
+  readonly isBuilt: boolean;
   /** The arguments of `run` that name the lock. */
   readonly words: readonly string[];
   readonly env: Readonly<Record<string, string>>;
@@ -79,7 +79,7 @@ export const ownLock = (language: StarterName): StarterLock => {
     'once-per': ['--once-per', '3s', ...java('Worker')],
   }[language];
   return {
-    there: existsSync(pathIn(language)),
+    isBuilt: existsSync(pathIn(language)),
     words: command,
     env: { PYTHONPATH: pathIn(language, 'lib') },
   };

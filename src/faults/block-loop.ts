@@ -37,10 +37,10 @@ export const blockLoop = defineFault({
       `block the event loop (${duration} ms) of`,
       (name) => {
         mustRun(context, name);
-        let requestedAt = 0;
+        let orderedAt = 0;
         return {
           async inject() {
-            requestedAt = clock.now();
+            orderedAt = clock.now();
             contenders.block(name, duration);
           },
           /**
@@ -54,7 +54,7 @@ export const blockLoop = defineFault({
                   event.type === 'gap' &&
                   event.writer === name &&
                   nanosToMillis(event.to - event.from) >= duration &&
-                  event.to >= requestedAt + millisToNanos(duration),
+                  event.to >= orderedAt + millisToNanos(duration),
                 duration + EXTRA_WAIT,
               )
               .catch(() => undefined);

@@ -113,7 +113,7 @@ const withContender = (
             customLock: {
               ...customLock,
               ...(onlyKeepsRunning && { onlyKeepsRunning }),
-              copy: { variables: {}, files: {}, values: {}, fileFolder: folder },
+              resources: { variables: {}, files: {}, values: {}, fileFolder: folder },
             },
           }),
         }),

@@ -34,7 +34,7 @@ export const cut = defineFault({
       const prove = async (): Promise<Proof> => {
         const seen = await seeArrival();
         // Silence proves nothing on a connection that was closed.
-        const isStillConnected = seen.stood;
+        const isStillConnected = seen.isSameConnection;
         const shouldArrive = spec.direction === 'downstream';
         // Undefined if the server cannot tell, which is only allowed for a cut of both directions.
         const hasArrived = seen.arrived ?? false;

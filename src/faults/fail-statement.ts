@@ -38,14 +38,14 @@ export const failStatement = defineFault({
           });
         },
         async prove(): Promise<Proof> {
-          const request = await trap?.sprung;
+          const query = await trap?.sprung;
           // `errors` lists the errors that the real server could give to this statement. If a
           // timeout is not among them, `lift` lets the statement pass.
-          const proved = request?.errors.includes('statement-timeout') === true;
+          const proved = query?.errors.includes('statement-timeout') === true;
           await (proved ? trap?.fail('statement-timeout') : trap?.lift());
           return {
             proved,
-            detail: `${request?.text} ${proved ? 'has timed out' : 'cannot time out'}`,
+            detail: `${query?.text} ${proved ? 'has timed out' : 'cannot time out'}`,
           };
         },
         heal: async () => trap?.lift(),

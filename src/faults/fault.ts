@@ -24,7 +24,7 @@ import type { ActiveEffects } from './active-effects.ts';
  * - `no-answer`: the call takes effect, and stays open, for an instance that is about to be killed.
  */
 export type FailWork = (
-  copy: string,
+  instance: string,
   how: 'status' | 'reset' | 'lost-answer' | 'no-answer',
 ) => Disposable | undefined;
 

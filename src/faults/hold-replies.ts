@@ -49,7 +49,7 @@ export const holdReplies = defineFault({
       return withToxics([probed.link], [toxic], async (): Promise<Proof> => {
         const seen = await seeArrival();
         // Silence proves nothing on a connection that was closed.
-        const isStillConnected = seen.stood;
+        const isStillConnected = seen.isSameConnection;
         return {
           proved: isStillConnected && !seen.answered && seen.arrived === true,
           detail: arrivalInWords(probed, seen),

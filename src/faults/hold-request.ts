@@ -45,10 +45,10 @@ export const holdRequest = defineFault({
           await context.contenders.gate(name, 'acquire', 'open');
         },
         async prove(): Promise<Proof> {
-          const request = await trap?.sprung;
+          const query = await trap?.sprung;
           return {
-            proved: request !== undefined,
-            detail: `the proxy holds ${request?.text ?? 'nothing'}`,
+            proved: query !== undefined,
+            detail: `the proxy holds ${query?.text ?? 'nothing'}`,
           };
         },
         heal: async () => trap?.lift(),

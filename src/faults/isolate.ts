@@ -10,7 +10,7 @@ import type { Link } from '../servers/links/links.ts';
 import { combineProofs } from './combine-faults.ts';
 import { defineFault, type FaultContext, type Proof } from './fault.ts';
 import { aimAtNodes } from './node-fault.ts';
-import { prepareArrival, probeLink, proveWhole } from './probed-link.ts';
+import { prepareArrival, probeLink, proveLinkHealed } from './probed-link.ts';
 import { nodeNamesIn, selector } from './target.ts';
 import { blackHole } from './toxics.ts';
 
@@ -68,7 +68,7 @@ export const isolate = defineFault({
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
           // Silence proves nothing on a connection that was closed.
           const leakingProbes = seen.filter(
-            ({ stood, answered, arrived }) => !stood || answered || arrived,
+            ({ isSameConnection, answered, arrived }) => !isSameConnection || answered || arrived,
           ).length;
           const answersDirectly = await node.server.answers();
           return {
@@ -79,7 +79,7 @@ export const isolate = defineFault({
         return {
           ...blackHole(links, 'isolate', 'both', prove),
           targets: links.map(({ name }) => name),
-          proveHealed: () => combineProofs(probed.map(proveWhole)),
+          proveHealed: () => combineProofs(probed.map(proveLinkHealed)),
         };
       },
     ),

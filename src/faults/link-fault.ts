@@ -11,7 +11,7 @@ import type { Node } from '../servers/cluster.ts';
 import type { Link } from '../servers/links/links.ts';
 import { combineFaults } from './combine-faults.ts';
 import type { AimedFault, FaultActions, FaultContext, FaultNeeds, Proof } from './fault.ts';
-import { type ProbedLink, probeLink, proveWhole } from './probed-link.ts';
+import { type ProbedLink, probeLink, proveLinkHealed } from './probed-link.ts';
 import { contenderSelector, findContenders, findNodes, selector } from './target.ts';
 
 export const linkParameters = {
@@ -110,7 +110,7 @@ const linkFault = async (
     prove: actions.prove,
     heal: actions.heal,
     async proveHealed(): Promise<Proof> {
-      const { proved, detail } = await proveWhole(probed);
+      const { proved, detail } = await proveLinkHealed(probed);
       return { proved, detail: actions.healed ? `${detail}; ${actions.healed()}` : detail };
     },
   };

@@ -116,7 +116,7 @@ export const probeLink = async (
  * Proves that the link works again, and closes the probe. The link also counts as healed if its
  * server is down, or if other faults are still on it, since no answer can be expected then.
  */
-export const proveWhole = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
+export const proveLinkHealed = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
   const otherFaults = await otherFaultsOn(link);
   const works =
     (await node.runs()) &&
@@ -139,7 +139,7 @@ interface ObservedArrival extends Arrival {
    * The connection is still the one from before the fault. A missing answer proves nothing on a
    * connection that was closed.
    */
-  readonly stood: boolean;
+  readonly isSameConnection: boolean;
 }
 
 /**
@@ -155,7 +155,10 @@ export const prepareArrival = async ({
   return async () => {
     const connection = probe.connection;
     const seen = await arrival(silence);
-    return { stood: connection !== undefined && probe.connection === connection, ...seen };
+    return {
+      isSameConnection: connection !== undefined && probe.connection === connection,
+      ...seen,
+    };
   };
 };
 
@@ -164,6 +167,6 @@ export const arrivalInWords = ({ link }: ProbedLink, seen: ObservedArrival): str
   if (seen.arrived !== undefined) {
     words += ` and its command ${seen.arrived ? 'arrived' : 'did not arrive'}`;
   }
-  if (!seen.stood) words += ', but its connection had been closed';
+  if (!seen.isSameConnection) words += ', but its connection had been closed';
   return words;
 };

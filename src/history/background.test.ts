@@ -5,11 +5,11 @@ import { recorded, redis } from './exchanges.fixture.ts';
 const CALL = { from: 10, returnedAt: 20, settledAt: 50 };
 
 const keysOfCall = (times: Record<string, number[]>): unknown[] => {
-  const requests = Object.entries(times).flatMap(([key, all]) =>
+  const queries = Object.entries(times).flatMap(([key, all]) =>
     recorded(...all.map((at) => redis('SET', key, { at }))),
   );
-  const sinceCall = requests.filter(({ at }) => at >= CALL.from);
-  return withoutBackground(sinceCall, backgroundOf(requests, CALL)).flatMap(({ keys }) => keys);
+  const sinceCall = queries.filter(({ at }) => at >= CALL.from);
+  return withoutBackground(sinceCall, backgroundOf(queries, CALL)).flatMap(({ keys }) => keys);
 };
 
 it("keeps a call's write beside a heartbeat with the same command", () => {

@@ -7,7 +7,7 @@ import type { CallProfile } from '../model/data.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
-import { hasSucceeded, signatureOf, useOf } from './call-requests.ts';
+import { hasSucceeded, signatureOf, useOf } from './call-queries.ts';
 import { plainName } from './queries/sql-names.ts';
 import type { Exchange } from './traffic.ts';
 
@@ -26,11 +26,11 @@ type CallTimes = Readonly<Record<'from' | 'returnedAt' | 'settledAt', Nanos>>;
  * call cannot have caused it.
  */
 export const backgroundOf = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   { from, returnedAt, settledAt }: CallTimes,
 ): Background => {
   const kinds = [
-    ...grouped(requests, (request) => `${signatureOf(request)} ${keyFamilyOf(request)}`).values(),
+    ...grouped(queries, (query) => `${signatureOf(query)} ${keyFamilyOf(query)}`).values(),
   ];
   const recurring = kinds
     .filter(
@@ -52,9 +52,9 @@ export const backgroundOf = (
 export const backgroundBeside = ({
   background,
   idleKeys,
-  requests = [],
+  requests: queries = [],
 }: Background & Partial<Pick<CallProfile, 'requests'>>): Background => {
-  const shared = requests
+  const shared = queries
     .filter(({ isShared }) => isShared)
     .map(({ node, shape, followedBy = shape }) => ` ${node} ${followedBy}: `);
   return {
@@ -64,15 +64,15 @@ export const backgroundBeside = ({
 };
 
 /** Whether the query is one that idle instances send in vain, and has found something this time. */
-export const isPollWithWork = (request: Exchange, { background }: Background): boolean =>
-  hasSucceeded(request) && background.includes(signatureOf(request).replace(/done$/, 'empty'));
+export const isPollWithWork = (query: Exchange, { background }: Background): boolean =>
+  hasSucceeded(query) && background.includes(signatureOf(query).replace(/done$/, 'empty'));
 
 /**
  * Removes the background traffic, and the commits of transactions that had no other queries. A poll
  * that has found something is kept, because its reply gives it another signature.
  */
 export const withoutBackground = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   { background, idleKeys = [] }: Background = { background: [] },
 ): Exchange[] => {
   const connectionsWithWork = new Set<number>();
@@ -80,20 +80,20 @@ export const withoutBackground = (
   const idleSignatures = new Set(
     background.flatMap((signature) => [signature, signature.replace(/\w+$/, 'pending')]),
   );
-  return requests.filter((request) => {
-    if (useOf(request) === 'commit') {
-      const hadWork = connectionsWithWork.delete(request.connection);
+  return queries.filter((query) => {
+    if (useOf(query) === 'commit') {
+      const hadWork = connectionsWithWork.delete(query.connection);
       return hadWork;
     }
     // Bytes that the proxy cannot parse all look alike, so they are always kept.
-    const isParsed = request.topic !== 'burst';
+    const isParsed = query.topic !== 'burst';
     // A query without a key has the empty key family.
     const isBackground =
       isParsed &&
-      idleSignatures.has(signatureOf(request)) &&
-      ['', ...idleKeys].includes(keyFamilyOf(request));
+      idleSignatures.has(signatureOf(query)) &&
+      ['', ...idleKeys].includes(keyFamilyOf(query));
     if (isBackground) return false;
-    connectionsWithWork.add(request.connection);
+    connectionsWithWork.add(query.connection);
     return true;
   });
 };

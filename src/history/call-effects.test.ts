@@ -21,11 +21,11 @@ import {
 } from './exchanges.fixture.ts';
 import type { Exchange } from './traffic.ts';
 
-const only = (request: Sent): Exchange => recorded(request)[0] as Exchange;
+const only = (query: Sent): Exchange => recorded(query)[0] as Exchange;
 
 it('names a table without its schema and quotes, and a key as it is', () => {
-  const requests = recorded(sql('UPDATE public."Order"'), redis('GET', 'Shop.Stock'));
-  expect(requests.map(targetOf)).toEqual(['order', 'Shop.Stock']);
+  const queries = recorded(sql('UPDATE public."Order"'), redis('GET', 'Shop.Stock'));
+  expect(queries.map(targetOf)).toEqual(['order', 'Shop.Stock']);
 });
 
 it('sees that a query touches the tables of its joins', () => {
@@ -35,8 +35,8 @@ it('sees that a query touches the tables of its joins', () => {
 });
 
 it('dates a query by its reply, if it has one', () => {
-  const requests = recorded(sql('UPDATE stock'), sql('UPDATE stock', { reply: null }));
-  expect(requests.map((request) => doneAt(request) > request.at)).toEqual([true, false]);
+  const queries = recorded(sql('UPDATE stock'), sql('UPDATE stock', { reply: null }));
+  expect(queries.map((query) => doneAt(query) > query.at)).toEqual([true, false]);
 });
 
 it.each([
@@ -49,14 +49,14 @@ it.each([
 });
 
 it('lets a write take effect with the next commit of its connection, or else at once', () => {
-  const requests = recorded(
+  const queries = recorded(
     commit(),
     sql('INSERT audit'),
     inTransaction('UPDATE stock'),
     commit({ connection: 2 }),
     commit(),
   );
-  const effects = requests.slice(1, 3).map((write) => effectOf(write, requests).line);
+  const effects = queries.slice(1, 3).map((write) => effectOf(write, queries).line);
   expect(effects).toEqual([2, 5]);
 });
 
@@ -67,15 +67,15 @@ it.each<[string, Sent[], boolean]>([
   ['a key that was not read', [redis('GET', 'b', EMPTY), redis('SETEX', 'a')], false],
   ['the removal of data', [redis('GET', 'a'), redis('DEL', 'a')], false],
 ])('tells a cache from data: %s', (_, sent, isCache) => {
-  const requests = recorded(...sent);
-  expect(writesCache(requests.at(-1) as Exchange, requests)).toBe(isCache);
+  const queries = recorded(...sent);
+  expect(writesCache(queries.at(-1) as Exchange, queries)).toBe(isCache);
 });
 
 describe('the lasting writes of a call', () => {
   const UPDATE = inTransaction('UPDATE stock');
 
   it('are its committed and its single writes, without its lock', () => {
-    const requests = recorded(
+    const queries = recorded(
       redis('SET NX', 'lock'),
       sql('SELECT stock'),
       UPDATE,
@@ -83,7 +83,7 @@ describe('the lasting writes of a call', () => {
       redis('INCR', 'sold'),
       redis('DEL', 'lock'),
     );
-    expect(textsOf(lastingWrites(requests))).toEqual(['UPDATE stock', 'INCR sold']);
+    expect(textsOf(lastingWrites(queries))).toEqual(['UPDATE stock', 'INCR sold']);
   });
 
   it.each<[string, Sent[]]>([
@@ -97,15 +97,15 @@ describe('the lasting writes of a call', () => {
   });
 
   it('include a transaction without a reply only if the test has dropped that reply', () => {
-    const requests = recorded(UPDATE, commit({ reply: null }));
-    expect(lastingWrites(requests)).toEqual([]);
-    expect(textsOf(lastingWrites(requests, requests[1]))).toEqual(['UPDATE stock']);
+    const queries = recorded(UPDATE, commit({ reply: null }));
+    expect(lastingWrites(queries)).toEqual([]);
+    expect(textsOf(lastingWrites(queries, queries[1]))).toEqual(['UPDATE stock']);
   });
 });
 
 it('gives a commit only the writes of its own transaction', () => {
   const control = (shape: string): Sent => ({ ...sql(shape), shape, text: shape });
-  const requests = recorded(
+  const queries = recorded(
     sql('SELECT buy', { text: 'SELECT buy($1)' }),
     control('BEGIN'),
     inTransaction('INSERT orders'),
@@ -114,9 +114,9 @@ it('gives a commit only the writes of its own transaction', () => {
     inTransaction('INSERT audit'),
     commit(),
   );
-  const writes = lastingWrites(requests);
+  const writes = lastingWrites(queries);
   expect(textsOf(writes)).toEqual(['SELECT buy($1)', 'INSERT audit']);
-  expect(textsOf(writes.map((write) => effectOf(write, requests)))).toEqual([
+  expect(textsOf(writes.map((write) => effectOf(write, queries)))).toEqual([
     'SELECT buy($1)',
     'COMMIT',
   ]);

@@ -7,7 +7,7 @@
 import { coversKey } from '../model/data-names.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
-import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-requests.ts';
+import { deletesKeys, hasSucceeded, locksIn, useOf } from './call-queries.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
@@ -24,14 +24,14 @@ export const targetOf = ({ node, traits, keys }: Exchange): string | undefined =
   node === WORK_NODE ? WORK_NODE : (keys?.[0] ?? traits.target);
 
 /** Whether the query names this key or table anywhere, also in a join or a subquery. */
-export const touches = (request: Exchange, name: string | undefined): boolean => {
-  const { reads = [], writes = [] } = request.traits;
-  return (
-    name !== undefined && [targetOf(request), reads, writes, request.keys].flat().includes(name)
-  );
+export const touches = (query: Exchange, name: string | undefined): boolean => {
+  const { reads = [], writes = [] } = query.traits;
+  return name !== undefined && [targetOf(query), reads, writes, query.keys].flat().includes(name);
 };
 
-/** Whether any of these texts, such as `stock.units` or an invariant, names what the query writes. */
+/**
+ * Whether any of these texts, such as `stock.units` or an invariant, names what the query writes.
+ */
 export const isNamedIn = (texts: readonly string[], write: Exchange): boolean => {
   const table = targetOf(write)?.toLowerCase() ?? ' ';
   const { sets } = write.traits;
@@ -47,33 +47,30 @@ export const isNamedIn = (texts: readonly string[], write: Exchange): boolean =>
 };
 
 /** A write, or a query that may be one, such as a script or bytes that the proxy cannot read. */
-export const mayWrite = (request: Exchange): boolean =>
-  ['write', 'unknown'].includes(useOf(request)) || request.traits.hasUnknownEffects === true;
+export const mayWrite = (query: Exchange): boolean =>
+  ['write', 'unknown'].includes(useOf(query)) || query.traits.hasUnknownEffects === true;
 
 /**
  * The commit of the transaction that this query was part of. Undefined if the query was outside a
  * transaction, if that was rolled back, or if `queries` lacks its commit.
  */
 export const commitAfter = (
-  request: Exchange,
-  requests: readonly Exchange[],
+  query: Exchange,
+  queries: readonly Exchange[],
 ): Exchange | undefined => {
   // The reply to a write says whether it waits for a commit. The reply to a function does not.
   const mayBeInTransaction =
-    request.reply?.deferred || !hasSucceeded(request) || request.traits.hasUnknownEffects;
+    query.reply?.deferred || !hasSucceeded(query) || query.traits.hasUnknownEffects;
   if (!mayBeInTransaction) return undefined;
-  return requests.find(
+  return queries.find(
     ({ commits, connection, segment, line }) =>
-      commits &&
-      connection === request.connection &&
-      segment === request.segment &&
-      line > request.line,
+      commits && connection === query.connection && segment === query.segment && line > query.line,
   );
 };
 
 /** The query with which a write becomes visible to others: its commit, or else the write itself. */
-export const effectOf = (write: Exchange, requests: readonly Exchange[]): Exchange =>
-  commitAfter(write, requests) ?? write;
+export const effectOf = (write: Exchange, queries: readonly Exchange[]): Exchange =>
+  commitAfter(write, queries) ?? write;
 
 /**
  * The queries of this query's transaction. For a query outside any, these are its neighbours up to
@@ -84,12 +81,12 @@ export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Excha
     ({ connection, segment }) => connection === query.connection && segment === query.segment,
   );
 
-export const lockRequestsIn = (requests: readonly Exchange[]): Exchange[] =>
-  locksIn(requests).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));
+export const lockQueriesIn = (queries: readonly Exchange[]): Exchange[] =>
+  locksIn(queries).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));
 
 /** Whether an earlier one of these queries has read the table or key that this one writes. */
-export const followsRead = (write: Exchange, requests: readonly Exchange[]): boolean =>
-  requests.some(
+export const followsRead = (write: Exchange, queries: readonly Exchange[]): boolean =>
+  queries.some(
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
   );
 
@@ -97,32 +94,32 @@ export const followsRead = (write: Exchange, requests: readonly Exchange[]): boo
  * Whether the write fills a cache: it stores a key with a time to live, after a read has missed
  * that key.
  */
-const fillsCache = (write: Exchange, requests: readonly Exchange[]): boolean => {
+const fillsCache = (write: Exchange, queries: readonly Exchange[]): boolean => {
   const { verb, takesLock } = write.traits;
   const expires =
     ['SETEX', 'PSETEX'].includes(verb) ||
     (verb === 'SET' && !takesLock && write.changes.some(({ ttl }) => ttl !== undefined));
-  return expires && followsRead(write, requests);
+  return expires && followsRead(write, queries);
 };
 
 /** Whether the write fills a cache, or removes a key with which the same call fills one. */
-export const writesCache = (write: Exchange, requests: readonly Exchange[]): boolean =>
+export const writesCache = (write: Exchange, queries: readonly Exchange[]): boolean =>
   deletesKeys(write)
-    ? requests.some((fill) => touches(fill, targetOf(write)) && fillsCache(fill, requests))
-    : fillsCache(write, requests);
+    ? queries.some((fill) => touches(fill, targetOf(write)) && fillsCache(fill, queries))
+    : fillsCache(write, queries);
 
 /**
  * The queries of one call that may have changed data for good. That leaves out locks, writes that
  * failed, and transactions that did not commit.
  * @param unanswered a query whose reply the test has dropped after the server had carried it out
  */
-export const lastingWrites = (requests: readonly Exchange[], unanswered?: Exchange): Exchange[] => {
-  const lockRequests = lockRequestsIn(requests);
-  const hasWorked = (request: Exchange): boolean =>
-    request === unanswered || (hasSucceeded(request) && request.reply?.text !== 'ROLLBACK');
-  return requests.filter((request) => {
-    if (!mayWrite(request) || !hasWorked(request) || lockRequests.includes(request)) return false;
-    const commit = commitAfter(request, requests);
-    return commit ? hasWorked(commit) : !request.reply?.deferred;
+export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchange): Exchange[] => {
+  const lockQueries = lockQueriesIn(queries);
+  const hasWorked = (query: Exchange): boolean =>
+    query === unanswered || (hasSucceeded(query) && query.reply?.text !== 'ROLLBACK');
+  return queries.filter((query) => {
+    if (!mayWrite(query) || !hasWorked(query) || lockQueries.includes(query)) return false;
+    const commit = commitAfter(query, queries);
+    return commit ? hasWorked(commit) : !query.reply?.deferred;
   });
 };

@@ -83,7 +83,9 @@ export const faultsEndedAt = (at: Nanos, run: RunState): Nanos => {
   return Math.max(run.servers.promotion?.at ?? 0, ...faults.map(endOf));
 };
 
-/** From when on the old leader must know of its loss, going by the faults that began before `at`. */
+/**
+ * From when on the old leader must know of its loss, going by the faults that began before `at`.
+ */
 export const stepDownDeadline = (
   { instance, takeover }: DeposedLeader,
   at: Nanos,

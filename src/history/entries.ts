@@ -85,7 +85,7 @@ export const lastWrite = (entry: Entry, before: Nanos): Change =>
  * Whether the entry ended without any contender's query: its lease or its session ran out, or its
  * server lost it.
  */
-export const endedWithoutRequest = ({ ended }: Entry): boolean =>
+export const endedWithoutQuery = ({ ended }: Entry): boolean =>
   ended !== undefined && ended.by === undefined;
 
 export const storesOf = (entries: readonly Entry[]): Set<string> =>

@@ -50,18 +50,17 @@ export const expiring = (command: string, key: string, ttl: Millis): Sent =>
 export const EMPTY = { reply: { refused: true, text: '0' } } as const;
 
 /** The queries in this order. Each is answered before the next is sent. */
-export const recorded = (...requests: readonly Sent[]): Exchange[] => {
+export const recorded = (...queries: readonly Sent[]): Exchange[] => {
   const traffic = new Traffic();
-  return requests.map(({ reply = {}, ...request }, index) => {
+  return queries.map(({ reply = {}, ...query }, index) => {
     const line = index + 1;
     const at = 10 * line;
     const defaults = { type: 'request', by: 'c1', connection: 1, topic: 'lock', changes: [] };
     const answer = reply && { reply: { text: '1', at: at + 1, ...reply } };
-    const exchange = { ...defaults, id: line, line, at, ...request, ...answer } as Exchange;
+    const exchange = { ...defaults, id: line, line, at, ...query, ...answer } as Exchange;
     traffic.see(exchange, line);
     return { ...traffic.exchange(exchange.id), ...exchange };
   });
 };
 
-export const textsOf = (requests: readonly Exchange[]): string[] =>
-  requests.map(({ text }) => text);
+export const textsOf = (queries: readonly Exchange[]): string[] => queries.map(({ text }) => text);

@@ -7,7 +7,7 @@ import type { Claim } from '../model/contract.ts';
 import type { EventOf, NodeAnswer } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import { SHORTEST_GAP } from '../model/tolerances.ts';
-import type { Snapshot } from './snapshots.ts';
+import type { KeyReading } from './key-readings.ts';
 
 /** A contender removed or extended a key that belonged to another. */
 export interface Theft {
@@ -88,7 +88,7 @@ export interface Grant {
    * The readings of its key from the servers, until its hold has ended and another grant has
    * followed.
    */
-  readonly snapshots: Snapshot[];
+  readonly readings: KeyReading[];
   /** Undefined until its contender enters. */
   hold: Hold | undefined;
   /** When its first release was sent. */
@@ -138,7 +138,7 @@ export interface Hold extends Claim {
    */
   readonly abandoned: 'left' | 'killed' | undefined;
   /** The readings that may show its key. For a hold with a grant, those of the grant. */
-  readonly snapshots: readonly Snapshot[];
+  readonly readings: readonly KeyReading[];
   readonly endAt: Nanos;
   readonly endLine: number;
 }

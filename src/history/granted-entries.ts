@@ -12,12 +12,12 @@ import type { RunState } from './run-state.ts';
 import { NEVER } from './time-span.ts';
 
 /** The keys that the last query of the acquire to each server has set. */
-export const grantedEntriesOf = ({ contender, key, okAt }: Grant, run: RunState): Entry[] => {
+export const entriesSetByAcquire = ({ contender, key, okAt }: Grant, run: RunState): Entry[] => {
   const process = processOf(contender);
   const from =
     run.turns.ofProcess(process, okAt, okAt).find(({ asker }) => asker === contender)?.from ?? okAt;
-  const sent = run.traffic.lockRequestsOf(process, from, okAt);
-  const lastTo = new Map(sent.map((request) => [request.node, request]));
+  const sent = run.traffic.lockQueriesOf(process, from, okAt);
+  const lastTo = new Map(sent.map((query) => [query.node, query]));
   return run.entries
     .ofKey(key, from, okAt + RECORDING_LAG)
     .filter(
@@ -26,9 +26,11 @@ export const grantedEntriesOf = ({ contender, key, okAt }: Grant, run: RunState)
     );
 };
 
-/** Whether the servers did grant the lock, but all those keys had expired when the holder entered. */
+/**
+ * Whether the servers did grant the lock, but all those keys had expired when the holder entered.
+ */
 export const hasOnlyExpiredKeys = ({ grant, enterAt }: Hold, run: RunState): boolean => {
-  const granted = grant ? grantedEntriesOf(grant, run) : [];
+  const granted = grant ? entriesSetByAcquire(grant, run) : [];
   return (
     storesOf(granted).size >= run.servers.grantsNeeded &&
     granted.every(({ ended, to }) => ended?.what === 'expired' && to < enterAt)

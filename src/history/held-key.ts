@@ -9,8 +9,8 @@ import { millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import { type Entries, type Entry, earliestExpiryOf, expiryOf, renewalsOf } from './entries.ts';
 import type { Hold } from './grant.ts';
+import { isStored, keysWith } from './key-readings.ts';
 import type { ServerState } from './server-state.ts';
-import { isStored, keysWith } from './snapshots.ts';
 import { NEVER } from './time-span.ts';
 import type { Turns } from './turns.ts';
 
@@ -119,10 +119,10 @@ export const lastRenewalOf = (hold: Hold, before: Nanos, run: KeyRecord): Nanos 
  * The value of the holder's key. A program that takes its locks by itself has no recorded grant, so
  * the first value that a reading shows is assumed to be its own.
  */
-export const tokenOf = ({ grant, snapshots }: Hold): string | undefined =>
+export const tokenOf = ({ grant, readings }: Hold): string | undefined =>
   grant
     ? grant.token || undefined
-    : snapshots.flatMap(({ nodes }) => Object.values(nodes)).find(isStored)?.value;
+    : readings.flatMap(({ nodes }) => Object.values(nodes)).find(isStored)?.value;
 
 export interface KeySighting {
   readonly at: Nanos;
@@ -136,10 +136,10 @@ export interface KeySighting {
 /** The last reading that showed the holder's key. */
 export const lastSightingOf = (hold: Hold): KeySighting | undefined => {
   const token = tokenOf(hold);
-  const snapshot = hold.snapshots.findLast((candidate) => keysWith(candidate, token).length > 0);
-  if (!snapshot) return undefined;
-  const pttl = keysWith(snapshot, token).findLast((key) => key.pttl !== undefined)?.pttl;
-  if (pttl === undefined) return { at: snapshot.from, expiry: undefined };
+  const reading = hold.readings.findLast((candidate) => keysWith(candidate, token).length > 0);
+  if (!reading) return undefined;
+  const pttl = keysWith(reading, token).findLast((key) => key.pttl !== undefined)?.pttl;
+  if (pttl === undefined) return { at: reading.from, expiry: undefined };
   // A negative PTTL means that the key never expires.
-  return { at: snapshot.from, expiry: pttl < 0 ? NEVER : snapshot.from + millisToNanos(pttl) };
+  return { at: reading.from, expiry: pttl < 0 ? NEVER : reading.from + millisToNanos(pttl) };
 };

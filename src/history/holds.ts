@@ -27,13 +27,13 @@ import {
   replyTimesOf,
   type Theft,
 } from './grant.ts';
+import { type KeyReading, keysWith } from './key-readings.ts';
 import { lockModelOf } from './lock-model.ts';
 import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
 import { RunPeriods } from './run-periods.ts';
 import type { ServerState } from './server-state.ts';
-import { keysWith, type Snapshot } from './snapshots.ts';
 import { type Moment, NEVER } from './time-span.ts';
 
 export {
@@ -382,7 +382,7 @@ export class Holds {
       extensions: [],
       pausedInAcquire: false,
       thefts: [],
-      snapshots: [],
+      readings: [],
       hold: undefined,
       releaseInvokedAt: undefined,
       releaseConfirmedAt: NEVER,
@@ -593,21 +593,21 @@ export class Holds {
    * Adds a reading of the key to the holds that it may show. The last grant is included, since its
    * holder may have left before the reading was written.
    */
-  attach(snapshot: Snapshot): void {
-    const { open = [], lastGrant } = this.#keys.get(snapshot.key) ?? {};
+  attach(reading: KeyReading): void {
+    const { open = [], lastGrant } = this.#keys.get(reading.key) ?? {};
     for (const grant of new Set([lastGrant, ...open.map((hold) => hold.grant)])) {
-      if (!grant || snapshot.from < grant.okAt) continue;
-      grant.snapshots.push(snapshot);
-      const own = grant.token === '' ? [] : keysWith(snapshot, grant.token);
-      if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, snapshot.line);
+      if (!grant || reading.from < grant.okAt) continue;
+      grant.readings.push(reading);
+      const own = grant.token === '' ? [] : keysWith(reading, grant.token);
+      if (own.length > 0) this.storesTokensSince = Math.min(this.storesTokensSince, reading.line);
       // Infinite if no server showed the key with a time to live (`pttl`).
       const shortestTtl = Math.min(...own.flatMap(({ pttl }) => pttl ?? []));
-      this.#dateByExpiry(grant, snapshot.from + millisToNanos(shortestTtl));
+      this.#dateByExpiry(grant, reading.from + millisToNanos(shortestTtl));
     }
     // A self-driven program has no grants. The key is that of its latest hold, if any.
     const latest = open.at(-1);
-    if (this.#selfDriven && latest && snapshot.from >= latest.enterAt) {
-      latest.snapshots.push(snapshot);
+    if (this.#selfDriven && latest && reading.from >= latest.enterAt) {
+      latest.readings.push(reading);
     }
   }
 

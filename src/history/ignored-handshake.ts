@@ -22,10 +22,10 @@ export const awaitsHandshake = (
 ): boolean => {
   // The end of a run closes every connection, so the last moments (1.5 s) are left out.
   const end = to - BUSY_DELAY;
-  const lastRequest = traffic.sentBy(process, START_OF_RUN, end).at(-1);
-  if (lastRequest?.shape !== 'connect' || lastRequest.reply || lastRequest.at > from) return false;
+  const lastQuery = traffic.sentBy(process, START_OF_RUN, end).at(-1);
+  if (lastQuery?.shape !== 'connect' || lastQuery.reply || lastQuery.at > from) return false;
   const wasCut = faults.all.some(
-    ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= lastRequest.at,
+    ({ kind, healedAt }) => effectsOf(kind).cutsLinks && healedAt >= lastQuery.at,
   );
-  return !wasCut && traffic.disconnectsOf(process, lastRequest.at, end).length === 0;
+  return !wasCut && traffic.disconnectsOf(process, lastQuery.at, end).length === 0;
 };

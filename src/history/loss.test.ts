@@ -197,7 +197,7 @@ describe('a lock on a watched server', () => {
   type Write = Omit<ChangeLine, 'type' | 'key'>;
 
   class Watched extends HistoryBuilder {
-    #requests = 0;
+    #queries = 0;
 
     constructor(options: ConstructorParameters<typeof HistoryBuilder>[0] = {}) {
       super({ ttl: 60_000, topology: 'single', nodes: ['redis-1'], ...options });
@@ -214,7 +214,7 @@ describe('a lock on a watched server', () => {
     }
 
     writes(by: string, ...writes: Write[]): this {
-      const id = ++this.#requests;
+      const id = ++this.#queries;
       this.line(PROXY, {
         type: 'request',
         by,

@@ -16,9 +16,9 @@ import { CLOCK_ERROR, nearlyAll, RECORDING_LAG } from '../model/tolerances.ts';
 import { type Entry, expiryOf, lastWrite, STORE, storedEndOf, storesOf } from './entries.ts';
 import { type Hold, leaseEndAt } from './grant.ts';
 import { grantedEntriesOf, lastSightingOf, tokenOf } from './held-key.ts';
+import { keysWith } from './key-readings.ts';
 import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
-import { keysWith } from './snapshots.ts';
 import { type Moment, NEVER } from './time-span.ts';
 import type { Change } from './traffic.ts';
 
@@ -65,7 +65,7 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   const views = [
     ...watchedViews(hold, run),
     ...restartOrPromotionViews(hold, run),
-    ...snapshotViews(hold, run),
+    ...readingViews(hold, run),
   ].toSorted((a, b) => order(a) - order(b));
   for (const { servers, ...view } of views) {
     const promoted = promotionSince(hold, view.at, run);
@@ -94,13 +94,11 @@ const outlivedServerClock = (
     .some(({ kind }) => effectsOf(kind).movesNodeClock);
   if (!wasClockMoved) return false;
   const until = exited?.at ?? entries.end;
-  const rivalRequests = begin.contenders.flatMap((rival) =>
-    rival === process ? [] : traffic.lockRequestsOf(rival, hold.enterAt, until),
+  const rivalQueries = begin.contenders.flatMap((rival) =>
+    rival === process ? [] : traffic.lockQueriesOf(rival, hold.enterAt, until),
   );
-  const isTaken = rivalRequests.some(({ changes }) => changes.some((change) => change.at < until));
-  return (
-    entries.wereWatched && !isTaken && rivalRequests.some(({ reply }) => reply && !reply.error)
-  );
+  const isTaken = rivalQueries.some(({ changes }) => changes.some((change) => change.at < until));
+  return entries.wereWatched && !isTaken && rivalQueries.some(({ reply }) => reply && !reply.error);
 };
 
 /** The server that was last promoted to primary between the grant and `until`, if any. */
@@ -254,7 +252,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
   const { begin, entries, servers } = run;
   // `witness` would name another source of the holds, such as a log.
   const usesEventsFile = begin.work && !begin.witness;
-  if (!usesEventsFile || !isRedis(begin) || hold.snapshots.length > 0) return [];
+  if (!usesEventsFile || !isRedis(begin) || hold.readings.length > 0) return [];
   const [granted] = grantedEntriesOf(hold, run);
   if (!granted) return [];
   const { key, owner } = granted;
@@ -283,7 +281,7 @@ const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
     }));
 };
 
-const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
+const readingViews = (hold: Hold, { begin, holds, faults }: RunState): View[] => {
   const token = tokenOf(hold);
   if (token === undefined) return [];
   /** When each server was last seen with the token. */
@@ -306,7 +304,7 @@ const snapshotViews = (hold: Hold, { begin, holds, faults }: RunState): View[] =
       !key || holds.isRivalToken(key.value, hold) || hasRestarted(node, lastSeenAt, at);
     return isGone ? 'gone' : 'unknown';
   };
-  return hold.snapshots.flatMap(({ nodes, from, at, line }) => {
+  return hold.readings.flatMap(({ nodes, from, at, line }) => {
     const servers = new Map<string, Presence>();
     for (const [node, key] of Object.entries(nodes)) {
       const presence = presenceOf(node, key, at);
@@ -395,11 +393,9 @@ const endedWithItsSession = (
  */
 export const lastSeenAlive = (hold: Hold, run: RunState): Nanos => {
   const lostAt = lossOf(hold, run)?.at ?? NEVER;
-  const isAlive = (snapshot: Hold['snapshots'][number]): boolean =>
-    2 * keysWith(snapshot, tokenOf(hold)).filter(({ pttl = 0 }) => pttl > 0).length >
-    Object.keys(snapshot.nodes).length;
+  const isAlive = (reading: Hold['readings'][number]): boolean =>
+    2 * keysWith(reading, tokenOf(hold)).filter(({ pttl = 0 }) => pttl > 0).length >
+    Object.keys(reading.nodes).length;
   if (run.lock.lease === undefined) return 0;
-  return (
-    hold.snapshots.findLast((snapshot) => snapshot.from < lostAt && isAlive(snapshot))?.from ?? 0
-  );
+  return hold.readings.findLast((reading) => reading.from < lostAt && isAlive(reading))?.from ?? 0;
 };

@@ -32,7 +32,7 @@ const errorKindOf = (text: string): ErrorKind | undefined => {
   return text.startsWith('NOSCRIPT') ? 'unknown-script' : undefined;
 };
 
-const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>> => {
+const queryFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>> => {
   const replicas = Number(WAIT.exec(text)?.[1]);
   return {
     keys: wordsIn(text),
@@ -43,14 +43,14 @@ const requestFacts = ({ text }: EventOf<'request'>): Partial<EventOf<'request'>>
 
 const replyFacts = (
   { text, error }: EventOf<'reply'>,
-  request: string,
+  query: string,
 ): Partial<EventOf<'reply'>> => {
   const errorKind = error && errorKindOf(text);
   return {
     ...(errorKind && { errorKind }),
     ...((text === '0' || text === 'nil') && { refused: true }),
     ...(text === 'QUEUED' && { deferred: true }),
-    ...(WAIT.test(request) && /^\d+$/.test(text) && { replicas: Number(text) }),
+    ...(WAIT.test(query) && /^\d+$/.test(text) && { replicas: Number(text) }),
   };
 };
 
@@ -71,19 +71,19 @@ const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
  * it remembers the queries for their replies. It leaves current lines as they are.
  */
 export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) => {
-  const olderRequests = new Map<number | undefined, string>();
+  const olderQueries = new Map<number | undefined, string>();
   return (event) => {
     // A current line always has `keys`.
     if (event.type === 'request' && !event.keys) {
-      olderRequests.set(event.id, event.text);
-      return withFacts(event, requestFacts(event));
+      olderQueries.set(event.id, event.text);
+      return withFacts(event, queryFacts(event));
     }
-    if (olderRequests.size === 0 || (event.type !== 'reply' && event.type !== 'change')) {
+    if (olderQueries.size === 0 || (event.type !== 'reply' && event.type !== 'change')) {
       return event;
     }
-    const request = olderRequests.get(event.request) ?? '';
-    if (event.type === 'reply') return withFacts(event, replyFacts(event, request));
-    return withFacts(event, changeFacts(event.command ?? request));
+    const query = olderQueries.get(event.request) ?? '';
+    if (event.type === 'reply') return withFacts(event, replyFacts(event, query));
+    return withFacts(event, changeFacts(event.command ?? query));
   };
 };
 

@@ -7,7 +7,7 @@
 import type { EventOf } from '../model/event.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Hold } from './grant.ts';
-import type { Snapshot } from './snapshots.ts';
+import type { KeyReading } from './key-readings.ts';
 import type { Moment } from './time-span.ts';
 
 /**
@@ -61,7 +61,7 @@ export class OpenHold implements Hold {
   lossReported = false;
   leaseEnd: Nanos | undefined;
   abandoned: Hold['abandoned'];
-  readonly snapshots: Snapshot[];
+  readonly readings: KeyReading[];
   endAt: Nanos;
   endLine: number;
   /**
@@ -86,7 +86,7 @@ export class OpenHold implements Hold {
     this.key = key;
     this.op = op;
     this.grant = grant;
-    this.snapshots = grant?.snapshots ?? [];
+    this.readings = grant?.readings ?? [];
     this.keylessSince = keylessSince;
     this.shared = shared;
     this.permits = permits;

@@ -17,13 +17,13 @@ import { FaultSpans } from './fault-spans.ts';
 import { rewrittenLeaseEndOf } from './held-key.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { inferTurns } from './inferred/infer-turns.ts';
+import { KeyReadings } from './key-readings.ts';
 import { type LockModel, lockModelOf } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
 import { RollCallRecord } from './roll-call.ts';
 import { Rounds } from './rounds.ts';
 import { ServerState } from './server-state.ts';
-import { Snapshots } from './snapshots.ts';
 import { StallWaits } from './stall-waits.ts';
 import { Traffic } from './traffic.ts';
 import { Turns } from './turns.ts';
@@ -66,7 +66,7 @@ export class RunState {
   readonly rounds = new Rounds();
   readonly traffic = new Traffic();
   readonly entries: Entries;
-  readonly snapshots = new Snapshots();
+  readonly readings = new KeyReadings();
   readonly stallWaits: StallWaits;
   readonly rollCall: RollCallRecord;
   /**
@@ -116,7 +116,7 @@ export class RunState {
     } else if (event.type === 'gap') {
       this.pauses.add(event);
     } else if (event.type === 'observed') {
-      this.holds.attach(this.snapshots.add(event, line));
+      this.holds.attach(this.readings.add(event, line));
     } else if (event.type === 'kill' && this.#isFinalKill(event)) {
       this.killedAtEnd.set(event.contender, event.at);
     }

@@ -94,7 +94,7 @@ export class Traffic {
     return this.#exchanges.touching(process, from, to);
   }
 
-  lockRequestsOf(process: string, from: Nanos, to: Nanos): Exchange[] {
+  lockQueriesOf(process: string, from: Nanos, to: Nanos): Exchange[] {
     return this.sentBy(process, from, to).filter(({ topic }) => topic === 'lock');
   }
 

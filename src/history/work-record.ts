@@ -14,7 +14,7 @@ import type { Moment } from './time-span.ts';
 /** One attempt of one instance to do a job, from its `enter` line to its `exit`. */
 export interface JobAttempt {
   readonly key: string;
-  readonly copy: string;
+  readonly instance: string;
   readonly began: Moment;
   /** A digest of the work's `Idempotency-Key` header, if it sent one. */
   readonly idempotency: string | undefined;
@@ -35,7 +35,7 @@ export interface JobAttempt {
 
 /** An error that the test injected into an instance's work. A failed SQL statement has no key. */
 export interface WorkFailure extends Moment {
-  readonly copy: string;
+  readonly instance: string;
   readonly key?: string;
 }
 
@@ -62,10 +62,12 @@ export class WorkRecord {
   }
 
   /** The first attempt of another instance after this failure, on the same key if it has one. */
-  successorOf({ copy, key, at }: WorkFailure): JobAttempt | undefined {
+  successorOf({ instance, key, at }: WorkFailure): JobAttempt | undefined {
     return this.attempts.find(
       (attempt) =>
-        attempt.began.at > at && attempt.copy !== copy && attempt.key === (key ?? attempt.key),
+        attempt.began.at > at &&
+        attempt.instance !== instance &&
+        attempt.key === (key ?? attempt.key),
     );
   }
 
@@ -81,7 +83,7 @@ export class WorkRecord {
       this.drained = moment;
     } else if (event.type === 'reply' && event.injected && this.#isWorkBeingFailed()) {
       // The test's proxy has answered a SQL statement of the instance `by` with an error.
-      this.failures.push({ ...moment, copy: event.by });
+      this.failures.push({ ...moment, instance: event.by });
     } else if (event.type === 'death') {
       this.#interruptAllOf(event.contender, moment);
     }
@@ -95,16 +97,16 @@ export class WorkRecord {
     return this.#faults.lasting.some(({ kind }) => effectsOf(kind).failsWork);
   }
 
-  #interruptAllOf(deadCopy: string, moment: Moment): void {
-    for (const [op, { copy }] of this.#open) {
-      if (copy === deadCopy) this.#end(op, 'interrupted', moment);
+  #interruptAllOf(deadInstance: string, moment: Moment): void {
+    for (const [op, { instance }] of this.#open) {
+      if (instance === deadInstance) this.#end(op, 'interrupted', moment);
     }
   }
 
   #begin({ op, key, writer, idempotency, fencing }: EventOf<'enter'>, began: Moment): void {
     const attempt: JobAttempt = {
       key,
-      copy: processOf(writer),
+      instance: processOf(writer),
       began,
       idempotency,
       fencing: fencing === undefined ? undefined : BigInt(fencing),
@@ -129,7 +131,7 @@ export class WorkRecord {
     Object.assign(attempt, { outcome, ended });
     // To an instance that lives on, a lost answer looks like any other failure.
     if (outcome === 'failed' || (attempt.isUnanswered && this.#isWorkBeingFailed())) {
-      this.failures.push({ ...ended, copy: attempt.copy, key: attempt.key });
+      this.failures.push({ ...ended, instance: attempt.instance, key: attempt.key });
     }
   }
 }

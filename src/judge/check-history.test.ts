@@ -9,7 +9,7 @@ const check = (lines: readonly (HistoryEvent | string)[], tail = '\n', expectati
   checkHistory(bytesOf(lines, tail), expectation);
 
 /** Two turns with contention: nothing wrong. */
-const sound = (): HistoryBuilder =>
+const passingHistory = (): HistoryBuilder =>
   new HistoryBuilder().acquireAndEnter('c1').refused('c2').exitAndRelease('c1').turn('c2');
 /** Two holders at once, both leases running. */
 const splitBrain = (expectation?: Expectation): HistoryBuilder => {
@@ -24,7 +24,7 @@ const splitBrain = (expectation?: Expectation): HistoryBuilder => {
 
 describe('a whole history', () => {
   it('holds', async () => {
-    expect(await check(sound().finish())).toMatchObject({
+    expect(await check(passingHistory().finish())).toMatchObject({
       verdict: 'holds',
       asExpected: true,
       exitCode: 0,
@@ -77,7 +77,10 @@ describe('a whole history', () => {
   });
 
   it("does not count where the machine's wall clock moved, also where it would hold", async () => {
-    const events = sound().line('conductor', { type: 'clock', by: -3_000 }).turn('c1').finish();
+    const events = passingHistory()
+      .line('conductor', { type: 'clock', by: -3_000 })
+      .turn('c1')
+      .finish();
     expect(await check(events)).toMatchObject({
       verdict: 'inconclusive',
       exitCode: 3,
@@ -106,7 +109,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('a missing line, whichever', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     for (let index = 0; index < events.length; index += 1) {
       const judged = await check(without(events, index));
       expect(['unknown', 'inconclusive'], `without line ${index + 1}`).toContain(judged.verdict);
@@ -115,7 +118,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('a doubled line, whichever', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     for (let index = 0; index < events.length; index += 1) {
       const doubled = [...events.slice(0, index + 1), ...events.slice(index)];
       expect((await check(doubled)).verdict, `with line ${index + 1} twice`).toBe('unknown');
@@ -123,7 +126,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('two lines of one writer that have changed places', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     const second = events[1];
     const third = events[2];
     if (!second || !third) throw new Error('too short');
@@ -133,7 +136,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('a torn last line', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     const last = JSON.stringify(events.at(-1));
     const judged = await check([...events.slice(0, -1), last.slice(0, 30)], '');
     expect(judged.verdict).toBe('unknown');
@@ -141,7 +144,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('two lines run together, with the line number', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     const lines = events.map((event) => JSON.stringify(event));
     const judged = await check([...lines.slice(0, 2), `${lines[2]}${lines[3]}`, ...lines.slice(4)]);
     expect(judged.verdict).toBe('unknown');
@@ -153,19 +156,19 @@ describe('damage never leaves holds', () => {
   });
 
   it('no end', async () => {
-    const judged = await check(sound().events);
+    const judged = await check(passingHistory().events);
     expect(judged).toMatchObject({ verdict: 'unknown', damage: [{ kind: 'no-end' }] });
   });
 
   it('a line after the end', async () => {
-    const story = sound();
+    const story = passingHistory();
     story.finish();
     story.line('c1', { type: 'stopped', pid: 1 });
     expect((await check(story.events)).damage.map(({ kind }) => kind)).toContain('after-end');
   });
 
   it('a version that it does not know', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     const judged = await check([{ ...events[0], version: 2 } as HistoryEvent, ...events.slice(1)]);
     expect(judged.damage).toContainEqual({
       kind: 'version',
@@ -175,7 +178,7 @@ describe('damage never leaves holds', () => {
   });
 
   it('fields of the wrong kind, and lines of an unknown type', async () => {
-    const events = sound().finish();
+    const events = passingHistory().finish();
     for (const bad of [
       '{"writer":"c1","incarnation":1,"seq":1,"at":1,"type":"toString"}',
       '{"writer":"c1","incarnation":1,"seq":1,"at":"now","type":"enter","op":1,"key":"k"}',
@@ -232,7 +235,7 @@ describe('what keeps a run from counting', () => {
   });
 
   it('a moment that never came', async () => {
-    const story = sound().line('nemesis', {
+    const story = passingHistory().line('nemesis', {
       type: 'milestone',
       step: 'kill',
       what: 'missed',
@@ -242,7 +245,7 @@ describe('what keeps a run from counting', () => {
   });
 
   it('a moment that never came because the lock stood still is no doubt: the lock was unavailable', async () => {
-    const story = sound();
+    const story = passingHistory();
     for (let second = 0; second < 8; second += 1) story.wait(1_000).refused('c2');
     story.line('nemesis', {
       type: 'milestone',
@@ -270,7 +273,7 @@ describe('what keeps a run from counting', () => {
         .turn('c2');
     };
     const expected = parseExpect('unavailable');
-    expect(await check(stalled(sound()).finish(), '\n', expected)).toMatchObject({
+    expect(await check(stalled(passingHistory()).finish(), '\n', expected)).toMatchObject({
       verdict: 'inconclusive',
       exitCode: 3,
     });
@@ -306,7 +309,7 @@ describe('what keeps a run from counting', () => {
   });
 
   it('a fault that was not healed', async () => {
-    expect(await check(sound().fault('cut', 'unhealed').finish())).toMatchObject({
+    expect(await check(passingHistory().fault('cut', 'unhealed').finish())).toMatchObject({
       verdict: 'inconclusive',
     });
   });
@@ -372,7 +375,7 @@ describe('thresholds', () => {
 
 describe('expectations', () => {
   const missedRecovery = () =>
-    sound()
+    passingHistory()
       .line('nemesis', {
         type: 'milestone',
         step: 'recovery',
@@ -390,7 +393,7 @@ describe('expectations', () => {
   });
 
   it('any takes each of the three, and not inconclusive', async () => {
-    for (const events of [sound().finish(), splitBrain().finish(), missedRecovery()]) {
+    for (const events of [passingHistory().finish(), splitBrain().finish(), missedRecovery()]) {
       expect((await check(events, '\n', parseExpect('any'))).exitCode).toBe(0);
     }
     expect(
@@ -399,7 +402,7 @@ describe('expectations', () => {
   });
 
   it('what was expected and did not appear is exit 3', async () => {
-    expect(await check(sound().finish(), '\n', parseExpect('violated'))).toMatchObject({
+    expect(await check(passingHistory().finish(), '\n', parseExpect('violated'))).toMatchObject({
       verdict: 'holds',
       exitCode: 3,
     });

@@ -123,9 +123,13 @@ describe('a self-driven semaphore of two permits that does not fill again', () =
       });
     story.line('nemesis', { type: 'milestone', step: ALL_PERMITS, what: 'triggered', detail: '' });
     for (let op = 1; op <= 20; op += 1) {
-      const copy = `c${1 + (op % 2)}`;
-      send(copy, 'script take').line(`${copy}/job`, { type: 'enter', op, key: KEY }).wait(500);
-      send('c3', idleShape).line(`${copy}/job`, { type: 'exit', op, key: KEY }).wait(betweenJobs);
+      const instance = `c${1 + (op % 2)}`;
+      send(instance, 'script take')
+        .line(`${instance}/job`, { type: 'enter', op, key: KEY })
+        .wait(500);
+      send('c3', idleShape)
+        .line(`${instance}/job`, { type: 'exit', op, key: KEY })
+        .wait(betweenJobs);
     }
     story.line('nemesis', { type: 'milestone', step: ALL_PERMITS, what: 'missed', detail: '' });
     expect((await judged({ permits: 2 }, story, [], { work: true })).verdict).toBe(verdict);

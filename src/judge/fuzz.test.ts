@@ -23,7 +23,7 @@ const judge = async (bytes: Buffer): Promise<Judged> => {
   return judged;
 };
 
-const sound = linesOf(
+const undamagedLines = linesOf(
   new HistoryBuilder({ nodes: ['redis-1', 'redis-2', 'redis-3'] })
     .acquireAndEnter('c1', { nodes: ['redis-1', 'redis-2'], fencing: '7' })
     .refused('c2')
@@ -52,7 +52,7 @@ describe('whatever the bytes', () => {
       for (const turn of turns) {
         const lines =
           turn % 2 === 0
-            ? sound
+            ? undamagedLines
             : linesOf(randomHistory(turn % 40, { early: 0.2, deaths: true }).events);
         let bytes = Buffer.from(lines.join(''));
         for (let times = below(4); times >= 0; times -= 1) {
@@ -100,9 +100,9 @@ describe('whatever the bytes', () => {
     ['there is more than one beginning', (lines) => lines.splice(1, 0, lines[0] ?? '')],
   ])('it does not hold where %s', async (_, damage) => {
     const random = randomFrom('fuzz', 'lines');
-    expect((await judge(Buffer.from(sound.join('')))).verdict).toBe('holds');
+    expect((await judge(Buffer.from(undamagedLines.join('')))).verdict).toBe('holds');
     for (let turn = 0; turn < 60; turn += 1) {
-      const lines = [...sound];
+      const lines = [...undamagedLines];
       // Of two lines that run together the second must be there.
       damage(lines, Math.floor(random() * (lines.length - 1)), random);
       const { verdict, exitCode, damage: found } = await judge(Buffer.from(lines.join('')));
@@ -137,7 +137,7 @@ describe('whatever the bytes', () => {
     ['a line that is very long', `{"writer":"${'x'.repeat(20_000_000)}\n`],
     ['brackets without end', `${'['.repeat(1_000_000)}\n`],
   ])('it does not hold where there is %s', async (_, bytes) => {
-    const [begin = '', ...lines] = sound;
+    const [begin = '', ...lines] = undamagedLines;
     const judged = await judge(
       Buffer.concat([Buffer.from(begin), Buffer.from(bytes), Buffer.from(lines.join(''))]),
     );
@@ -145,7 +145,7 @@ describe('whatever the bytes', () => {
   });
 
   it('a beginning that asks for what nobody knows is no beginning', async () => {
-    const lines = sound.join('').replace('"thresholds":[]', '"thresholds":["speed < 3"]');
+    const lines = undamagedLines.join('').replace('"thresholds":[]', '"thresholds":["speed < 3"]');
     expect((await judge(Buffer.from(lines))).verdict).toBe('unknown');
   });
 
@@ -161,12 +161,12 @@ describe('whatever the bytes', () => {
       (text) => Buffer.from(text, 'utf16le').swap16(),
     ],
   ])('%s change nothing', async (_, saved) => {
-    const text = sound.join('');
+    const text = undamagedLines.join('');
     expect(await judge(Buffer.from(saved(text)))).toEqual(await judge(Buffer.from(text)));
   });
 
   it('empty lines change nothing but the numbers of lines', async () => {
-    const judged = await judge(Buffer.from(`\n\n${sound.join('\n \n')}\n\n`));
+    const judged = await judge(Buffer.from(`\n\n${undamagedLines.join('\n \n')}\n\n`));
     expect(judged).toMatchObject({ verdict: 'holds', damage: [] });
   });
 });

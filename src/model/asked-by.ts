@@ -31,8 +31,8 @@ interface Injection {
   /** The fault hits all contenders but the holder. */
   readonly hitsWaiters: boolean;
   /**
-   * The holder that it hits stays inside even without the fault, because the story keeps it there or its
-   * work is long.
+   * The holder that it hits stays inside even without the fault, because the story keeps it there
+   * or its work is long.
    */
   readonly holderStays: boolean;
   /** The story heals the fault before a lease can end. */
@@ -183,11 +183,11 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
   [
     'holder-cut-off',
     ({ effects, hitsHolder, holderStays, isBrief }) =>
-      effects.losesRequests && hitsHolder && holderStays ? strength(!isBrief) : undefined,
+      effects.losesQueries && hitsHolder && holderStays ? strength(!isBrief) : undefined,
   ],
   [
     'slow-request',
-    ({ effects }) => (effects.losesRequests || effects.holdsReplies ? 'full' : undefined),
+    ({ effects }) => (effects.losesQueries || effects.holdsReplies ? 'full' : undefined),
   ],
   // These faults only delay queries, and lose none.
   [

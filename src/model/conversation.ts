@@ -41,7 +41,7 @@ export const TOPICS = ['lock', 'heartbeat', 'other', 'burst'] as const;
 export type Topic = (typeof TOPICS)[number];
 
 /** Written when the proxy has read a query, and before it passes the query on. */
-export interface RequestLine extends OnConnection {
+export interface QueryLine extends OnConnection {
   readonly type: 'request';
   /** Unique in the run. */
   readonly id: number;
@@ -98,7 +98,7 @@ export interface RequestLine extends OnConnection {
 }
 
 /** Whether the query names this key, in full or by a beginning that ends in `…`. */
-export const namesKey = ({ keys = [] }: Pick<RequestLine, 'keys'>, key: string): boolean =>
+export const namesKey = ({ keys = [] }: Pick<QueryLine, 'keys'>, key: string): boolean =>
   keys.some(
     (named) => named === key || (named.endsWith('…') && key.startsWith(named.slice(0, -1))),
   );
@@ -285,7 +285,7 @@ export const blindnessInWords = (line: Blindness): string => {
 
 export type ConversationLine =
   | ConnectionLine
-  | RequestLine
+  | QueryLine
   | ReplyLine
   | ChangeLine
   | WatchLine

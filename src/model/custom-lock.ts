@@ -274,7 +274,7 @@ export interface Templates {
 }
 
 /** What one instance needs to fill in its placeholders, beside the addresses of its servers. */
-export interface CopyAssignment extends Templates {
+export interface InstanceAssignment extends Templates {
   /** Its folder and its free ports, by the names of their placeholders. */
   readonly values: Readonly<Record<string, string>>;
   /** Where its filled-in files go. */
@@ -292,7 +292,7 @@ export interface CustomLockAssignment {
   readonly traits?: LockTraits;
   /** The program's whole environment, except for the variables of the contender. */
   readonly environment: Readonly<Record<string, string>>;
-  readonly copy: CopyAssignment;
+  readonly resources: InstanceAssignment;
   /** The file in REDLOCK_CHAOS_EVENTS, in which a self-driven program reports its holds. */
   readonly workLog: string;
   /**

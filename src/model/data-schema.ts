@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { CAUSE_KINDS, DATA_FAULT_NAMES, REQUEST_ROLES } from './data.ts';
+import { CAUSE_KINDS, DATA_FAULT_NAMES, QUERY_PURPOSES } from './data.ts';
 
 const flag = z.literal(true).optional();
 const signatures = z.array(z.string());
@@ -13,14 +13,14 @@ const names = z.array(z.string());
 const position = z.number().int().nonnegative();
 const side = z.literal([1, 2]);
 
-const request = z.strictObject({
+const query = z.strictObject({
   node: z.string(),
   shape: z.string(),
   count: z.number().int().min(1),
   followedBy: z.string().optional(),
   notOn: z.array(z.string()).optional(),
   writes: flag,
-  role: z.enum(REQUEST_ROLES).optional(),
+  role: z.enum(QUERY_PURPOSES).optional(),
   isShared: flag,
   isLocked: flag,
   isFirstOnly: flag,
@@ -40,7 +40,7 @@ export const raceCauseSchema = z.strictObject({
 
 export const dataTrialSchema = z.strictObject({
   fault: z.enum([...DATA_FAULT_NAMES, 'learn']),
-  at: request.optional(),
+  at: query.optional(),
   beforeCommit: flag,
   beforeReply: flag,
   oneInstance: flag,
@@ -74,8 +74,8 @@ const recordedPair = z.object({
 });
 
 const profileOfOneRequest = z.object({
-  requests: z.array(request),
-  begin: request.optional(),
+  requests: z.array(query),
+  begin: query.optional(),
   first: signatures,
   second: signatures,
   repeats: z.boolean(),
@@ -89,7 +89,7 @@ const profileOfOneRequest = z.object({
   deafRoles: z.record(z.string(), z.string()).optional(),
   restores: z.boolean(),
   remembered: z.array(z.string()).optional(),
-  loop: request.optional(),
+  loop: query.optional(),
   isSteady: flag,
   callsWork: flag,
   repeatsWork: flag,

@@ -59,7 +59,7 @@ export const interruptsCall = (fault: string): boolean =>
  * - `read`: it reads a table or key that the call also writes, so a second call can affect it.
  * - `other`: any other read, or the release of a lock.
  */
-export const REQUEST_ROLES = [
+export const QUERY_PURPOSES = [
   'commit',
   'statement',
   'write',
@@ -69,13 +69,13 @@ export const REQUEST_ROLES = [
   'read',
   'other',
 ] as const;
-export type RequestRole = (typeof REQUEST_ROLES)[number];
+export type QueryPurpose = (typeof QUERY_PURPOSES)[number];
 
 /**
  * A query of a call, described so that it can be found again in the next call. A trap then holds it
  * back.
  */
-export interface CallRequest {
+export interface CallQuery {
   /** The name of the server that gets it. */
   readonly node: string;
   readonly shape: string;
@@ -95,7 +95,7 @@ export interface CallRequest {
   /** It may change data. */
   readonly writes?: true;
   /** Absent in the runs of older versions, like the fields below. */
-  readonly role?: RequestRole;
+  readonly role?: QueryPurpose;
   /** Background work sends the same query, so a trap may catch that one instead. */
   readonly isShared?: true;
   /** The call has a lock at this point, which its queries show. */
@@ -113,7 +113,8 @@ export interface CallRequest {
 /**
  * What the query is after which the rival begins to do harm.
  * - `stale-read`: a read whose answer the rival changes.
- * - `old-snapshot`: the first read of a transaction, which hides the rival's writes from later ones.
+ * - `old-snapshot`: the first read of a transaction, which hides the rival's writes from later
+ *   ones.
  * - `exposure`: any other query, such as the release of a lock, or a write that shows too early.
  */
 export const CAUSE_KINDS = ['stale-read', 'old-snapshot', 'exposure'] as const;
@@ -144,7 +145,7 @@ export interface DataTrial {
    * The query to hold back. Without it, the two calls of a `race` simply begin at once, and any
    * other fault comes between two calls, which shows whether it destroys data by itself.
    */
-  readonly at?: CallRequest;
+  readonly at?: CallQuery;
   /** The statement `at` runs, and only its commit is held back. */
   readonly beforeCommit?: true;
   /** The query `at` arrives, and the instance is killed while its reply is held back. */
@@ -197,9 +198,9 @@ export interface DataAccess {
 /** What the first run has learned by making calls one after the other. */
 export interface CallProfile {
   /** The queries of one call. The list is empty if the test cannot tell one call from the next. */
-  readonly requests: readonly CallRequest[];
+  readonly requests: readonly CallQuery[];
   /** The start of the call's first SQL transaction, if it has one. */
-  readonly begin?: CallRequest;
+  readonly begin?: CallQuery;
   /** The signatures of a call on the data of `--setup`. */
   readonly first: readonly string[];
   /** The signatures of the call after it. */
@@ -235,12 +236,14 @@ export interface CallProfile {
    * The query with which each round of the application's loop begins. Only a self-driven
    * application has one. One round then counts as one call.
    */
-  readonly loop?: CallRequest;
+  readonly loop?: CallQuery;
   /** The invariant also holds while a self-driven instance works. */
   readonly isSteady?: true;
   /** The call reaches the test's HTTP server, `WORK_URL`, which stands for protected work. */
   readonly callsWork?: true;
-  /** A second call has the same effect there as the first, such as another deposit to one account. */
+  /**
+   * A second call has the same effect there as the first, such as another deposit to one account.
+   */
   readonly repeatsWork?: true;
   /** The call takes a lock that its queries show. */
   readonly locks?: true;
@@ -263,7 +266,9 @@ export interface CallProfile {
   /** Only a test of several `--request`s has it. */
   readonly access?: DataAccess;
   readonly recorded?: RecordedCall;
-  /** The pairs to race, the most promising first. Only the first profile of a recording has them. */
+  /**
+   * The pairs to race, the most promising first. Only the first profile of a recording has them.
+   */
   readonly recordedPairs?: readonly RecordedPair[];
   /** This is the profile of the first `--request`, and these are the profiles of the others. */
   readonly others?: readonly CallProfile[];

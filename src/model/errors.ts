@@ -76,8 +76,8 @@ export class UsageError extends RedlockChaosError {
 
 /**
  * A command of the user goes around the test: it reaches a server past the test's proxy, where no
- * network fault would hit it, or it tries to reach the user's own data. No run of the command may go
- * on then. Exit 64.
+ * network fault would hit it, or it tries to reach the user's own data. No run of the command may
+ * go on then. Exit 64.
  */
 export class BypassError extends UsageError {}
 

@@ -344,7 +344,8 @@ export interface Kept {
 }
 
 /**
- * A service has connected to a sentinel for the first time. The proxy does not see these connections.
+ * A service has connected to a sentinel for the first time. The proxy does not see these
+ * connections.
  */
 interface Discovery {
   readonly type: 'discovery';

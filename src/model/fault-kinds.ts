@@ -35,11 +35,11 @@ export interface FaultEffects {
   /**
    * Queries or replies on contenders' links do not arrive, whether their connections stand or not.
    */
-  readonly losesRequests?: true;
+  readonly losesQueries?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
   /** The proxy applies it to a single query. Scenarios cannot name it as a fault. */
-  readonly atRequest?: true;
+  readonly atQuery?: true;
   /** It acts on a contender's process. */
   readonly hitsContender?: true;
   /** It acts inside the contender's own process, so it cannot reach a separate program. */
@@ -68,9 +68,9 @@ const EFFECTS = {
   latency: { delaysLinks: true },
   bandwidth: {},
   'slow-close': {},
-  reset: { losesRequests: true },
-  cut: { cutsLinks: true, losesRequests: true, stallsHolder: true },
-  refuse: { losesRequests: true, closesConnections: true },
+  reset: { losesQueries: true },
+  cut: { cutsLinks: true, losesQueries: true, stallsHolder: true },
+  refuse: { losesQueries: true, closesConnections: true },
   'hold-replies': { holdsReplies: true },
   kill: { silencesNode: 'went down', stopsNode: true, losesKeys: true, deposesPrimary: true },
   pause: { silencesNode: 'froze', stopsNode: true, deposesPrimary: true, stallsHolder: true },
@@ -95,11 +95,11 @@ const EFFECTS = {
   'fail-statement': { failsWork: true, sparesLock: true },
   'hold-request': { slowsApproach: true, sparesLock: true },
   cancel: { cancels: true },
-  'late-request': { atRequest: true, cutsLinks: true, stallsHolder: true },
-  'late-reply': { atRequest: true, cutsLinks: true, stallsHolder: true },
-  'close-before': { atRequest: true, stallsHolder: true },
-  'close-after': { atRequest: true, stallsHolder: true },
-  'server-error': { atRequest: true, stallsHolder: true },
+  'late-request': { atQuery: true, cutsLinks: true, stallsHolder: true },
+  'late-reply': { atQuery: true, cutsLinks: true, stallsHolder: true },
+  'close-before': { atQuery: true, stallsHolder: true },
+  'close-after': { atQuery: true, stallsHolder: true },
+  'server-error': { atQuery: true, stallsHolder: true },
 } as const satisfies Readonly<Record<string, FaultEffects>>;
 
 export type FaultKind = keyof typeof EFFECTS;

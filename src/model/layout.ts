@@ -6,7 +6,7 @@
  * arrangements, which are the topologies that a lock can run on.
  */
 
-export interface RoleDefinition {
+export interface NodeRoleDefinition {
   /**
    * The name of such a server in messages, singular and plural. Absent if messages do not mention
    * such servers.
@@ -85,7 +85,7 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
  * Plain data, so that planning, checkers and reports can read it without loading a client library.
  */
 export interface Layout<Role extends string = string, Topology extends string = string> {
-  readonly roles: Readonly<Record<Role, RoleDefinition>>;
+  readonly roles: Readonly<Record<Role, NodeRoleDefinition>>;
   /** By the name that `--on` and scenarios use. */
   readonly arrangements: Readonly<Record<Topology, Arrangement<NoInfer<Role>>>>;
   /** Where to download programs that distributions do not package. */

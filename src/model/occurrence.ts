@@ -46,7 +46,10 @@ export const pairOf = (names: readonly string[] = []): string => {
   return `${first} with ${second}`;
 };
 
-/** Puts `*` in place of each number but a version, and of each longer word with a digit, such as a UUID. */
+/**
+ * Puts `*` in place of each number but a version, and of each longer word with a digit, such as a
+ * UUID.
+ */
 export const withoutIds = (name: string): string =>
   name.replaceAll(/(?<![\w-])(?=[\w-]*\d)[\w-]{16,}|(?<!\bv|\d)\d+/g, '*');
 

@@ -29,7 +29,7 @@ export interface Extension {
 }
 
 /** What one contender does differently from the others. */
-export interface Role {
+export interface Behaviour {
   /** `hold`, `think`, `retry` and `extend` replace those of `ContenderSettings`. */
   readonly hold?: Range;
   readonly think?: Range;
@@ -77,7 +77,7 @@ export interface ContenderSettings {
   /** Time between a refusal and the next attempt. */
   readonly retry: Range;
   readonly extend?: Extension;
-  readonly roles?: Readonly<Record<string, Role>>;
+  readonly roles?: Readonly<Record<string, Behaviour>>;
   /**
    * Contenders skip the warm-up, in which they take a custom lock once before the run. On servers
    * of an unknown kind they cannot skip it, since only a grant shows that those are ready.
@@ -409,7 +409,7 @@ export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 
 export const longestHold = ({ workload: { hold, roles = {} } }: Story): Millis =>
-  Math.max(hold[1], ...Object.values(roles).map((role) => role.hold?.[1] ?? 0));
+  Math.max(hold[1], ...Object.values(roles).map((behaviour) => behaviour.hold?.[1] ?? 0));
 
 const faultsOfStep = (step: Step): FaultSpec[] => {
   if ('inject' in step) return [step.inject];

@@ -212,7 +212,7 @@ export const isLockKey = ({ pattern, parts }: ServiceLocks, key: string): boolea
   matchesPattern(pattern, key) && (parts?.includes(countParts(key)) ?? true);
 
 /** The file in a folder of logs that has everything that this instance prints. */
-export const serviceOutputOf = (copy: string): string => `${copy}.out`;
+export const serviceOutputOf = (instance: string): string => `${instance}.out`;
 
 /**
  * Parses the value of `--job-deadline` or `--grace`, such as `30s`.

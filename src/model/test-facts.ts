@@ -328,8 +328,8 @@ export interface DataFacts {
   /** Why the test could not follow the lock. */
   readonly lockError?: string;
   /**
-   * The options that `run --replay` needs to repeat a finding. Only earlier releases have any, since
-   * a run now stores them in its own folder.
+   * The options that `run --replay` needs to repeat a finding. Only earlier releases have any,
+   * since a run now stores them in its own folder.
    */
   readonly replayOptions?: readonly string[];
 }

@@ -103,8 +103,9 @@ export const nearlyAll = (lease: number): number => 0.9 * lease;
 /** A leader may finish its present work after a refused renewal. */
 export const timeToStepDown = (lease: Nanos): Nanos => Math.max(lease, BACKOFF);
 /**
- * An old leader gets one lease to reach its servers again after a fault, and one to find out that it
- * no longer leads. Without a lease, nothing says how often it looks, so it gets the longest wait.
+ * An old leader gets one lease to reach its servers again after a fault, and one to find out that
+ * it no longer leads. Without a lease, nothing says how often it looks, so it gets the longest
+ * wait.
  */
 export const timeToLearnOfLoss = (lease: Nanos | undefined): Nanos =>
   lease === undefined ? millisToNanos(OVERTIME) : 2 * timeToStepDown(lease);

@@ -4,7 +4,7 @@
  */
 
 import { LAYOUTS } from '../servers/layouts.ts';
-import type { Ability, Arrangement, RoleDefinition } from './layout.ts';
+import type { Ability, Arrangement, NodeRoleDefinition } from './layout.ts';
 
 export type { Ability, Arrangement, QuorumRule } from './layout.ts';
 
@@ -13,12 +13,12 @@ type KeyOfAny<T> = T extends unknown ? keyof T : never;
 
 /** What a server does, as its `redlock-chaos.role` label in docker-compose.yml says. */
 export type NodeRole = KeyOfAny<(typeof LAYOUTS)[number]['roles']>;
-const ROLES: Readonly<Record<NodeRole, RoleDefinition>> = Object.assign(
+const NODE_ROLE_DEFINITIONS: Readonly<Record<NodeRole, NodeRoleDefinition>> = Object.assign(
   {},
   ...LAYOUTS.map(({ roles }) => roles),
 );
-export const NODE_ROLES = Object.keys(ROLES) as NodeRole[];
-export const roleDefinition = (role: NodeRole): RoleDefinition => ROLES[role];
+export const NODE_ROLES = Object.keys(NODE_ROLE_DEFINITIONS) as NodeRole[];
+export const roleDefinition = (role: NodeRole): NodeRoleDefinition => NODE_ROLE_DEFINITIONS[role];
 
 export const KEY_STORING_ROLES: readonly NodeRole[] = NODE_ROLES.filter(
   (role) => roleDefinition(role).storesKeys,

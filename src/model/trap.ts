@@ -58,7 +58,7 @@ export const keyFamilyOf = ({ keys }: { readonly keys?: readonly string[] | unde
   );
 
 /** The query that has sprung a trap, with the `id` and `text` that the run's history has for it. */
-export interface TrappedRequest {
+export interface TrappedQuery {
   readonly id: number;
   readonly node: string;
   readonly text: string;
@@ -100,7 +100,7 @@ export type ServerError = (typeof SERVER_ERRORS)[number];
 
 export interface Trap {
   /** Resolves with undefined if the trap is lifted first. */
-  readonly sprung: Promise<TrappedRequest | undefined>;
+  readonly sprung: Promise<TrappedQuery | undefined>;
   /**
    * Closes the connections in its scope, and drops what it holds. With the scope `contender`, new
    * connections are closed too until it is lifted.

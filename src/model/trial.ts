@@ -46,14 +46,14 @@ export type LockPhase = (typeof PHASES)[number];
  * What the proxy does to a query. `close-before`: the query never arrives. `close-after`: its reply
  * is lost.
  */
-export const REQUEST_FAULTS = [
+export const QUERY_FAULTS = [
   'late-request',
   'late-reply',
   'close-before',
   'close-after',
   ...SERVER_ERRORS,
 ] as const;
-export type RequestFault = (typeof REQUEST_FAULTS)[number];
+export type QueryFault = (typeof QUERY_FAULTS)[number];
 
 /**
  * How long the fault lasts.
@@ -127,7 +127,7 @@ export interface Trial {
    * An ordinary fault comes while the reply is held back. Without a fault, the trial only shows the
    * lock's queries.
    */
-  readonly fault?: RequestFault | FaultSpec;
+  readonly fault?: QueryFault | FaultSpec;
   /** Default: `moment`. Without a fault, how long the victim waits or holds. */
   readonly lasts?: TrialLength;
   /**
@@ -139,7 +139,7 @@ export interface Trial {
   /** The rival is the victim's sibling, which shares its client or its lock object. */
   readonly sibling?: true;
   /** A second fault, for a moment, at the contender's next query. */
-  readonly next?: RequestFault;
+  readonly next?: QueryFault;
   /** It tests the data of an application. Of the other fields, only `fault` counts then. */
   readonly data?: DataTrial;
 }
@@ -164,19 +164,20 @@ export const rivalOf = (trial: Trial): string =>
   trial.sibling ? SIBLING : (trial.against ?? (victimOf(trial) === VICTIM ? RIVAL : VICTIM));
 
 /** What a probe needs from the third contender's settings in the scenario. */
-interface ThirdRole {
+interface ThirdBehaviour {
   /** The setting that must be on: it takes a lock of another name, or it is a reader. */
   readonly field: 'otherName' | 'shared';
   readonly purpose: string;
 }
 
-const THIRD_ROLES: Partial<Record<(typeof PROBES)[number], ThirdRole>> = {
+const THIRD_BEHAVIOURS: Partial<Record<(typeof PROBES)[number], ThirdBehaviour>> = {
   names: { field: 'otherName', purpose: 'two lock names' },
   readers: { field: 'shared', purpose: 'two readers' },
 };
 
 /** The behaviour that the trial's probe gives the third contender, if any. */
-export const thirdRoleOf = ({ probe }: Trial): ThirdRole | undefined => probe && THIRD_ROLES[probe];
+export const thirdBehaviourOf = ({ probe }: Trial): ThirdBehaviour | undefined =>
+  probe && THIRD_BEHAVIOURS[probe];
 
 /**
  * Whether a third contender, if the run has one, lines up behind the victim. It does while a
@@ -192,7 +193,7 @@ export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),
-  ...(thirdRoleOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
+  ...(thirdBehaviourOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
 ];
 
 const MIN_LONG_DURATION = 4_000;

@@ -112,7 +112,9 @@ export interface Finding {
    * a named cause also has the faults, and each instance's last commands and last printed error.
    */
   readonly evidence?: Proof;
-  /** The errors that a server kept returning during a stall, or while a job was stuck or repeated. */
+  /**
+   * The errors that a server kept returning during a stall, or while a job was stuck or repeated.
+   */
   readonly repeatedErrors?: readonly RepeatedError[];
 }
 

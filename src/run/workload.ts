@@ -133,7 +133,7 @@ export interface WorkloadContext extends ProgramContext {
 /** The workload's part in one run. The run calls the methods in the order given here. */
 export interface WorkloadRun extends AsyncDisposable {
   /** Tells the contenders how to run the user's code. A built-in lock needs no such thing. */
-  readonly assignment?: Omit<CustomLockAssignment, 'copy'> | undefined;
+  readonly assignment?: Omit<CustomLockAssignment, 'resources'> | undefined;
   /**
    * Waits until the story can begin, and returns the hooks through which its steps control the
    * workload.

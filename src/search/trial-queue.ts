@@ -18,7 +18,9 @@ export interface TimeEstimates<Trial> {
   readonly timeOf: (trial: Trial) => Millis;
   /** How long a run takes to start. */
   readonly startTime: Millis;
-  /** Whether a run of an earlier round is still up and free. It saves the start for plain trials. */
+  /**
+   * Whether a run of an earlier round is still up and free. It saves the start for plain trials.
+   */
   readonly hasIdleRun?: () => boolean;
   /** How long a run waits after its start, before its first trial. */
   readonly warmUp?: Millis;

@@ -6,11 +6,8 @@ import type { Millis } from '../model/time.ts';
  * Resolves with true if `query` succeeds within `limit`. It always waits the whole `limit`, even if
  * the query fails at once, because the server needs that time to notice a closed connection.
  */
-export const answeredWithin = async (
-  limit: Millis,
-  request: Promise<unknown>,
-): Promise<boolean> => {
-  const answer = request.then(
+export const answeredWithin = async (limit: Millis, query: Promise<unknown>): Promise<boolean> => {
+  const answer = query.then(
     () => true,
     () => false,
   );

@@ -11,7 +11,7 @@ import { within } from '../model/deadline.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address } from '../model/topology.ts';
 
-const REQUEST_LIMIT: Millis = 5_000;
+const QUERY_LIMIT: Millis = 5_000;
 
 /**
  * The start of the Lua scripts for reads and writes. KEYS[1] holds the value, KEYS[2] the highest
@@ -47,7 +47,7 @@ export type LedgerAnswer = { readonly value: string } | { readonly fencedOffBy: 
  * @throws InfrastructureError
  */
 const withDeadline = <T>(what: string, work: Promise<T>): Promise<T> =>
-  within(REQUEST_LIMIT, what, work).catch((error: unknown) => {
+  within(QUERY_LIMIT, what, work).catch((error: unknown) => {
     const timedOut = new Promise<never>((_, reject) => setImmediate(() => reject(error)));
     return Promise.race([work, timedOut]);
   });

@@ -149,13 +149,13 @@ it.each([
     await lostReply.close();
     await Promise.all([refused, lostReply.lift(), next(`created c1 ${take}`)]);
 
-    const heldRequest = await trap('request');
+    const heldQuery = await trap('request');
     const removed = late.remove();
-    await heldRequest.sprung;
+    await heldQuery.sprung;
     await next('expired');
     await second.take();
     await next(`created c2 ${take}`);
-    await Promise.all([heldRequest.lift(), removed, next(`deleted c1 ${remove}`)]);
+    await Promise.all([heldQuery.lift(), removed, next(`deleted c1 ${remove}`)]);
 
     await third.take();
     await next(`created c2 ${take}`);

@@ -57,11 +57,11 @@ export const openRecognisedProxy: OpenKindProxy = (context) => {
           chosen.fromServer(chunk);
         },
         unread: (side) => chosen?.unread(side) ?? Buffer.alloc(0),
-        onPassed: (request) => chosen?.onPassed?.(request),
-        commentsOf: (request) => chosen?.commentsOf?.(request),
-        reject: (request, bytes, message) => chosen?.reject?.(request, bytes, message) ?? bytes,
-        split: (request, bytes) => chosen?.split?.(request, bytes),
-        awaitsCommit: (request) => chosen?.awaitsCommit?.(request) === true,
+        onPassed: (query) => chosen?.onPassed?.(query),
+        commentsOf: (query) => chosen?.commentsOf?.(query),
+        reject: (query, bytes, message) => chosen?.reject?.(query, bytes, message) ?? bytes,
+        split: (query, bytes) => chosen?.split?.(query, bytes),
+        awaitsCommit: (query) => chosen?.awaitsCommit?.(query) === true,
         onClosed: () => chosen?.onClosed?.(),
       };
     },

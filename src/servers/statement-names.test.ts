@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { polledTablesOf } from '../history/background.ts';
 import { targetOf } from '../history/call-effects.ts';
-import { signatureOf, useOf } from '../history/call-requests.ts';
+import { signatureOf, useOf } from '../history/call-queries.ts';
 import type { Exchange } from '../history/traffic.ts';
 import { describeMysql } from './kinds/mysql/proxy.ts';
 import { describeStatement, type SqlStatement } from './kinds/postgresql/proxy/statement.ts';

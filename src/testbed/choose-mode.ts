@@ -35,7 +35,7 @@ export interface ModeContext {
 }
 
 /** Every run needs the images of these two servers. */
-const BASIC_ROLES = ['toxiproxy', 'ledger'];
+const BASIC_SERVERS = ['toxiproxy', 'ledger'];
 
 /**
  * Resolves to the reason why the basic images could not be pulled, or to undefined if they could.
@@ -55,7 +55,7 @@ const pullBasicImages = async (
   const images = [
     ...new Set(
       services.flatMap(({ image, labels }) =>
-        BASIC_ROLES.includes(labels['redlock-chaos.role']) ? image : [],
+        BASIC_SERVERS.includes(labels['redlock-chaos.role']) ? image : [],
       ),
     ),
   ];
@@ -150,10 +150,10 @@ export const openRuntime = async (
   { project, outlivesUs, file, say, publishAddress }: OpenOptions,
 ): Promise<Runtime> => {
   if (mode === 'local') return LocalRuntime.open(project, { kept: outlivesUs });
-  const reach = portAccessTo(findEndpoint(), publishAddress);
+  const portAccess = portAccessTo(findEndpoint(), publishAddress);
   return new DockerRuntime({
     docker: await connectEngine(),
-    reach,
+    portAccess,
     project,
     kept: outlivesUs,
     file,

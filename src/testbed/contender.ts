@@ -29,7 +29,7 @@ type ContenderReply = Extract<FromContender, { readonly id: number }>;
  * All contenders share this counter, since a late reply may reach the next contender of the same
  * process.
  */
-let lastRequestId = 0;
+let lastMessageId = 0;
 
 export class Contender {
   readonly name: string;
@@ -45,7 +45,7 @@ export class Contender {
   #rejectReady = (_: Error): void => {};
   #resolveEnded = (): void => {};
   #alive = true;
-  #killed = false;
+  #wasKilledByUs = false;
   /**
    * The number of lines that it has written into the history, from its `done` or `failed` message.
    */
@@ -164,8 +164,8 @@ export class Contender {
     if (hasSentDone) return;
     // A contender that we have killed has not failed, and stays dead even if its program had just
     // ended.
-    const programEnd = this.#killed ? undefined : this.#programEnd;
-    const isUnexplained = !this.#killed && !programEnd;
+    const programEnd = this.#wasKilledByUs ? undefined : this.#programEnd;
+    const isUnexplained = !this.#wasKilledByUs && !programEnd;
     if (isUnexplained) this.#failure ??= deathInWords(code, signal);
     this.#options.onDeath(code, signal);
     if (programEnd && !this.#options.onProgramEnd(programEnd.wasAcquiring)) {
@@ -183,8 +183,8 @@ export class Contender {
 
   /** Resolves to the reply, or to undefined if the process dies. */
   ask(message: (id: number) => RunMessage): Promise<ContenderReply | undefined> {
-    lastRequestId += 1;
-    const id = lastRequestId;
+    lastMessageId += 1;
+    const id = lastMessageId;
     const reply = new Promise<ContenderReply>((resolve) => this.#replies.set(id, resolve));
     this.tell(message(id));
     return Promise.race([reply, this.ended.then(() => undefined)]);
@@ -192,7 +192,7 @@ export class Contender {
 
   /** Resolves when it has ended. Works on a stopped process too. */
   kill(): Promise<void> {
-    this.#killed = true;
+    this.#wasKilledByUs = true;
     if (this.#alive) this.host.signal('SIGKILL');
     return this.ended;
   }

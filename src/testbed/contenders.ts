@@ -33,7 +33,7 @@ import { containerProcess, type FirstProcess, localProcess } from './first-proce
 import { OwnProcess } from './own-process.ts';
 import { Supervisor } from './supervisor.ts';
 import { TestbedPool } from './testbed-pool.ts';
-import { checkDeath } from './unreached-copy.ts';
+import { checkDeath } from './unreached-instance.ts';
 
 /** How long a contender may take to connect. It is generous, for busy machines. */
 const READY_LIMIT: Millis = 60_000;

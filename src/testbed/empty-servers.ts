@@ -8,7 +8,7 @@ import { pause } from '../model/deadline.ts';
 import { runsInContainers } from '../model/roles.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import type { SqlStore } from '../servers/store.ts';
-import type { UsersProgram } from './copy-resources.ts';
+import type { UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 
 const LOOK_INTERVAL: Millis = 250;

@@ -107,7 +107,7 @@ export const assignCustomLock = (
   { source, on, traits }: Omit<CustomLock, 'traits'> & { readonly traits?: LockTraits },
   cluster: Cluster,
   { environment, workLog, lockName: name }: ProgramContext,
-): Omit<CustomLockAssignment, 'copy'> => {
+): Omit<CustomLockAssignment, 'resources'> => {
   // Where the key decides which server stores it, that kind of server adapts the name.
   const lockName = clientsOf(on)?.keyName?.(name) ?? name;
   const servers = directServersOf(cluster);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { ServiceOptions } from '../model/service.ts';
-import { CopyResources } from './copy-resources.ts';
+import { InstanceResources } from './instance-resources.ts';
 import { templatesWithPort } from './request-port.ts';
 
 const PAY = { requests: [{ name: 'pay', http: { method: 'POST', path: '/pay' } }] };
@@ -8,7 +8,7 @@ const sourceOf = (service: ServiceOptions, ...words: string[]) =>
   ({ kind: 'program', command: ['shop', ...words], service }) as const;
 
 it('gives each instance its PORT without any --env, as in a replay', async () => {
-  using resources = new CopyResources(
+  using resources = new InstanceResources(
     { source: sourceOf(PAY), on: 'single', environment: {} },
     'request-port-test',
   );

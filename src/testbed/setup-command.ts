@@ -5,7 +5,7 @@
  */
 
 import { appendFileSync } from 'node:fs';
-import type { CopyAssignment } from '../model/custom-lock.ts';
+import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { showWait } from '../model/long-wait.ts';
 import type { Millis } from '../model/time.ts';
@@ -15,8 +15,8 @@ import { setupFailure, setupTimeout } from '../servers/kinds/other/setup.ts';
 import type { TlsSign } from '../servers/links/tls-watch.ts';
 import type { Setup } from '../servers/runtime/runtime.ts';
 import { withTlsCause } from '../servers/tls-trouble.ts';
-import type { UsersProgram } from './copy-resources.ts';
 import { noteWhileEmpty } from './empty-servers.ts';
+import type { UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import type { SetupDump } from './setup-dump.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
@@ -27,7 +27,7 @@ interface SetupContext {
   /** The addresses of the servers, as an instance of the program gets them. */
   readonly servers: LockServers;
   /** The values of the command's placeholders, such as `{folder}`. */
-  readonly copy: CopyAssignment;
+  readonly resources: InstanceAssignment;
   /** The file that gets its output. */
   readonly log: string;
   readonly limit: Millis;
@@ -81,9 +81,11 @@ const runCommand = async (
 export const setupOf = (script: string, program: UsersProgram, context: SetupContext): Setup => ({
   limit: context.limit,
   async run() {
-    const { cluster, servers, copy, dump, emptinessTo } = context;
+    const { cluster, servers, resources, dump, emptinessTo } = context;
     const shellWith = (tlsSigns?: Map<string, ReadonlySet<TlsSign>>): Promise<Shell> =>
-      openShell(program, copy, '--setup', (open) => withoutLinks(cluster, servers, open, tlsSigns));
+      openShell(program, resources, '--setup', (open) =>
+        withoutLinks(cluster, servers, open, tlsSigns),
+      );
     const command = async (): Promise<void> => {
       // The command gets a separate shell, so that the connections of the stores are not taken for
       // its connections.

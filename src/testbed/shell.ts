@@ -7,14 +7,14 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { CopyAssignment } from '../model/custom-lock.ts';
+import type { InstanceAssignment } from '../model/custom-lock.ts';
 import { DATA_NODE } from '../model/data.ts';
 import { type Open, openTogether } from '../model/open-together.ts';
 import type { Address, LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
+import { Forwarder } from '../servers/forwarder.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import { type TlsSign, TlsWatch } from '../servers/links/tls-watch.ts';
-import { Relay } from '../servers/relay.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
 import {
   endFamily,
@@ -23,10 +23,10 @@ import {
   newMark,
 } from '../servers/runtime/process-family.ts';
 import { ignoresHandshakes } from '../servers/tls-trouble.ts';
-import type { UsersProgram } from './copy-resources.ts';
 import { fillPlaceholders } from './drivers/placeholders.ts';
 import { shellUnderGuard } from './drivers/under-guard.ts';
 import { environmentOfPrograms } from './environment.ts';
+import type { UsersProgram } from './instance-resources.ts';
 
 /** The number of characters that are kept from the end of a command's output. */
 const KEPT_OUTPUT = 65_536;
@@ -67,7 +67,7 @@ export interface Shell extends AsyncDisposable {
 
 interface ScriptContext {
   readonly variables: NodeJS.ProcessEnv;
-  readonly guard: CopyAssignment['databaseGuard'];
+  readonly guard: InstanceAssignment['databaseGuard'];
   readonly name: string;
 }
 
@@ -126,22 +126,22 @@ export const withoutLinks = async (
       const wouldWait = node && ignoresHandshakes(node, servers.known?.[name]?.product);
       if (sign === 'hello' && wouldWait) client.destroy();
     });
-  const relayTo = (name: string, { host, port }: Address) =>
+  const forwarderTo = (name: string, { host, port }: Address) =>
     open(
-      new Relay({
+      new Forwarder({
         connect: async () => ({ socket: connect(port, host) }),
         watch: (client) => watchOf(name, client),
       }),
     ).listening();
   const nodes = servers.nodes.map(async ({ name, address }) => ({
     name,
-    address: { ...address, ...(await relayTo(name, cluster.addresses.get(name) ?? address)) },
+    address: { ...address, ...(await forwarderTo(name, cluster.addresses.get(name) ?? address)) },
   }));
   return {
     ...servers,
     nodes: await Promise.all(nodes),
     // The database of `--data`.
-    ...(servers.data && { data: await relayTo(DATA_NODE, servers.data) }),
+    ...(servers.data && { data: await forwarderTo(DATA_NODE, servers.data) }),
   };
 };
 
@@ -151,7 +151,7 @@ export const withoutLinks = async (
  */
 export const openShell = (
   { on, environment, lockName }: UsersProgram,
-  copy: CopyAssignment,
+  instance: InstanceAssignment,
   name: string,
   serversOf: (open: Open) => LockServers | Promise<LockServers>,
 ): Promise<Shell> =>
@@ -161,7 +161,7 @@ export const openShell = (
     if (!clients) throw new Error(`${on} has no clients`);
     const addresses = await clients.addresses(servers, open);
     const { fill, ...filled } = fillPlaceholders(
-      { on, environment: environmentOfPrograms(environment), copy },
+      { on, environment: environmentOfPrograms(environment), resources: instance },
       { servers, addresses },
     );
     const variables = {
@@ -177,7 +177,11 @@ export const openShell = (
       run: (script, signal, options) =>
         runScript(
           fill(script),
-          { variables: { ...variables, ...options?.variables }, guard: copy.databaseGuard, name },
+          {
+            variables: { ...variables, ...options?.variables },
+            guard: instance.databaseGuard,
+            name,
+          },
           signal,
           options,
         ),

@@ -7,8 +7,8 @@
 import { join } from 'node:path';
 import type { ClientTraffic } from '../model/client-traffic.ts';
 import {
-  type CopyAssignment,
   type CustomLockAssignment,
+  type InstanceAssignment,
   serviceOptionsOf,
   setupLimitOf,
 } from '../model/custom-lock.ts';
@@ -27,16 +27,16 @@ import { withTlsCause } from '../servers/tls-trouble.ts';
 import { Containers, setupInService } from './containers/containers.ts';
 import type { Assignment } from './contender/protocol.ts';
 import { Contenders, type ContendersOptions } from './contenders.ts';
-import { CopyResources, type UsersProgram } from './copy-resources.ts';
 import { DatabaseGuard } from './database-guard/database-guard.ts';
 import { OtherDatabases } from './database-guard/other-databases.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/service-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
+import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
 import { openShell, type Shell, withoutLinks } from './shell.ts';
-import { checkNoContainer } from './unreached-copy.ts';
+import { checkNoContainer } from './unreached-instance.ts';
 import { WorkAddresses } from './work-address/work-addresses.ts';
 
 export interface TestbedOptions
@@ -46,7 +46,9 @@ export interface TestbedOptions
   readonly servers: ClusterPlan;
   /** Names of the contenders to start. */
   readonly contenders: readonly string[];
-  /** The options of the proxy. Its `contenders` lists every contender of the run, started or not. */
+  /**
+   * The options of the proxy. Its `contenders` lists every contender of the run, started or not.
+   */
   readonly proxy: Pick<ProxyOptions, 'contenders' | 'keys' | 'mostBytes'>;
   /**
    * Called if the proxy fails, if an instance turns out to be out of the reach of faults, or if a
@@ -69,7 +71,7 @@ export interface TestbedOptions
 export interface LockTask
   extends Pick<Assignment, 'seed' | 'lock' | 'lockOptions' | 'resource' | 'key' | 'workload'> {
   /** How to run the user's lock. Absent for a built-in lock. */
-  readonly customLock?: Omit<CustomLockAssignment, 'copy'>;
+  readonly customLock?: Omit<CustomLockAssignment, 'resources'>;
   /** Contenders that make no attempt until the scenario lets them. */
   readonly waiting: readonly string[];
   /** Replaces the lease that a contender asks for. */
@@ -85,7 +87,7 @@ interface Parts {
   readonly contenders: Contenders;
   readonly cluster: Cluster;
   readonly proxy: QueryProxy;
-  readonly resources: CopyResources | undefined;
+  readonly resources: InstanceResources | undefined;
   readonly containers: Containers | undefined;
   readonly dockerGuard: DockerGuard | undefined;
   readonly databaseGuard: DatabaseGuard | undefined;
@@ -94,7 +96,13 @@ interface Parts {
 /** Runs `--setup`, if there is one. */
 const setUp = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
-  { cluster, resources, containers, dockerGuard, databaseGuard }: Omit<Parts, 'contenders' | 'proxy'>,
+  {
+    cluster,
+    resources,
+    containers,
+    dockerGuard,
+    databaseGuard,
+  }: Omit<Parts, 'contenders' | 'proxy'>,
 ): Promise<void> => {
   if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
@@ -113,7 +121,7 @@ const setUp = async (
   const context = {
     cluster,
     servers: cluster.serversFor(contenders[0] ?? ''),
-    copy: databaseGuard.guarded(dockerGuard.guarded(await resources.create('setup'))),
+    resources: databaseGuard.guarded(dockerGuard.guarded(await resources.create('setup'))),
     log: join(logs, 'setup.log'),
     limit: setupLimitOf(source),
     hint,
@@ -137,8 +145,8 @@ export class Testbed implements AsyncDisposable {
   readonly work = new WorkAddresses();
   readonly #options: TestbedOptions;
   /** The folders and ports of each contender's instance. Undefined for a built-in lock. */
-  readonly #copies = new Map<string, CopyAssignment | undefined>();
-  readonly #resources: CopyResources | undefined;
+  readonly #instances = new Map<string, InstanceAssignment | undefined>();
+  readonly #resources: InstanceResources | undefined;
   readonly #dockerGuard: DockerGuard | undefined;
   /** Undefined for a built-in lock. */
   readonly databaseGuard: DatabaseGuard | undefined;
@@ -187,7 +195,7 @@ export class Testbed implements AsyncDisposable {
     const { runtime, servers, history, origin, signal, doing, program } = options;
     const plan = withDataServer(servers, program?.source.data);
     const { writer, clock, watch } = history;
-    const resources = program && new CopyResources(program, runtime.project);
+    const resources = program && new InstanceResources(program, runtime.project);
     let containers: Containers | undefined;
     let databaseGuard: DatabaseGuard | undefined;
     const contenders = new Contenders({
@@ -271,21 +279,21 @@ export class Testbed implements AsyncDisposable {
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a
     // user's lock. A module would stay loaded, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;
-    const copies = this.#copies;
+    const instances = this.#instances;
     for (const name of this.#options.proxy.contenders) {
-      const copy = await this.#resources?.create(name);
-      copies.set(name, copy);
-      if (copy) this.databaseGuard?.addInstance(copy, serversFor(name));
+      const instance = await this.#resources?.create(name);
+      instances.set(name, instance);
+      if (instance) this.databaseGuard?.addInstance(instance, serversFor(name));
     }
     if (customLock?.source.kind === 'program') await this.work.open(this.#options.proxy.contenders);
     await this.#addContainers(serversFor);
     const customLockOf = (name: string): Pick<Assignment, 'customLock'> => {
-      const copy = this.#guardedCopy(name, name);
-      return customLock && copy
+      const instance = this.#guardedInstance(name, name);
+      return customLock && instance
         ? {
             customLock: {
               ...customLock,
-              copy,
+              resources: instance,
               environment: {
                 ...this.work.variablesOf(name),
                 ...customLock.environment,
@@ -318,18 +326,18 @@ export class Testbed implements AsyncDisposable {
   }
 
   /** What a process on this machine gets as the instance `name`. */
-  #guardedCopy(name: string, beside: string | undefined): CopyAssignment | undefined {
-    const copy = this.#copies.get(name);
-    const withDockerGuard = copy && this.#dockerGuard?.guarded(copy, beside);
+  #guardedInstance(name: string, beside: string | undefined): InstanceAssignment | undefined {
+    const instance = this.#instances.get(name);
+    const withDockerGuard = instance && this.#dockerGuard?.guarded(instance, beside);
     return withDockerGuard && this.databaseGuard?.guarded(withDockerGuard);
   }
 
   async #addContainers(serversFor: (name: string) => LockServers): Promise<void> {
     const { logs, signal } = this.#options;
     await Promise.all(
-      [...this.#copies].map(([name, copy]) => {
-        const access = copy && {
-          copy,
+      [...this.#instances].map(([name, instance]) => {
+        const access = instance && {
+          resources: instance,
           servers: serversFor(name),
           work: this.work.variablesOf(name),
         };
@@ -339,21 +347,21 @@ export class Testbed implements AsyncDisposable {
   }
 
   /**
-   * A shell with the variables of an instance that has its assignment. With `proxied` it reaches the
-   * servers as that instance does. With `direct` it bypasses the proxy and all faults.
+   * A shell with the variables of an instance that has its assignment. With `proxied` it reaches
+   * the servers as that instance does. With `direct` it bypasses the proxy and all faults.
    */
   shellOf(name: string, way: 'proxied' | 'direct'): Promise<Shell> {
     const { program } = this.#options;
-    const copy = this.#guardedCopy(name, way === 'proxied' ? name : undefined);
+    const instance = this.#guardedInstance(name, way === 'proxied' ? name : undefined);
     const servers = this.cluster.serversFor(name);
-    if (!program || !copy) throw new Error(`${name} is not an instance of a program`);
+    if (!program || !instance) throw new Error(`${name} is not an instance of a program`);
     const environment = {
       CONTENDER: name,
       ...this.work.variablesOf(name),
       ...program.environment,
     };
     const scripts = way === 'proxied' ? '--prepare or --load' : '--verify or --state';
-    return openShell({ ...program, environment }, copy, `a command of ${scripts}`, (open) =>
+    return openShell({ ...program, environment }, instance, `a command of ${scripts}`, (open) =>
       way === 'proxied'
         ? this.proxy.proxied(name, servers)
         : withoutLinks(this.cluster, servers, open),

@@ -26,8 +26,8 @@ export const workloadOf = (lock: LockDefinition): Workload => {
   const { customLock } = lock;
   if (!customLock) return lockWorkload(lock);
   const { traits } = customLock;
-  const locksOnRequest = steeringOf(traits) === 'orders';
-  const workload = locksOnRequest ? lockWorkload(lock) : applicationWorkload(lock, customLock);
+  const takesOrders = steeringOf(traits) === 'orders';
+  const workload = takesOrders ? lockWorkload(lock) : applicationWorkload(lock, customLock);
   // `calls` is set if the user has given invariants. They are then checked after the faults too.
   return traits.calls ? withInvariants(workload, customLock, traits.calls) : workload;
 };
@@ -62,5 +62,5 @@ export const workloadOfRecipe = (
  */
 const dataServiceOf = ({ source, on, traits }: CustomLock): DataService | undefined =>
   source.kind === 'program' && checksData(source.service ?? {})
-    ? { source, on, ttl: traits.askedTtl ?? DEFAULT_TTL, calls: traits.calls }
+    ? { source, on, ttl: traits.askedTtl ?? DEFAULT_TTL, profile: traits.calls }
     : undefined;

@@ -17,7 +17,7 @@ import {
   EventsFound,
   type LockPreflightOptions,
 } from './lock/preflight/application-found.ts';
-import { AbandonedAttemptError } from './lock/preflight/first-copy.ts';
+import { AbandonedAttemptError } from './lock/preflight/first-instance.ts';
 import { measureOpaqueLock } from './lock/preflight/measure-lease.ts';
 import { type ObservedLock, observeLock } from './lock/preflight/observe-lock.ts';
 import { observeOnUsedServers } from './lock/preflight/on-used-servers.ts';

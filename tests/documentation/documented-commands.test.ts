@@ -218,8 +218,8 @@ it.each(COMMANDS)('%s', async (documented) => {
   if (command === 'init') {
     for (const file of STARTERS[language]?.files ?? []) rmSync(file, { force: true });
   }
-  // Only a bare `test` or `run` relies on the `init` before it. Others may be from another page, and
-  // must not inherit a starter's options.
+  // Only a bare `test` or `run` relies on the `init` before it. Others may be from another page,
+  // and must not inherit a starter's options.
   if (words.length > 1 || command === 'init') rmSync('redlock-chaos.yaml', { force: true });
   // A test that names only requests or a client follows a bare `init`, which cannot write its file
   // without Compose.

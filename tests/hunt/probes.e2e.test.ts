@@ -8,7 +8,7 @@ import { RunningCommand } from '../../src/cli/command.fixture.ts';
 import { ownLock } from '../../src/cli/own-locks.fixture.ts';
 import type { Trial } from '../../src/model/trial.ts';
 
-const { there, env } = ownLock('python');
+const { isBuilt, env } = ownLock('python');
 const PROGRAM = new URL('behaviour.py', import.meta.url).pathname;
 
 const TRIALS: Readonly<Record<string, Trial>> = {
@@ -64,10 +64,10 @@ const mistakesIn = async (trials: readonly Trial[], bug: string): Promise<readon
   return command.results.flatMap(({ mistakes, verdict }) => mistakes ?? [verdict]);
 };
 
-it.runIf(there).each(Object.entries(TRIALS))('finds %s', async (breach, trial) => {
+it.runIf(isBuilt).each(Object.entries(TRIALS))('finds %s', async (breach, trial) => {
   expect(await mistakesIn([trial], breach.replace(/.*:/, ''))).toContain(breach);
 });
 
-it.runIf(there)('finds nothing in the correct lock', async () => {
+it.runIf(isBuilt)('finds nothing in the correct lock', async () => {
   expect(await mistakesIn(Object.values(TRIALS).slice(1), 'none')).toEqual(['holds']);
 });

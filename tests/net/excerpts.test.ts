@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { readEvents } from '../../src/history/read-history.ts';
 import { checkHistory } from '../../src/judge/check-history.ts';
 import { findingTimelineOf } from '../../src/report/timeline/finding-timeline.ts';
-import { endedHistory } from '../../src/run/conductor/snapshot.ts';
+import { endedHistory } from '../../src/run/conductor/run-excerpt.ts';
 import { historyNames, readHistory } from './histories.ts';
 
 const SNAPSHOTS = historyNames().filter(

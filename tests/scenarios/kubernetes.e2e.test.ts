@@ -32,7 +32,7 @@ const run = async (
   return await runsOf(command);
 };
 
-it.runIf(hasServer && go.there).concurrent(
+it.runIf(hasServer && go.isBuilt).concurrent(
   'client-go: a woken leader overlaps with its successor, and one that is cut off leaves in time',
   { tags: ['nightly'] },
   async () => {
@@ -53,7 +53,7 @@ it.runIf(hasServer && go.there).concurrent(
   },
 );
 
-it.runIf(hasServer && python.there).concurrent(
+it.runIf(hasServer && python.isBuilt).concurrent(
   'Python: leaseTransitions as a fencing token keeps the data safe, in Docker if there is an engine',
   { tags: ['nightly'] },
   async () => {
@@ -72,7 +72,7 @@ it.runIf(hasServer && python.there).concurrent(
 
 const LOCAL = ['--ttl', '6000', '--infra', 'local'];
 
-it.runIf(hasServer && python.there).concurrent(
+it.runIf(hasServer && python.isBuilt).concurrent(
   'Python: a paused leader overlaps with its successor',
   async () => {
     expectRuns(await run(python, 'pause-holder', ...LOCAL), [
@@ -81,7 +81,7 @@ it.runIf(hasServer && python.there).concurrent(
   },
 );
 
-it.runIf(hasServer && python.there).concurrent(
+it.runIf(hasServer && python.isBuilt).concurrent(
   'Python: the Lease survives a restart of the API server',
   { tags: ['nightly'] },
   async () => {
@@ -108,7 +108,7 @@ it.runIf(hasServer).concurrent('a module gets no Lease while the API server is d
 });
 
 for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.kubernetes)) {
-  it.runIf(hasServer && python.there).concurrent(
+  it.runIf(hasServer && python.isBuilt).concurrent(
     `Python: ${names}`,
     { tags: ['nightly'] },
     async () => expectRuns(await run(python, names, ...LOCAL), results),

@@ -50,12 +50,12 @@ const SERVER = [
   'REDIS_URL=redis://{server}',
 ];
 
-const { there, env } = ownLock('python');
+const { isBuilt, env } = ownLock('python');
 
 expectNoLeftovers();
 
 for (const { names, results } of batchesOf(CUSTOM_LOCK_STORIES.other)) {
-  it.runIf(there).concurrent(names, async () => {
+  it.runIf(isBuilt).concurrent(names, async () => {
     using command = new RunningCommand(
       ['run', names, ...SERVER, ...ONCE, '--', 'python3', 'worker.py'],
       env,

@@ -7,7 +7,7 @@ import type { OptionWith, ParsedOptions } from '../../model/options/table.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { ServiceFlags } from '../requests/service-flags.ts';
 
-export interface LockTestRequest
+export interface LockTestOrder
   extends Pick<ParsedOptions, Exclude<OptionWith<{ api: unknown }>, 'accept' | keyof ServiceFlags>>,
     ServiceFlags {
   /** A module's path, or a program with its arguments. */

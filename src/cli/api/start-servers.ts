@@ -8,7 +8,7 @@
 import { INFRA_RULE } from '../../model/options/rules.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Address, TopologyKind } from '../../model/topology.ts';
-import type { FaultRequest, ServersDescription, StartRequest } from '../server-host/protocol.ts';
+import type { FaultOrder, ServersDescription, StartOrder } from '../server-host/protocol.ts';
 import { checkOptions, refusingExtraNames, SIGNAL } from './check-arguments.ts';
 
 /**
@@ -159,9 +159,9 @@ export const startServers = async <On extends TopologyKind>(
     signal?.removeEventListener('abort', release);
     await host[Symbol.asyncDispose]();
   };
-  const call = async <Answer>(request: StartRequest | FaultRequest): Promise<Answer> => {
+  const call = async <Answer>(order: StartOrder | FaultOrder): Promise<Answer> => {
     try {
-      return await host.call<Answer>(request);
+      return await host.call<Answer>(order);
     } catch (error) {
       signal?.throwIfAborted();
       throw error;

@@ -18,7 +18,7 @@ import type { WrittenHeaders, WrittenRequests } from '../requests/written-reques
 import { checkNoMore, checkOptions, type OptionRules, SIGNAL } from './check-arguments.ts';
 import { InconclusiveError, LockFailedError } from './errors.ts';
 import { callerOf, findModule } from './find-module.ts';
-import type { LockTestAnswer, LockTestRequest } from './lock-test.ts';
+import type { LockTestAnswer, LockTestOrder } from './lock-test.ts';
 import type { CatalogueName, ScenarioName } from './scenario-name.ts';
 
 /**
@@ -175,7 +175,7 @@ const checkScenarios = (scenarios: unknown, options: unknown): void => {
   }
 };
 
-type Flags = Omit<LockTestRequest, 'lock'>;
+type Flags = Omit<LockTestOrder, 'lock'>;
 
 /** The options as the command line has them: without plural names, and without `false`. */
 const flagsOfTest = (options: Readonly<Record<string, unknown>>): Flags =>
@@ -248,7 +248,7 @@ const runsOrThrow = ({ runs, failure }: LockTestAnswer): readonly RunResult[] =>
 };
 
 const makeRuns = async (
-  request: LockTestRequest,
+  order: LockTestOrder,
   signal: AbortSignal | undefined,
 ): Promise<LockTestAnswer> => {
   signal?.throwIfAborted();
@@ -258,7 +258,7 @@ const makeRuns = async (
   const stop = (): void => program.release();
   signal?.addEventListener('abort', stop, { once: true });
   try {
-    return await program.call<LockTestAnswer>(request);
+    return await program.call<LockTestAnswer>(order);
   } catch (error) {
     signal?.throwIfAborted();
     throw error;

@@ -15,7 +15,9 @@ export const readTestBaseline = (flags: BaselineFlags): TestFacts['baseline'] =>
     : { file, entries: existsSync(file) ? readFindings(file) : [] };
 };
 
-/** With `--update-baseline`, it accepts the test's findings, and gives the facts under the new file. */
+/**
+ * With `--update-baseline`, it accepts the test's findings, and gives the facts under the new file.
+ */
 export const withUpdatedBaseline = (
   test: TestFacts,
   flags: BaselineFlags,

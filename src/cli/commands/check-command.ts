@@ -11,7 +11,7 @@ import type { Command } from 'commander';
 import { checkHistory } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { type LogFile, logFiles, STANDARD_INPUT } from '../../logs/files/log-files.ts';
-import type { AskedRoles } from '../../logs/reading/asked-roles.ts';
+import type { AskedOptions } from '../../logs/reading/asked-options.ts';
 import { timeZone } from '../../logs/time/time-zone.ts';
 import { UsageError } from '../../model/errors.ts';
 import { NOTHING_VIOLATED } from '../../model/expectation.ts';
@@ -42,7 +42,7 @@ import { reportOf } from '../output/terminal.ts';
 import { judgedRun } from '../stored-runs/judged-run.ts';
 import { onlyLastRun } from '../stored-runs/last-command.ts';
 
-interface LogFlags extends AskedRoles {
+interface LogFlags extends AskedOptions {
   readonly clockError?: Nanos;
   readonly source?: string;
   readonly zone?: string;
@@ -108,10 +108,12 @@ const reportsFor = async ({
   json,
   report = [],
 }: CheckFlags): Promise<readonly RequestedReport[]> => {
-  const requests = [...(json ? ['json'] : []), ...report];
+  const reportSpecs = [...(json ? ['json'] : []), ...report];
   // `name=file` goes to that file, and a bare name goes to standard output.
-  const hasPrintedReport = requests.some((request) => !request.includes('='));
-  const reports = await requestedReports(hasPrintedReport ? requests : [TERMINAL, ...requests]);
+  const hasPrintedReport = reportSpecs.some((spec) => !spec.includes('='));
+  const reports = await requestedReports(
+    hasPrintedReport ? reportSpecs : [TERMINAL, ...reportSpecs],
+  );
   clearReportFiles(reports);
   return reports;
 };

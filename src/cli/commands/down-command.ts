@@ -3,7 +3,7 @@ import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
 import { engineAnswers } from '../../servers/runtime/docker/engine.ts';
 import {
-  endHost,
+  endServerHost,
   findLeftovers,
   isLeftToUser,
   type Leftover,
@@ -51,7 +51,7 @@ const down = async (name: string | undefined): Promise<void> => {
   }
   for (const leftover of chosen) {
     // `up --on` leaves a helper process beside its servers. End it first.
-    await endHost(leftover);
+    await endServerHost(leftover);
     await leftover.remove();
   }
   for (const project of projectsOf(chosen)) process.stdout.write(`Removed ${project}.\n`);

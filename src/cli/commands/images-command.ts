@@ -26,18 +26,18 @@ const pull = async (flags: { composeFile?: string }): Promise<void> => {
   const { services } = readComposeFile(flags.composeFile ?? composePath());
   const docker = await connectEngine();
   // Few runs need the images of these servers, so failing to pull one is not an error.
-  const optionalRoles = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
-  const roleByImage = new Map(
+  const optionalKinds = KINDS.flatMap((kind) => (kind.image.optional ? kind.roles : []));
+  const kindByImage = new Map(
     Object.values(services).map(({ image, labels }) => [image, labels['redlock-chaos.role']]),
   );
-  for (const [image, role] of [...roleByImage, [RELAY_IMAGE, 'relay'] as const]) {
+  for (const [image, nodeKind] of [...kindByImage, [RELAY_IMAGE, 'relay'] as const]) {
     try {
       // This pulls the image, unless it is here already or `images build` has made a substitute.
       const { name, id } = await chooseImage(docker, image, say);
       say(`${name}  ${id.slice(0, SHORT_ID_LENGTH)}`);
     } catch (error) {
       const isRelay = image === RELAY_IMAGE;
-      if (!isRelay && !optionalRoles.some((optionalRole) => optionalRole === role)) throw error;
+      if (!isRelay && !optionalKinds.some((optionalKind) => optionalKind === nodeKind)) throw error;
       const users = isRelay ? 'tests of your own containers' : 'locks on these servers';
       say(`Skipped: ${messageOf(error)}. Only ${users} need this image.`);
     }

@@ -10,9 +10,9 @@ import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
 import { ownLock } from '../own-locks.fixture.ts';
 
-const { there, env } = ownLock('python');
+const { isBuilt, env } = ownLock('python');
 
-it.runIf(there)('an order is paid twice without a key, and once with it', async () => {
+it.runIf(isBuilt)('an order is paid twice without a key, and once with it', async () => {
   const words = [
     'run',
     'pause-holder',

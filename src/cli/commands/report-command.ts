@@ -51,8 +51,8 @@ const HELP: HelpPage = {
 
 const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): Promise<void> => {
   const { report = flags.open ? [] : ['terminal'], open } = flags;
-  const requests = withPage(report, open);
-  const reports = await requestedReports(requests);
+  const reportSpecs = withPage(report, open);
+  const reports = await requestedReports(reportSpecs);
   const { folders, removed } =
     namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
   if (removed > 0) {
@@ -82,7 +82,7 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
   };
   clearReportFiles(reports);
   process.exitCode = combineExitCodes(await writeReports(reports, commandRuns, flags));
-  if (open) await openPage(requests, say);
+  if (open) await openPage(reportSpecs, say);
 };
 
 /**

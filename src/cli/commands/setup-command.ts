@@ -11,7 +11,7 @@ import { fetchToxiproxy } from '../../servers/runtime/fetch-toxiproxy.ts';
 import { installHint } from '../../servers/runtime/install-hint.ts';
 import {
   checkLocalMode,
-  LOCAL_MODE,
+  LOCAL_MODE_PROGRAMS,
   lookForProgram,
   ownProgram,
   type Program,
@@ -54,7 +54,7 @@ const setup = async (): Promise<void> => {
   process.stdout.write([...new Set(states)].join(''));
   const toxiproxy = lookForProgram('toxiproxy-server') ?? (await fetchToxiproxy(say));
   process.stdout.write(`toxiproxy-server  ${toxiproxy}\n\n`);
-  for (const name of LOCAL_MODE) {
+  for (const name of LOCAL_MODE_PROGRAMS) {
     if (lookForProgram(name) === undefined) {
       throw new InfrastructureError(`${name} is missing, and every run needs it`, {
         hint: `To install it: ${installHint(name)}`,

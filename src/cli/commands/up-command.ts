@@ -31,7 +31,7 @@ import type { HelpPage } from '../help/help-page.ts';
 import { optionsNamed } from '../help/options-of-table.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { listenForInterrupt } from '../run/interrupt.ts';
-import type { ServersDescription, StartRequest } from '../server-host/protocol.ts';
+import type { ServersDescription, StartOrder } from '../server-host/protocol.ts';
 
 /** What a client needs to connect to the servers: each address through its Toxiproxy. */
 interface Connections {
@@ -179,7 +179,7 @@ const upOn = async (
   try {
     const servers = await host.call<ServersDescription>({
       start: { on, stays: true, ...flags },
-    } satisfies StartRequest);
+    } satisfies StartOrder);
     // This only closes the channel. Because of `stays`, the process and its servers go on running.
     host.release();
     statusLine[Symbol.dispose]();

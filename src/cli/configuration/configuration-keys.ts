@@ -13,7 +13,9 @@ export const SOURCES = 'sources';
 /** The key of an option in the file, such as `verify-sql`. */
 export const keyOf = (name: OptionName): string => flagOf(name).slice(2);
 
-/** Options that the file may not set, because they refer to an earlier command or need a terminal. */
+/**
+ * Options that the file may not set, because they refer to an earlier command or need a terminal.
+ */
 export const COMMAND_LINE_ONLY = optionsWhere(({ inFile }) => inFile === false).map(keyOf);
 
 export const CONFIGURABLE = optionsWhere(

@@ -26,7 +26,7 @@ import type { Configuration } from './read-configuration.ts';
 type Flags = Partial<RunFlags>;
 type MutableFlags = { -readonly [Name in keyof RunFlags]?: RunFlags[Name] };
 
-const namesServers = (flags: Flags): boolean => SERVER_OPTIONS.some((option) => flags[option]);
+const namesOwnServers = (flags: Flags): boolean => SERVER_OPTIONS.some((option) => flags[option]);
 
 /** The configured options that a repeated run needs, because they are not stored with it. */
 const flagsForRepeat = (
@@ -36,7 +36,7 @@ const flagsForRepeat = (
 ): Flags => {
   const { env, yes } = configured;
   const option =
-    namesServers(configured) && !namesServers(typed) ? neededServerOption() : undefined;
+    namesOwnServers(configured) && !namesOwnServers(typed) ? neededServerOption() : undefined;
   const servers = option && configured[option] && { [option]: configured[option] };
   // The `setup` command prepares the configured `server`, so it comes along with it.
   const setup = option === 'server' &&
@@ -106,7 +106,7 @@ const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
  */
 const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boolean => {
   if (configured.server) return !remaining.server;
-  return Boolean(typed.lock || namesServers(typed) || configured.servers);
+  return Boolean(typed.lock || namesOwnServers(typed) || configured.servers);
 };
 
 const merged = (configured: Flags, typed: Flags): Flags => {

@@ -27,9 +27,9 @@ stories:
     expect: holds
 `;
 
-const { there, env } = ownLock('python');
+const { isBuilt, env } = ownLock('python');
 
-it.runIf(there)("Python's starter for asyncio", { tags: ['quick'] }, async () => {
+it.runIf(isBuilt)("Python's starter for asyncio", { tags: ['quick'] }, async () => {
   const options = ['--on', 'single', '--infra', 'local', '--retries', '0', '--json'];
   const program = ['python3', starterFile('python', 'async_worker.py')];
   using command = new RunningCommand(['run', './askers.yaml', ...options, '--', ...program], env, {

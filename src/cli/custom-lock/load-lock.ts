@@ -32,7 +32,7 @@ import { modeFor } from '../../testbed/deployment.ts';
 import { environmentOfPrograms } from '../../testbed/environment.ts';
 import { nearMisses } from '../../testbed/placeholder-checks.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
-import { START_DIRECTLY } from '../../testbed/unreached-copy.ts';
+import { START_DIRECTLY } from '../../testbed/unreached-instance.ts';
 import {
   externalServersOf,
   serverNamesOf,
@@ -115,8 +115,8 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   }));
 };
 
-const nothingToTest = (given: string): UsageError =>
-  new UsageError(`${given}, but nothing names the program to test`, {
+const nothingToTest = (premise: string): UsageError =>
+  new UsageError(`${premise}, but nothing names the program to test`, {
     hint: 'Put the command that starts it at the end, after two dashes, as in: -- python app.py. For a JavaScript module that exports a lock, add --lock ./lock.mjs instead.',
   });
 

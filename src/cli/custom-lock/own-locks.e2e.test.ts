@@ -79,7 +79,7 @@ for (const mode of MODES) {
     ) {
       continue;
     }
-    const { there, words, env } = ownLock(language);
+    const { isBuilt, words, env } = ownLock(language);
     const isQuick = mode === 'local' && QUICK.includes(`${language} on ${on}`);
     const isNightly =
       mode === 'docker'
@@ -87,7 +87,7 @@ for (const mode of MODES) {
         : NIGHTLY_STARTERS.includes(language) ||
           LOCKS.some(([, other]) => other === `${on}-single`);
     const slowTags = isNightly ? ['nightly'] : [];
-    it.runIf(there).concurrent(
+    it.runIf(isBuilt).concurrent(
       `${language} on ${on}, in ${mode} mode`,
       { tags: isQuick ? ['quick'] : slowTags },
       async () => {

@@ -60,8 +60,8 @@ const LIBRARIES = [
   ['a job behind ShedLock', shedLock, 'postgresql', { baseline: SAFE, 'pause-holder': SAFE }],
 ] as const;
 
-for (const [library, { there, words }, on, outcomes] of LIBRARIES) {
-  it.runIf(there).concurrent(`${library} on ${on}`, async () => {
+for (const [library, { isBuilt, words }, on, outcomes] of LIBRARIES) {
+  it.runIf(isBuilt).concurrent(`${library} on ${on}`, async () => {
     const scenarios = Object.keys(outcomes).join();
     using command = new RunningCommand([
       'run',

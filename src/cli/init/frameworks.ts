@@ -169,7 +169,9 @@ const NODE_QUEUES = {
   'pg-boss': 'pg-boss',
 };
 
-/** Prisma migrates through `directUrl`, whose variable in `.env` often leads to a hosted database. */
+/**
+ * Prisma migrates through `directUrl`, whose variable in `.env` often leads to a hosted database.
+ */
 const prismaDirectUrl = (files: ProjectFiles, servers: Servers): Framework['env'] => {
   const [, name = 'DATABASE_URL'] =
     /^\s*directUrl\s*=\s*env\("(\w+)"\)/m.exec(files.read('prisma/schema.prisma')) ?? [];

@@ -18,7 +18,9 @@ const PACKAGE_SCRIPT = /\b(?:npm|yarn|pnpm|bun)(?: run)? ([\w:.-]+)/g;
 /** How many scripts deep we follow a command, as from an entrypoint to `npm start` and on. */
 const DEEPEST_SCRIPT = 3;
 
-/** A script that offers several commands has them in a `case` or in functions, and runs only one. */
+/**
+ * A script that offers several commands has them in a `case` or in functions, and runs only one.
+ */
 const OPTIONAL_PART = /^\s*case\b.*?^\s*esac\b|^(function +)?[\w:-]+ *(\(\))? *\{ *$.*?^\}/gms;
 
 /**

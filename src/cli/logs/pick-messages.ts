@@ -8,7 +8,7 @@ import type { SuggestedOptions } from '../../logs/questions/answers.ts';
 import type { Question } from '../../logs/questions/examine-logs.ts';
 import type { MessageShape } from '../../logs/questions/message-shapes.ts';
 import { optionsFor } from '../../logs/questions/picked-messages.ts';
-import { ASKED_CHANGES, type AskedChange } from '../../logs/reading/asked-roles.ts';
+import { ASKED_CHANGES, type AskedChange } from '../../logs/reading/asked-options.ts';
 import { messageLines } from '../../report/terminal/log-report.ts';
 import { styleOf } from '../../report/text/style.ts';
 import { terminalOptions } from '../output/terminal.ts';

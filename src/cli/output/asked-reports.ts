@@ -56,20 +56,20 @@ export const reportNamed = async (name: string): Promise<Report> => {
  * Parses the values of `--report`. `junit=out/junit.xml` goes to that file, and `junit` alone is
  * printed.
  */
-export const requestedReports = async (requests: readonly string[]): Promise<RequestedReport[]> => {
+export const requestedReports = async (specs: readonly string[]): Promise<RequestedReport[]> => {
   const reports: RequestedReport[] = [];
-  for (const request of requests) {
-    const equalsIndex = request.indexOf('=');
-    const name = equalsIndex === -1 ? request : request.slice(0, equalsIndex);
-    const file = equalsIndex === -1 ? undefined : request.slice(equalsIndex + 1);
+  for (const spec of specs) {
+    const equalsIndex = spec.indexOf('=');
+    const name = equalsIndex === -1 ? spec : spec.slice(0, equalsIndex);
+    const file = equalsIndex === -1 ? undefined : spec.slice(equalsIndex + 1);
     if (name === '' || file === '') {
-      throw new UsageError(`--report ${request}: not name=file`, { hint: EXAMPLE });
+      throw new UsageError(`--report ${spec}: not name=file`, { hint: EXAMPLE });
     }
     if (
       file !== undefined &&
       reports.some((other) => other.file !== undefined && resolve(other.file) === resolve(file))
     ) {
-      throw new UsageError(`--report ${request}: another report goes to that file`, {
+      throw new UsageError(`--report ${spec}: another report goes to that file`, {
         hint: 'Give each a file of its own.',
       });
     }

@@ -20,15 +20,15 @@ const HTML = 'html';
  * value is added.
  */
 export const withPage = (
-  requests: readonly string[],
+  reportSpecs: readonly string[],
   open: boolean | undefined,
 ): readonly string[] =>
-  !open || pageFileIn(requests) !== undefined
-    ? requests
-    : [...requests.filter((request) => request !== HTML), `${HTML}=${join(RUNS, 'report.html')}`];
+  !open || pageFileIn(reportSpecs) !== undefined
+    ? reportSpecs
+    : [...reportSpecs.filter((spec) => spec !== HTML), `${HTML}=${join(RUNS, 'report.html')}`];
 
-const pageFileIn = (requests: readonly string[]): string | undefined =>
-  requests.find((request) => request.startsWith(`${HTML}=`))?.slice(HTML.length + 1);
+const pageFileIn = (reportSpecs: readonly string[]): string | undefined =>
+  reportSpecs.find((spec) => spec.startsWith(`${HTML}=`))?.slice(HTML.length + 1);
 
 /** Over SSH and in CI, a browser would open where nobody sees it. */
 const hasBrowser = ({
@@ -47,10 +47,10 @@ const hasBrowser = ({
  * written, which has already been reported.
  */
 export const openPage = async (
-  requests: readonly string[],
+  reportSpecs: readonly string[],
   say: (line: string) => void,
 ): Promise<void> => {
-  const file = pageFileIn(requests);
+  const file = pageFileIn(reportSpecs);
   if (file === undefined || !existsSync(file)) return;
   const path = resolve(file);
   if (!hasBrowser(process.env)) {

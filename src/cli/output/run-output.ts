@@ -116,8 +116,11 @@ const isLive = ({ name, file }: RequestedReport): boolean =>
 
 /** @throws UsageError where a report is asked for that cannot be made, or written. */
 export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise<RunOutput> => {
-  const requests = withPage([...(flags.json ? ['json'] : []), ...(flags.report ?? [])], flags.open);
-  const reports = await requestedReports(requests);
+  const reportSpecs = withPage(
+    [...(flags.json ? ['json'] : []), ...(flags.report ?? [])],
+    flags.open,
+  );
+  const reports = await requestedReports(reportSpecs);
   clearReportFiles(reports);
   const printed = reports.filter(({ file }) => file === undefined);
   const live =
@@ -132,7 +135,7 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
       await writeJobSummary(commandRuns);
       const failures = await writeReports(deferredReports, commandRuns, flags);
       // In a round of `--watch`, the parent process opens the page.
-      if (flags.open && process.env[WATCHED_ROUND] === undefined) await openPage(requests, say);
+      if (flags.open && process.env[WATCHED_ROUND] === undefined) await openPage(reportSpecs, say);
       return failures;
     },
     async failed(commandRuns, error) {

@@ -28,10 +28,10 @@ interface ReportOptions {
 
 export const reportOf = async (
   result: RunResult,
-  bytes: AsyncIterable<Uint8Array>,
+  historyBytes: AsyncIterable<Uint8Array>,
   { history, verbose = false }: ReportOptions = {},
 ): Promise<string> =>
-  renderTerminal(result, await timelineOf(result, bytes), {
+  renderTerminal(result, await timelineOf(result, historyBytes), {
     ...terminalOptions(),
     cwd: process.cwd(),
     verbose,

@@ -96,7 +96,7 @@ export const chooseRuns = async (
     for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
-    return verifiedAfterRuns(lock, data?.calls);
+    return verifiedAfterRuns(lock, data?.profile);
   });
   const requested =
     flags.replay === undefined

@@ -32,7 +32,7 @@ const firstRun = async (program: string, service: ServiceOptions, denied?: strin
     .split('\n')
     .map((line) => JSON.parse(line));
   return {
-    calls: learned.calls,
+    calls: learned.profile,
     result: learned.result,
     lines,
     said: say.mock.calls.flat().join('\n'),

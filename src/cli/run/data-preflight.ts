@@ -22,7 +22,7 @@ import { composePath } from '../../servers/runtime/package-root.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
-import { type DataService, DEFAULT_TTL, withCalls } from '../../workloads/data/data-service.ts';
+import { type DataService, DEFAULT_TTL, withProfile } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
 import { joinedProfiles } from '../../workloads/data/learn/learn-calls.ts';
 import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
@@ -42,7 +42,7 @@ import type { CommandContext } from './run-context.ts';
 /** Disposing of it ends the first run, and removes the folders of all runs of `runner`. */
 export interface LearnedData extends AsyncDisposable {
   readonly service: DataService;
-  readonly calls: CallProfile;
+  readonly profile: CallProfile;
   /** The calls that were made one after the other, as a run with a folder of its own. */
   readonly result: RunResult;
   /** Its servers and instances are still up, so that trials can use them. */
@@ -118,9 +118,9 @@ export const preflightOfData = async (
   const runner = new StoryRunner(subject, execution);
   const warnings = new Set<string>();
   const seed = seedIn(flags);
-  let calls: CallProfile | undefined;
+  let profile: CallProfile | undefined;
   const serialChecks = serialChecksOf(service, () => ({
-    service: { ...service, calls },
+    service: { ...service, profile },
     runner,
     seed,
   }));
@@ -161,15 +161,15 @@ export const preflightOfData = async (
         await run.discard();
       }
     }
-    calls = firstRun.profile?.others ? firstRun.profile : joinedProfiles(profiles);
+    profile = firstRun.profile?.others ? firstRun.profile : joinedProfiles(profiles);
     // Tell the user what the test cannot do with this service, such as restore its data.
-    for (const sentence of limitsInWords(calls)) context.say(sentence);
+    for (const sentence of limitsInWords(profile)) context.say(sentence);
     if (recordings?.facts) context.say(recordingInWords(recordings.facts));
-    const result = await firstRun.snapshotOfLearning();
+    const result = await firstRun.saveExcerptOfLearning();
     const learned = {
-      service: withCalls(service, calls),
+      service: withProfile(service, profile),
       recordings,
-      calls,
+      profile,
       result,
       deployment,
       warnings,
@@ -201,8 +201,11 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
 /** A lock whose traits have a profile gets its invariants checked at the end of each scenario. */
 export const verifiedAfterRuns = (
   lock: LockDefinition,
-  calls: CallProfile | undefined,
+  profile: CallProfile | undefined,
 ): LockDefinition =>
-  lock.customLock && calls
-    ? { ...lock, customLock: { ...lock.customLock, traits: { ...lock.customLock.traits, calls } } }
+  lock.customLock && profile
+    ? {
+        ...lock,
+        customLock: { ...lock.customLock, traits: { ...lock.customLock.traits, calls: profile } },
+      }
     : lock;

@@ -22,7 +22,7 @@ const begun = async (
   trouble: string,
   infra: string,
   env: Readonly<Record<string, string>> = {},
-  under: readonly string[] = [],
+  wrapper: readonly string[] = [],
 ): Promise<RunningCommand> => {
   const words = [
     'run',
@@ -36,7 +36,7 @@ const begun = async (
     '0',
     '--json',
   ];
-  const command = new RunningCommand(words, env, { 'steady.yaml': steady(trouble) }, under);
+  const command = new RunningCommand(words, env, { 'steady.yaml': steady(trouble) }, wrapper);
   await command.says('(step trouble)');
   return command;
 };
@@ -45,9 +45,9 @@ const begun = async (
 export const steadyRun = (
   infra: string,
   env?: Readonly<Record<string, string>>,
-  under?: readonly string[],
+  wrapper?: readonly string[],
 ): Promise<RunningCommand> =>
-  begun('when: { on: event, type: death }, limit: 200000', infra, env, under);
+  begun('when: { on: event, type: death }, limit: 200000', infra, env, wrapper);
 
 /** Starts a run of 150 turns, which take some seconds. `limit` is the time for all of them. */
 export const runOfTurns = (

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { InfrastructureError, UsageError } from '../../model/errors.ts';
-import { faultRequestIn, startControlServer } from './control-server.ts';
+import { faultOrderIn, startControlServer } from './control-server.ts';
 
 it.each([
   ['/kill/primary', { inject: { kind: 'kill', nodes: 'primary' } }],
@@ -20,7 +20,7 @@ it.each([
   ['/promoted', { await: 'promotion' }],
   ['/heal', { heal: 'all' }],
 ])('reads %s', (path, request) => {
-  expect(faultRequestIn(path)).toEqual(request);
+  expect(faultOrderIn(path)).toEqual(request);
 });
 
 it('answers with one line, and tells mistakes of the test from faults that had no effect', async () => {

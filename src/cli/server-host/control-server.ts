@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import type { FaultRequest } from './protocol.ts';
+import type { FaultOrder } from './protocol.ts';
 
 const LOOPBACK = '127.0.0.1';
 
@@ -27,7 +27,7 @@ const decoded = (part: string): string => {
  * Parses a path such as `/latency/redis-1?latency=200`: the kind of fault, the servers that it
  * hits, and its other parameters, as in a scenario file.
  */
-export const faultRequestIn = (path: string): FaultRequest => {
+export const faultOrderIn = (path: string): FaultOrder => {
   const { pathname, searchParams } = new URL(path, `http://${LOOPBACK}`);
   const [kind = '', nodes] = pathname.slice(1).split('/').map(decoded);
   const selector = nodes?.includes(',') ? nodes.split(',') : nodes;
@@ -62,7 +62,7 @@ const beginsWith = (path: string, secret: string): boolean => {
  * URL ends with a secret.
  */
 export const startControlServer = async (
-  answerTo: (request: FaultRequest) => Promise<string>,
+  answerTo: (order: FaultOrder) => Promise<string>,
 ): Promise<string> => {
   const secret = `/${randomBytes(16).toString('hex')}`;
   const server = createServer(async ({ method, url = '/', headers }, response) => {
@@ -78,7 +78,7 @@ export const startControlServer = async (
     }
     if (method !== 'POST') return reply(405, `${method}: only POST injects a fault`);
     try {
-      reply(200, await answerTo(faultRequestIn(url.slice(secret.length))));
+      reply(200, await answerTo(faultOrderIn(url.slice(secret.length))));
     } catch (error) {
       reply(
         error instanceof UsageError ? 400 : 500,

@@ -20,13 +20,13 @@ import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { describeServers } from './describe-servers.ts';
-import type { FaultRequest, ServersDescription, StartRequest } from './protocol.ts';
+import type { FaultOrder, ServersDescription, StartOrder } from './protocol.ts';
 import { RequestedFaults } from './requested-faults.ts';
 
 export interface HostedServers extends AsyncDisposable {
   readonly description: ServersDescription;
   /** Injects, heals or awaits something. Resolves once that has happened, to a line of evidence. */
-  apply(request: FaultRequest): Promise<string>;
+  apply(order: FaultOrder): Promise<string>;
 }
 
 export interface HostContext {
@@ -45,7 +45,7 @@ const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly
 
 /** @throws UsageError or InfrastructureError, after removing whatever was already started */
 export const startHostedServers = (
-  { on, infra, stays, composeFile, publishAddress }: StartRequest['start'],
+  { on, infra, stays, composeFile, publishAddress }: StartOrder['start'],
   { say, signal }: HostContext,
 ): Promise<HostedServers> =>
   openTogether(async (open, close) => {
@@ -84,10 +84,10 @@ export const startHostedServers = (
     const faults = new RequestedFaults(faultContext, firstPrimary);
     return {
       description,
-      async apply(request) {
-        if ('inject' in request) return faults.inject(request.inject);
-        if ('restart' in request) return faults.restart(request.restart);
-        return 'heal' in request ? faults.heal() : faults.promoted();
+      async apply(order) {
+        if ('inject' in order) return faults.inject(order.inject);
+        if ('restart' in order) return faults.restart(order.restart);
+        return 'heal' in order ? faults.heal() : faults.promoted();
       },
       [Symbol.asyncDispose]: close,
     };

@@ -9,7 +9,7 @@ import { answerCalls, sayToParent } from '../../servers/runtime/answer-calls.ts'
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { startControlServer } from './control-server.ts';
 import { type HostedServers, startHostedServers } from './hosted-servers.ts';
-import type { HostRequest, ServersDescription, StartRequest } from './protocol.ts';
+import type { HostOrder, ServersDescription, StartOrder } from './protocol.ts';
 
 const shutdown = new AbortController();
 let starting: Promise<HostedServers> | undefined;
@@ -18,11 +18,11 @@ let watchdog: Disposable | undefined;
 /** Whether the servers outlive the parent process. */
 let stays = false;
 
-const start = async (request: StartRequest['start']): Promise<ServersDescription> => {
-  if (!request.stays) watchdog = startWatchdog();
-  starting = startHostedServers(request, { say: sayToParent, signal: shutdown.signal });
+const start = async (order: StartOrder['start']): Promise<ServersDescription> => {
+  if (!order.stays) watchdog = startWatchdog();
+  starting = startHostedServers(order, { say: sayToParent, signal: shutdown.signal });
   const servers = await starting;
-  if (!request.stays) return servers.description;
+  if (!order.stays) return servers.description;
   const control = await startControlServer((fault) => servers.apply(fault));
   // Set only now, so that the servers are removed if the parent goes away while they start.
   stays = true;
@@ -44,10 +44,10 @@ const shutDown = async (): Promise<void> => {
   process.exit();
 };
 
-answerCalls(async (request: HostRequest) => {
-  if ('start' in request) return start(request.start);
+answerCalls(async (order: HostOrder) => {
+  if ('start' in order) return start(order.start);
   if (!starting) throw new UsageError('no servers were started');
-  return (await starting).apply(request);
+  return (await starting).apply(order);
 });
 // The channel closes when the parent ends, or when it no longer needs this process.
 process.once('disconnect', () => {

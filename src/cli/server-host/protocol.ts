@@ -6,7 +6,7 @@
 import type { FaultSpec, NodeSelector } from '../../model/scenario.ts';
 import type { NodeRole, TopologyKind } from '../../model/topology.ts';
 
-export interface StartRequest {
+export interface StartOrder {
   readonly start: {
     readonly on: TopologyKind;
     readonly infra: 'auto' | 'docker' | 'local';
@@ -18,13 +18,13 @@ export interface StartRequest {
 }
 
 /** Each order is answered once it has taken effect, with a line of evidence. */
-export type FaultRequest =
+export type FaultOrder =
   | { readonly inject: FaultSpec }
   | { readonly restart: NodeSelector }
   | { readonly heal: 'all' }
   | { readonly await: 'promotion' };
 
-export type HostRequest = StartRequest | FaultRequest;
+export type HostOrder = StartOrder | FaultOrder;
 
 export interface ServersDescription {
   /** The name to pass to `redlock-chaos down`. */

@@ -20,7 +20,7 @@ import { StoryRunner } from '../../search/story-runner.ts';
 import { readComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import { modeFor } from '../../testbed/deployment.ts';
-import { slowCopyScenarios } from '../../workloads/application/stories/slow-copy.ts';
+import { slowInstanceScenarios } from '../../workloads/application/stories/slow-instance.ts';
 import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
@@ -89,7 +89,7 @@ const withOneRedis = async (
 /** What the test of the user's data passes on to the scenarios. */
 export interface DataShare {
   /** If this is set, each scenario ends by checking the invariants. */
-  readonly calls?: CallProfile;
+  readonly profile?: CallProfile;
   /** The situations, such as `holder-paused`, that the test of the data covers. */
   readonly asked?: readonly QuestionId[];
   /** Its trials already kill an instance after each call to the work address, and lose answers. */
@@ -110,27 +110,27 @@ export const chooseTestRuns = async (
   catalogue: readonly Scenario[],
   test: TestContext,
   signal: AbortSignal,
-  { calls, asked = [], findsRepeats }: DataShare,
+  { profile, asked = [], findsRepeats }: DataShare,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
   const lock = verifiedAfterRuns(
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
-    calls,
+    profile,
   );
   const application = applicationOf(lock.customLock?.traits);
   const scenariosOfApplication = [
     // For jobs, these let a call take effect without its instance learning of it.
     ...(findsRepeats ? [] : unansweredWorkScenarios(application)),
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
-    ...slowCopyScenarios(application),
+    ...slowInstanceScenarios(application),
   ];
   const candidates = await cellsOf(
     flags,
     [...catalogue, ...scenariosOfApplication],
     [async () => lock],
   );
-  const getsFaultAtEachRequest = whyNoSweep(lock, flags) === undefined;
+  const getsFaultAtEachQuery = whyNoSweep(lock, flags) === undefined;
   const isLeftOut = (plan: RunPlan): boolean => {
     const isBuiltIn = catalogue.includes(plan.scenario);
     if (!isBuiltIn) return false;
@@ -138,7 +138,7 @@ export const chooseTestRuns = async (
     if (dependsOnTiming(plan.story)) return true;
     // The test of the data checks only the invariants. It replaces a scenario only if the lock's
     // own rules are checked under the same faults too, by trying each fault at each of its queries.
-    return getsFaultAtEachRequest && isCoveredByDataTest(plan, asked);
+    return getsFaultAtEachQuery && isCoveredByDataTest(plan, asked);
   };
   const cells = candidates.cells.filter(({ plan }) => !isLeftOut(plan));
   return { lock, selection: recordSelection({ ...candidates, cells }, context) };

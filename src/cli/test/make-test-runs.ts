@@ -89,7 +89,7 @@ export const makeTestRuns = async (
       proved: record.bugs,
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
-      onNoRequests: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
+      onNoQueries: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),
       // The runner would otherwise remove the folder of this run.
       onFind: (find) =>
         report(() => {

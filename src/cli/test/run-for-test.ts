@@ -13,7 +13,7 @@ import { openFindingOf } from '../../report/outcome/open-finding.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
-import type { LockTestAnswer, LockTestRequest } from '../api/lock-test.ts';
+import type { LockTestAnswer, LockTestOrder } from '../api/lock-test.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
@@ -25,10 +25,10 @@ import { testAll } from './test-all.ts';
  *   down
  */
 export const runForTest = async (
-  request: LockTestRequest,
+  order: LockTestOrder,
   scenarios: readonly Scenario[],
 ): Promise<LockTestAnswer> => {
-  const { lock, scenarios: scenario = [ALL], accept = {}, ...options } = request;
+  const { lock, scenarios: scenario = [ALL], accept = {}, ...options } = order;
   // A string is the path of a module, and a list is the command of a program.
   const module = typeof lock === 'string' ? [lock] : undefined;
   const command = typeof lock === 'string' ? [] : lock;
@@ -64,7 +64,7 @@ export const runForTest = async (
     ...(module && { lock: module }),
   };
   const quietly = { outputOf: async () => output, isRemembered: false };
-  if (!request.scenarios) {
+  if (!order.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.
     const rules = {
       require: (flags.require ?? []).map(questionNamed),

@@ -18,10 +18,10 @@ import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
   breaking,
-  CALLS,
   FakeRuns,
   HOLDS,
   PREFLIGHT,
+  PROFILE,
   RUN_FAILS,
 } from '../../workloads/data/sweep/fake-runs.fixture.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -51,13 +51,13 @@ const FIRST_RUN = {
 } as const;
 
 /** The test of the lock takes a test bed too, and then finds no lock to follow. */
-const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = CALLS) => {
+const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => {
   const firstRun = await fakes.start();
   vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   vi.spyOn(scenarioChoice, 'chooseScenarios').mockResolvedValue({ scenarios: [] } as never);
   vi.spyOn(dataPreflight, 'preflightOfData').mockResolvedValue({
     service: SERVICE,
-    calls,
+    profile: calls,
     result: { ...PREFLIGHT, ...FIRST_RUN },
     firstRun,
     readyAt: 0,
@@ -120,7 +120,7 @@ it('exits with 3 after a failure that was seen once, and keeps its folder', asyn
   const outcomes = [breaking('data:race')];
   const fakes = new FakeRuns(() => outcomes.shift() ?? HOLDS);
   expect(await exitCodeWith(fakes, { folders: 'failed' })).toBe(3);
-  expect(fakes.snapshots.map(({ folder }) => existsSync(folder))).toEqual([true]);
+  expect(fakes.excerpts.map(({ folder }) => existsSync(folder))).toEqual([true]);
 });
 
 describe('--races-only', () => {
@@ -150,7 +150,7 @@ describe('--races-only', () => {
   });
 
   it('is refused if the first run has found nothing to race', async () => {
-    const test = exitCodeWith(new FakeRuns(), RACES_ONLY, { ...CALLS, requests: [] });
+    const test = exitCodeWith(new FakeRuns(), RACES_ONLY, { ...PROFILE, requests: [] });
     await expect(test).rejects.toThrow('no request or job that it could race');
   });
 });

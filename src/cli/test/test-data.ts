@@ -20,7 +20,7 @@ import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
-import { withCalls } from '../../workloads/data/data-service.ts';
+import { withProfile } from '../../workloads/data/data-service.ts';
 import type { Recordings } from '../../workloads/data/recording/recordings.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -65,22 +65,25 @@ const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts =
   return { ...facts, ...(warnings.length > 0 && { warnings }) };
 };
 
-const hasWorkPlaces = (calls: CallProfile): boolean =>
-  profilesIn(calls).some(({ requests }) => requests.some(({ node }) => node === WORK_NODE));
+const hasWorkPlaces = (learnedProfile: CallProfile): boolean =>
+  profilesIn(learnedProfile).some(({ requests }) =>
+    requests.some(({ node }) => node === WORK_NODE),
+  );
 
 /** The scenarios of a lock run a command again and again, and cannot send any other request. */
-const whyNoLoad = (options: ServiceOptions, calls: CallProfile): string | undefined => {
+const whyNoLoad = (options: ServiceOptions, learnedProfile: CallProfile): string | undefined => {
   if (recordsClient(options)) return NEEDS_OWN_TEST;
   const { load, requests, delivery } = options;
   // With `--delivery` they still run, unless the trials count the requests' calls to `{work}`.
   const lacksLoad =
-    requests !== undefined && load === undefined && (!delivery || hasWorkPlaces(calls));
+    requests !== undefined && load === undefined && (!delivery || hasWorkPlaces(learnedProfile));
   return lacksLoad ? NEEDS_LOAD : undefined;
 };
 
 /** If a queue makes the calls, only the scenarios wait for as long as its next try may take. */
-const trialsFindRepeats = (calls: CallProfile): boolean =>
-  hasWorkEffects(calls) && profilesIn(calls).every(({ loop, isAsync }) => !loop && !isAsync);
+const trialsFindRepeats = (learnedProfile: CallProfile): boolean =>
+  hasWorkEffects(learnedProfile) &&
+  profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
 
 /** The trials of this part, for the live display. */
 const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
@@ -110,7 +113,7 @@ interface DataTestSettings {
 export const testData = async (
   {
     service,
-    calls,
+    profile: learnedProfile,
     result,
     deployment,
     firstRun,
@@ -131,14 +134,15 @@ export const testData = async (
   // Races and faults aim at the queries of one call. If those are unknown, the invariant is only
   // checked after each scenario of the lock.
   const canTellCallsApart =
-    recordings !== undefined || profilesIn(calls).some(({ requests }) => requests.length > 0);
+    recordings !== undefined ||
+    profilesIn(learnedProfile).some(({ requests }) => requests.length > 0);
   // The first run goes on with the trials, unless they need fresh servers.
-  const restores = profilesIn(calls).some((profile) => profile.restores);
+  const restores = profilesIn(learnedProfile).some((profile) => profile.restores);
   if (!canTellCallsApart || !restores) await firstRun.discard();
   if (!canTellCallsApart) {
     checkNeedsNoRaces(flags);
     display.leaveOut('races', 'faults');
-    return await testLock(signal, { calls });
+    return await testLock(signal, { profile: learnedProfile });
   }
 
   phases.beginRaces(readyAt);
@@ -146,8 +150,8 @@ export const testData = async (
   await using runs = new LiveRuns({
     first: firstRun,
     admit: scheduler.admit,
-    start: (dataCase, number, extended = calls) =>
-      LiveRun.start(runner, withCalls(service, extended), {
+    start: (dataCase, number, extended = learnedProfile) =>
+      LiveRun.start(runner, withProfile(service, extended), {
         dataCase,
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
@@ -160,7 +164,7 @@ export const testData = async (
   const sweep = new DataSweep({
     service,
     runs,
-    calls,
+    profile: learnedProfile,
     ignored: record.rules.ignored,
     onInternalError,
     signal: trialSignal,
@@ -203,10 +207,10 @@ export const testData = async (
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   // This is noted now, so that a test that runs out of time does not list the scenarios as left.
-  const lacksLoad = whyNoLoad(service.source.service ?? {}, calls);
+  const lacksLoad = whyNoLoad(service.source.service ?? {}, learnedProfile);
   const hasWorkers = rolesOf(service.source).length > 1;
   const obstacle = hasWorkers ? NEEDS_ONE_ROLE : lacksLoad;
-  const hasLock = profilesIn(calls).some(({ locks }) => locks);
+  const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
   await race();
   phases.beginFaults();
@@ -215,12 +219,12 @@ export const testData = async (
   if (signal.aborted) return;
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: true }));
 
-  const findsRepeats = trialsFindRepeats(calls);
+  const findsRepeats = trialsFindRepeats(learnedProfile);
   const asksForDelivery = flags.delivery !== undefined && !lacksLoad;
   // `--delivery` asks whether each job of a queue is done, and only scenarios check that. They take
   // each key of a call for one job, and so would take a second deposit for a repeat.
   const testDelivery = async (): Promise<void> =>
-    calls.repeatsWork ? skipLock(HAS_NO_JOBS) : await testLock(signal, { findsRepeats });
+    learnedProfile.repeatsWork ? skipLock(HAS_NO_JOBS) : await testLock(signal, { findsRepeats });
   const testLockIfUseful = async (): Promise<void> => {
     if (hasWorkers) return;
     // A race breaks the data without any fault, so the user must fix that first.
@@ -238,7 +242,9 @@ export const testData = async (
     if (lacksLoad) return skipLock(lacksLoad);
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the situations in `asked` can be left out.
-    const share: DataShare = calls.loop ? { calls } : { asked, findsRepeats };
+    const share: DataShare = learnedProfile.loop
+      ? { profile: learnedProfile }
+      : { asked, findsRepeats };
     await testLock(signal, share).catch((error: unknown) => {
       // A usage error before any scenario was planned means that the lock could not be recognised.
       // The data still has its result then. Not so if the service bypasses the test's proxy, since

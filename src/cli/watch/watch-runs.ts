@@ -15,9 +15,9 @@ import { type NextRound, nextScope, type RerunScope } from './next-scope.ts';
 import { filesToWatch, isConfiguration, watchFiles } from './watched-files.ts';
 
 /** What should happen next: rerun because a file `changed`, rerun `all`, or `end` the watch. */
-type Request = 'changed' | 'all' | 'end';
+type Order = 'changed' | 'all' | 'end';
 /** A later order in this list overrides an earlier one. */
-const BY_PRIORITY: readonly Request[] = ['changed', 'all', 'end'];
+const BY_PRIORITY: readonly Order[] = ['changed', 'all', 'end'];
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 type Signal = (typeof SIGNALS)[number];
@@ -36,7 +36,7 @@ interface WatchedCommand {
 }
 
 const CTRL_C = '\u0003';
-const KEYS: Readonly<Record<string, Request>> = {
+const KEYS: Readonly<Record<string, Order>> = {
   q: 'end',
   [CTRL_C]: 'end',
   '\r': 'all',
@@ -89,24 +89,24 @@ const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
 /** Holds the pending order with the highest priority until it is taken. */
-class Requests {
-  #request: Request | undefined;
+class Orders {
+  #order: Order | undefined;
   #notify = (): void => {};
   /** The signal to send to the current round when it is interrupted. */
   signal: Signal = 'SIGINT';
 
-  readonly add = (request: Request): void => {
+  readonly add = (order: Order): void => {
     if (
-      this.#request === undefined ||
-      BY_PRIORITY.indexOf(request) > BY_PRIORITY.indexOf(this.#request)
+      this.#order === undefined ||
+      BY_PRIORITY.indexOf(order) > BY_PRIORITY.indexOf(this.#order)
     ) {
-      this.#request = request;
+      this.#order = order;
     }
     this.#notify();
   };
 
   get isEmpty(): boolean {
-    return this.#request === undefined;
+    return this.#order === undefined;
   }
 
   arrived(): Promise<void> {
@@ -116,10 +116,10 @@ class Requests {
     });
   }
 
-  take(): Request | undefined {
-    const request = this.#request;
-    this.#request = undefined;
-    return request;
+  take(): Order | undefined {
+    const order = this.#order;
+    this.#order = undefined;
+    return order;
   }
 }
 
@@ -145,20 +145,20 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
       hint: 'Name a program of your own, as in: --on single -- python worker.py.',
     });
   }
-  const requests = new Requests();
+  const orders = new Orders();
   const onChange = (changed: readonly string[]): void => {
     say(`${relative('.', changed[0] ?? '')} has changed.`);
     // A changed configuration needs a full round, because `--last-failed` would reuse the old
     // options.
-    requests.add(changed.some(isConfiguration) ? 'all' : 'changed');
+    orders.add(changed.some(isConfiguration) ? 'all' : 'changed');
   };
   const onKey = (key: Buffer): void => {
-    const request = KEYS[String(key)];
-    if (request) requests.add(request);
+    const order = KEYS[String(key)];
+    if (order) orders.add(order);
   };
   const onSignal = (signal: Signal): void => {
-    requests.signal = signal;
-    requests.add('end');
+    orders.signal = signal;
+    orders.add('end');
   };
   await using _ = watchFiles(files, onChange, (error) =>
     say(`Changes are not seen any more: ${messageOf(error)}. Enter runs again.`),
@@ -167,7 +167,7 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
   stdin.on('data', onKey);
   for (const signal of SIGNALS) process.on(signal, onSignal);
   try {
-    return await runRounds(watched, requests);
+    return await runRounds(watched, orders);
   } finally {
     for (const signal of SIGNALS) process.off(signal, onSignal);
     stdin.setRawMode(false);
@@ -179,26 +179,26 @@ export const watchRuns = async (watched: WatchedCommand): Promise<number> => {
 const runRound = async (
   scope: RerunScope,
   watched: WatchedCommand,
-  requests: Requests,
+  orders: Orders,
 ): Promise<{ readonly exitCode: number; readonly isInterrupted: boolean }> => {
   const round = startRound(scope, watched);
-  await Promise.race([requests.arrived(), round.exitCode]);
-  const isInterrupted = !requests.isEmpty;
+  await Promise.race([orders.arrived(), round.exitCode]);
+  const isInterrupted = !orders.isEmpty;
   // If the round went on, some of its processes would run the old lock, and others the new one.
-  if (isInterrupted) round.process.kill(requests.signal);
+  if (isInterrupted) round.process.kill(orders.signal);
   return { exitCode: await round.exitCode, isInterrupted };
 };
 
-const waitForNextRound = async ({ atOnce }: NextRound, requests: Requests): Promise<void> => {
+const waitForNextRound = async ({ atOnce }: NextRound, orders: Orders): Promise<void> => {
   say(atOnce ? 'Now all of it:' : 'Waiting for a change. Enter runs all again, q ends.');
-  if (!atOnce) await requests.arrived();
+  if (!atOnce) await orders.arrived();
 };
 
-const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<number> => {
+const runRounds = async (watched: WatchedCommand, orders: Orders): Promise<number> => {
   let scope: RerunScope = 'all';
   let mustOpenPage = watched.flags.open === true;
   for (;;) {
-    const { exitCode, isInterrupted } = await runRound(scope, watched, requests);
+    const { exitCode, isInterrupted } = await runRound(scope, watched, orders);
     if (mustOpenPage && !isInterrupted && hasRuns(exitCode)) {
       // `--open` implies an HTML report, even if `--report` names none.
       const reportsWithHtml = withPage(watched.flags.report ?? [], mustOpenPage);
@@ -208,12 +208,12 @@ const runRounds = async (watched: WatchedCommand, requests: Requests): Promise<n
     if (!isInterrupted) {
       const next = afterRound(scope, exitCode);
       scope = next.scope;
-      await waitForNextRound(next, requests);
+      await waitForNextRound(next, orders);
       if (next.atOnce) continue;
     }
-    const request = requests.take();
-    if (request === 'end') return exitCode;
+    const order = orders.take();
+    if (order === 'end') return exitCode;
     // After `changed`, the scope stays as it is.
-    if (request === 'all') scope = 'all';
+    if (order === 'all') scope = 'all';
   }
 };

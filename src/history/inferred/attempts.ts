@@ -14,7 +14,7 @@ import type { Exchange, Traffic } from '../traffic.ts';
 import type { KeyActivity } from './key-activity.ts';
 
 export interface Attempt {
-  readonly requests: [Exchange, ...Exchange[]];
+  readonly queries: [Exchange, ...Exchange[]];
   /** The entries that its queries created. */
   readonly entries: Entry[];
   readonly from: Nanos;
@@ -32,36 +32,36 @@ export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traf
     .find((line) => line.connection === connection && line.state === 'closed')?.at ??
   NEVER;
 
-type EntriesByRequest = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
+type EntriesByQuery = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
 
 /** Whether the query belongs to this attempt, and does not begin a new one. */
-const continues = (attempt: Attempt, request: Exchange, createdBy: EntriesByRequest): boolean => {
+const continues = (attempt: Attempt, query: Exchange, createdBy: EntriesByQuery): boolean => {
   // A waiter keeps its place in a queue for as long as it waits, whatever it reads meanwhile.
   const isQueued =
-    attempt.entries.some((entry) => entry.created.queued && entry.to > request.at) &&
-    !createdBy.has(request);
+    attempt.entries.some((entry) => entry.created.queued && entry.to > query.at) &&
+    !createdBy.has(query);
   if (isQueued) return true;
   // A retry sends the attempt's first query again, or a query that had stored an entry.
-  const isRepeat = attempt.requests.some(
+  const isRepeat = attempt.queries.some(
     (earlier, index) =>
       (index === 0 || createdBy.has(earlier)) &&
-      earlier.shape === request.shape &&
-      earlier.node === request.node,
+      earlier.shape === query.shape &&
+      earlier.node === query.node,
   );
-  const followsAtOnce = request.at - attempt.to < ROUND_TRIP;
+  const followsAtOnce = query.at - attempt.to < ROUND_TRIP;
   return !isRepeat && followsAtOnce;
 };
 
 /** The previous attempt ends at this query at the latest. */
-const beginAttempt = (request: Exchange, previous: Attempt | undefined): Attempt => {
-  if (previous) previous.to = Math.min(previous.to, request.at);
-  return { requests: [request], entries: [], from: request.at, to: request.at };
+const beginAttempt = (query: Exchange, previous: Attempt | undefined): Attempt => {
+  if (previous) previous.to = Math.min(previous.to, query.at);
+  return { queries: [query], entries: [], from: query.at, to: query.at };
 };
 
 /** The attempts in the order of time. `mayAsk` says whether a query can begin an attempt. */
 export const attemptsIn = (
-  { requests, entries, holds }: KeyActivity,
-  mayAsk: (request: Exchange) => boolean,
+  { queries, entries, holds }: KeyActivity,
+  mayAsk: (query: Exchange) => boolean,
   traffic: Traffic,
 ): Attempt[] => {
   const createdBy = grouped(entries, ({ created }) => created.exchange);
@@ -71,16 +71,16 @@ export const attemptsIn = (
   const nextBound = (): Nanos => bounds.at(-1) ?? NEVER;
   const attempts: Attempt[] = [];
   let open: Attempt | undefined;
-  for (const request of requests) {
-    while (nextBound() < request.at) {
+  for (const query of queries) {
+    while (nextBound() < query.at) {
       bounds.pop();
       open = undefined;
     }
-    const created = createdBy.get(request) ?? [];
-    if (open && continues(open, request, createdBy)) {
-      open.requests.push(request);
-    } else if (created.length > 0 || mayAsk(request)) {
-      open = beginAttempt(request, open);
+    const created = createdBy.get(query) ?? [];
+    if (open && continues(open, query, createdBy)) {
+      open.queries.push(query);
+    } else if (created.length > 0 || mayAsk(query)) {
+      open = beginAttempt(query, open);
       attempts.push(open);
     } else {
       continue;
@@ -89,7 +89,7 @@ export const attemptsIn = (
     // The attempt lasts until its queries are answered and its places in a queue are gone, but not
     // into a hold.
     const waitsUntil = created.flatMap((entry) => (entry.created.queued ? entry.to : []));
-    open.to = Math.min(nextBound(), Math.max(open.to, settledAt(request, traffic), ...waitsUntil));
+    open.to = Math.min(nextBound(), Math.max(open.to, settledAt(query, traffic), ...waitsUntil));
   }
   return attempts;
 };

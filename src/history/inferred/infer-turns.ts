@@ -24,7 +24,7 @@ import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
 import {
   activitiesOf,
   type Evidence,
-  firstRequestOf,
+  firstQueryOf,
   type KeyActivity,
   lastGrantOf,
 } from './key-activity.ts';
@@ -140,8 +140,8 @@ class TurnInference {
     activity: KeyActivity,
   ): void {
     const unused = attempts.filter((attempt) => !this.#used.has(attempt));
-    for (const { requests, entries, to } of unused) {
-      const [{ at, line }] = requests;
+    for (const { queries, entries, to } of unused) {
+      const [{ at, line }] = queries;
       if (held.touching(ONLY_GROUP, at).length > 0) continue;
       const { process, key } = activity;
       const turn: Turn = {
@@ -214,7 +214,7 @@ class TurnInference {
     };
     if (!attempt) return turn;
     this.#used.add(attempt);
-    const [{ at: from, line }] = attempt.requests;
+    const [{ at: from, line }] = attempt.queries;
     // If no entry shows the grant, the application gets the benefit of the doubt: it may have come
     // up to `BACKOFF` (a few seconds) before the hold.
     const grantedAt =
@@ -294,7 +294,7 @@ class TurnInference {
     // The release follows the end of the hold, which is recorded up to `OUTPUT_DELAY` late. With
     // `left`, that end is unknown.
     const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
-    return firstRequestOf(activity, Math.max(heldAt, since), before, isRelease);
+    return firstQueryOf(activity, Math.max(heldAt, since), before, isRelease);
   }
 
   /**

@@ -13,7 +13,7 @@ import type { HeldTurn, Turns } from '../turns.ts';
 export interface KeyActivity {
   readonly process: string;
   readonly key: string;
-  readonly requests: Exchange[];
+  readonly queries: Exchange[];
   readonly entries: Entry[];
   readonly holds: HeldTurn[];
 }
@@ -30,14 +30,14 @@ export interface Evidence {
  * The `known` keys that a query has changed or names. It may name a key in full, by a beginning
  * that ends in `…`, or by a place in the key's queue, such as `/orders/lock-0001`.
  */
-const keysOf = (request: Exchange, known: ReadonlySet<string>): Set<string> => {
-  const named = (request.keys ?? []).flatMap((name) =>
+const keysOf = (query: Exchange, known: ReadonlySet<string>): Set<string> => {
+  const named = (query.keys ?? []).flatMap((name) =>
     name.endsWith('…')
-      ? [...known].filter((key) => namesKey(request, key))
+      ? [...known].filter((key) => namesKey(query, key))
       : [name, name.replace(/\/[^/]*$/, '')],
   );
   return new Set(
-    [...named, ...request.changes.map(({ key }) => key)].filter((key) => known.has(key)),
+    [...named, ...query.changes.map(({ key }) => key)].filter((key) => known.has(key)),
   );
 };
 
@@ -52,7 +52,7 @@ export const activitiesOf = (
     const activity = activities.get(`${process} ${key}`) ?? {
       process,
       key,
-      requests: [],
+      queries: [],
       entries: [],
       holds: [],
     };
@@ -68,9 +68,9 @@ export const activitiesOf = (
   for (const entry of entries.all) {
     if (entry.owner !== undefined) activityOf(entry.owner, entry.key).entries.push(entry);
   }
-  for (const request of processes.flatMap((process) => traffic.lockRequestsOf(process, 0, NEVER))) {
-    for (const key of hasOneKey ? keys : keysOf(request, keys)) {
-      activityOf(request.by, key).requests.push(request);
+  for (const query of processes.flatMap((process) => traffic.lockQueriesOf(process, 0, NEVER))) {
+    for (const key of hasOneKey ? keys : keysOf(query, keys)) {
+      activityOf(query.by, key).queries.push(query);
     }
   }
   return [...activities.values()];
@@ -87,16 +87,16 @@ export const lastGrantOf = ({ entries }: KeyActivity, at: Nanos): Entry | undefi
   return entries[count - 1];
 };
 
-export const firstRequestOf = (
-  { requests }: KeyActivity,
+export const firstQueryOf = (
+  { queries }: KeyActivity,
   from: Nanos,
   to: Nanos,
-  fits: (request: Exchange) => boolean,
+  fits: (query: Exchange) => boolean,
 ): Exchange | undefined => {
-  for (let index = countBefore(requests, from); index < requests.length; index += 1) {
-    const request = requests[index] as Exchange;
-    if (request.at > to) break;
-    if (fits(request)) return request;
+  for (let index = countBefore(queries, from); index < queries.length; index += 1) {
+    const query = queries[index] as Exchange;
+    if (query.at > to) break;
+    if (fits(query)) return query;
   }
   return undefined;
 };

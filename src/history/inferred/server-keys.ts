@@ -10,7 +10,7 @@
 import type { FoundLock } from '../../model/found-lock.ts';
 import { namingsIn } from '../../model/job-lock.ts';
 import { BACKOFF, RECORDING_LAG } from '../../model/tolerances.ts';
-import { type Entry, endedWithoutRequest } from '../entries.ts';
+import { type Entry, endedWithoutQuery } from '../entries.ts';
 import type { HeldTurn } from '../turns.ts';
 import type { Evidence } from './key-activity.ts';
 
@@ -41,7 +41,7 @@ export const serverKeysOf = (
       .filter(
         (entry) =>
           entry.created.earliestAt <= at &&
-          (entry.to >= at || endedWithoutRequest(entry)) &&
+          (entry.to >= at || endedWithoutQuery(entry)) &&
           !claimed.has(entry),
       );
     // Keys that contain the name of the work or job as a word are preferred. For a call to the work

@@ -8,7 +8,7 @@ import type { BaselineChange } from './baseline.ts';
 const includesName = (names: readonly string[], name: string): boolean =>
   names.some((known) => known.toLowerCase() === name.toLowerCase());
 
-export const beyond = (known: readonly string[], columns: readonly string[]): string[] =>
+export const unknownColumns = (known: readonly string[], columns: readonly string[]): string[] =>
   columns.filter((name) => !includesName(known, name));
 
 export const entriesOfPair = (
@@ -40,7 +40,9 @@ const widened = (
 ): AcceptedFinding => {
   const pairs = [...new Set(found.map(({ pair }) => pair))];
   const routes = pairs.filter((pair) => entriesOfPair([entry], pair).length === 0).sort();
-  const columns = beyond(entry.columns, [...new Set(found.flatMap((one) => one.columns))]).sort();
+  const columns = unknownColumns(entry.columns, [
+    ...new Set(found.flatMap((one) => one.columns)),
+  ]).sort();
   if (routes.length + columns.length === 0) return entry;
   return {
     ...entry,

@@ -30,13 +30,13 @@ const endedLockOf = (
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
   // Otherwise the faulty query must lie between the holder's attempt and the next entry. The lines
   // of the proof that name a server (`node`) are its queries.
-  const lastRequestAt = Math.max(
+  const lastQueryAt = Math.max(
     ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );
   // An application's attempt is inferred from its queries. Other holders record it in their grant,
   // or in `keylessSince` if they entered without one.
   const askedAt = isInferred ? from : (hold.grant?.askedAt ?? hold.keylessSince ?? hold.enterAt);
-  return lastRequestAt >= askedAt && lastRequestAt <= next.enterAt;
+  return lastQueryAt >= askedAt && lastQueryAt <= next.enterAt;
 };
 
 export const breachBehind = (

@@ -182,9 +182,9 @@ const causeWithoutGrants = (
  */
 const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | undefined => {
   if (facts.run.servers.isReplicatedQuorum) return undefined;
-  const shared = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
-  if (shared.length === 0) return failoverBetween(earlier, later, facts);
-  const losses = shared.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
+  const sharedNodes = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
+  if (sharedNodes.length === 0) return failoverBetween(earlier, later, facts);
+  const losses = sharedNodes.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
   // `gone` means that no fault explains the loss. Then the key may never have been lost: a node may
   // add a holder to a semaphore's key, or replace a leader's record, while the key stays.
   const { contract } = facts.run;

@@ -6,7 +6,7 @@
 
 import { type FaultSpan, longestOf } from '../../history/fault-spans.ts';
 import type { Hold } from '../../history/holds.ts';
-import { hasKey } from '../../history/snapshots.ts';
+import { hasKey } from '../../history/key-readings.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -80,9 +80,9 @@ const hasSurvivedRestart = (
   ) {
     return false;
   }
-  return facts.run.snapshots
+  return facts.run.readings
     .within(grant.key, healAt, NEVER)
-    .some((snapshot) => hasKey(snapshot, node, grant.token));
+    .some((reading) => hasKey(reading, node, grant.token));
 };
 
 /** The holds that may have been granted the lock first. */

@@ -6,7 +6,7 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { hasKey } from '../../history/snapshots.ts';
+import { hasKey } from '../../history/key-readings.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
@@ -57,8 +57,8 @@ export const failoverBetween = (
   }
   // If the new primary had the key, the failover did not cause the overlap.
   const { key, start, token } = earlier.grant;
-  const readingsOfKey = facts.run.snapshots.within(key, start, laterGrantAt);
-  if (readingsOfKey.some((snapshot) => hasKey(snapshot, second, token))) return undefined;
+  const readingsOfKey = facts.run.readings.within(key, start, laterGrantAt);
+  if (readingsOfKey.some((reading) => hasKey(reading, second, token))) return undefined;
   return {
     ...servers,
     how:

@@ -5,10 +5,10 @@
 
 import { storesOf } from '../../history/entries.ts';
 import { linksOf } from '../../history/fault-spans.ts';
-import { grantedEntriesOf } from '../../history/granted-entries.ts';
+import { entriesSetByAcquire } from '../../history/granted-entries.ts';
 import type { Grant, Hold } from '../../history/holds.ts';
-import type { Snapshot } from '../../history/snapshots.ts';
-import { hasKey, isEmpty } from '../../history/snapshots.ts';
+import type { KeyReading } from '../../history/key-readings.ts';
+import { hasKey, isEmpty } from '../../history/key-readings.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Nanos } from '../../model/time.ts';
 import { RECORDING_LAG } from '../../model/tolerances.ts';
@@ -47,9 +47,9 @@ const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<stri
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
   const seenSince = new Map<string, Nanos>();
-  for (const snapshot of token === '' ? [] : run.snapshots.within(key, okAt, NEVER)) {
-    for (const node of Object.keys(snapshot.nodes)) {
-      if (hasKey(snapshot, node, token) && !seenSince.has(node)) seenSince.set(node, snapshot.from);
+  for (const reading of token === '' ? [] : run.readings.within(key, okAt, NEVER)) {
+    for (const node of Object.keys(reading.nodes)) {
+      if (hasKey(reading, node, token) && !seenSince.has(node)) seenSince.set(node, reading.from);
     }
   }
   return seenSince;
@@ -63,7 +63,7 @@ const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['
   }
   // A program's answers are read from the servers when it enters, so they lack any key that has
   // gone since its server granted it.
-  const granted = grantedEntriesOf(grant, facts.run);
+  const granted = entriesSetByAcquire(grant, facts.run);
   if (storesOf(granted).size >= grantsNeeded) {
     const unexpired = granted.filter(
       ({ ended, to }) => ended?.what !== 'expired' || to > grant.okAt + RECORDING_LAG,
@@ -96,9 +96,9 @@ export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos =>
 /**
  * A reading that found the key on no node during a lease. It reveals a lock that never sets a key.
  */
-export const keyNowhere = (holders: readonly Holder[], { run }: Facts): Snapshot | undefined =>
+export const keyNowhere = (holders: readonly Holder[], { run }: Facts): KeyReading | undefined =>
   holders
     .flatMap(({ grant: { key, okAt, releaseInvokedAt = NEVER }, leaseEnd }) =>
-      run.snapshots.within(key, okAt, Math.min(leaseEnd, releaseInvokedAt)),
+      run.readings.within(key, okAt, Math.min(leaseEnd, releaseInvokedAt)),
     )
     .find(isEmpty);

@@ -7,8 +7,8 @@
  */
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { leaseEndWith } from '../../history/holds.ts';
+import { hasKey } from '../../history/key-readings.ts';
 import { isRedis } from '../../history/quorum.ts';
-import { hasKey } from '../../history/snapshots.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/life.ts';
@@ -112,9 +112,9 @@ const hasRestartedWithout = (
       ({ kind, nodes, healAt }) =>
         effectsOf(kind).losesKeys && nodes.includes(node) && healAt > lastSeenAt,
     )?.healAt ?? 0;
-  const empty = run.snapshots
+  const empty = run.readings
     .within(grant.key, restartAt, NEVER)
-    .find((snapshot) => snapshot.nodes[node] === null);
+    .find((reading) => reading.nodes[node] === null);
   const hasAsked = (contender: string, until: Nanos): boolean =>
     run.traffic
       .sentBy(processOf(contender), restartAt, until)
@@ -191,8 +191,7 @@ const lastSeen = (node: string, holder: Holder, until: Nanos, { run }: Facts): N
   const { key, token } = holder.grant;
   const grantedAt = grantedOn(node, holder);
   return (
-    run.snapshots
-      .within(key, grantedAt, until)
-      .findLast((snapshot) => hasKey(snapshot, node, token))?.from ?? grantedAt
+    run.readings.within(key, grantedAt, until).findLast((reading) => hasKey(reading, node, token))
+      ?.from ?? grantedAt
   );
 };

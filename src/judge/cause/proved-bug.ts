@@ -98,10 +98,10 @@ const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Fact
  * then stops no other.
  */
 const hasIndependentJobs = ({ work: { attempts } }: Facts['run']): boolean =>
-  attempts.some(({ copy, key, began, ended = began }) =>
+  attempts.some(({ instance, key, began, ended = began }) =>
     attempts.some(
       (other) =>
-        other.copy !== copy &&
+        other.instance !== instance &&
         other.key !== key &&
         other.began.at > began.at &&
         other.began.at < ended.at,

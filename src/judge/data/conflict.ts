@@ -12,7 +12,7 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import { locksRows, useOf } from '../../history/call-requests.ts';
+import { locksRows, useOf } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { type Interleaving, isUsual } from './interleaving.ts';
 

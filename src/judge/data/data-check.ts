@@ -15,7 +15,7 @@
  */
 
 import { targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, useOf } from '../../history/call-requests.ts';
+import { hasSucceeded, isSqlWork, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -59,30 +59,29 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
  * The proxy gives a query the topic `lock` if it concerns the lock. An SQL statement gets that
  * topic whenever the proxy cannot rule the lock out, so SQL is sorted by its table instead.
  */
-const writesOfWork = (requests: readonly Exchange[], faultAt: Nanos): Exchange[] => {
-  const possibleWrites = requests.filter(
-    (request) =>
-      ['write', 'unknown'].includes(useOf(request)) &&
-      (request.topic !== 'lock' || isSqlWork(request)),
+const writesOfWork = (queries: readonly Exchange[], faultAt: Nanos): Exchange[] => {
+  const possibleWrites = queries.filter(
+    (query) =>
+      ['write', 'unknown'].includes(useOf(query)) && (query.topic !== 'lock' || isSqlWork(query)),
   );
   // Drops the writes to tables that seem to hold the lock. If the application writes nowhere else,
   // those tables must hold its data too, and all writes are kept.
   const outsideLockTables = (
-    revealsLockTable: (request: Exchange) => boolean,
+    revealsLockTable: (query: Exchange) => boolean,
     writes: Exchange[],
   ): Exchange[] => {
     const lockTables = new Set(
       possibleWrites
-        .filter((request) => request.topic === 'lock' && revealsLockTable(request))
+        .filter((query) => query.topic === 'lock' && revealsLockTable(query))
         .map(targetOf),
     );
-    const elsewhere = writes.filter((request) => !lockTables.has(targetOf(request)));
+    const elsewhere = writes.filter((query) => !lockTables.has(targetOf(query)));
     return elsewhere.length > 0 ? elsewhere : writes;
   };
   const changedLock = ({ changes }: Exchange): boolean => changes.length > 0;
   // A write that fails although there is no fault yet is probably a refused attempt at the lock.
-  const failedBeforeFault = (request: Exchange): boolean =>
-    (request.reply?.at ?? NEVER) < faultAt && !hasSucceeded(request);
+  const failedBeforeFault = (query: Exchange): boolean =>
+    (query.reply?.at ?? NEVER) < faultAt && !hasSucceeded(query);
   const remainingWrites = outsideLockTables(changedLock, possibleWrites.filter(hasSucceeded));
   return outsideLockTables(failedBeforeFault, remainingWrites);
 };
@@ -95,8 +94,8 @@ const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolea
   const [fault] = faults.all;
   const isRunOfTrials = begin.data?.trials;
   if (!fault || isRunOfTrials) return false;
-  const requests = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
-  const writes = writesOfWork(requests, fault.injectAt);
+  const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
+  const writes = writesOfWork(queries, fault.injectAt);
   return writes.length > 0 && writes.every(({ at }) => at < fault.injectAt);
 };
 

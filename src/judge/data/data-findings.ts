@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../history/call-effects.ts';
-import { hasSucceeded, isWork, useOf } from '../../history/call-requests.ts';
+import { hasSucceeded, isWork, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../model/data.ts';
@@ -23,7 +23,7 @@ import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idOfBug } from './finding-id.ts';
 import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
-import { faultLines, REQUESTS_SHOWN, requestLines } from './proof-lines.ts';
+import { faultLines, QUERIES_SHOWN, queryLines } from './proof-lines.ts';
 import { hasRefusal, titleOfRace, titleUnderFault } from './race-title.ts';
 import { remedyAfterRefusal } from './remedies.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
@@ -116,15 +116,15 @@ const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
 /** The invariant failed although the calls, which began at `from`, ran one after the other. */
 export const inTurnFinding = (answer: Answer, from: Nanos, run: RunState): Finding => {
   const { begin, traffic } = run;
-  const isIdlePoll = (request: Exchange): boolean =>
-    workerOf(begin.data?.roles ?? [], request.by) !== undefined &&
-    !hasSucceeded(request) &&
-    (request.listens === true || useOf(request) === 'read');
-  const requests = begin.contenders
-    .flatMap((copy) => traffic.sentBy(copy, from, answer.at))
-    .filter((request) => isWork(request) && !isIdlePoll(request));
-  const lines = requestLines(
-    requests.toSorted((one, other) => one.line - other.line).slice(0, REQUESTS_SHOWN),
+  const isIdlePoll = (query: Exchange): boolean =>
+    workerOf(begin.data?.roles ?? [], query.by) !== undefined &&
+    !hasSucceeded(query) &&
+    (query.listens === true || useOf(query) === 'read');
+  const queries = begin.contenders
+    .flatMap((instance) => traffic.sentBy(instance, from, answer.at))
+    .filter((query) => isWork(query) && !isIdlePoll(query));
+  const lines = queryLines(
+    queries.toSorted((one, other) => one.line - other.line).slice(0, QUERIES_SHOWN),
   );
   const happened = 'The requests ran one after the other, without a fault.';
   return {
@@ -146,10 +146,10 @@ export interface TrialEvidence {
 const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine[] =>
   names?.[0] === names?.[1]
     ? []
-    : starts.slice(0, 2).map(({ at, line, copy, request: name }) => ({
+    : starts.slice(0, 2).map(({ at, line, copy: instance, request: name }) => ({
         at,
         line,
-        actor: copy,
+        actor: instance,
         text: `gets ${name}`,
       }));
 
@@ -220,7 +220,7 @@ export const warningFinding = (
   ];
   const lines = [
     ...startLines(race, starts),
-    ...requestLines(
+    ...queryLines(
       bothCalls(calls),
       calls.held ? [...remarks, remarkOnHeld(calls.held, race, [])] : remarks,
     ),
@@ -248,10 +248,10 @@ export const raceFinding = (
   const { name, happened, expiry, remarks: found = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
   const remarks = held ? [...found, remarkOnHeld(held, race, found)] : found;
-  const requests = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
+  const queries = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
   const lines = [
     ...startLines(race, starts),
-    ...requestLines(requests, remarks, diagnosis),
+    ...queryLines(queries, remarks, diagnosis),
     ...faultLines(run, race.from, race.at),
     ...(expiry ? [changeLine(expiry, remarkOnExpiry(expiry, run))] : []),
   ];
@@ -297,8 +297,8 @@ export const scenarioFinding = (
     return findingFor('data:stale-holder', answer, overlap.text, [...lines, entry]);
   }
   const interruptsWork = effects.some(
-    ({ killsContender, losesRequests, closesConnections }) =>
-      killsContender || losesRequests || closesConnections,
+    ({ killsContender, losesQueries, closesConnections }) =>
+      killsContender || losesQueries || closesConnections,
   );
   return interruptsWork
     ? findingFor(

@@ -3,7 +3,7 @@
  * recorded queries prove one.
  */
 
-import { locksIn, useOf } from '../../history/call-requests.ts';
+import { locksIn, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Change, Exchange } from '../../history/traffic.ts';
 import { type CallProfile, interruptsCall } from '../../model/data.ts';
@@ -14,7 +14,7 @@ import { type Interleaving, interleavingOf, nameOf, type Race } from './interlea
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
 import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
 import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
-import { requestInWords } from './proof-lines.ts';
+import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
 import {
   overtakenByTimeout,
@@ -39,8 +39,8 @@ const rivalCallInWords = (race: Race, calls: Interleaving): string =>
 /** The expiry of a key that the first call had created like a lock, by SET NX or a script. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
   const changes = first
-    .filter((request) => request.traits.takesLock === 'key' || useOf(request) === 'unknown')
-    .flatMap((request) => request.changes);
+    .filter((query) => query.traits.takesLock === 'key' || useOf(query) === 'unknown')
+    .flatMap((query) => query.changes);
   return run.entries.all.find(
     ({ created, ended }) =>
       changes.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
@@ -72,7 +72,7 @@ const staleHolder = (
   const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
   return {
     name: 'data:stale-holder',
-    happened: `${nameOf(held.by, calls)} lost ${guard} at ${requestInWords(held)}, ${rivalCallInWords(race, calls)}, and ${nameOf(held.by, calls)} went on.`,
+    happened: `${nameOf(held.by, calls)} lost ${guard} at ${queryInWords(held)}, ${rivalCallInWords(race, calls)}, and ${nameOf(held.by, calls)} went on.`,
     remarks: [
       ...(late ? [[late, `written after ${guard} has ended`, 'write'] as const] : []),
       ...(refused ? [[refused, 'refused, but the request goes on'] as const] : []),
@@ -90,19 +90,19 @@ const staleHolder = (
 const interruptedCall = (race: Race, calls: Interleaving, held: Exchange): Diagnosis => {
   const { fault } = race;
   const rival = nameOf(race.rival, calls);
-  const request = requestInWords(held);
+  const query = queryInWords(held);
   if (fault !== 'lost-reply') {
     const how = fault === 'kill' ? 'was killed before' : 'got SIGTERM at';
     return {
       name: 'data:half-done',
-      happened: `${nameOf(held.by, calls)} ${how} ${request}, and ${rival} got the same request as a retry.`,
+      happened: `${nameOf(held.by, calls)} ${how} ${query}, and ${rival} got the same request as a retry.`,
       ...(missingJob(race, calls) ?? repeatedOutsideTransaction(calls)),
     };
   }
   const repeat = repeatedWrite(calls);
   return {
     name: repeat ? 'data:lost-reply' : 'data:half-done',
-    happened: `The reply to ${nameOf(held.by, calls)}'s ${request} was lost, and ${rival} got the same request as a retry.`,
+    happened: `The reply to ${nameOf(held.by, calls)}'s ${query} was lost, and ${rival} got the same request as a retry.`,
     ...(repeat ? { ...repeat, ...doubledJob(held, calls) } : missingJob(race, calls)),
   };
 };
@@ -129,7 +129,7 @@ const delayedCall = (
   }
   if (fault === 'race') return undefined;
 
-  const heldUp = `${nameOf(held.by, calls)} was delayed at ${requestInWords(held)}`;
+  const heldUp = `${nameOf(held.by, calls)} was delayed at ${queryInWords(held)}`;
   const repeat = repeatedWrite(calls);
   if (repeat) {
     const title = 'A write is repeated when its reply is late';
@@ -157,7 +157,7 @@ const raceInWords = (race: Race, calls: Interleaving): string => {
   const rival = nameOf(race.rival, calls);
   if (!haveSameRequest(race)) {
     return held
-      ? `${rival} got "${rivalName}" while ${nameOf(held.by, calls)} was at ${requestInWords(held)} in ${race.home ? 'the job of ' : ''}"${name}".`
+      ? `${rival} got "${rivalName}" while ${nameOf(held.by, calls)} was at ${queryInWords(held)} in ${race.home ? 'the job of ' : ''}"${name}".`
       : `${first} got "${name}", and ${rival} got "${rivalName}" at the same moment.`;
   }
   if (!held) {
@@ -165,10 +165,10 @@ const raceInWords = (race: Race, calls: Interleaving): string => {
       ? `${rival} got two requests at once.`
       : `${first} and ${rival} got the same request at once.`;
   }
-  const request = requestInWords(held);
+  const query = queryInWords(held);
   return isOneInstance
-    ? `${rival} got the same request again while its ${request} was under way.`
-    : `${rival} got the same request while ${nameOf(held.by, calls)}'s ${request} was under way.`;
+    ? `${rival} got the same request again while its ${query} was under way.`
+    : `${rival} got the same request while ${nameOf(held.by, calls)}'s ${query} was under way.`;
 };
 
 export const diagnosisOf = (

@@ -3,7 +3,7 @@
  */
 
 import { backgroundBeside, withoutBackground } from '../../history/background.ts';
-import { hasSucceeded, isWork, missingFrom } from '../../history/call-requests.ts';
+import { hasSucceeded, isWork, missingFrom } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import {
@@ -52,16 +52,15 @@ export const nameOf = (instance: string, { roles = [] }: Pick<Interleaving, 'rol
  * waited in the database, it goes on later over the same connection.
  */
 const splitByTime = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   held: Exchange,
   { releasedAt, keptOut }: Race,
 ): Pick<Interleaving, 'first' | 'rival'> => {
   const isDuringHold = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
-  const blocked = keptOut === 'blocked' ? requests.findLast(isDuringHold) : undefined;
-  const isOfRival = (request: Exchange): boolean =>
-    isDuringHold(request) ||
-    (request.connection === blocked?.connection && request.line > blocked.line);
-  return { first: requests.filter((one) => !isOfRival(one)), rival: requests.filter(isOfRival) };
+  const blocked = keptOut === 'blocked' ? queries.findLast(isDuringHold) : undefined;
+  const isOfRival = (query: Exchange): boolean =>
+    isDuringHold(query) || (query.connection === blocked?.connection && query.line > blocked.line);
+  return { first: queries.filter((one) => !isOfRival(one)), rival: queries.filter(isOfRival) };
 };
 
 /** How many of the signatures belong to queries of this shape. */
@@ -77,10 +76,10 @@ const hasShapeOf = (signatures: readonly string[], { shape }: Exchange): boolean
  * two calls alternately.
  */
 const dealInTurn = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   usual: Readonly<Record<'first' | 'rival', readonly string[]>>,
 ): Pick<Interleaving, 'first' | 'rival'> => {
-  const shapes = [...grouped(requests, ({ node, shape }) => `${node} ${shape}`).values()];
+  const shapes = [...grouped(queries, ({ node, shape }) => `${node} ${shape}`).values()];
   const ofFirst = new Set(
     shapes.flatMap((alike) => {
       const isUsualInFirst = hasShapeOf(usual.first, alike[0]);
@@ -89,8 +88,8 @@ const dealInTurn = (
     }),
   );
   return {
-    first: requests.filter((request) => ofFirst.has(request)),
-    rival: requests.filter((request) => !ofFirst.has(request)),
+    first: queries.filter((query) => ofFirst.has(query)),
+    rival: queries.filter((query) => !ofFirst.has(query)),
   };
 };
 
@@ -116,24 +115,22 @@ export const interleavingOf = (
   const firstInstance = race.home ?? race.first ?? held?.by ?? '';
   // A query is selected by the time of its reply. In an application that works in a loop, the first
   // query of a call was already sent when the previous call ended.
-  const requestsOf = (instance: string, since: Nanos): Exchange[] => {
+  const queriesOf = (instance: string, since: Nanos): Exchange[] => {
     const isInTime = ({ reply }: Exchange): boolean =>
       reply !== undefined && reply.at >= since && reply.at <= race.at;
     const sent = traffic
       .sentBy(instance, 0, race.at)
-      .filter((request) => request === held || (isWork(request) && isInTime(request)))
+      .filter((query) => query === held || (isWork(query) && isInTime(query)))
       // A worker's wait for a job has no part in a call until it brings one.
-      .filter(
-        (request) => !(workerOf(roles, instance) && request.listens && !hasSucceeded(request)),
-      );
-    const kept = new Set(withoutBackground(sent, background));
-    return sent.filter((request) => request === held || kept.has(request));
+      .filter((query) => !(workerOf(roles, instance) && query.listens && !hasSucceeded(query)));
+    const foreground = new Set(withoutBackground(sent, background));
+    return sent.filter((query) => query === held || foreground.has(query));
   };
   const isOneInstance = firstInstance === race.rival && !race.job;
   const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
   const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
   const inWeb = (): Pick<Interleaving, 'first' | 'rival'> => {
-    const ofFirst = requestsOf(firstInstance, race.from);
+    const ofFirst = queriesOf(firstInstance, race.from);
     if (race.job) return { first: ofFirst, rival: [] };
     if (isOneInstance) {
       return held && (race.keptOut === undefined || areToldApart)
@@ -143,13 +140,13 @@ export const interleavingOf = (
     return {
       // If the instance was killed, its call ended with the held query.
       first: ofFirst.filter(({ line }) => race.fault !== 'kill' || line <= (held?.line ?? 0)),
-      rival: requestsOf(race.rival, held?.at ?? race.from),
+      rival: queriesOf(race.rival, held?.at ?? race.from),
     };
   };
   const web = inWeb();
   const ofWorkers = begin.contenders
     .filter((instance) => workerOf(roles, instance))
-    .flatMap((instance) => requestsOf(instance, race.from));
+    .flatMap((instance) => queriesOf(instance, race.from));
   const jobs = jobsOfCalls(ofWorkers, race, held);
   return {
     first: inOrder([...web.first, ...jobs.first]),
@@ -163,13 +160,13 @@ export const interleavingOf = (
   };
 };
 
-const inOrder = (requests: readonly Exchange[]): Exchange[] =>
-  requests.toSorted((one, other) => one.line - other.line);
+const inOrder = (queries: readonly Exchange[]): Exchange[] =>
+  queries.toSorted((one, other) => one.line - other.line);
 
 /** The queries of both calls, in the order in which they were sent. */
 export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>
   inOrder([...first, ...rival]);
 
 /** Whether a usual call sends a query of this shape. */
-export const isUsual = (request: Exchange, { usual }: Interleaving): boolean =>
-  hasShapeOf(usual, request);
+export const isUsual = (query: Exchange, { usual }: Interleaving): boolean =>
+  hasShapeOf(usual, query);

@@ -5,7 +5,7 @@
  */
 
 import { doneAt, effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../history/call-requests.ts';
+import { isSqlWork, signatureOf } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
@@ -15,19 +15,19 @@ import { keyFamilyOf } from '../../model/trap.ts';
 import { workerOf } from '../../model/workers.ts';
 import type { CallMistake, Diagnosis } from './call-mistake.ts';
 import { bothCalls, countOfShape, type Interleaving, nameOf, type Race } from './interleaving.ts';
-import { requestInWords } from './proof-lines.ts';
+import { queryInWords } from './proof-lines.ts';
 
 const USE_OUTBOX =
   'A commit and an enqueue on another server cannot be atomic. Write the job into an outbox table in the same transaction, and let a worker take it from there. Or let a periodic task enqueue the jobs of unfinished rows.';
 
-const namesQueue = (request: Exchange, { profile }: Interleaving): boolean =>
-  [targetOf(request), ...(request.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }))].some(
+const namesQueue = (query: Exchange, { profile }: Interleaving): boolean =>
+  [targetOf(query), ...(query.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }))].some(
     (name) => name !== undefined && profile?.queues?.includes(name),
   );
 
 /** The writes among these queries that took effect. That includes a write whose reply was lost. */
-const writesOf = (requests: readonly Exchange[], { fault }: Race, { held }: Interleaving) =>
-  lastingWrites(requests, fault === 'lost-reply' ? held : undefined);
+const writesOf = (queries: readonly Exchange[], { fault }: Race, { held }: Interleaving) =>
+  lastingWrites(queries, fault === 'lost-reply' ? held : undefined);
 
 /** Web was interrupted after it had committed, and before it had enqueued its usual job. */
 export const missingJob = (race: Race, calls: Interleaving): CallMistake | undefined => {
@@ -104,7 +104,7 @@ export const repeatedJob = (
 
 const happenedTo = ({ fault }: Race, calls: Interleaving, held: Exchange): string => {
   const worker = nameOf(held.by, calls);
-  const query = requestInWords(held);
+  const query = queryInWords(held);
   if (fault === 'kill') return `${worker} was killed in a job, before ${query}`;
   if (fault === 'deploy') return `${worker} got SIGTERM in a job, at ${query}`;
   return fault === 'lost-reply'

@@ -5,7 +5,7 @@
  */
 
 import { doneAt, effectOf, targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, locksIn, useOf } from '../../history/call-requests.ts';
+import { hasSucceeded, locksIn, useOf } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
@@ -15,9 +15,9 @@ const isSameSubject = (one: Exchange, other: Exchange): boolean =>
   one.node === other.node && targetOf(one) !== undefined && targetOf(one) === targetOf(other);
 
 /** The successful writes of a call, without those of its locks. */
-const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
-  const locks = locksIn(requests);
-  return requests.filter(
+const dataWrites = (queries: readonly Exchange[]): Exchange[] => {
+  const locks = locksIn(queries);
+  return queries.filter(
     (one) =>
       useOf(one) === 'write' &&
       hasSucceeded(one) &&
@@ -26,8 +26,8 @@ const dataWrites = (requests: readonly Exchange[]): Exchange[] => {
 };
 
 /** The reads of the table or key that `write` changes. */
-const readsOf = (write: Exchange, requests: readonly Exchange[]): Exchange[] =>
-  requests.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
+const readsOf = (write: Exchange, queries: readonly Exchange[]): Exchange[] =>
+  queries.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
 
 /** Looks for one mistake in the queries of the call `own`. Each rule is tried both ways round. */
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { signatureOf } from '../../history/call-requests.ts';
+import { signatureOf } from '../../history/call-queries.ts';
 import {
   commit,
   EMPTY,
@@ -11,15 +11,15 @@ import {
 } from '../../history/exchanges.fixture.ts';
 import { hasUsualConflict } from './conflict.ts';
 import type { Interleaving } from './interleaving.ts';
-import { decidingRequests } from './older-races.ts';
+import { decidingQueries } from './older-races.ts';
 
-const byRival = (requests: readonly Sent[]): Sent[] =>
-  requests.map((request) => ({ ...request, by: 'c2', connection: 2 }));
+const byRival = (queries: readonly Sent[]): Sent[] =>
+  queries.map((query) => ({ ...query, by: 'c2', connection: 2 }));
 
 const interleaving = (...sent: Sent[]): Interleaving => {
-  const requests = recorded(...sent);
-  const first = requests.filter(({ by }) => by === 'c1');
-  const rival = requests.filter(({ by }) => by === 'c2');
+  const queries = recorded(...sent);
+  const first = queries.filter(({ by }) => by === 'c1');
+  const rival = queries.filter(({ by }) => by === 'c2');
   return { first, rival, held: undefined, isOneInstance: false, usual: first.map(signatureOf) };
 };
 
@@ -29,7 +29,7 @@ const overtaken = (reads: Sent[], writes: Sent[]): Interleaving =>
 
 /** The stale read and the conflicting write that the proof marks. */
 const marked = (calls: Interleaving, invariant = './check.sh', inTurn: Sent[] = []) =>
-  decidingRequests(calls, { invariant, inTurn: recorded(...inTurn) })
+  decidingQueries(calls, { invariant, inTurn: recorded(...inTurn) })
     ?.remarks.filter(([, remark]) => remark !== '')
     .map(([{ by, text }]) => `${by} ${text}`);
 
@@ -72,17 +72,17 @@ it('finds no conflict on rows that were locked from their read to their write', 
 
 describe('of a conflict in the requests and another in their jobs', () => {
   const by = (instance: string, ...sent: Sent[]): Sent[] =>
-    sent.map((request) => ({ ...request, by: instance, connection: Number(instance[1]) }));
+    sent.map((query) => ({ ...query, by: instance, connection: Number(instance[1]) }));
   const readOrder = sql('SELECT orders');
   const writeOrder = sql('UPDATE orders');
-  const requests = recorded(
+  const queries = recorded(
     ...[readOrder, ...by('c2', readOrder, writeOrder), writeOrder],
     ...[...by('c3', READ), ...by('c4', READ, WRITE), ...by('c3', WRITE)],
   );
   const calls: Interleaving = {
     ...interleaving(),
-    first: requests.filter((request) => ['c1', 'c3'].includes(request.by)),
-    rival: requests.filter((request) => ['c2', 'c4'].includes(request.by)),
+    first: queries.filter((query) => ['c1', 'c3'].includes(query.by)),
+    rival: queries.filter((query) => ['c2', 'c4'].includes(query.by)),
     roles: ['web', 'worker'],
   };
 
@@ -156,7 +156,7 @@ it.each<[string, Sent, Sent]>([
   ['had ended before the write', { ...READ, text: 'SELECT n FROM stock FOR UPDATE' }, WRITE],
   ['atomic command', redis('GET', 'stock'), redis('SET', 'stock')],
 ])('fits its advice to the requests: %s', (advice, read, write) => {
-  const mistake = decidingRequests(overtaken([read], [write]), { invariant: '', inTurn: [] });
+  const mistake = decidingQueries(overtaken([read], [write]), { invariant: '', inTurn: [] });
   expect(mistake?.advice).toContain(advice);
 });
 
@@ -166,7 +166,7 @@ it.each([
 ])('fits its advice to calls that have read another row %s', (clause, advice) => {
   const parent = sql('SELECT rooms', { text: `SELECT id FROM rooms ${clause}` });
   const calls = overtaken([parent, READ], [sql('INSERT stock')]);
-  expect(decidingRequests(calls, { invariant: '', inTurn: [] })?.advice).toMatch(advice);
+  expect(decidingQueries(calls, { invariant: '', inTurn: [] })?.advice).toMatch(advice);
 });
 
 it('calls a conflict usual only if a usual call sends its requests', () => {

@@ -5,7 +5,7 @@
  */
 
 import { effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, locksRows } from '../../history/call-requests.ts';
+import { hasSucceeded, isSqlWork, locksRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { workerOf } from '../../model/workers.ts';
@@ -121,7 +121,7 @@ const adviceOn = (write: Exchange, read: Exchange): string => {
     : 'Both requests read the row before either had changed it. Read it with SELECT … FOR UPDATE in the same transaction as the write. Or put the value that was read into the WHERE clause of the write, and check that the write changed a row.';
 };
 
-export const decidingRequests = (
+export const decidingQueries = (
   calls: Interleaving,
   evidence: ConflictEvidence,
 ): CallMistake | undefined => {
@@ -141,8 +141,8 @@ export const decidingRequests = (
   return {
     advice: rowLocks?.advice ?? adviceOn(write, read),
     remarks: [
-      ...(rowLocks?.remarks.filter(([request]) => request !== read) ?? []),
-      ...shown.flatMap((request) => (request ? [[request, ''] as const] : [])),
+      ...(rowLocks?.remarks.filter(([query]) => query !== read) ?? []),
+      ...shown.flatMap((query) => (query ? [[query, ''] as const] : [])),
       [
         read,
         `too early to see ${whose} write${isTargetShown ? '' : ` to ${conflict.target}`}`,
@@ -168,6 +168,6 @@ export const mistakeOfOlderRace = (
   (calls.isOneInstance ? undefined : mistakeOfLock(calls)) ??
   announcedBeforeCommit(calls) ??
   checkInOneStatement(calls) ??
-  decidingRequests(calls, evidence) ??
+  decidingQueries(calls, evidence) ??
   despiteRowLocks(calls) ??
   (bothCalls(calls).some(isSqlWork) ? undefined : { advice: ADVICE_WITHOUT_SQL });

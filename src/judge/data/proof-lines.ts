@@ -18,7 +18,7 @@ import {
   locksIn,
   signatureOf,
   useOf,
-} from '../../history/call-requests.ts';
+} from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -28,7 +28,7 @@ import type { Nanos } from '../../model/time.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
 
-export const REQUESTS_SHOWN = 16;
+export const QUERIES_SHOWN = 16;
 /**
  * Which queries a proof keeps first. `readAndWrite` is a write together with the last read of the
  * same table or key before it. An unrelated read is one of data that no query writes.
@@ -55,14 +55,14 @@ const withoutOrmNoise = (sql: string): string =>
  * Values are not recorded, so the text of a Redis command lacks its options. Its shape, such as
  * `SET NX`, has them. A long query is recorded without its middle, which may have had its table.
  */
-export const requestInWords = (request: Exchange): string => {
-  const { text, shape, traits, keys = [] } = request;
+export const queryInWords = (query: Exchange): string => {
+  const { text, shape, traits, keys = [] } = query;
   if (keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape)) return `${shape} ${keys.join(' ')}`;
   const sql = withoutOrmNoise(scriptInWords(text));
   const [, tail] = sql.split(' … ');
   if (traits.verb !== 'SELECT' || tail === undefined) return sql;
   const aggregate = /^SELECT (count|sum|max) ?\(/i.exec(sql)?.[1];
-  const from = /\bFROM\b.*/i.exec(tail)?.[0] ?? `FROM ${targetOf(request)} … ${tail}`;
+  const from = /\bFROM\b.*/i.exec(tail)?.[0] ?? `FROM ${targetOf(query)} … ${tail}`;
   return `SELECT ${aggregate ? `${aggregate}(…)` : '…'} ${from}`;
 };
 
@@ -71,24 +71,22 @@ const concernsLock = ({ traits }: Exchange): boolean =>
   traits.takesLock !== undefined || traits.releasesLock === true || traits.verb === 'script';
 
 /** Leaves out the reads and writes of keys that only cache what the database has. */
-const withoutCacheTraffic = (requests: readonly Exchange[], remarks: Remarks): Exchange[] => {
-  const writesData = (request: Exchange): boolean =>
-    mayWrite(request) &&
-    !writesCache(request, requests) &&
-    !/^(?:DEL|UNLINK|P?EXPIRE)/.test(request.traits.verb);
-  const keysThatMatter = requests
-    .filter((request) => remarks.has(request) || concernsLock(request) || writesData(request))
+const withoutCacheTraffic = (queries: readonly Exchange[], remarks: Remarks): Exchange[] => {
+  const writesData = (query: Exchange): boolean =>
+    mayWrite(query) &&
+    !writesCache(query, queries) &&
+    !/^(?:DEL|UNLINK|P?EXPIRE)/.test(query.traits.verb);
+  const keysThatMatter = queries
+    .filter((query) => remarks.has(query) || concernsLock(query) || writesData(query))
     .flatMap(({ keys = [] }) => keys);
   const isCacheTraffic = ({ keys = [] }: Exchange): boolean =>
     keys.length > 0 && !keys.some((key) => keysThatMatter.includes(key));
-  return requests.some(isSqlWork)
-    ? requests.filter((request) => !isCacheTraffic(request))
-    : [...requests];
+  return queries.some(isSqlWork) ? queries.filter((query) => !isCacheTraffic(query)) : [...queries];
 };
 
 /** The last read of the same table or key that the instance made before this write. */
-const readBefore = (write: Exchange, requests: readonly Exchange[]): Exchange | undefined =>
-  requests.findLast(
+const readBefore = (write: Exchange, queries: readonly Exchange[]): Exchange | undefined =>
+  queries.findLast(
     (read) =>
       read.by === write.by &&
       read.line < write.line &&
@@ -102,14 +100,14 @@ const readBefore = (write: Exchange, requests: readonly Exchange[]): Exchange | 
  */
 const withReadOfDecidingWrite = (
   remarks: readonly Remark[],
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
 ): readonly Remark[] => {
   const [write] = remarks.find(([, , decides]) => decides === 'write') ?? [];
-  const read = write && readBefore(write, requests);
+  const read = write && readBefore(write, queries);
   if (!read || remarks.some(([query, , decides]) => query === read || decides === 'read')) {
     return remarks;
   }
-  const overtaking = lastingWrites(requests).find(
+  const overtaking = lastingWrites(queries).find(
     (other) =>
       other.by !== write.by &&
       targetOf(other) === targetOf(write) &&
@@ -121,27 +119,27 @@ const withReadOfDecidingWrite = (
     : [[read, ''], ...remarks];
 };
 
-const rankerOf = (requests: readonly Exchange[], remarks: Remarks) => {
-  const readsAndWrites = requests.filter(mayWrite).flatMap((write) => {
-    const read = readBefore(write, requests);
+const rankerOf = (queries: readonly Exchange[], remarks: Remarks) => {
+  const readsAndWrites = queries.filter(mayWrite).flatMap((write) => {
+    const read = readBefore(write, queries);
     return read ? [read, write] : [];
   });
-  const written = [...new Set(requests.filter(mayWrite).map(targetOf))];
-  return (request: Exchange): number => {
-    if (remarks.has(request)) return RANK.withRemark;
-    if (concernsLock(request)) return RANK.lock;
-    if (useOf(request) === 'read' && !written.some((target) => touches(request, target))) {
+  const written = [...new Set(queries.filter(mayWrite).map(targetOf))];
+  return (query: Exchange): number => {
+    if (remarks.has(query)) return RANK.withRemark;
+    if (concernsLock(query)) return RANK.lock;
+    if (useOf(query) === 'read' && !written.some((target) => touches(query, target))) {
       return RANK.unrelatedRead;
     }
-    const isRepeat = requests.some(
+    const isRepeat = queries.some(
       (other) =>
-        other.line < request.line &&
-        other.by === request.by &&
-        signatureOf(other) === signatureOf(request),
+        other.line < query.line &&
+        other.by === query.by &&
+        signatureOf(other) === signatureOf(query),
     );
     if (isRepeat) return RANK.repeat;
-    if (readsAndWrites.includes(request)) return RANK.readAndWrite;
-    return useOf(request) === 'read' ? RANK.ordinary : RANK.write;
+    if (readsAndWrites.includes(query)) return RANK.readAndWrite;
+    return useOf(query) === 'read' ? RANK.ordinary : RANK.write;
   };
 };
 
@@ -150,7 +148,7 @@ const rankerOf = (requests: readonly Exchange[], remarks: Remarks) => {
  * remarks explain the failure, unrelated reads are left out. If the queries are also too many, only
  * the locks and the queries with a remark are shown.
  */
-export const requestLines = (
+export const queryLines = (
   all: readonly Exchange[],
   remarked: readonly Remark[] = [],
   { isWholeProof }: Pick<CallMistake, 'isWholeProof'> = {},
@@ -161,38 +159,38 @@ export const requestLines = (
       remark,
     ]),
   );
-  const requests = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(all, remarks);
+  const queries = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(all, remarks);
   // A release is usually a script, whose hash says nothing.
   const releases = [...grouped(all, ({ by }) => by).values()]
     .flatMap((own) => locksIn(own))
     .flatMap(({ key, release }) => (key === undefined ? [] : (release ?? [])));
-  const rankOf = rankerOf(requests, remarks);
+  const rankOf = rankerOf(queries, remarks);
   const groups = [
-    ...grouped(requests, (one) =>
+    ...grouped(queries, (one) =>
       hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
     ).values(),
   ].map((group) => ({ group, rank: rankOf(group[0]) }));
   // The held query always has a remark, which explains nothing.
   const isExplained = remarks.size > 1;
-  const lowestRank = groups.length > REQUESTS_SHOWN ? RANK.lock : RANK.repeat;
+  const lowestRank = groups.length > QUERIES_SHOWN ? RANK.lock : RANK.repeat;
   const shown = groups
     .filter(({ rank }) => !isExplained || rank <= lowestRank)
     .toSorted((one, other) => one.rank - other.rank || one.group[0].line - other.group[0].line)
-    .slice(0, REQUESTS_SHOWN);
-  const lines = shown.map(({ group: [request, ...repeats] }) => {
-    const { line, by, node, reply } = request;
-    const [, comment, decides] = remarks.get(request) ?? [];
+    .slice(0, QUERIES_SHOWN);
+  const lines = shown.map(({ group: [query, ...repeats] }) => {
+    const { line, by, node, reply } = query;
+    const [, comment, decides] = remarks.get(query) ?? [];
     const outcome = [
       replyInWords(reply),
       repeats.length > 0 && `${repeats.length + 1} times`,
-      comment || (releases.includes(request) && 'meant to release the key'),
+      comment || (releases.includes(query) && 'meant to release the key'),
     ];
     return {
-      at: doneAt(request),
+      at: doneAt(query),
       line,
       actor: by,
       node,
-      text: requestInWords(request),
+      text: queryInWords(query),
       outcome: outcome.filter(Boolean).join(', '),
       ...(decides && { decides }),
     };

@@ -12,7 +12,7 @@ import {
   touches,
   transactionOf,
 } from '../../history/call-effects.ts';
-import { locksIn, locksRows, useOf } from '../../history/call-requests.ts';
+import { locksIn, locksRows, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';

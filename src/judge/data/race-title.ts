@@ -1,7 +1,7 @@
 /** Says in a few words what a bug does to the data, from its difference and its marked queries. */
 
 import { isNamedIn, mayWrite, targetOf, touches } from '../../history/call-effects.ts';
-import { hasSucceeded } from '../../history/call-requests.ts';
+import { hasSucceeded } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { isKeyName } from '../../model/data-names.ts';
 import {

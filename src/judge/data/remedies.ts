@@ -4,7 +4,7 @@
  */
 
 import { targetOf, touches } from '../../history/call-effects.ts';
-import { isSqlWork, locksRows, signatureOf, useOf } from '../../history/call-requests.ts';
+import { isSqlWork, locksRows, signatureOf, useOf } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Interleaving } from './interleaving.ts';
 

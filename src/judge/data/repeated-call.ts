@@ -12,7 +12,7 @@ import { BREACHES } from '../../model/failures.ts';
 import { type RepeatedCall, WORK_NODE } from '../../model/work-route.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { type Interleaving, nameOf, type Race } from './interleaving.ts';
-import { requestInWords } from './proof-lines.ts';
+import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
 
 const CHANGING_KEY =
@@ -25,9 +25,9 @@ export const bugOfRepeat = (fault: DataFault): DataBreach =>
 /** The recorded calls that took effect. A call is recorded just before it arrives. */
 const effectsIn = ({ route, effects }: RepeatedCall, { from }: Race, run: RunState): Exchange[] => {
   const found: Exchange[] = [];
-  for (const { copy, at } of effects) {
+  for (const { copy: instance, at } of effects) {
     const call = run.traffic
-      .sentBy(copy, from, at)
+      .sentBy(instance, from, at)
       .findLast((one) => one.node === WORK_NODE && one.shape === route && !found.includes(one));
     if (call) found.push(call);
   }
@@ -38,10 +38,10 @@ const causeInWords = ({ fault }: Race, calls: Interleaving): string => {
   const { held } = calls;
   if (!held || fault === 'race') return 'Two requests overlapped';
   const instance = nameOf(held.by, calls);
-  const request = requestInWords(held);
-  if (fault === 'lost-reply') return `The reply to ${instance}'s ${request} was lost`;
-  if (fault === 'deploy') return `${instance} got SIGTERM at ${request}`;
-  return `${instance} was ${fault === 'kill' ? 'killed' : 'delayed'} at ${request}`;
+  const query = queryInWords(held);
+  if (fault === 'lost-reply') return `The reply to ${instance}'s ${query} was lost`;
+  if (fault === 'deploy') return `${instance} got SIGTERM at ${query}`;
+  return `${instance} was ${fault === 'kill' ? 'killed' : 'delayed'} at ${query}`;
 };
 
 const titleOfRepeat = (fault: DataFault): string | undefined => {

@@ -12,7 +12,7 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../history/call-requests.ts';
+import { isSqlWork, signatureOf, useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
@@ -22,8 +22,8 @@ import { bothCalls, countOfShape, type Interleaving, isUsual, type Race } from '
 export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
   if (race.first !== race.rival) return undefined;
   const open = new Map<number, Exchange>();
-  for (const request of traffic.sentBy(race.rival, race.from, race.at)) {
-    const { traits, connection, commits } = request;
+  for (const query of traffic.sentBy(race.rival, race.from, race.at)) {
+    const { traits, connection, commits } = query;
     if (commits || traits.transaction === 'rollback') open.delete(connection);
     if (traits.transaction !== 'begin' || traits.verb === 'MULTI') continue;
     const earlier = open.get(connection);
@@ -34,11 +34,11 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
           'Requests that share a connection also share its transaction, so the database does not isolate them from each other. Let each request take a connection of its own from a pool.',
         remarks: [
           [earlier, 'begins a transaction'],
-          [request, 'on the same connection, before that has ended'],
+          [query, 'on the same connection, before that has ended'],
         ],
       };
     }
-    open.set(connection, request);
+    open.set(connection, query);
   }
   return undefined;
 };
@@ -86,24 +86,24 @@ export const announcedBeforeCommit = (
   calls: Interleaving,
   suspect?: Exchange,
 ): CallMistake | undefined => {
-  const requests = bothCalls(calls);
-  const writes = lastingWrites(requests);
+  const queries = bothCalls(calls);
+  const writes = lastingWrites(queries);
   const usuallyFinds = (read: Exchange): boolean =>
     !calls.usual.includes(signatureOf(read)) &&
     calls.usual.includes(signatureOf(read).replace(/empty$/, 'done'));
   for (const write of writes.filter(isSqlWork)) {
-    const commit = commitAfter(write, requests);
+    const commit = commitAfter(write, queries);
     if (!commit) continue;
     const message = writes.find(
       (one) =>
-        (!suspect || effectOf(one, requests) === suspect) &&
+        (!suspect || effectOf(one, queries) === suspect) &&
         one.by === write.by &&
         one.node !== write.node &&
         write.line < one.line &&
         one.line < commit.line &&
-        !writesCache(one, requests),
+        !writesCache(one, queries),
     );
-    const read = requests.find(
+    const read = queries.find(
       (one) =>
         message !== undefined &&
         one.line > message.line &&
@@ -157,15 +157,15 @@ export const repeatedOutsideTransaction = (calls: Interleaving): CallMistake | u
   const remains = lastingWrites(first);
   const isOutside = ({ topic, node }: Exchange): boolean =>
     topic === 'burst' && node !== held?.node;
-  const request = remains.at(-1);
-  const repeat = rival.findLast((one) => isOutside(one) && one.node === request?.node);
-  if (!request || !repeat || !remains.every(isOutside)) return undefined;
+  const query = remains.at(-1);
+  const repeat = rival.findLast((one) => isOutside(one) && one.node === query?.node);
+  if (!query || !repeat || !remains.every(isOutside)) return undefined;
   return {
     title: 'After a crash, a retry repeats a request to another service',
     advice:
       'No rollback undoes what another service has done. Send an idempotency key that is the same in every retry, such as the id of the order.',
     remarks: [
-      [request, 'no rollback undoes this'],
+      [query, 'no rollback undoes this'],
       [repeat, 'the retry sends it again', 'write'],
     ],
   };

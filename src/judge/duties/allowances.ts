@@ -23,12 +23,9 @@ export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
   if (at > entries.end) return false;
   // The time is just before the end. A store reports its changes in order, so its record is
   // complete if it shows that a later query created or ended an entry.
-  const isByLaterRequest = (change: Change | undefined): boolean =>
-    (change?.exchange?.at ?? 0) > at;
+  const isByLaterQuery = (change: Change | undefined): boolean => (change?.exchange?.at ?? 0) > at;
   const completeStores = storesOf(
-    entries.all.filter(
-      ({ created, ended }) => isByLaterRequest(created) || isByLaterRequest(ended),
-    ),
+    entries.all.filter(({ created, ended }) => isByLaterQuery(created) || isByLaterQuery(ended)),
   );
   return completeStores.size >= entries.stores.length;
 };
@@ -57,11 +54,11 @@ export const mayHideGrant = (
  */
 export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
   const links = linksOf(by, [node]);
-  const hasHeldRequest = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
+  const hasHeldQuery = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
     // A cut begins at `injectAt`, but may still pass queries until a check shows its effect at
     // `provedAt`. The direction `upstream` holds back queries, and lets replies pass.
-    const holdsRequests = direction === 'upstream' || direction === 'both';
-    if (holdsRequests && provedAt <= at) return true;
+    const holdsQueries = direction === 'upstream' || direction === 'both';
+    if (holdsQueries && provedAt <= at) return true;
     // The query was sent before that check. Had it slipped through, its reply would have come long
     // before the cut was undone.
     return (
@@ -72,7 +69,7 @@ export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: R
     );
   };
   const cuts = faults.all.filter(
-    (fault) => hasHeldRequest(fault) && fault.targets.some((link) => links.includes(link)),
+    (fault) => hasHeldQuery(fault) && fault.targets.some((link) => links.includes(link)),
   );
   return Math.max(at, ...cuts.map(({ healAt }) => healAt));
 };

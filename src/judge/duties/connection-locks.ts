@@ -51,7 +51,7 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
     .some((other) => other.asker !== asker);
   if (isWantedByOtherThread) return undefined;
   const sent = run.traffic
-    .lockRequestsOf(process, grant.at, cleanupDeadline)
+    .lockQueriesOf(process, grant.at, cleanupDeadline)
     .filter(({ id }) => id > grant.id);
   // A statement that is still running on the lock's connection may be the release.
   const isStillBusy = sent.some(
@@ -112,8 +112,8 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
       ...proof,
       ...sent
         .slice(-STATEMENTS_SHOWN)
-        .map((request) =>
-          exchangeLine(request, `on connection ${request.connection}, and the lock stays`),
+        .map((query) =>
+          exchangeLine(query, `on connection ${query.connection}, and the lock stays`),
         ),
     ],
   };
@@ -151,7 +151,7 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
   // The last statement that asked for the lock before the hold, if that statement succeeded.
   const grantOf = ({ process, from, entered }: HeldTurn) => {
     const last = run.traffic
-      .lockRequestsOf(process, from, entered.at)
+      .lockQueriesOf(process, from, entered.at)
       .findLast(({ shape }) => SESSION_LOCK.test(shape));
     return last?.reply && !last.reply.error && !last.reply.refused ? last : undefined;
   };

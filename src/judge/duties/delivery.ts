@@ -9,7 +9,7 @@
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../history/jobs.ts';
-import { resentInWords, resentRequestBefore } from '../../history/resent-request.ts';
+import { resentInWords, resentQueryBefore } from '../../history/resent-query.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
 import { forbidsLoss, forbidsRepeat, REPEAT_AFTER_CRASH } from '../../model/delivery.ts';
@@ -55,7 +55,7 @@ const OUTCOME_VERBS = {
 } as const;
 
 export const attemptLines = (attempt: JobAttempt, noun = 'job'): ProofLine[] => {
-  const { copy: actor, key, began, ended, outcome, isUnanswered } = attempt;
+  const { instance: actor, key, began, ended, outcome, isUnanswered } = attempt;
   const text = isUnanswered
     ? 'does not learn that its call has taken effect'
     : `${OUTCOME_VERBS[outcome]} ${noun} ${key}`;
@@ -93,7 +93,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       outcome === 'done' && began.at > (lastTry?.ended ?? known).at && began.at < wait.to,
   );
   const fate = lastTry
-    ? `${lastTry.copy} broke off job ${key}${fault ? ` after "${fault.words}"` : ''}. The job did not run again`
+    ? `${lastTry.instance} broke off job ${key}${fault ? ` after "${fault.words}"` : ''}. The job did not run again`
     : `Job ${key} was accepted, and did not begin`;
   const limit = dataLoss
     ? span(wait.from, wait.to)
@@ -104,7 +104,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       harm: 'loss',
       dataLoss,
       key,
-      contenders: [lastTry?.copy ?? begin.contenders[0] ?? ''],
+      contenders: [lastTry?.instance ?? begin.contenders[0] ?? ''],
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
       ...(run.stallWaits.gaveUpDuring(wait) && { advice: STANDSTILL_ADVICE }),
       proof: [
@@ -131,14 +131,15 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
       effectsOf(kind).slowsApproach || (first.isUnanswered && effectsOf(kind).failsWork),
   );
   const hasDied = run.turns.deaths.some(
-    ({ contender, at }) => contender === first.copy && at > first.began.at && at < second.began.at,
+    ({ contender, at }) =>
+      contender === first.instance && at > first.began.at && at < second.began.at,
   );
   const isAfterCrash = first.isUnanswered && hasDied;
   const fate = isAfterCrash ? 'died before it could record that' : 'never got the answer';
   const aside = first.isUnanswered ? `, which ${fate}` : '';
   const resent = first.isUnanswered
     ? undefined
-    : resentRequestBefore(first.began.at, second.began.at, run);
+    : resentQueryBefore(first.began.at, second.began.at, run);
   const reason = resent ? ` Before that, ${resentInWords(resent)}.` : '';
   const resentLines = resent ? [exchangeLine(resent.unanswered), exchangeLine(resent.repeat)] : [];
   return [
@@ -147,8 +148,8 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
       harm: 'repeat',
       key,
       dataLoss: dataLossIn(first.began.at, second.began.at, run),
-      contenders: [first.copy, second.copy],
-      text: `Job ${key} was done by ${first.copy}${aside}, and again by ${second.copy} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.${reason}`,
+      contenders: [first.instance, second.instance],
+      text: `Job ${key} was done by ${first.instance}${aside}, and again by ${second.instance} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.${reason}`,
       proof: [
         ...causes.map(faultLine),
         ...resentLines,
@@ -178,7 +179,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
             name: 'delivery:shared-key',
             harm: 'loss',
             key: other.key,
-            contenders: [other.copy],
+            contenders: [other.instance],
             text: `Jobs ${first.key} and ${other.key} had the same Idempotency-Key, so the second took no effect.`,
             proof: [...attemptLines(first), ...attemptLines(other)],
           }),

@@ -6,7 +6,7 @@
  */
 
 import type { Entry } from '../../history/entries.ts';
-import { endedWithoutRequest, lastWrite, STORE, storesOf } from '../../history/entries.ts';
+import { endedWithoutQuery, lastWrite, STORE, storesOf } from '../../history/entries.ts';
 import { arrangementOf, isPostgres } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
@@ -65,16 +65,16 @@ const missedItsTurn = (
   { process, from, entered }: HeldTurn,
   run: RunState,
 ): boolean => {
-  const answeredRequests = run.traffic
-    .lockRequestsOf(process, from, entered.at)
+  const answeredQueries = run.traffic
+    .lockQueriesOf(process, from, entered.at)
     .filter(
       ({ reply }) =>
         reply && !reply.error && reply.at >= freed.earliestAt && reply.at <= entered.at,
     );
   return (
     entry.ended !== undefined &&
-    answeredRequests.length > 0 &&
-    answeredRequests.every((request) => earliestArrival(request, run) > entry.to)
+    answeredQueries.length > 0 &&
+    answeredQueries.every((query) => earliestArrival(query, run) > entry.to)
   );
 };
 
@@ -139,7 +139,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
   );
   const grantingStores = storesOf(ownEntries.filter((entry) => wasFirst(entry, turn, run)));
   if (grantingStores.size >= quorum) return undefined;
-  const exchanges = run.traffic.lockRequestsOf(process, from, entered.at);
+  const exchanges = run.traffic.lockQueriesOf(process, from, entered.at);
   if (mayHaveUnrecordedGrant(turn, exchanges, grantingStores, run)) return undefined;
 
   // A successful COMMIT or ROLLBACK says nothing about the lock, so show the query before it.
@@ -197,7 +197,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
  * connection removed it, such as a release that a client has sent again.
  */
 const wasTakenAway = (entry: Entry): boolean =>
-  endedWithoutRequest(entry) ||
+  endedWithoutQuery(entry) ||
   (entry.ended?.exchange !== undefined &&
     entry.ended.exchange.connection !== entry.created.exchange?.connection);
 
@@ -273,7 +273,7 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
   const { asker, process, key, from, entered, exited } = turn;
   // Only a WAIT has `replicas`: the number that it asks for. Its reply has the number that it got.
   const wait = run.traffic
-    .lockRequestsOf(process, from, entered.at)
+    .lockQueriesOf(process, from, entered.at)
     .findLast(({ replicas }) => replicas);
   const grant = run.entries.ofTurn(turn, from, entered.at).at(-1)?.created;
   // WAIT covers only the earlier writes of its own connection.

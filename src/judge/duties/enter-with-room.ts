@@ -28,7 +28,7 @@ const withoutShare = (
 ): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
   const attemptOf = (heldTurn: HeldTurn): Exchange[] =>
-    run.traffic.lockRequestsOf(process, heldTurn.from, heldTurn.entered.at);
+    run.traffic.lockQueriesOf(process, heldTurn.from, heldTurn.entered.at);
   const hasWritten = (heldTurn: HeldTurn): boolean =>
     attemptOf(heldTurn).some(({ changes }) => changes.length > 0);
   if (hasWritten(turn)) return undefined;
@@ -85,7 +85,7 @@ const withoutRoom = (
   // other fault might, such as a clock that jumps.
   const mayBeDueToFault = run.faults
     .between(0, entered.line)
-    .some(({ kind }) => !effectsOf(kind).atRequest && !effectsOf(kind).stallsHolder);
+    .some(({ kind }) => !effectsOf(kind).atQuery && !effectsOf(kind).stallsHolder);
   if (mayBeDueToFault) return undefined;
   return {
     name: 'grant:no-room',

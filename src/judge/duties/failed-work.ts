@@ -20,11 +20,11 @@ import { entryUnder, LONGEST_RETRY_WAIT } from '../checkers/availability/left-le
 import { type Accusation, changeLine } from './proof.ts';
 
 /** The test fails either the work on one key, or an SQL statement, which has no key. */
-const failureLine = ({ at, line, copy, key }: WorkFailure): ProofLine => ({
+const failureLine = ({ at, line, instance, key }: WorkFailure): ProofLine => ({
   at,
   line,
   actor: 'test',
-  text: `fails ${key === undefined ? 'a statement' : 'the work'} of ${copy}`,
+  text: `fails ${key === undefined ? 'a statement' : 'the work'} of ${instance}`,
 });
 
 /**
@@ -35,7 +35,7 @@ const keptEntry = (
   failure: WorkFailure,
   run: RunState,
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
-  const { copy, at } = failure;
+  const { instance, at } = failure;
   const entry = entryUnder(failure, run);
   if (!entry || entry.to - at < LONGEST_RETRY_WAIT) return undefined;
   // A renewal counts only if it came later than a pause before a retry (`BACKOFF`) can explain.
@@ -53,7 +53,7 @@ const keptEntry = (
     : isKeptAlive && hasAllWorkStopped;
   if (!isKept) return undefined;
   return {
-    text: `The work of ${copy} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other instance had entered.`,
+    text: `The work of ${instance} failed. ${span(at, entry.to)} later it still ${renewal ? 'renewed' : 'had'} the lock, and no other instance had entered.`,
     proof: [
       changeLine(entry.created),
       failureLine(failure),
@@ -70,8 +70,8 @@ const keptUntilKilled = (
   failure: WorkFailure,
   { turns, work }: RunState,
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
-  const { copy, at } = failure;
-  const kill = turns.deaths.find((death) => death.contender === copy && death.at > at);
+  const { instance, at } = failure;
+  const kill = turns.deaths.find((death) => death.contender === instance && death.at > at);
   // The first work that another instance began after the failure.
   const next = work.successorOf(failure);
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
@@ -84,11 +84,11 @@ const keptUntilKilled = (
   );
   if (hasWorkedAgain) return undefined;
   return {
-    text: `The work of ${copy} failed. No other instance entered for ${span(at, kill.at)}, until the test killed ${copy}.`,
+    text: `The work of ${instance} failed. No other instance entered for ${span(at, kill.at)}, until the test killed ${instance}.`,
     proof: [
       failureLine(failure),
-      { at: kill.at, line: kill.line, actor: 'test', text: `kill ${copy}` },
-      { ...next.began, actor: next.copy, text: 'begins its work' },
+      { at: kill.at, line: kill.line, actor: 'test', text: `kill ${instance}` },
+      { ...next.began, actor: next.instance, text: 'begins its work' },
     ],
   };
 };
@@ -99,14 +99,14 @@ export function* letGoAfterFailure(run: RunState): Generator<Accusation> {
   const mayBeHindered = run.faults.all.some(({ kind }) => !effectsOf(kind).sparesLock);
   if (!failure || mayBeHindered) return;
   // If another instance worked later, the lock did become free, and only the kill can prove a leak.
-  const hasOtherCopyWorked = run.work.successorOf(failure) !== undefined;
+  const hasOtherInstanceWorked = run.work.successorOf(failure) !== undefined;
   const evidence =
-    (hasOtherCopyWorked ? undefined : keptEntry(failure, run)) ?? keptUntilKilled(failure, run);
+    (hasOtherInstanceWorked ? undefined : keptEntry(failure, run)) ?? keptUntilKilled(failure, run);
   if (evidence) {
     yield {
       ...evidence,
       name: 'residue:kept-after-failure',
-      contenders: [failure.copy],
+      contenders: [failure.instance],
       key: failure.key ?? '',
     };
   }

@@ -164,7 +164,7 @@ const ignoredRefusal = (
   const hasOneLock =
     !turn.isInferred || run.turns.ofProcess(process, change.at, end).filter(wasHeld).length === 1;
   const answeredRenewals = run.traffic
-    .lockRequestsOf(process, change.at, end)
+    .lockQueriesOf(process, change.at, end)
     .filter(
       (exchange) =>
         exchange.reply &&
@@ -181,13 +181,13 @@ const ignoredRefusal = (
     answeredRenewals.filter(({ changes }) => changes.length === 0),
   );
   const acceptedPairs = pairsByServer(answeredRenewals.filter(({ changes }) => changes.length > 0));
-  const accusation = (shownRequests: readonly Exchange[], remark: string) => ({
+  const accusation = (shownQueries: readonly Exchange[], remark: string) => ({
     contenders: [asker] as const,
     key,
     proof: [
       ...enterLine(turn),
       changeLine(change),
-      ...shownRequests.map((exchange) => exchangeLine(exchange, remark)),
+      ...shownQueries.map((exchange) => exchangeLine(exchange, remark)),
       ...endLine(turn),
     ],
   });

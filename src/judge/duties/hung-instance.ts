@@ -99,8 +99,8 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const lastHold = run.turns.held.findLast(({ process }) => process === instance);
   // Any fault that can have reached the instance since it last began to work may be the cause.
   const faults = run.faults.disturbing(instance, 'servers', lastHold?.from).slice(0, FAULTS_SHOWN);
-  const requests = record.traffic.sentBy(instance, firstChance.at, other.at);
-  const sent = requests.length > 0 ? plural(requests.length, 'request') : 'no request';
+  const queries = record.traffic.sentBy(instance, firstChance.at, other.at);
+  const sent = queries.length > 0 ? plural(queries.length, 'request') : 'no request';
   const subscription = unansweredSubscription(instance, lastHold?.from ?? 0, other.at, run);
   const alone = `the only instance for ${span(firstChance.at, other.at)}`;
   const symptom = subscription
@@ -122,7 +122,7 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
       })),
       ...faults.map(faultLine),
       testLine(firstChance, `has killed the other instances, and ${instance} stays idle`),
-      ...requests.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
+      ...queries.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
       freshWorkLine(otherWork),
       testLine(successor, `restarts ${instance}`),
       freshWorkLine(first),

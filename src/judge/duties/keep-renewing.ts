@@ -21,7 +21,7 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
  * The queries that kept an entry alive during a hold: its renewals, and for an entry that ends with
  * its session (`ephemeral`), the heartbeats of that session.
  */
-const keepAliveRequests = (
+const keepAliveQueries = (
   entry: Entry,
   { process, entered, exited }: HeldTurn,
   run: RunState,
@@ -55,7 +55,7 @@ const lateRenewal = (entry: Entry, turn: HeldTurn, run: RunState): Exchange | un
   if (!reportsAttempts || !isOnlyTurn || wasDisconnected) return undefined;
   const since = entry.ended.earliestAt;
   return run.traffic
-    .lockRequestsOf(process, since, exited.at)
+    .lockQueriesOf(process, since, exited.at)
     .find(({ reply, changes }) => reply && !reply.error && changes.length === 0);
 };
 
@@ -77,10 +77,10 @@ const renewalOfEarlierHold = (
     const [entry] = run.entries.ofTurn(earlier, earlier.entered.at);
     if (!entry) continue;
     // If this hold had two renewals, the earlier hold must have had a third.
-    const timelyRenewal = keepAliveRequests(entry, earlier, run)[renewalCount];
+    const timelyRenewal = keepAliveQueries(entry, earlier, run)[renewalCount];
     // A late renewal shows a difference only if this hold sent no query at all.
     const isThisHoldSilent =
-      run.traffic.lockRequestsOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
+      run.traffic.lockQueriesOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
     const renewal =
       timelyRenewal ?? (isThisHoldSilent ? lateRenewal(entry, earlier, run) : undefined);
     // This hold must have reached the age at which the earlier hold sent that renewal. For a timely
@@ -107,7 +107,7 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
   ) {
     return undefined;
   }
-  const renewals = keepAliveRequests(entry, turn, run);
+  const renewals = keepAliveQueries(entry, turn, run);
   const lastRenewedAt = renewals.at(-1)?.at ?? entered.at;
   const unrenewedFor = change.at - lastRenewedAt;
   // No fault hit the holder or the servers, its pauses were negligible, and it stayed connected.
@@ -174,11 +174,11 @@ const renewsMoreOften = (
   failed: Exchange,
   run: RunState,
 ): boolean => {
-  const triedCount = new Set([...keepAliveRequests(entry, turn, run), failed]).size;
+  const triedCount = new Set([...keepAliveQueries(entry, turn, run), failed]).size;
   return run.turns.held.some((other) =>
     run.entries
       .ofTurn(other, other.entered.at)
-      .some((kept) => new Set(keepAliveRequests(kept, other, run)).size > triedCount),
+      .some((otherEntry) => new Set(keepAliveQueries(otherEntry, other, run)).size > triedCount),
   );
 };
 
@@ -205,7 +205,7 @@ export const abandonedRenewal = (loss: WatchedLoss, run: RunState): Accusation |
   // worked.
   const wereFaultsBrief = run.faults
     .disturbing(process, 'servers', entered.at, turn.exited?.at)
-    .every(({ kind, healedAt }) => effectsOf(kind).atRequest && healedAt < change.at);
+    .every(({ kind, healedAt }) => effectsOf(kind).atQuery && healedAt < change.at);
   if (!wereFaultsBrief || silence <= lease + BACKOFF || !renewsMoreOften(loss, failed, run)) {
     return undefined;
   }

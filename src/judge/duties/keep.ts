@@ -144,12 +144,12 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   // The lock must cope with a fault that hits a single query. Any larger fault excuses it.
   const isExcusedByFault = run.faults
     .disturbing(process, 'servers', from, entered.at)
-    .some(({ kind }) => !effectsOf(kind).atRequest);
+    .some(({ kind }) => !effectsOf(kind).atQuery);
   if (isExcusedByFault) return undefined;
   // If an earlier release got no reply, the deletion was its retry, and the server has counted
   // both.
   const unansweredReleases = run.traffic
-    .lockRequestsOf(process, entry.created.earliestAt, removal.earliestAt)
+    .lockQueriesOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
   const repeated = unansweredReleases.filter((release) => release !== removal.exchange).slice(-1);
   return {

@@ -6,7 +6,7 @@
 
 import {
   type Entry,
-  endedWithoutRequest,
+  endedWithoutQuery,
   lastWrite,
   renewalsOf,
   storesOf,
@@ -41,7 +41,7 @@ const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
 const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
   const last = run.traffic
-    .lockRequestsOf(turn.process, turn.from, Math.min(turn.to, before))
+    .lockQueriesOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
   // After finished work, only a query of the release is of interest.
   return [
@@ -140,7 +140,7 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
  */
 const hasTimedOut = (entry: Entry, { from, to }: Stall, { lock, traffic }: RunState): boolean =>
   lock.timeout !== undefined &&
-  endedWithoutRequest(entry) &&
+  endedWithoutQuery(entry) &&
   entry.to <= to + RECORDING_LAG &&
   !traffic.sentBy(entry.owner ?? '', from, entry.to).some(({ topic }) => topic === 'heartbeat');
 
@@ -257,7 +257,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   if (!gotReplies || !isProlonged || wasCleanedUp) return undefined;
   const failureOf = ({ process, from, to }: Turn): ProofLine[] =>
     run.traffic
-      .lockRequestsOf(process, from, to)
+      .lockQueriesOf(process, from, to)
       .slice(-1)
       .map((last) => exchangeLine(last, 'and the attempt fails'));
   return {

@@ -15,8 +15,8 @@ import { BACKOFF, BUSY_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/t
 import { type Accusation, changeLine, endLine } from './proof.ts';
 
 /**
- * Whether the entry stayed until its lease was over. Either the server ended it, or the lease has no
- * stored end, and a waiter took over the entry after it had not changed for a while.
+ * Whether the entry stayed until its lease was over. Either the server ended it, or the lease has
+ * no stored end, and a waiter took over the entry after it had not changed for a while.
  */
 const wasWaitedOut = (entry: Entry, leftAt: Nanos, { begin, contract }: RunState): boolean => {
   if (entry.ended?.what === 'expired') return true;
@@ -110,7 +110,7 @@ const neverReleased = (
   if (timeLeft - run.pauses.timePausedWithProxy(process, exited.at, entry.to) < minTimeLeft) {
     return undefined;
   }
-  const sent = run.traffic.lockRequestsOf(
+  const sent = run.traffic.lockQueriesOf(
     process,
     turn.asked ? exited.at : Math.max(entry.from, exited.at - RECORDING_LAG),
     entry.to,

@@ -148,7 +148,7 @@ export const sharesSession = (
   return (
     !!place &&
     traffic
-      .lockRequestsOf(process, 0, before)
+      .lockQueriesOf(process, 0, before)
       .some(({ shape, keys }) => shape === exchange?.shape && keys?.includes(place))
   );
 };
@@ -183,13 +183,13 @@ export interface Accusation {
 
 /** If the line is a query in a transaction: the line of its commit, whose reply has the result. */
 const commitLineOf = ({ actor, at, line }: ProofLine, run: RunState): ProofLine[] => {
-  const sent = run.traffic.lockRequestsOf(actor, at, run.entries.end);
-  const request = sent.find((exchange) => exchange.line === line);
-  const isInTransaction = request?.reply?.deferred;
-  if (!request || !isInTransaction) return [];
+  const sent = run.traffic.lockQueriesOf(actor, at, run.entries.end);
+  const query = sent.find((exchange) => exchange.line === line);
+  const isInTransaction = query?.reply?.deferred;
+  if (!query || !isInTransaction) return [];
   const commit = sent.find(
     (exchange) =>
-      exchange.commits && exchange.connection === request.connection && exchange.line > line,
+      exchange.commits && exchange.connection === query.connection && exchange.line > line,
   );
   return commit ? [exchangeLine(commit)] : [];
 };

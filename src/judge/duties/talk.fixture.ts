@@ -8,7 +8,7 @@
 import { HistoryBuilder, KEY } from '../../history/history-builder.fixture.ts';
 import { createLineUpgrader } from '../../history/older-lines.ts';
 import { RunState } from '../../history/run-state.ts';
-import { type ChangeLine, PROXY, type RequestLine } from '../../model/conversation.ts';
+import { type ChangeLine, PROXY, type QueryLine } from '../../model/conversation.ts';
 import type { Begin } from '../../model/event.ts';
 import { EventDispatcher } from '../checkers/event-dispatcher.ts';
 import { breachesIn } from './breaches.ts';
@@ -23,7 +23,7 @@ export const DELETED: Effect = { what: 'deleted' };
 export class Talk extends HistoryBuilder {
   /** Undefined with `isStore`, where the servers form one store by consensus, as etcd's do. */
   readonly #node: string | undefined;
-  #requests = 0;
+  #queries = 0;
 
   constructor(
     options: ConstructorParameters<typeof HistoryBuilder>[0] & { readonly isStore?: true } = {},
@@ -50,11 +50,11 @@ export class Talk extends HistoryBuilder {
     reply: string | undefined,
     effect?: Effect,
     more: Partial<
-      Pick<RequestLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>
+      Pick<QueryLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>
     > = {},
   ): this {
-    this.#requests += 1;
-    const id = this.#requests;
+    this.#queries += 1;
+    const id = this.#queries;
     const where = { by, node: more.node ?? 'redis-1', connection: 1 };
     this.line(PROXY, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
     if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
@@ -77,7 +77,7 @@ export class Talk extends HistoryBuilder {
       by,
       node: 'redis-1',
       connection: 1,
-      request: this.#requests,
+      request: this.#queries,
       text,
     });
   }

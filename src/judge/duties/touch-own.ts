@@ -179,13 +179,13 @@ const storesResult = (
   if (by === undefined || !exited || exited.how === 'died' || exited.at > earliestAt) return false;
   // Only the first write after the work can be its result. If the process has since had another
   // write answered, or has sent a query that acquires the lock, it has begun its next turn.
-  const beginsNextTurn = (request: Exchange): boolean =>
-    request.changes.some(({ key }) => key === entry.key)
-      ? request.reply !== undefined
-      : begin.foundLock?.acquires.includes(request.shape) === true && namesKey(request, entry.key);
+  const beginsNextTurn = (query: Exchange): boolean =>
+    query.changes.some(({ key }) => key === entry.key)
+      ? query.reply !== undefined
+      : begin.foundLock?.acquires.includes(query.shape) === true && namesKey(query, entry.key);
   return !traffic
-    .lockRequestsOf(by, exited.at, earliestAt)
-    .some((request) => request !== change.exchange && beginsNextTurn(request));
+    .lockQueriesOf(by, exited.at, earliestAt)
+    .some((query) => query !== change.exchange && beginsNextTurn(query));
 };
 
 /**
@@ -263,7 +263,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   );
   // The culprit may have checked whose key it is in a separate query, which the proof then shows.
   const check = run.traffic
-    .lockRequestsOf(culprit, phaseStart ?? change.at, change.earliestAt)
+    .lockQueriesOf(culprit, phaseStart ?? change.at, change.earliestAt)
     .findLast(
       ({ id, node, shape, changes }) =>
         shape !== 'BEGIN' && id !== exchange?.id && node === exchange?.node && changes.length === 0,

@@ -19,11 +19,13 @@ import {
 } from '../../model/tolerances.ts';
 import { type Accusation, asDecidingWrite, changeLine, exchangeLine } from './proof.ts';
 
-/** Whether a fault may have made the attempt run out of time, or have kept its work from beginning. */
+/**
+ * Whether a fault may have made the attempt run out of time, or have kept its work from beginning.
+ */
 const wasHindered = ({ owner = '', created, from }: Entry, to: Nanos, run: RunState): boolean =>
   run.faults.all.some(({ kind, injectAt, healAt }) => {
-    const { atRequest, cutsLinks } = effectsOf(kind);
-    const isBriefDelay = atRequest && cutsLinks && healAt - injectAt < renewalInterval(to - from);
+    const { atQuery, cutsLinks } = effectsOf(kind);
+    const isBriefDelay = atQuery && cutsLinks && healAt - injectAt < renewalInterval(to - from);
     return injectAt < to && healAt > created.earliestAt - (isBriefDelay ? 0 : BUSY_DELAY);
   }) || run.pauses.timePausedWithProxy(owner, from, to) > (to - from) / 2;
 
@@ -47,11 +49,11 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
     (turn) => turn.key === key && turn.entered.at < to && (turn.exited?.at ?? to) > from,
   );
   const refusal = traffic
-    .lockRequestsOf(owner, from + BUSY_DELAY, to)
+    .lockQueriesOf(owner, from + BUSY_DELAY, to)
     .findLast(({ reply, unlocks }) => reply?.refused && !unlocks);
   if (isUsed || !refusal) return undefined;
   const previous = traffic
-    .lockRequestsOf(owner, from - BUSY_DELAY, from + ROUND_TRIP)
+    .lockQueriesOf(owner, from - BUSY_DELAY, from + ROUND_TRIP)
     .findLast(({ line }) => line < exchange.line);
   return {
     name: 'residue:failed-attempt',

@@ -36,7 +36,7 @@ const outageOf = (process: string, { from, to }: TimeSpan, run: RunState): Outag
   const silent = [...new Set(faults.flatMap(({ nodes }) => nodes))];
   const { nodes, grantsNeeded } = run.servers;
   const isOutage = faults.every(
-    ({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesRequests,
+    ({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesQueries,
   );
   return isOutage && silent.length > 0 && nodes.length - silent.length >= grantsNeeded
     ? { process, faults, silent, from, to }
@@ -106,9 +106,9 @@ const waitsForSilentServers = (
     .ofProcess(process, to, to)
     .find(({ asked, entered }) => asked && (entered?.at ?? to) >= to);
   if (!turn) return undefined;
-  const sent = run.traffic.lockRequestsOf(process, turn.from, to);
-  const lastToEach = [...new Map(sent.map((request) => [request.node, request])).values()];
-  const pending = lastToEach.filter((request) => settledAt(request, run.traffic) > to);
+  const sent = run.traffic.lockQueriesOf(process, turn.from, to);
+  const lastToEach = [...new Map(sent.map((query) => [query.node, query])).values()];
+  const pending = lastToEach.filter((query) => settledAt(query, run.traffic) > to);
   const lastAt = sent.at(-1)?.at ?? to;
   const isFree = run.entries
     .ofKey(turn.key, to - BACKOFF, to)
@@ -124,7 +124,7 @@ const waitsForSilentServers = (
     text: `${turn.asker} waited for ${list(pending.map(({ node }) => node))} for ${span(lastAt, to)}, and did not ask again, although the lock had become free on all servers that were up.`,
     advice:
       'Give each request a timeout that is far below the lease, and count a timeout as a refusal.',
-    proof: [...faults.map(faultLine), ...lastToEach.map((request) => exchangeLine(request))],
+    proof: [...faults.map(faultLine), ...lastToEach.map((query) => exchangeLine(query))],
   };
 };
 
@@ -139,11 +139,9 @@ const failsAtSilentServer = (
     ...traffic.connectionsOf(process, from, to),
   ];
   const toOthers = traffic
-    .lockRequestsOf(process, from, to)
+    .lockQueriesOf(process, from, to)
     .filter(({ node, unlocks }) => !unlocks && !silent.includes(node));
-  const isUnopposed = toOthers.every(
-    (request) => isAnsweredBy(to, request) && !request.reply?.refused,
-  );
+  const isUnopposed = toOthers.every((query) => isAnsweredBy(to, query) && !query.reply?.refused);
   const askedMajority = new Set(toOthers.map(({ node }) => node)).size >= servers.grantsNeeded;
   const grants = toOthers.filter(({ changes }) => changes.some(({ what }) => what === 'created'));
   // A lock rightly gives up a majority that has taken it much of the lease to collect.
@@ -164,14 +162,14 @@ const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined
     .filter((turn) => failsAtSilentServer(turn, outage, run));
   // A lock may also retry within one call, which then never returns.
   const retriesInVain =
-    run.traffic.lockRequestsOf(process, from, to).length >= FEWEST_FAILURES &&
+    run.traffic.lockQueriesOf(process, from, to).length >= FEWEST_FAILURES &&
     failsAtSilentServer(outage, outage, run);
   if (failed.length < FEWEST_FAILURES && !retriesInVain) return undefined;
   const shown = failed.at(-1) ?? outage;
   const { nodes } = run.servers;
-  const requests = run.traffic.sentBy(process, shown.from, shown.to).slice(-nodes.length);
+  const queries = run.traffic.sentBy(process, shown.from, shown.to).slice(-nodes.length);
   const up = nodes.filter((node) => !silent.includes(node));
-  const unasked = up.filter((node) => requests.every((request) => request.node !== node));
+  const unasked = up.filter((node) => queries.every((query) => query.node !== node));
   return {
     name: 'liveness:needs-every-server',
     contenders: [process],
@@ -179,8 +177,8 @@ const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined
     text: `Nobody got the lock for ${span(from, to)}, while ${list(silent)} did not answer. ${process} kept giving up, ${unasked.length > 0 ? `without asking ${list(unasked)}` : `although ${list(up)} had not refused it`}.`,
     proof: [
       ...faults.map(faultLine),
-      ...requests.map((request) =>
-        exchangeLine(request, request === requests.at(-1) ? 'and the attempt ends' : undefined),
+      ...queries.map((query) =>
+        exchangeLine(query, query === queries.at(-1) ? 'and the attempt ends' : undefined),
       ),
     ],
   };

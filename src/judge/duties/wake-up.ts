@@ -132,7 +132,7 @@ const allowedWaitOf = (
     run.traffic.disconnectsOf(process, from, stall.to).length === 0 &&
     // It got no error afterwards, which would allow it to back off.
     !run.traffic
-      .lockRequestsOf(process, from, stall.to)
+      .lockQueriesOf(process, from, stall.to)
       .some(({ reply }) => reply?.error && reply.at > lastBlocker.to) &&
     // No other process was waiting, so the notification cannot have gone to another.
     run.turns.all.every(
@@ -159,7 +159,7 @@ const neverGranted = (
   run: RunState,
 ): Accusation | undefined => {
   const [{ asker, process, key }] = turns;
-  const sent = run.traffic.lockRequestsOf(process, from, to);
+  const sent = run.traffic.lockQueriesOf(process, from, to);
   // An `unready` server, such as one that is loading its data, can grant the lock to nobody.
   const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
@@ -224,8 +224,8 @@ const neverReconnects = (
   const { asker, process, key } = turn;
   const faults = run.faults.disturbing(process, 'servers', turn.from, to);
   const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
-  // Only faults that hit a single query (`atRequest`) are brief enough for this rule.
-  if (faults.some(({ kind }) => !effectsOf(kind).atRequest) || to - from < allowedWait + outage) {
+  // Only faults that hit a single query (`atQuery`) are brief enough for this rule.
+  if (faults.some(({ kind }) => !effectsOf(kind).atQuery) || to - from < allowedWait + outage) {
     return undefined;
   }
   const last = run.traffic.sentBy(process, turn.from, to).at(-1);
@@ -300,7 +300,7 @@ const lostWakeUp = (
       ? from
       : run.traffic.sentBy(process, cutOffAt, to).find(({ reply }) => reply)?.at;
   const asleepSince = Math.max(from, connectedAt ?? from);
-  const sent = run.traffic.lockRequestsOf(process, asleepSince, to - RECORDING_LAG);
+  const sent = run.traffic.lockQueriesOf(process, asleepSince, to - RECORDING_LAG);
   // It waited until the end of the stall, and sent queries only at the beginning.
   const isAsleep =
     (turn.entered?.at ?? turn.to) >= to &&
@@ -320,9 +320,9 @@ const lostWakeUp = (
   const missedRelease = listens && freed?.what === 'deleted';
   if (!missedRelease && run.stallWaits.mayBeSlow(process, from)) return undefined;
   if (connectedAt === undefined) return neverReconnects(turn, { from, to }, allowedWait, run);
-  const lastRequests = run.traffic.lockRequestsOf(process, turn.from, to - RECORDING_LAG).slice(-2);
+  const lastQueries = run.traffic.lockQueriesOf(process, turn.from, to - RECORDING_LAG).slice(-2);
   // A query with which the waiter took back the key of a failed attempt.
-  const undoing = lastRequests.find(
+  const undoing = lastQueries.find(
     ({ changes }) => !place && changes.some(({ what }) => what === 'deleted'),
   );
   return {
@@ -333,13 +333,13 @@ const lostWakeUp = (
     advice: adviceOnSleep({
       isSilentSinceCut:
         cutOffAt !== undefined &&
-        run.traffic.lockRequestsOf(process, cutOffAt, to - RECORDING_LAG).length === 0,
+        run.traffic.lockQueriesOf(process, cutOffAt, to - RECORDING_LAG).length === 0,
       hasUndone: undoing !== undefined,
       listens,
     }),
     proof: [
       ...askLine(turn),
-      ...lastRequests.map((exchange) =>
+      ...lastQueries.map((exchange) =>
         exchangeLine(exchange, exchange === undoing ? 'and its own key is gone' : undefined),
       ),
       ...(freed ? [changeLine(freed, 'the lock is free')] : []),

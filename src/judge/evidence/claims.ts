@@ -17,7 +17,7 @@ import { BUSY_DELAY } from '../../model/tolerances.ts';
 import { exchangeLine } from '../duties/proof.ts';
 
 /** A claim may need several queries, such as a SELECT … FOR UPDATE and an UPDATE. */
-const MOST_REQUESTS = 3;
+const MOST_QUERIES = 3;
 /** These commands frame a claim, and say nothing about it. */
 const FRAMING =
   /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|MULTI|SCRIPT LOAD|connect|prepare)\b/;
@@ -34,8 +34,8 @@ const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): Pr
   const entry = entries
     .ofTurn(turn, turn.from - BUSY_DELAY, began.at + BUSY_DELAY)
     .findLast(({ created }) => created.exchange && created.earliestAt <= began.at);
-  const request = entry?.created.exchange;
-  return request ? [exchangeLine(request, `and it has ${keyInWords(entry.created.key)}`)] : [];
+  const query = entry?.created.exchange;
+  return query ? [exchangeLine(query, `and it has ${keyInWords(entry.created.key)}`)] : [];
 };
 
 /** Whether the server may have handed out a job in its reply to this query. */
@@ -46,11 +46,14 @@ const mayClaim = ({ topic, text, reply }: Exchange): boolean =>
   !reply?.error;
 
 /** The last queries that were answered before the attempt began, one of each shape. */
-const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState): ProofLine[] => {
+const lastAnsweredBefore = (
+  { instance, began }: JobAttempt,
+  { traffic }: RunState,
+): ProofLine[] => {
   // A query that blocks until there is a job may have been sent long before its reply.
   const answered = traffic
-    .sentBy(copy, 0, began.at)
-    .filter((request) => mayClaim(request) && answeredAt(request) <= began.at)
+    .sentBy(instance, 0, began.at)
+    .filter((query) => mayClaim(query) && answeredAt(query) <= began.at)
     .toSorted((one, other) => answeredAt(other) - answeredAt(one));
   // An empty reply (`refused`) usually says that there was no job.
   const granted = answered.filter(({ reply }) => !reply?.refused);
@@ -59,11 +62,11 @@ const lastAnsweredBefore = ({ copy, began }: JobAttempt, { traffic }: RunState):
     // Some claims succeed with an empty reply, as GETSET does. So if no other reply is recent, the
     // very last one is shown too.
     ...(began.at - latestAt > BUSY_DELAY ? answered.slice(0, 1) : []),
-    ...granted.filter((request) => latestAt - answeredAt(request) < BUSY_DELAY),
+    ...granted.filter((query) => latestAt - answeredAt(query) < BUSY_DELAY),
   ]
     .filter(({ shape }, index, all) => all.findIndex((other) => other.shape === shape) === index)
-    .slice(0, MOST_REQUESTS)
-    .map((request) => exchangeLine(request));
+    .slice(0, MOST_QUERIES)
+    .map((query) => exchangeLine(query));
 };
 
 /** Empty if the test cannot read the queries to these servers. */

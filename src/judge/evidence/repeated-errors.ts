@@ -24,7 +24,7 @@ interface ErrorReply {
   readonly reply: EventOf<'reply'>;
   readonly line: number;
   /** Undefined if the server has refused the connection itself. */
-  readonly request: Exchange | undefined;
+  readonly query: Exchange | undefined;
   readonly streak: Streak;
 }
 
@@ -37,29 +37,29 @@ interface Streak {
 /** A short streak that a success has ended did no harm, such as a burst of pipelined queries. */
 const wasLong = ({ from, endedAt = from }: Streak): boolean => endedAt - from > BUSY_DELAY;
 
-const kindOf = ({ text }: EventOf<'reply'>, request: Exchange | undefined): string =>
-  `${request?.shape} ${text}`;
+const kindOf = ({ text }: EventOf<'reply'>, query: Exchange | undefined): string =>
+  `${query?.shape} ${text}`;
 
 const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedError => {
   const [{ reply: first }] = errors;
-  const byShape = [...grouped(errors, ({ request }) => request?.shape).values()];
-  const [{ request, reply, line }] = byShape.reduce((most, ofShape) =>
+  const byShape = [...grouped(errors, ({ query }) => query?.shape).values()];
+  const [{ query, reply, line }] = byShape.reduce((most, ofShape) =>
     ofShape.length > most.length ? ofShape : most,
   );
   return {
     error: first.text,
     count: errors.length,
     // The test records only a sample of frequent queries that do not concern the lock.
-    ...(errors.some(({ request }) => request?.omitted) && { isSample: true }),
+    ...(errors.some(({ query }) => query?.omitted) && { isSample: true }),
     contenders: [...new Set(errors.map(({ reply }) => reply.by))],
     from: first.at,
     to: errors.at(-1)?.reply.at ?? first.at,
     example: {
-      at: request?.at ?? reply.at,
-      line: request?.line ?? line,
+      at: query?.at ?? reply.at,
+      line: query?.line ?? line,
       actor: reply.by,
       node: reply.node,
-      text: request?.text ?? 'connects',
+      text: query?.text ?? 'connects',
     },
   };
 };
@@ -80,12 +80,12 @@ export class RepeatedErrors {
     const isError = reply.error && !reply.refused;
     if (reply.injected || (!isError && this.#streaks.size === 0)) return;
     const { traffic, rollCall } = this.#run;
-    const request = traffic.exchange(reply.request) ?? rollCall.traffic.exchange(reply.request);
-    const streakName = `${reply.by} ${reply.node} ${request?.shape}`;
+    const query = traffic.exchange(reply.request) ?? rollCall.traffic.exchange(reply.request);
+    const streakName = `${reply.by} ${reply.node} ${query?.shape}`;
     const streak = this.#streaks.get(streakName) ?? { from: reply.at };
     if (isError) {
       this.#streaks.set(streakName, streak);
-      this.#errors.push({ reply, line, request, streak });
+      this.#errors.push({ reply, line, query, streak });
     } else {
       streak.endedAt = reply.at;
       this.#streaks.delete(streakName);
@@ -94,12 +94,12 @@ export class RepeatedErrors {
 
   /**
    * The kinds of error that a healthy client gets whenever it connects, such as that of a command
-   * which only newer servers know. They came before the first hold, never gave way to a success, and
-   * do not recur on one connection.
+   * which only newer servers know. They came before the first hold, never gave way to a success,
+   * and do not recur on one connection.
    */
   #errorsOfGreetings(): Set<string> {
     const firstHoldAt = this.#run.holds.all[0]?.enterAt ?? 0;
-    const byKind = grouped(this.#errors, ({ reply, request }) => kindOf(reply, request));
+    const byKind = grouped(this.#errors, ({ reply, query }) => kindOf(reply, query));
     const isOfGreeting = (errors: readonly [ErrorReply, ...ErrorReply[]]): boolean =>
       errors[0].reply.at < firstHoldAt &&
       errors[0].streak.endedAt === undefined &&
@@ -118,7 +118,7 @@ export class RepeatedErrors {
     const greetings = this.#errorsOfGreetings();
     const errors = this.#errors
       .filter(({ reply: { at } }) => from <= at && at <= to)
-      .filter(({ reply, request }) => !greetings.has(kindOf(reply, request)))
+      .filter(({ reply, query }) => !greetings.has(kindOf(reply, query)))
       .filter((error) => lasts(error) || wasLong(error.streak));
     return [...grouped(errors, ({ reply }) => reply.text).values()]
       .filter(({ length }) => length >= FEWEST_ERRORS)

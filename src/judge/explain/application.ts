@@ -80,7 +80,7 @@ export const describeApplicationPass = (
     );
     return [
       count,
-      `The call of ${unanswered.copy} for ${key} took effect, and ${unanswered.copy} never got its answer. The job ${comesAgain ? 'ran' : 'did not run'} again.`,
+      `The call of ${unanswered.instance} for ${key} took effect, and ${unanswered.instance} never got its answer. The job ${comesAgain ? 'ran' : 'did not run'} again.`,
     ];
   }
   if (work.failures.length > 0) {

@@ -76,9 +76,9 @@ const describeReplication = (
   if (cut) {
     return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
   }
-  const observation = facts.run.snapshots
+  const observation = facts.run.readings
     .within(holder.grant.key, grantedAt, until)
-    .findLast((snapshot) => snapshot.nodes[successor] === null);
+    .findLast((reading) => reading.nodes[successor] === null);
   return observation ? [`${successor} did not have the key ${at(observation.at)}.`] : [];
 };
 

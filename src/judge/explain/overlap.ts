@@ -248,7 +248,9 @@ const describeCause = (
   }
 };
 
-/** No server showed how the earlier lock ended. It may have been measured to need its connection. */
+/**
+ * No server showed how the earlier lock ended. It may have been measured to need its connection.
+ */
 const whyFreeWithoutCause = ({ earlier, later }: Holders, { facts }: Narrator): string => {
   const { begin, faults } = facts.run;
   const { contender, okAt } = earlier.grant;

@@ -15,13 +15,16 @@ const FAULTS_SHOWN = 3;
 /** The last faults and promotions before a moment, as a sentence. */
 export const faultsBefore = (moment: Nanos, narrator: Narrator): string => {
   const { facts } = narrator;
-  const role = facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary';
+  const wordForPrimary = facts.run.servers.isReplicatedQuorum ? 'leader' : 'primary';
   const faults = facts.faults
     .filter(({ injectAt }) => injectAt <= moment)
     .map(({ injectAt: at, words }) => ({ at, text: `${words} ${narrator.at(at)}` }));
   const promotions = facts.promotions
     .filter(({ at, node }) => at <= moment && node !== undefined)
-    .map(({ at, node }) => ({ at, text: `${node} became the ${role} ${narrator.at(at)}` }));
+    .map(({ at, node }) => ({
+      at,
+      text: `${node} became the ${wordForPrimary} ${narrator.at(at)}`,
+    }));
   const events = [...faults, ...promotions].toSorted((one, other) => one.at - other.at);
   const last = events.slice(-FAULTS_SHOWN).map(({ text }) => text);
   return last.length === 0 ? 'No fault came before it.' : `Faults before that: ${last.join('; ')}.`;

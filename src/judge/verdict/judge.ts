@@ -74,11 +74,11 @@ interface Observations {
   readonly inconclusive: readonly string[];
 }
 
-export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
-  const expectation = input.damage.length === 0 ? stated : ofAnyClass(stated);
+export const judge = (input: JudgeInput, statedExpectation: Expectation): Judgement => {
+  const expectation = input.damage.length === 0 ? statedExpectation : ofAnyClass(statedExpectation);
   const observed = observationsOf(input, expectation);
   const verdict = verdictOf(observed);
-  const exitCode = exitCodeOf(verdict, observed, stated, input.checks);
+  const exitCode = exitCodeOf(verdict, observed, statedExpectation, input.checks);
   const asExpected = exitCode === EXIT.asExpected;
   const failures = failuresOf(verdict, observed);
   const breaches = [...observed.violations, ...observed.outages]
@@ -87,7 +87,7 @@ export const judge = (input: JudgeInput, stated: Expectation): Judgement => {
   const accepted = asExpected && failures ? whyAccepted(verdict, observed, expectation) : undefined;
   return {
     verdict,
-    expected: expectationInWords(stated),
+    expected: expectationInWords(statedExpectation),
     asExpected,
     ...(accepted !== undefined && { accepted }),
     exitCode,

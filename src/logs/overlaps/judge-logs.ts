@@ -177,7 +177,7 @@ const checkDates = (
   }
   // A log has no field map if none of its lines was recognised.
   const undated = readings.findIndex(
-    ({ roles, epoch }) => roles.length > 0 && (epoch === undefined || epoch === 'unknown'),
+    ({ fieldMaps, epoch }) => fieldMaps.length > 0 && (epoch === undefined || epoch === 'unknown'),
   );
   if (undated !== -1) {
     throw new UsageError(`--once-per: the lines of ${sources[undated]?.name} have no date`, {
@@ -263,7 +263,7 @@ const judgeInOrder = async (
   });
   const finder = new OverlapFinder({
     chronology,
-    hasNames: readings.some(({ roles }) => roles.some(({ key }) => key !== undefined)),
+    hasNames: readings.some(({ fieldMaps }) => fieldMaps.some(({ key }) => key !== undefined)),
     contractOf: (key) => ({
       permits: Math.max(permits, ...streams.map((log) => log.facts.permits.get(key) ?? 1)),
     }),

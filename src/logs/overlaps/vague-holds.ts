@@ -8,14 +8,14 @@ import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 /** The start of a hold. */
-interface Entry extends Claim {
+interface HoldStart extends Claim {
   readonly who: string;
   readonly key: string;
   readonly enter: LogLine;
 }
 
 /** A complete vague hold, and another hold that was open at the same time. */
-type VagueOverlap = readonly [vague: Entry & { readonly exit: LogLine }, other: Entry];
+type VagueOverlap = readonly [vague: HoldStart & { readonly exit: LogLine }, other: HoldStart];
 
 /** Most vague lines, such as `got 4711`, never get a second one. The oldest are forgotten. */
 const KEYS_KEPT = 10_000;
@@ -27,7 +27,7 @@ export class VagueHolds {
    * For each name, the vague holds that have not ended, each with the first hold that it
    * overlapped.
    */
-  #open = new Map<string, { readonly entry: Entry; overlapped?: Entry | undefined }[]>();
+  #open = new Map<string, { readonly entry: HoldStart; overlapped?: HoldStart | undefined }[]>();
   /**
    * For each name, the first vague hold that overlapped another hold. The name may turn out not to
    * be that of a lock.
@@ -42,7 +42,7 @@ export class VagueHolds {
    * Begins a vague hold. `holders` are the workers that certainly have this lock. A vague line of
    * one of them only describes its work, and is ignored.
    */
-  enter(entry: Entry, holders: readonly Entry[]): void {
+  enter(entry: HoldStart, holders: readonly HoldStart[]): void {
     const { who, key } = entry;
     const open = this.#open.get(key) ?? [];
     if (holders.some((hold) => hold.who === who) || open.some((hold) => hold.entry.who === who)) {
@@ -57,7 +57,7 @@ export class VagueHolds {
    * Call it when a worker has certainly entered, and is among the `holders`. That replaces its
    * vague hold.
    */
-  granted({ who, key }: Entry, holders: readonly Entry[]): void {
+  granted({ who, key }: HoldStart, holders: readonly HoldStart[]): void {
     this.#removeOpenHold(who, key);
     this.#noteOverlaps(key, holders);
   }
@@ -72,7 +72,7 @@ export class VagueHolds {
     }
   }
 
-  #noteOverlaps(key: string, holders: readonly Entry[]): void {
+  #noteOverlaps(key: string, holders: readonly HoldStart[]): void {
     const open = this.#open.get(key);
     if (!open) return;
     const everyone = [...holders, ...open.map(({ entry }) => entry)];

@@ -6,13 +6,13 @@ import { UsageError } from '../../model/errors.ts';
 import { parsePeriod } from '../../model/period.ts';
 import type { LogFile } from '../files/log-files.ts';
 import { type JudgedLogs, type JudgeLogsOptions, judgeLogs } from '../overlaps/judge-logs.ts';
-import type { AskedRoles } from '../reading/asked-roles.ts';
+import type { AskedOptions } from '../reading/asked-options.ts';
 
 /**
  * Options as the user would type them. Each replaces the option of the same name in the command
  * that was run.
  */
-export interface SuggestedOptions extends AskedRoles {
+export interface SuggestedOptions extends AskedOptions {
   readonly source?: string;
   readonly oncePer?: string;
   /** Zero is the only value that is ever suggested. */

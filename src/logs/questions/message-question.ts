@@ -6,7 +6,7 @@
  */
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
-import { ASKED_CHANGES, namesMessages } from '../reading/asked-roles.ts';
+import { ASKED_CHANGES, namesMessages } from '../reading/asked-options.ts';
 import { judgeWithAnswer, type SuggestedOptions, type Suggestion, withAnswer } from './answers.ts';
 import { doubledMessages } from './doubled-messages.ts';
 import { hintsIn } from './hints.ts';

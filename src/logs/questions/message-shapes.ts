@@ -179,9 +179,9 @@ class ShapeCounter {
   /** Whether a shape was dropped because there were too many. */
   hasOverflowed = false;
 
-  see(record: LogRecord, { roles }: LogReading): void {
-    const change = roles
-      .map((ownRoles) => lockChangeIn(record, ownRoles))
+  see(record: LogRecord, { fieldMaps }: LogReading): void {
+    const change = fieldMaps
+      .map((fieldMap) => lockChangeIn(record, fieldMap))
       .find((found) => found !== undefined);
     for (const { text, field } of messagesOf(record)) this.#count(record, text, field, change);
   }

@@ -6,7 +6,7 @@
  *
  * For example, `Job 17 started` and `Job 18 started` may become `--enter 'Job {key} started'`.
  */
-import { ASKED_CHANGES, type AskedChange, type AskedRoles } from '../reading/asked-roles.ts';
+import { ASKED_CHANGES, type AskedChange, type AskedOptions } from '../reading/asked-options.ts';
 import { escapePattern, isTemplate, slotValue, templatePattern } from '../wording/template.ts';
 import { type Hints, hintsIn } from './hints.ts';
 import type { MessagePart, MessageShape } from './message-shapes.ts';
@@ -99,7 +99,7 @@ const possibleNames = (picks: Picks): Set<string>[] => {
 };
 
 /** The options for a pick, with `{key}` for the part that has some of these `names`. */
-const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): AskedRoles =>
+const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): AskedOptions =>
   Object.fromEntries(
     ASKED_CHANGES.flatMap((change) => {
       const others = allValues(
@@ -126,7 +126,7 @@ const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): Aske
  * One set of options for each part that may name the lock, such as the ID of a job and its class.
  * There are at most two, and the part with more recurring values (the ID) comes first.
  */
-export const optionsFor = (picks: Picks): readonly [AskedRoles, ...AskedRoles[]] => {
+export const optionsFor = (picks: Picks): readonly [AskedOptions, ...AskedOptions[]] => {
   const [first, second] = possibleNames(picks);
   return second && second.size > 1
     ? [optionsWith(picks, first), optionsWith(picks, second)]

@@ -129,7 +129,7 @@ export const settlingSuggestions = (
   // The field that was taken for the lock's name. It is beyond doubt in the logs of a known
   // program, for which `plainLocks` is set.
   const [keyField] = logs.flatMap(({ reading }) =>
-    reading.wording.plainLocks ? [] : reading.roles.flatMap((roles) => roles.key ?? []),
+    reading.wording.plainLocks ? [] : reading.fieldMaps.flatMap((fieldMap) => fieldMap.key ?? []),
   );
   // If no two workers had the same lock, the field that was taken for its name may be a token.
   const noLockWasShared =

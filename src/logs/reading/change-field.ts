@@ -6,8 +6,8 @@
 import { ADDED, isAdded, type LogRecord } from '../formats/log-record.ts';
 import { changeInMessage, isVague } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
+import type { FieldMap } from './field-map.ts';
 import { type Sample, USUAL_SHARE } from './field-names.ts';
-import type { Roles } from './roles.ts';
 
 /**
  * The change that this field of an entry states, if any. Three added fields have the change itself
@@ -28,12 +28,12 @@ export const changeIn = (record: LogRecord, field: string): LoggedChange | undef
  */
 export const lockChangeIn = (
   record: LogRecord,
-  roles: Pick<Roles, 'change' | 'explicit'>,
+  fieldMap: Pick<FieldMap, 'change' | 'explicit'>,
 ): LoggedChange | undefined => {
-  const change = changeIn(record, roles.change);
-  if (!change || isAdded(roles.change)) return change;
+  const change = changeIn(record, fieldMap.change);
+  if (!change || isAdded(fieldMap.change)) return change;
   const isAboutSomethingElse =
-    roles.explicit.includes(change) && isVague(record[roles.change] ?? '');
+    fieldMap.explicit.includes(change) && isVague(record[fieldMap.change] ?? '');
   return isAboutSomethingElse ? undefined : change;
 };
 

@@ -19,14 +19,14 @@ import type { LogTimes } from '../time/log-times.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
 import type { FindStatement, Statement } from '../wording/statement.ts';
 import { MAY_BE_PLAIN } from '../wording/vocabulary.ts';
-import { AskedLines, type AskedRoles, namesMessages } from './asked-roles.ts';
+import { AskedLines, type AskedOptions, namesMessages } from './asked-options.ts';
 
 /**
  * Everything that gives messages their meaning. It is plain data, so that it can be sent to another
  * thread.
  */
 export interface Wording {
-  readonly asked: AskedRoles;
+  readonly asked: AskedOptions;
   readonly sources: readonly LogSource[];
   /**
    * Set if known sources are judged. Plain wording then counts only for these locks, which the

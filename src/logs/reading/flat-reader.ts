@@ -22,11 +22,11 @@ import {
   LONGEST_MESSAGE,
 } from '../wording/field-values.ts';
 import { plainStatementIn } from '../wording/plain-wording.ts';
+import { type FieldMap, NO_NAME } from './field-map.ts';
 import { OUTCOME_FIELDS } from './field-names.ts';
-import { NO_NAME, type Roles } from './roles.ts';
 
 export interface FlatReaderOptions {
-  readonly roles: Roles;
+  readonly fieldMap: FieldMap;
   readonly order: TimeOrder;
   /** @returns undefined if the text is no time */
   readonly timeIn: (text: string) => Nanos | undefined;
@@ -45,7 +45,7 @@ export interface FlatReaderOptions {
  * worker, with no prefix to cut off. A name with a dot is nested. A name with a space or a leading
  * `--` exists only in the general reader's records.
  */
-export const isFlat = ({ change, key, who, time, whoPrefix }: Roles): boolean =>
+export const isFlat = ({ change, key, who, time, whoPrefix }: FieldMap): boolean =>
   whoPrefix === undefined &&
   who.length === 1 &&
   [change, key ?? '', time ?? '', ...who].every((name) => !/[ .]|^--/.test(name));
@@ -84,7 +84,7 @@ export class FlatReader implements LineReader {
 
   constructor(options: FlatReaderOptions) {
     this.#options = options;
-    const { change, key = '', who, time = '' } = options.roles;
+    const { change, key = '', who, time = '' } = options.fieldMap;
     // A scan leaves the offsets of the values in this order: 0 is the change, 1 the lock, 2 the
     // worker, 3 the time.
     this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
@@ -152,7 +152,7 @@ export class FlatReader implements LineReader {
     // things.
     if (!change) return plainStatementIn(text) && !isCount(text) ? VAGUE : OTHER;
     // If this log says `lock acquired` elsewhere, `got request` is not how it states that change.
-    if (this.#options.roles.explicit.includes(change) && isVague(text)) return VAGUE;
+    if (this.#options.fieldMap.explicit.includes(change) && isVague(text)) return VAGUE;
     if (QUALIFIER_IN_TEXT.test(text)) return QUALIFIED;
     if (change !== 'exit') return EVENT_TYPES.indexOf(change === 'enter' ? change : 'inside');
     // `releasing lock` is an exit that a later `lock released` may confirm.

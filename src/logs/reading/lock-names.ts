@@ -7,8 +7,8 @@ import { ADDED, isAdded, type LogRecord, WORDS, WORDS_AFTER } from '../formats/l
 import { changeInField, mentionsLock } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
 import { changeIn } from './change-field.ts';
+import { whoIn } from './field-map.ts';
 import { fieldsNamed, namesOf, namesWorker, type Sample, USUAL_SHARE } from './field-names.ts';
-import { whoIn } from './roles.ts';
 import { isThreadName } from './workers.ts';
 
 /** The usual names of a field that names a lock, the likeliest first. */

@@ -20,14 +20,14 @@ import type { ZoneChange } from '../time/calendar.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
 import { announcesRelease, isCount, mentionsLock } from '../wording/field-values.ts';
 import type { LoggedChange } from '../wording/statement.ts';
-import { namesMessages } from './asked-roles.ts';
+import { namesMessages } from './asked-options.ts';
 import { changeIn, lockChangeIn } from './change-field.ts';
 import { entryReader, hasPatterns, type SeeEntry } from './entries.ts';
+import { type FieldMap, whoIn } from './field-map.ts';
 import { isOutcome, isRefused } from './field-names.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
 import { stemOf } from './lock-names.ts';
 import type { LogReading } from './log-reading.ts';
-import { type Roles, whoIn } from './roles.ts';
 
 export interface ReadOptions {
   /** Whether events are sorted by their line numbers or by their times. */
@@ -170,7 +170,7 @@ export class LogEvents implements LogStream {
 
   async *batches(): AsyncGenerator<EventBatch> {
     const reader = this.#reader();
-    const [fieldMap] = this.#reading.roles;
+    const [fieldMap] = this.#reading.fieldMaps;
     const isShortFormat =
       fieldMap?.change === 'type' && fieldMap.key === 'key' && fieldMap.who.join() === 'who';
     const see: EachLine = (bytes, from, to, end) => {
@@ -200,7 +200,7 @@ export class LogEvents implements LogStream {
   }
 
   #reader(): LineReader {
-    const { format, layout, wording, roles, fields, epoch } = this.#reading;
+    const { format, layout, wording, fieldMaps, fields, epoch } = this.#reading;
     const output: ReaderOutput = {
       add: (event) => {
         this.#matched += 1;
@@ -217,14 +217,14 @@ export class LogEvents implements LogStream {
     if (format === 'jepsen') return new JepsenReader(output);
     const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
     const reader = entryReader(this.#file, { layout, times: this.#times, wording }, see);
-    const [first] = roles;
-    const hasUniformLines = format === 'records' && layout === 'lines' && roles.length === 1;
+    const [first] = fieldMaps;
+    const hasUniformLines = format === 'records' && layout === 'lines' && fieldMaps.length === 1;
     // Fields such as `permits` or `ok` change what an event means, and need the general reader.
     const hasQualifiers = fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field));
     if (!first || !hasUniformLines || hasQualifiers || !isFlat(first)) return reader;
     // The fast path for flat JSON. It passes any line that it cannot read to the general reader.
     return new FlatReader({
-      roles: first,
+      fieldMap: first,
       order: this.#order,
       timeIn: output.timeIn,
       zero: this.#options.zero,
@@ -275,7 +275,7 @@ export class LogEvents implements LogStream {
       this.#unread = { count: this.#unread.count + 1, first: this.#unread.first ?? line };
     }
     const {
-      roles: [fieldMap],
+      fieldMaps: [fieldMap],
       wording: { asked },
     } = this.#reading;
     // `unread` is only shown to the user, but a `missed` line can prevent a pass. So it excludes
@@ -305,13 +305,14 @@ export class LogEvents implements LogStream {
    * events of all logs show whether it matters.
    */
   #addVague(record: LogRecord, line: number): void {
-    const { roles, wording, epoch, lockStems } = this.#reading;
+    const { fieldMaps, wording, epoch, lockStems } = this.#reading;
     // Guessing is needless if the user has named the messages, or if they are a known program's.
     const areMessagesKnown =
       wording.asked.enter !== undefined ||
       wording.asked.exit !== undefined ||
       wording.plainLocks !== undefined;
-    const event = roles[0] && !areMessagesKnown ? vagueEventIn(record, roles[0]) : undefined;
+    const event =
+      fieldMaps[0] && !areMessagesKnown ? vagueEventIn(record, fieldMaps[0]) : undefined;
     if (!event) return;
     const { type, who, key } = event;
     // A name from the message itself must resemble a known lock, as `orders:7` resembles
@@ -343,7 +344,7 @@ export class LogEvents implements LogStream {
     const unreadEnd = record[ADDED.cut];
     if (unreadEnd !== undefined && mentionsLock(unreadEnd)) this.#tooLong ??= line;
     let event: RecordEvent | undefined;
-    for (const fieldMap of this.#reading.roles) event ??= eventIn(record, fieldMap);
+    for (const fieldMap of this.#reading.fieldMaps) event ??= eventIn(record, fieldMap);
     if (!event) {
       this.#noteUnread(record, line);
       this.#addVague(record, line);
@@ -401,7 +402,7 @@ interface RecordEvent {
 }
 
 /** Undefined if the entry has no lock event. */
-export const eventIn = (record: LogRecord, fieldMap: Roles): RecordEvent | undefined => {
+export const eventIn = (record: LogRecord, fieldMap: FieldMap): RecordEvent | undefined => {
   const type =
     lockChangeIn(record, fieldMap) ??
     (record[fieldMap.change]?.toLowerCase() === 'inside' ? 'inside' : undefined);
@@ -423,7 +424,7 @@ const eventTypeOf = (
   change: LoggedChange,
   key: string,
   record: LogRecord,
-  fieldMap: Roles,
+  fieldMap: FieldMap,
 ): LogEventType => {
   if (change === 'exit') return exitTypeOf(record, fieldMap);
   if (change !== 'outside') return change;
@@ -435,7 +436,7 @@ const eventTypeOf = (
 /**
  * The possible event in an entry that gave no certain one. Counts such as `got 5 rows` are none.
  */
-const vagueEventIn = (record: LogRecord, fieldMap: Roles): RecordEvent | undefined => {
+const vagueEventIn = (record: LogRecord, fieldMap: FieldMap): RecordEvent | undefined => {
   const key = record[fieldMap.key ?? ''] || record[ADDED.key];
   if (key === undefined) return undefined;
   const explicit = record[ADDED.change];
@@ -455,10 +456,10 @@ const vagueEventIn = (record: LogRecord, fieldMap: Roles): RecordEvent | undefin
   };
 };
 
-const timeOf = (record: LogRecord, { time }: Roles): string | undefined =>
+const timeOf = (record: LogRecord, { time }: FieldMap): string | undefined =>
   (time === undefined ? undefined : record[time]) ?? record[ADDED.time];
 
-const exitTypeOf = (record: LogRecord, fieldMap: Roles): LogEventType => {
+const exitTypeOf = (record: LogRecord, fieldMap: FieldMap): LogEventType => {
   if (record[ADDED.failed] !== undefined) return 'failed';
   if (isRefused(record)) return 'left';
   // A field that we add says only `exit`, so the words are in the message.

@@ -11,11 +11,12 @@ import type { LogLayout } from '../formats/record-reader.ts';
 import { KNOWN_SOURCES } from '../sources/known-sources.ts';
 import type { LogSource } from '../sources/log-source.ts';
 import { type Epoch, type LogTime, LogTimes } from '../time/log-times.ts';
-import { ASKED_CHANGES, type AskedRoles } from './asked-roles.ts';
+import { ASKED_CHANGES, type AskedOptions } from './asked-options.ts';
 import { changeField, changeIn, explicitChanges, lockChangeIn } from './change-field.ts';
 import { type ChosenWording, chooseSources } from './choose-sources.ts';
 import { withoutCopies } from './copied-lines.ts';
 import type { Wording } from './entries.ts';
+import { type FieldMap, sharedPrefix, whoIn } from './field-map.ts';
 import type { Sample } from './field-names.ts';
 import {
   isVaguelyNamed,
@@ -25,13 +26,12 @@ import {
   stemOf,
   wholeKey,
 } from './lock-names.ts';
-import { type Roles, sharedPrefix, whoIn } from './roles.ts';
 import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
 import { timeField } from './time-field.ts';
 import { datesIn, looksPasted } from './unread-order.ts';
 import { whoFields } from './workers.ts';
 
-export interface ReadingOptions extends AskedRoles {
+export interface ReadingOptions extends AskedOptions {
   /** The time zone for calendar periods, and for timestamps that name none. */
   readonly zone?: string;
   /** The user's own sources, which are tried before the known ones. */
@@ -50,7 +50,7 @@ export interface LogReading {
    * The field map of each program in this log. Empty if no line was recognised, and for formats
    * that need none.
    */
-  readonly roles: readonly Roles[];
+  readonly fieldMaps: readonly FieldMap[];
   /** Whether some logs repeat the lines of others. */
   readonly hasCopies: boolean;
   readonly wording: ChosenWording;
@@ -117,7 +117,7 @@ export const readingsOf = async (
   countsStarts = false,
 ): Promise<LogReading[]> => {
   const { zone } = options;
-  const asked: AskedRoles = Object.fromEntries(
+  const asked: AskedOptions = Object.fromEntries(
     [...ASKED_CHANGES, 'who' as const, 'key' as const].flatMap((name) =>
       options[name] === undefined ? [] : [[name, options[name]]],
     ),
@@ -142,9 +142,9 @@ export const readingsOf = async (
   };
   // Undefined unless one log repeats the lines of another, as a combined log of all workers does.
   const logsWithoutCopies = withoutCopies(logs);
-  const commonRoles = allRolesOf(logsWithoutCopies ?? logs, context);
+  const commonFieldMaps = fieldMapsOf(logsWithoutCopies ?? logs, context);
   const isOneFormat = logs.every(
-    (log) => log.format !== 'records' || canShareRoles(log, commonRoles, context),
+    (log) => log.format !== 'records' || canShareFieldMaps(log, commonFieldMaps, context),
   );
   const lockStems = [
     ...new Set(logs.flatMap(({ records }) => records.flatMap(lockNamesIn).map(stemOf))),
@@ -152,20 +152,20 @@ export const readingsOf = async (
   return logs.map((log): LogReading => {
     // A log gets the common field maps that occur in it. If the logs differ in format, each gets
     // its own.
-    const shared = commonRoles.filter(({ change }) =>
+    const shared = commonFieldMaps.filter(({ change }) =>
       log.records.some((record) => record[change] !== undefined),
     );
-    const roles = isOneFormat && shared.length > 0 ? shared : allRolesOf([log], context);
-    const time = firstTimeOf(log, roles[0]);
+    const fieldMaps = isOneFormat && shared.length > 0 ? shared : fieldMapsOf([log], context);
+    const time = firstTimeOf(log, fieldMaps[0]);
     return {
       format: log.format,
       layout: log.layout,
       formatName: formatNameOf(log),
       // If nothing in the lines names a worker, each file is taken for one worker's log.
-      roles: roles.map((ownRoles) =>
-        ownRoles.who.length === 0 && files.length > 1 && !logsWithoutCopies
-          ? { ...ownRoles, who: [ADDED.file] }
-          : ownRoles,
+      fieldMaps: fieldMaps.map((fieldMap) =>
+        fieldMap.who.length === 0 && files.length > 1 && !logsWithoutCopies
+          ? { ...fieldMap, who: [ADDED.file] }
+          : fieldMap,
       ),
       hasCopies: logsWithoutCopies !== undefined,
       wording,
@@ -178,10 +178,10 @@ export const readingsOf = async (
       ...(time && { firstTime: time, epoch: time.epoch }),
       precision: Math.max(
         time?.precision ?? 1,
-        ...roles.flatMap((ownRoles) => coarsePrecisions(log, ownRoles)),
+        ...fieldMaps.flatMap((fieldMap) => coarsePrecisions(log, fieldMap)),
       ),
       unreadDates: time?.epoch === 'daytime' ? datesIn(log.records) : [],
-      isPasted: !time && roles.some((ownRoles) => looksPasted(log.records, ownRoles)),
+      isPasted: !time && fieldMaps.some((fieldMap) => looksPasted(log.records, fieldMap)),
     };
   });
 };
@@ -199,23 +199,29 @@ interface Context {
  * Whether a log can be read with the field maps that were found for all logs together. It can if it
  * has their fields, or has no other fields for the same purposes.
  */
-const canShareRoles = (log: SampledLog, shared: readonly Roles[], context: Context): boolean => {
+const canShareFieldMaps = (
+  log: SampledLog,
+  shared: readonly FieldMap[],
+  context: Context,
+): boolean => {
   const has = (field: string | undefined): boolean =>
     field !== undefined && log.records.some((record) => record[field] !== undefined);
   if (shared.some(({ change, key, time }) => [change, key, time].every(has))) return true;
-  const own = rolesOf([log], context);
+  const own = fieldMapOf([log], context);
   return (
     !own ||
     shared.some(
       (fieldMap) =>
         has(fieldMap.change) &&
-        (['key', 'time'] as const).every((role) => own[role] === undefined || has(fieldMap[role])),
+        (['key', 'time'] as const).every(
+          (purpose) => own[purpose] === undefined || has(fieldMap[purpose]),
+        ),
     )
   );
 };
 
 /** @throws UsageError if no lock event has the field that names the worker or the lock */
-const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
+const checkAsked = (asked: AskedOptions, logs: readonly SampledLog[]): void => {
   const records = logs.flatMap((log) => log.records);
   for (const name of ['who', 'key'] as const) {
     if (
@@ -234,14 +240,14 @@ const checkAsked = (asked: AskedRoles, logs: readonly SampledLog[]): void => {
  * Finds one field map, or two if two programs write to the logs, each in its own way. If the second
  * way has the same workers, one program says the same thing twice, and only the first way counts.
  */
-const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
-  const first = rolesOf(logs, context);
+const fieldMapsOf = (logs: readonly SampledLog[], context: Context): FieldMap[] => {
+  const first = fieldMapOf(logs, context);
   if (!first) return [];
   const rest = logs.map((log) => ({
     ...log,
     records: log.records.filter((record) => changeIn(record, first.change) === undefined),
   }));
-  const second = rolesOf(rest, context);
+  const second = fieldMapOf(rest, context);
   // The remaining entries count as a second program only if they name both a lock and a worker.
   if (
     !second ||
@@ -251,7 +257,7 @@ const allRolesOf = (logs: readonly SampledLog[], context: Context): Roles[] => {
   ) {
     return [first];
   }
-  const workersIn = (all: readonly SampledLog[], fieldMap: Roles): Set<string> =>
+  const workersIn = (all: readonly SampledLog[], fieldMap: FieldMap): Set<string> =>
     new Set(
       all.flatMap(({ records }) =>
         records.flatMap((record) =>
@@ -293,10 +299,10 @@ const exampleValues = (samples: readonly Sample[], change: string, field: string
 };
 
 /** Undefined if no field of the samples says what happened. */
-const rolesOf = (
+const fieldMapOf = (
   logs: readonly SampledLog[],
   { countsStarts, isLeader, namesWorker }: Context,
-): Roles | undefined => {
+): FieldMap | undefined => {
   const all = logs.flatMap(({ records, times }, log) =>
     records.map((record): TimedSample => ({ log, record, times })),
   );
@@ -354,7 +360,7 @@ const FIXED_TIME_FIELDS: Readonly<Partial<Record<Format, string>>> = {
 /** The first time in the samples, with the finest precision of all of them. */
 const firstTimeOf = (
   { format, records, times }: SampledLog,
-  fieldMap: Roles | undefined,
+  fieldMap: FieldMap | undefined,
 ): LogTime | undefined => {
   const field = FIXED_TIME_FIELDS[format] ?? fieldMap?.time;
   const read = records.map((record) =>
@@ -371,7 +377,7 @@ const SECOND: Nanos = 1e9;
  * The precisions of the workers that write whole seconds, which may share a log with others that
  * write fractions. A single such time proves nothing, since it may have lost its trailing zeros.
  */
-const coarsePrecisions = ({ records }: SampledLog, fieldMap: Roles): Nanos[] => {
+const coarsePrecisions = ({ records }: SampledLog, fieldMap: FieldMap): Nanos[] => {
   const byWorker = new Map<string, Nanos[]>();
   for (const record of records) {
     const time = new LogTimes().read(record[fieldMap.time ?? ''] ?? '');

@@ -13,7 +13,7 @@ import { MONITOR_LINE } from '../formats/redis-monitor.ts';
 import { LogTimes } from '../time/log-times.ts';
 import { changeInField, isVague } from '../wording/field-values.ts';
 import { MAY_BE_EXPLICIT, MAY_BE_PLAIN } from '../wording/vocabulary.ts';
-import { namesMessages } from './asked-roles.ts';
+import { namesMessages } from './asked-options.ts';
 import { entryReader, hasPatterns, type Wording } from './entries.ts';
 
 /**

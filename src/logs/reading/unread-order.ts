@@ -4,7 +4,7 @@
  * overlap of two lock holders could be invented or missed, so the verdict stays open.
  */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
-import { type Roles, whoIn } from './roles.ts';
+import { type FieldMap, whoIn } from './field-map.ts';
 
 const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}';
 const CLOCK = '\\d\\d?:\\d\\d:\\d\\d';
@@ -46,17 +46,17 @@ export const datesIn = (records: readonly LogRecord[]): string[] => [
  * Whether entries without times come from several logs: each worker has its own heading, or a
  * leading number starts again.
  */
-export const looksPasted = (records: readonly LogRecord[], roles: Roles): boolean => {
+export const looksPasted = (records: readonly LogRecord[], fieldMap: FieldMap): boolean => {
   const countDistinct = (nameOf: (record: LogRecord) => string | undefined): number =>
     new Set(records.map(nameOf)).size;
   const headings = countDistinct((record) => record[ADDED.heading]);
-  const workers = countDistinct((record) => whoIn(record, roles));
-  const pairs = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, roles)}`);
+  const workers = countDistinct((record) => whoIn(record, fieldMap));
+  const pairs = countDistinct((record) => `${record[ADDED.heading]}\n${whoIn(record, fieldMap)}`);
   const isEachWorkerUnderOneHeading = pairs === workers;
   if (headings > 1 && isEachWorkerUnderOneHeading) return true;
   const [firstWordField = ''] = WORDS;
   const words = records.map((record) => record[firstWordField] ?? '');
-  const firstWordNamesWorker = roles.who.includes(firstWordField);
+  const firstWordNamesWorker = fieldMap.who.includes(firstWordField);
   if (firstWordNamesWorker || !words.every((word) => COUNTER.test(word))) return false;
   const counts = words.map((word) => Number.parseFloat(word.replace(/[:_T-]/i, '.')));
   return counts.some((count, index) => count < (counts[index - 1] ?? count));

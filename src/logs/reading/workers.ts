@@ -6,6 +6,7 @@
  */
 import { ADDED, type LogRecord, WORDS } from '../formats/log-record.ts';
 import { changeIn } from './change-field.ts';
+import { whoIn } from './field-map.ts';
 import {
   fieldsNamed,
   HOSTS,
@@ -16,7 +17,6 @@ import {
   USUAL_SHARE,
   WORKERS,
 } from './field-names.ts';
-import { whoIn } from './roles.ts';
 
 /**
  * A candidate is rejected if its share of misfits exceeds that of the best candidate by more than
@@ -61,9 +61,9 @@ export const whoFields = (
     new Set(samples.map(({ record }) => record[field])).size;
   const isKey = (field: string): boolean =>
     key !== undefined && samples.every(({ record }) => record[field] === record[key]);
-  const hasNoOtherRole = (field: string): boolean => field !== change && !isKey(field);
+  const hasNoOtherPurpose = (field: string): boolean => field !== change && !isKey(field);
   const varies = (field: string | undefined): field is string =>
-    field !== undefined && hasNoOtherRole(field) && countOf(field) > 1;
+    field !== undefined && hasNoOtherPurpose(field) && countOf(field) > 1;
   const isInAll = (field: string): boolean =>
     samples.every(({ record }) => record[field] !== undefined);
   const hasPrefix =
@@ -75,7 +75,7 @@ export const whoFields = (
     const fields = [
       ...fieldsNamed(samples, names),
       ...(names === HOSTS && hasPrefix ? [ADDED.prefix] : []),
-    ].filter(hasNoOtherRole);
+    ].filter(hasNoOtherPurpose);
     return (names === HOSTS ? fields.find(varies) : undefined) ?? fields[0];
   });
   if (varies(worker)) return [worker];

@@ -82,12 +82,18 @@ const namesInWords = (what: string, { first, count, isCut }: SomeNames): string 
  * Such as `read as pino: the worker is hostname and the lock is key`. A log that two programs wrote
  * in different ways gets two lines.
  */
-const readingsInWords = ({ format, formatName, roles, fields, wording }: LogReading): string[] => {
+const readingsInWords = ({
+  format,
+  formatName,
+  fieldMaps,
+  fields,
+  wording,
+}: LogReading): string[] => {
   // Formats such as a Jepsen history have fixed fields, so nothing was guessed.
   if (format !== 'records') return [`read as ${formatName}`];
   const sources = wording.sources.filter(hasEvents).map(({ name }) => name);
   const what = sources.length > 0 ? `${list(sources)} (${formatName})` : formatName;
-  return roles.map(({ change, key, who }, index) => {
+  return fieldMaps.map(({ change, key, who }, index) => {
     return `${index === 0 ? `read as ${what}` : 'and other lines'}: ${list([
       `the worker is ${who.length === 0 ? 'not named' : who.join(' plus ')}`,
       `the lock ${key === undefined ? 'has no name' : `is ${key}`}`,

@@ -15,7 +15,7 @@ import type { CheckResult, Finding, Quote, RunResult } from '../../model/verdict
 import { writerOf } from '../files/log-files.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
 import type { LoggedHold, LoggedOverlap } from '../overlaps/overlap-finder.ts';
-import { NO_NAME, type Roles } from '../reading/roles.ts';
+import { type FieldMap, NO_NAME } from '../reading/field-map.ts';
 import type { LogLine } from '../time/chronology.ts';
 import { LogWords, WRITE_DATES } from './log-findings.ts';
 import { hasOnlyCopies, oneSided } from './one-sided-logs.ts';
@@ -224,13 +224,13 @@ const exclusionCheck = (
  * because two locks that are taken for one look like an overlap. Undefined if there is no such
  * field, or if nothing was found that it could explain.
  */
-export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): Roles['possibleKey'] => {
+export const possibleKeyOf = ({ logs, finder, repeats }: JudgedLogs): FieldMap['possibleKey'] => {
   const hasNoFindings = finder.overlapCount + finder.doubts.length + (repeats?.count ?? 0) === 0;
   // In a log that has only starts, nothing but a repeat counts.
   const hasOnlyUnrepeatedStarts = repeats?.count === 0 && finder.exits === 0;
   if (hasNoFindings || hasOnlyUnrepeatedStarts) return undefined;
   return logs.flatMap(({ reading, matched }) =>
-    matched > 0 ? reading.roles.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
+    matched > 0 ? reading.fieldMaps.flatMap(({ possibleKey }) => possibleKey ?? []) : [],
   )[0];
 };
 

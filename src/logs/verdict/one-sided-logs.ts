@@ -18,12 +18,12 @@ const isOfKnownProgram = ({ wording }: LogReading): boolean => wording.plainLock
 const whoOptionOf = ({ wording }: LogReading): string | undefined => wording.asked.who;
 
 /** Whether the user's options, such as `--key`, have found the names of the locks in the lines. */
-const hasNamesFromUser = ({ roles }: LogReading): boolean =>
-  roles.some(({ key: keyField }) => keyField === ADDED.asked.key);
+const hasNamesFromUser = ({ fieldMaps }: LogReading): boolean =>
+  fieldMaps.some(({ key: keyField }) => keyField === ADDED.asked.key);
 
 /** Whether one of the fields that identify a worker differs between processes, as `pid` does. */
-const hasProcessField = ({ roles }: LogReading): boolean =>
-  roles.some(({ who: workerFields }) => workerFields.some(namesProcess));
+const hasProcessField = ({ fieldMaps }: LogReading): boolean =>
+  fieldMaps.some(({ who: workerFields }) => workerFields.some(namesProcess));
 
 /**
  * Whether we can be sure of the locks' names. A name that we have only guessed may really be a

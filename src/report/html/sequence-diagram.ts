@@ -101,7 +101,7 @@ const eventRow = (
 };
 
 /** The query stands above its arrow, and the outcome below the arrow of the reply. */
-const requestRow = (
+const queryRow = (
   { actor, text, outcome }: ProofLine,
   node: string,
   top: number,
@@ -110,16 +110,15 @@ const requestRow = (
   const from = xOf(actor);
   const to = xOf(node);
   const middle = (from + to) / 2;
-  const requestLines = linesOf(text);
+  const queryLines = linesOf(text);
   const replyLines = linesOf(outcome ?? '');
-  const requestY = top + requestLines.length * LINE_HEIGHT + 4;
-  const request =
-    arrowLabel(requestLines, middle, top, 'said') + arrow(from, to, requestY, 'request');
-  if (replyLines.length === 0) return { svg: request, height: requestY + 4 - top };
-  const replyY = requestY + 11;
+  const queryY = top + queryLines.length * LINE_HEIGHT + 4;
+  const query = arrowLabel(queryLines, middle, top, 'said') + arrow(from, to, queryY, 'request');
+  if (replyLines.length === 0) return { svg: query, height: queryY + 4 - top };
+  const replyY = queryY + 11;
   const reply =
     arrow(to, from, replyY, 'reply') + arrowLabel(replyLines, middle, replyY + 3, 'outcome');
-  return { svg: request + reply, height: replyY + 3 + replyLines.length * LINE_HEIGHT - top };
+  return { svg: query + reply, height: replyY + 3 + replyLines.length * LINE_HEIGHT - top };
 };
 
 /** Why a line stands out, if it does. `kind` is a CSS class. */
@@ -152,7 +151,7 @@ export const sequenceDiagram = (shown: Proof, delayed?: DelayedQuery): string =>
     const { svg, height } =
       line.node === undefined
         ? eventRow(line, top, layout)
-        : requestRow(line, line.node, top, layout);
+        : queryRow(line, line.node, top, layout);
     const time = label([proofTime(line.at, shown)], TIME_COLUMN - 8, top + 3, 'moment');
     top += height + ROW_GAP;
     if (!highlight) return `<g>${time}${svg}</g>`;

@@ -1,6 +1,6 @@
 /**
- * Renders the "What if" table of the HTML report. Each row is a situation with its result, and opens
- * to the proof of each finding in that situation.
+ * Renders the "What if" table of the HTML report. Each row is a situation with its result, and
+ * opens to the proof of each finding in that situation.
  */
 
 import type { Mistake } from '../../judge/verdict/mistakes.ts';

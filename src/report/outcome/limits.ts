@@ -38,7 +38,8 @@ const serverNamesOf = (runs: readonly OnServers[]): string[] => {
 
 /** All servers that the subject ran on, such as `PostgreSQL and Redis`. Empty for logs. */
 export const allServersInWords = (runs: readonly RunResult[]): string => {
-  // What a lock survives depends on the number of its servers. Other subjects need only the product.
+  // What a lock survives depends on the number of its servers. Other subjects need only the
+  // product.
   const isLock = subjectOfRuns(runs) === 'lock';
   const names = serverNamesOf(runs).map((name) => (isLock ? name : name.replace(/^one /, '')));
   const all = list([...new Set([...runs.flatMap(({ dataServer }) => dataServer ?? []), ...names])]);

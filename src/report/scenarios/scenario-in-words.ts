@@ -7,9 +7,9 @@ import { expectationInWords, violationInWords } from '../../judge/verdict/expect
 import type { Expectation } from '../../model/expectation.ts';
 import { list, plural } from '../../model/phrases.ts';
 import {
+  type Behaviour,
   type ContenderSettings,
   type Extension,
-  type Role,
   restartsFromDisk,
   type Scenario,
   type Servers,
@@ -28,9 +28,9 @@ const extensionInWords = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
 /** What one contender does differently from the others. */
-const roleInWords = (
+const behaviourInWords = (
   name: string,
-  { hold, think, retry, attempts, extend, connects, askers }: Role,
+  { hold, think, retry, attempts, extend, connects, askers }: Behaviour,
 ): string =>
   `${name} ${[
     ...(askers ? [`has ${plural(askers, 'asker')}`] : []),
@@ -60,7 +60,7 @@ export const workloadInWords = ({
   [
     `${plural(contenders, 'instance')}${resource === undefined ? '' : ` for ${resource}`}, ttl ${timeInWords(ttl)}, hold ${rangeInWords(hold)}, think ${rangeInWords(think)}, retry after ${rangeInWords(retry)}`,
     ...(extend ? [`a holder ${extensionInWords(extend)}`] : []),
-    ...Object.entries(roles).map(([name, role]) => roleInWords(name, role)),
+    ...Object.entries(roles).map(([name, behaviour]) => behaviourInWords(name, behaviour)),
     ...(waiting.length > 0
       ? [`${list(waiting)} ${waiting.length === 1 ? 'waits' : 'wait'} to be let in`]
       : []),

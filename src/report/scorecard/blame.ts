@@ -39,8 +39,9 @@ export const failedOnlyToTakeOver = ({ mistakes, result }: ScoredRun): boolean =
  */
 const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
   if (isDataBug(mistake) || needsDeadHolder(mistake)) return false;
-  // An application, whose run has a `witness`, works by itself all the time. So its holders can also
-  // overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the cause.
+  // An application, whose run has a `witness`, works by itself all the time. So its holders can
+  // also overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the
+  // cause.
   const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';
   const isUnprovokedOverlap = ({ check, withoutFault }: Finding): boolean =>
     worksByItself && mistake.kind === 'bug' && check === 'mutual-exclusion' && !!withoutFault;

@@ -13,7 +13,9 @@ const EXIT_CODE_PRIORITY = [
   EXIT.inconclusive,
 ];
 
-/** A bug that only blocks the lock may show in a run whose overlap is a limit of every such lock. */
+/**
+ * A bug that only blocks the lock may show in a run whose overlap is a limit of every such lock.
+ */
 const isUnsafe = ({ failureClass, result: { verdict, mistakes = [] } }: ScoredRun): boolean => {
   const onlyBlocks =
     failureClass === 'bug' &&

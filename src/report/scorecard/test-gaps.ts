@@ -77,7 +77,9 @@ const WITHOUT_RACE =
 const LONG_DELAYS = 'requests that are delayed for more than';
 const EXACT_VALUES = 'the exact values of';
 
-/** Whether nearly every test of the data has this gap, so that the short answer can leave it out. */
+/**
+ * Whether nearly every test of the data has this gap, so that the short answer can leave it out.
+ */
 export const isUsualGap = (
   gap: string,
   { data }: TestFacts,

@@ -1,7 +1,7 @@
 /**
- * Tracks the progress of all runs of the command `run`, and shows it through `Progress`, as in `7 of 21
- * runs done, about 40 s left, 1 failed: failover`. The caller adds every planned run first, and
- * then reports when each starts and finishes.
+ * Tracks the progress of all runs of the command `run`, and shows it through `Progress`, as in
+ * `7 of 21 runs done, about 40 s left, 1 failed: failover`. The caller adds every planned run
+ * first, and then reports when each starts and finishes.
  */
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { duration, plural } from '../../model/phrases.ts';

@@ -128,10 +128,10 @@ const listLines = (
 ): string[] => {
   if (situations.length <= height) return situationLines(situations, screen, style);
   if (height < 1) return [];
-  const kept = situations
+  const mostUrgent = situations
     .toSorted((one, other) => urgencyOf(one) - urgencyOf(other))
     .slice(0, height - 1);
-  const shown = situations.filter((situation) => kept.includes(situation));
+  const shown = situations.filter((situation) => mostUrgent.includes(situation));
   const rest = `  and ${plural(situations.length - shown.length, 'more situation')}`;
   return [...situationLines(shown, screen, style), style.dim(cutTo(rest, screen.width))];
 };

@@ -292,10 +292,10 @@ export class Progress implements Disposable {
       ...(this.#overall ? [this.#overall.inWords()] : []),
       ...[...this.#activities].map((activity) => this.#inWords(activity)),
     ];
-    const kept = Math.max(1, height - 1);
+    const shownCount = Math.max(1, height - 1);
     const shown =
-      lines.length > kept + 1
-        ? [...lines.slice(0, kept), `and ${lines.length - kept} more`]
+      lines.length > shownCount + 1
+        ? [...lines.slice(0, shownCount), `and ${lines.length - shownCount} more`]
         : lines;
     return shown.map((line) => cutTo(escapeText(line), width));
   }

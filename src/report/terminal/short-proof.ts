@@ -55,8 +55,8 @@ const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
     ...counterparts,
     ...lines.toSorted((one, other) => distanceOf(one) - distanceOf(other)),
   ]);
-  const kept = [...byImportance].slice(0, Math.max(MOST_LINES, centres.length));
-  return lines.filter((line) => kept.includes(line));
+  const shownLines = [...byImportance].slice(0, Math.max(MOST_LINES, centres.length));
+  return lines.filter((line) => shownLines.includes(line));
 };
 
 export const drawShortProof = (proof: Proof, style: Style): string[] => {

@@ -1,6 +1,6 @@
 /**
- * Renders the result of `redlock-chaos test` on one screen: the findings with their proofs, a table of
- * what each fault does to the user's work, what was not tested, and the headline with what to do
+ * Renders the result of `redlock-chaos test` on one screen: the findings with their proofs, a table
+ * of what each fault does to the user's work, what was not tested, and the headline with what to do
  * next. `--verbose` prints the longer scorecard instead.
  */
 

@@ -51,7 +51,7 @@ export interface TestState {
 }
 
 /** How much work, in its usual time, had been done at a moment. */
-interface Reading {
+interface Checkpoint {
   readonly at: Millis;
   readonly done: Millis;
 }
@@ -65,7 +65,7 @@ export interface TestProgress {
   /** Absent while the pace is unknown. `isTooLong`: `--for` will cut the test short. */
   readonly needed?: (TimeNeeded & { readonly isTooLong: boolean }) | undefined;
   /** The checkpoint when a piece of work was last finished. */
-  readonly whenAdvanced: Reading;
+  readonly whenAdvanced: Checkpoint;
 }
 
 /** The pace is known once this share of a phase's work has been done, or this many pieces of it. */
@@ -133,8 +133,9 @@ export const progressOf = (
 ): TestProgress => {
   const { parts, elapsed } = state;
   const work = parts.flatMap((part) => part.work);
-  const reading = { at: elapsed, done: timeDone(work) };
-  const whenAdvanced = before?.whenAdvanced.done === reading.done ? before.whenAdvanced : reading;
+  const checkpoint = { at: elapsed, done: timeDone(work) };
+  const whenAdvanced =
+    before?.whenAdvanced.done === checkpoint.done ? before.whenAdvanced : checkpoint;
   const isOverdue = elapsed - whenAdvanced.at > Math.max(LONGEST_LULL, 2 * longestOf(work));
   const needed = timeNeededIn(state);
   const isTooLong = needed !== undefined && needed.millis >= limit;

@@ -5,7 +5,7 @@
  */
 
 import { doneAt } from '../../history/call-effects.ts';
-import { isWork } from '../../history/call-requests.ts';
+import { isWork } from '../../history/call-queries.ts';
 import { HistoryReader } from '../../history/read-history.ts';
 import { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';

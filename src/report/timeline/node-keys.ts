@@ -4,7 +4,7 @@
  * the key is assumed to have stayed in between.
  */
 import type { Grant } from '../../history/holds.ts';
-import { isStored } from '../../history/snapshots.ts';
+import { isStored } from '../../history/key-readings.ts';
 import type { HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 

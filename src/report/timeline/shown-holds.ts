@@ -5,7 +5,7 @@
  */
 
 import { doneAt } from '../../history/call-effects.ts';
-import { type CallLock, locksIn } from '../../history/call-requests.ts';
+import { type CallLock, locksIn } from '../../history/call-queries.ts';
 import type { Entry } from '../../history/entries.ts';
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
@@ -61,7 +61,9 @@ const endOfKey = ({ ended, owner }: Entry): ShownHold['end'] => {
   return ended.by === owner ? 'regular' : 'taken';
 };
 
-/** A key with several fields, or on several servers, counts once for each time that it was taken. */
+/**
+ * A key with several fields, or on several servers, counts once for each time that it was taken.
+ */
 const holdsOfKeys = (entries: readonly Entry[], until: Nanos): ShownHold[] => {
   const holds: ShownHold[] = [];
   for (const entry of entries) {

@@ -20,9 +20,9 @@ export const clusterInWords = async (
   cluster: Cluster,
   { topology, story }: Pick<RunPlan, 'topology' | 'story'>,
 ): Promise<string> => {
-  const count = (role: NodeRole): string[] => {
-    const { words } = roleDefinition(role);
-    const { length } = cluster.withRole(role);
+  const count = (kind: NodeRole): string[] => {
+    const { words } = roleDefinition(kind);
+    const { length } = cluster.withRole(kind);
     return words && length > 0 ? [plural(length, ...words)] : [];
   };
   const disk = restartsFromDisk(topology, story) ? await diskInWords(cluster) : [];

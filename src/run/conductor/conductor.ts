@@ -150,7 +150,8 @@ export class Conductor implements Disposable {
       if (reason instanceof UsageError) throw reason;
       if (!(reason instanceof BlindProxyError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
-      // the 0 mean that neither the contenders nor the proxy have reported how many lines they wrote.
+      // the 0 mean that neither the contenders nor the proxy have reported how many lines they
+      // wrote.
       this.#history.end(new Map(), 0);
       throw reason;
     });
@@ -257,10 +258,10 @@ export class Conductor implements Disposable {
     const [failure] = contenders.failures;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
     // A run that only tests the data does not follow a lock, and may have none.
-    const ofLock = this.#history.begin.data?.trials
+    const lockSummary = this.#history.begin.data?.trials
       ? ''
       : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
-    const summary = `${count} instances${ofLock}`;
+    const summary = `${count} instances${lockSummary}`;
     this.#phase('workload', failure === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
     if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);

@@ -32,15 +32,15 @@ import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
 import { outcomeOf } from './outcome.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
+import { endedHistory, type SaveExcerpt } from './run-excerpt.ts';
 import { serversBesideTopology } from './server-names.ts';
-import { endedHistory, type TakeSnapshot } from './snapshot.ts';
 
 /** When to leave the servers running at the end. */
 export type Keep = 'never' | 'on-failure' | 'always';
 
 /** What a run offers to a caller that directs it. It works for as long as its folder exists. */
 export interface RunHandle {
-  readonly takeSnapshot: TakeSnapshot;
+  readonly saveExcerpt: SaveExcerpt;
   historyBytes(): number;
   /**
    * Lets the run end without judging its history, which takes seconds if that is long. Its result
@@ -76,7 +76,9 @@ export interface ExecuteOptions {
   readonly environment?: Readonly<Record<string, string>>;
   /** Shared with the other runs of the command. Default: nothing is shared. */
   readonly pool?: TestbedPool;
-  /** The bugs that other runs have proved. If one of them stalls this run too, it ends as a skip. */
+  /**
+   * The bugs that other runs have proved. If one of them stalls this run too, it ends as a skip.
+   */
   readonly knownBugs?: ReadonlySet<string>;
   /** Asked before each step, with the file of the history. If it says no, that step is skipped. */
   readonly isWanted?: ((step: string, history: string) => Promise<boolean>) | undefined;
@@ -199,20 +201,29 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   let isRunning = true;
   let skipsJudging = false;
   let ending: RunEnding = {};
-  const storeResult = async (ofPlan: RunPlan, inFolder: RunFolder, runEnding?: RunEnding) => {
-    const stored = resultOf(ofPlan, await checkHistory(inFolder.history), inFolder, runEnding);
+  const storeResult = async (
+    resultPlan: RunPlan,
+    resultFolder: RunFolder,
+    runEnding?: RunEnding,
+  ) => {
+    const stored = resultOf(
+      resultPlan,
+      await checkHistory(resultFolder.history),
+      resultFolder,
+      runEnding,
+    );
     writeResult(stored);
     return stored;
   };
   const handleOf = (eventsSoFar: () => readonly HistoryEvent[]): RunHandle => ({
-    async takeSnapshot(replayPlan, subject) {
+    async saveExcerpt(replayPlan, subject) {
       // A run that has ended has saved the logs of its servers already.
       if (runtime && isRunning) await conductor.keepLogs(runtime);
-      const copy = newFolder(replayPlan);
-      writeRecipe(copy, replayPlan, recipe);
-      copy.write('history.jsonl', endedHistory(eventsSoFar(), subject));
-      copyLogs(folder.logs, copy.logs);
-      return storeResult(replayPlan, copy);
+      const excerptFolder = newFolder(replayPlan);
+      writeRecipe(excerptFolder, replayPlan, recipe);
+      excerptFolder.write('history.jsonl', endedHistory(eventsSoFar(), subject));
+      copyLogs(folder.logs, excerptFolder.logs);
+      return storeResult(replayPlan, excerptFolder);
     },
     historyBytes: () => statSync(folder.history).size,
     skipJudging() {
@@ -228,7 +239,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   }
 
   progress.doing('checking the history');
-  const judging = clock.now();
+  const judgingBegan = clock.now();
   const history = skipsJudging ? Readable.from([]) : folder.history;
   const judged = await checkHistory(history).catch(async (error: unknown) => {
     // The command may go on without this run.
@@ -237,11 +248,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   });
   // A check that threw an exception is a bug of ours.
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
-  const checks = phase('checks', true, `${judged.events} lines`, judging, clock);
+  const checks = phase('checks', true, `${judged.events} lines`, judgingBegan, clock);
 
   const hasFailed = runErrors.length > 0 || !judged.asExpected;
   const keepsServers = keep === 'always' || (keep === 'on-failure' && hasFailed);
-  const removing = clock.now();
+  const removalBegan = clock.now();
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
   else if (runtime) await removeServers(runtime, progress).catch(addTo(removalErrors));
@@ -249,7 +260,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
   const isRemoved = removalErrors.length === 0;
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);
-  const removal = phase('removal', isRemoved, summary, removing, clock);
+  const removal = phase('removal', isRemoved, summary, removalBegan, clock);
 
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);

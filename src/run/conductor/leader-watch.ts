@@ -52,7 +52,9 @@ export const watchDeposedLeaders = async (
   progress(`watching whether ${list([...names])} will step down`);
   const timeLeft = (): Millis => {
     const now = clock.now();
-    return nanosToMillis(Math.max(...deposed.map((one) => stepDownDeadline(one, now, run))) - now);
+    return nanosToMillis(
+      Math.max(...deposed.map((leader) => stepDownDeadline(leader, now, run))) - now,
+    );
   };
   // A fault that could not be healed leaves no deadline, and the run proves nothing anyway.
   if (!Number.isFinite(timeLeft())) return;

@@ -8,7 +8,7 @@
 import { RunPeriods } from '../../history/run-periods.ts';
 import type { Turns } from '../../history/turns.ts';
 import { Handovers } from '../../judge/checkers/coverage/handovers.ts';
-import { LateCopies } from '../../judge/checkers/coverage/late-copies.ts';
+import { LateInstances } from '../../judge/checkers/coverage/late-instances.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 
 export class LiveContention {
@@ -22,22 +22,22 @@ export class LiveContention {
   readonly #handovers: Handovers | undefined;
 
   /** Counts the periods in which a second contender asked. It is set only for periodic work. */
-  readonly #lateCopies: LateCopies | undefined;
+  readonly #lateInstances: LateInstances | undefined;
 
   /** The modes of a read-write lock that have not been granted yet. */
   readonly #unusedModes: Set<'shared' | 'exclusive'>;
 
   constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
-    this.#lateCopies =
+    this.#lateInstances =
       contract?.oncePer &&
-      new LateCopies(new RunPeriods(contract.oncePer, { startedAt }), work === true);
+      new LateInstances(new RunPeriods(contract.oncePer, { startedAt }), work === true);
     this.#unusedModes = new Set(contract?.readWrite ? ['shared', 'exclusive'] : []);
     this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
   }
 
   /** @param turns must already include this event */
   observe(event: HistoryEvent, turns: Turns): void {
-    this.#lateCopies?.see(event);
+    this.#lateInstances?.see(event);
     if (event.type === 'exit') this.#handovers?.exited(event);
     if (event.type === 'enter') {
       this.#handovers?.entered(event);
@@ -60,7 +60,7 @@ export class LiveContention {
    */
   get isMissing(): boolean {
     if (this.#unusedModes.size > 0) return true;
-    if (this.#lateCopies) return this.#lateCopies.contendedPeriods === 0;
+    if (this.#lateInstances) return this.#lateInstances.contendedPeriods === 0;
     if (this.#handovers) return this.#handovers.contended === 0;
     return this.#hasAsked && this.#hasEntered && !this.#hasSeenWaiter;
   }

@@ -41,8 +41,9 @@ export const watchPrintedErrors = (
   const look = (): void => {
     for (const instance of instances) {
       // The second file of a service has only what the test says about it.
-      const ofService = join(logs, serviceOutputOf(instance));
-      const file = sizeOf(ofService) === undefined ? join(logs, `${instance}.log`) : ofService;
+      const serviceOutput = join(logs, serviceOutputOf(instance));
+      const file =
+        sizeOf(serviceOutput) === undefined ? join(logs, `${instance}.log`) : serviceOutput;
       const since = readBytes.get(file) ?? 0;
       const size = sizeOf(file) ?? 0;
       readBytes.set(file, size);

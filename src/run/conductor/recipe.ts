@@ -129,7 +129,7 @@ const source = z.union([
   z.object({ kind: z.literal('module'), file: z.string(), ...optionFields('source') }),
 ]);
 /** The stored name of `jobDuration` is `work`. */
-const manners = z.object({
+const storedTraits = z.object({
   word: z.string(),
   extends: z.boolean(),
   askers: z.number().int().positive().optional(),
@@ -169,7 +169,7 @@ const manners = z.object({
   service: service.optional(),
   calls: callProfileSchema.optional(),
 });
-const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), manners });
+const customLockSchema = z.object({ source, on: z.enum(TOPOLOGY_KINDS), manners: storedTraits });
 
 const storedOptions = z
   .object({

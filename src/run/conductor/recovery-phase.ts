@@ -99,8 +99,8 @@ export class RecoveryPhase {
     if (!permits) return;
     progress(`waiting for ${permits} holders at once`);
     // The test cannot keep the holders waiting if they take their locks by themselves.
-    const directed = begin.work ? undefined : contenders;
-    await fillPermits({ story, contenders: directed, watch, log: this.#log, signal });
+    const directedContenders = begin.work ? undefined : contenders;
+    await fillPermits({ story, contenders: directedContenders, watch, log: this.#log, signal });
   }
 
   /** Whether an instance is idle for a reason that only an experiment can show. */

@@ -46,8 +46,8 @@ interface Stall {
 }
 
 /**
- * The known bug that this stall would prove again if it lasted. Undefined if it would prove none, or
- * also a new one.
+ * The known bug that this stall would prove again if it lasted. Undefined if it would prove none,
+ * or also a new one.
  */
 export const knownBugBehind = async (
   { history, from, to, hasIdleInstance }: Stall,
@@ -63,16 +63,17 @@ export const knownBugBehind = async (
     .flatMap(({ name, findings }) => (isSafetyCheck(name) ? [] : findings))
     .flatMap(({ breach, to: end = to }) => (breach ? { name: breach.name, end } : []));
   if (bugs.some(({ name }) => !knownBugs.has(name))) return undefined;
-  const ofRollCall = hasIdleInstance ? ROLL_CALL_BREACHES : [];
+  const rollCallBreaches = hasIdleInstance ? ROLL_CALL_BREACHES : [];
   return (
-    bugs.find(({ end }) => end >= from)?.name ?? ofRollCall.find((name) => knownBugs.has(name))
+    bugs.find(({ end }) => end >= from)?.name ??
+    rollCallBreaches.find((name) => knownBugs.has(name))
   );
 };
 
 const NEEDS_EVERY_SERVER: BreachName = 'liveness:needs-every-server';
 
 const hasUnreachableServer = ({ faults }: RunState): boolean =>
-  faults.lasting.some(({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesRequests);
+  faults.lasting.some(({ kind }) => effectsOf(kind).silencesNode || effectsOf(kind).losesQueries);
 
 /**
  * Resolves to the error with which the run is to be skipped, and rejects when the signal aborts.

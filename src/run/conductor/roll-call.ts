@@ -254,7 +254,9 @@ export class RollCall {
     if (!this.#killed.includes(name)) this.#killed.push(name);
   }
 
-  /** An instance whose gates are closed neither asks for the lock nor gets requests from `--load`. */
+  /**
+   * An instance whose gates are closed neither asks for the lock nor gets requests from `--load`.
+   */
   async #setGates(name: string, state: 'open' | 'closed'): Promise<void> {
     const askers = this.#run.begin.contenders.filter((asker) => processOf(asker) === name);
     await Promise.all(

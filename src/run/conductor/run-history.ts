@@ -32,12 +32,12 @@ export class RunHistory extends LiveHistory {
    * Writes the last line. For a contender that has died, the lines in the file are counted.
    * @param reportedCounts the number of lines that each contender reports
    */
-  end(counted: ReadonlyMap<string, number>, proxyLines: number): void {
+  end(reportedCounts: ReadonlyMap<string, number>, proxyLines: number): void {
     this.finish(); // copies the writers' last lines
     // The keys name a writer and its process: `c1#2` is c1 after one restart.
     const counts: { [writer: string]: number } = {
       ...Object.fromEntries(this.tally.lines),
-      ...Object.fromEntries(counted),
+      ...Object.fromEntries(reportedCounts),
       'conductor#1': this.writer.count + 1, // including the line that is written below
     };
     if (proxyLines > 0) counts[`${PROXY}#1`] = proxyLines;

@@ -10,7 +10,7 @@ const LOOK_EVERY: Millis = 1_000;
 /** Calls `onFailure` once, with the error of `check`. Ends when disposed of. */
 export const watchHarness = (
   check: () => Promise<void>,
-  lost: (cause: unknown) => void,
+  onFailure: (cause: unknown) => void,
 ): Disposable => {
   let isDisposed = false;
   let timer: NodeJS.Timeout;
@@ -21,7 +21,7 @@ export const watchHarness = (
     if (!isDisposed) lookSoon();
   };
   const failed = (cause: unknown): void => {
-    if (!isDisposed) lost(cause);
+    if (!isDisposed) onFailure(cause);
   };
   lookSoon();
   return {

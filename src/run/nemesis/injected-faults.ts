@@ -63,8 +63,8 @@ export class InjectedFaults {
   }
 
   #healOnce(injected: InjectedFault): Promise<boolean> {
-    const already = this.#underWay.get(injected);
-    if (already) return already;
+    const runningHealing = this.#underWay.get(injected);
+    if (runningHealing) return runningHealing;
     const healing = this.#heal(injected).finally(() => this.#underWay.delete(injected));
     this.#underWay.set(injected, healing);
     return healing;

@@ -23,12 +23,12 @@ export const whyLate = (
   turns: Turns,
 ): string | undefined => {
   if (landsWithin === undefined) return undefined;
-  const request =
+  const acquire =
     type === 'enter'
       ? turns.held.findLast(({ asker, entered }) => asker === writer && entered.at === at)?.asked
       : undefined;
-  const delay = nanosToMillis(landedAt - (request?.at ?? at));
-  const moment = request ? `${writer} had asked for the lock` : 'its event';
+  const delay = nanosToMillis(landedAt - (acquire?.at ?? at));
+  const moment = acquire ? `${writer} had asked for the lock` : 'its event';
   return delay > landsWithin
     ? `its fault landed ${duration(delay)} after ${moment}, and had to land within ${duration(landsWithin)}. Run it again with --jobs 1, and let a program print \`enter\` right after its grant`
     : undefined;

@@ -20,7 +20,7 @@ const entered = { on: 'event', type: 'enter' } as const;
 describe('a trigger', () => {
   it('is not missed if it fires at once, because of what the step before has released', async () => {
     play = new Play({ contenders: 1, waiting: ['c1'] });
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       1_000,
       { name: 'let', when: { on: 'previous', plus: 50 }, let: ['c1'] },
       { name: 'in', when: { on: 'event', type: 'enter', by: 'c1' }, let: [] },
@@ -31,7 +31,7 @@ describe('a trigger', () => {
 
   it('with `atLatest` lets the step go on without its event, and detains nobody', async () => {
     play = new Play({ waiting: ['c2'] });
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       3_000,
       {
         name: 'late',
@@ -51,7 +51,7 @@ describe('a trigger', () => {
 
   it('is not awaited any longer when the only attempt of its contender has failed', async () => {
     play = new Play({ hold: [500, 500], waiting: ['c2'], roles: { c2: { attempts: 1 } } });
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       1_000,
       { name: 'let', when: entered, let: ['c2'] },
       { name: 'second', when: { ...entered, by: 'c2' }, limit: 60_000, let: [] },
@@ -62,7 +62,7 @@ describe('a trigger', () => {
 
   it('that never fires ends the story, and releases the contenders behind closed gates', async () => {
     play = new Play();
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       3_000,
       {
         name: 'never',
@@ -87,7 +87,7 @@ describe('a detained holder', () => {
   it('is released when its time is over, if no other contender can enter', async () => {
     play = new Play();
     const detain = { gate: 'exit', until: 'another-exit', atMost: 700 } as const;
-    expect(await play.tell(5_000, { name: 'keep', when: moment, detain, let: [] })).toBe(true);
+    expect(await play.runSteps(5_000, { name: 'keep', when: moment, detain, let: [] })).toBe(true);
     const [since, until] = ['enter', 'exit'].map(
       (type) =>
         (play.stage.history.find((event) => event.writer === 'c1' && event.type === type)?.at ??
@@ -105,7 +105,7 @@ describe('a detained holder', () => {
     const { stop } = play.contenders;
     play.contenders.stop = (name) => void setTimeout(() => stop.call(play.contenders, name), 300);
     const inject = { kind: 'stop-contender', contender: 'c2' } as const;
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       5_000,
       { name: 'keep', when: moment, detain: { gate: 'exit', until: 'done', atMost: 700 }, inject },
       { name: 'on', when: { on: 'event', type: 'exit', by: 'c1' }, let: [] },
@@ -123,7 +123,7 @@ describe('a detained holder', () => {
     play.contenders.stop = (name) =>
       new Promise((stopped) => setTimeout(() => stopped(stop.call(play.contenders, name)), 900));
     const inject = { kind: 'stop-contender', contender: 'c1' } as const;
-    await play.tell(5_000, {
+    await play.runSteps(5_000, {
       name: 'stop',
       when: moment,
       detain: { gate: 'exit', until: 'done', atMost: 700 },
@@ -134,7 +134,7 @@ describe('a detained holder', () => {
 
   it('entered after the step was armed: an earlier holder leaves as usual, and makes way for it', async () => {
     play = new Play({ hold: [200, 200] });
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       5_000,
       { name: 'first', when: entered, let: [] },
       {
@@ -155,7 +155,7 @@ describe('a detained holder', () => {
     play = new Play();
     const detain = { gate: 'exit', until: 'another-exit', atMost: 900 } as const;
     expect(
-      await play.tell(2_000, { name: 'later', when: { on: 'time', at: 500 }, detain, let: [] }),
+      await play.runSteps(2_000, { name: 'later', when: { on: 'time', at: 500 }, detain, let: [] }),
     ).toBe(true);
     expect(play.stage.eventsOf('gate')).toEqual([]);
   });
@@ -164,7 +164,7 @@ describe('a detained holder', () => {
 describe('a fault', () => {
   it('is in the history before it acts, and heals after its duration while later steps run', async () => {
     play = new Play();
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       5_000,
       {
         name: 'stop',
@@ -193,7 +193,7 @@ describe('a fault', () => {
     play = new Play();
     const stop = play.contenders.stop.bind(play.contenders);
     play.contenders.stop = (name) => void setTimeout(() => stop(name), 100);
-    await play.tell(
+    await play.runSteps(
       5_000,
       {
         name: 'stop',
@@ -225,7 +225,7 @@ describe('a fault', () => {
     const { contenders } = play;
     const kill = contenders.kill.bind(contenders);
     contenders.kill = (...words) => pause(delay).then(() => kill(...words));
-    await play.tell(5_000, {
+    await play.runSteps(5_000, {
       name: 'kill',
       when: entered,
       landsWithin: 100,
@@ -242,7 +242,7 @@ describe('a fault', () => {
   it('that is not proved ends the story: the run does not count', async () => {
     play = new Play();
     play.contenders.stop = () => {}; // it goes on all the same
-    const whole = await play.tell(
+    const whole = await play.runSteps(
       10_000,
       {
         name: 'stop',
@@ -275,7 +275,7 @@ describe('a fault', () => {
         when: { on: 'previous' },
         inject: { kind: 'stop-contender', contender: 'the holder' },
       };
-      const whole = await play.tell(
+      const whole = await play.runSteps(
         5_000,
         { name: 'first', when: { on: 'event', type: 'enter', by: 'c1' }, inject: first },
         second,
@@ -302,7 +302,7 @@ it('a story that the lock turns out not to support is left out, with the reason'
     leftOut: 'it renews no lease',
     let: [],
   };
-  await expect(play.tell(5_000, renewed)).rejects.toThrow(new UsageError('it renews no lease'));
+  await expect(play.runSteps(5_000, renewed)).rejects.toThrow(new UsageError('it renews no lease'));
 });
 
 it('a key that was not seen leaves a story out only if nobody got the lock', async () => {
@@ -314,16 +314,16 @@ it('a key that was not seen leaves a story out only if nobody got the lock', asy
     let: [],
   };
   play = new Play({ contenders: 1 });
-  expect(await play.tell(1_000, step)).toBe(false);
+  expect(await play.runSteps(1_000, step)).toBe(false);
   await play[Symbol.asyncDispose]();
   play = new Play({ contenders: 1, waiting: ['c1'] });
-  await expect(play.tell(1_000, step)).rejects.toThrow('no key');
+  await expect(play.runSteps(1_000, step)).rejects.toThrow('no key');
 });
 
 it('a story continues without a holder if the lock refuses all contenders', async () => {
   const waits = (refusable?: true): Promise<boolean | undefined> => {
     play = new Play({ ttl: 60_000 });
-    return play.tell(
+    return play.runSteps(
       5_000,
       {
         name: 'held',
@@ -349,7 +349,7 @@ it('a story continues without a holder if the lock refuses all contenders', asyn
 
 it('an acquire gate that the scenario closed stays closed when the others open', async () => {
   play = new Play({ waiting: ['c3'] });
-  const whole = await play.tell(
+  const whole = await play.runSteps(
     5_000,
     { name: 'still', when: { on: 'gate', gate: 'acquire', after: 2 }, keep: ['c2'] },
     { name: 'c1 only', when: { on: 'event', type: 'exit', count: 5 }, let: ['c2'] },

@@ -207,7 +207,9 @@ export class Nemesis {
     return this.#options.story.workload.roles?.[asker]?.attempts === 1;
   }
 
-  /** Whether the step waits for the grant of a contender whose only attempt fails with this event. */
+  /**
+   * Whether the step waits for the grant of a contender whose only attempt fails with this event.
+   */
   #losesOnlyAttempt(step: Step, event: HistoryEvent): boolean {
     const isAwaited = needsGrant(step) && step.when.on === 'event' && step.when.by === event.writer;
     return isAwaited && isRefusal(event) && this.#hasOneAttempt(event.writer);
@@ -458,14 +460,14 @@ export class Nemesis {
   /** @returns when the fault was injected; undefined if it was not, or could not be proved */
   async #inject(
     { name: step, for: meantFor }: Pick<InjectStep, 'name' | 'for'>,
-    checked: AimableFault,
+    aimableFault: AimableFault,
     limit: Millis,
     checkHolderIsInside: () => void,
   ): Promise<Nanos | undefined> {
     const { log, injectedFaults, signal, progress, clock, story } = this.#options;
-    const fault = await this.#aim(step, checked);
+    const fault = await this.#aim(step, aimableFault);
     if (!fault) return undefined;
-    const injected = { step, kind: checked.kind, fault };
+    const injected = { step, kind: aimableFault.kind, fault };
     injectedFaults.push(injected);
     log.injection(
       injected,
@@ -502,17 +504,17 @@ export class Nemesis {
    * the fault has no target now, or another fault is in its way. The history then has the step as
    * missed.
    */
-  async #aim(step: string, checked: AimableFault): Promise<AimedFault | undefined> {
+  async #aim(step: string, aimableFault: AimableFault): Promise<AimedFault | undefined> {
     const { log, signal } = this.#options;
     try {
-      return await checked.aim(this.#faultContext);
+      return await aimableFault.aim(this.#faultContext);
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof InfrastructureError)) throw error;
       log.milestone(
         step,
         'missed',
-        `its fault ${checked.kind} could not be injected: ${error.message}. In a scenario file, check the order of the steps`,
+        `its fault ${aimableFault.kind} could not be injected: ${error.message}. In a scenario file, check the order of the steps`,
       );
       return undefined;
     }

@@ -153,7 +153,7 @@ export class Play implements AsyncDisposable {
    * Runs the steps for at most so long.
    * @returns whether all were triggered and proved; undefined if they have not ended by then
    */
-  async tell(atMost: Millis, ...steps: readonly Step[]): Promise<boolean | undefined> {
+  async runSteps(atMost: Millis, ...steps: readonly Step[]): Promise<boolean | undefined> {
     const { log, injectedFaults } = this;
     const story = { workload: this.#workload, steps } as unknown as Story;
     const nemesis = new Nemesis({

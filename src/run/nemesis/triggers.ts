@@ -126,10 +126,10 @@ const waitForKey = async (
     const observed = await cluster.observe(key);
     const hasState = ({ name }: { readonly name: string }): boolean => {
       // `null` means that there is no such key. A node that failed to answer has neither state.
-      const there = observed[name];
+      const reading = observed[name];
       return state === 'absent'
-        ? there === null
-        : there !== null && there !== undefined && 'value' in there;
+        ? reading === null
+        : reading !== null && reading !== undefined && 'value' in reading;
     };
     return nodes.every(hasState) || undefined;
   };

@@ -21,12 +21,12 @@ export const findByName = <T extends { readonly name: string }>(
     name,
     all.map((candidate) => candidate.name),
   );
-  const near = similar === undefined ? '' : `Did you mean ${similar}? `;
-  const aLock =
+  const similarHint = similar === undefined ? '' : `Did you mean ${similar}? `;
+  const lockHint =
     kind === 'scenario' && LOCKS.some((lock) => lock.name === name)
       ? `It is a lock: --lock ${name}. `
       : '';
   throw new UsageError(`no ${kind} is called "${name}"`, {
-    hint: `${aLock || near}\`npx redlock-chaos list\` lists them all.`,
+    hint: `${lockHint || similarHint}\`npx redlock-chaos list\` lists them all.`,
   });
 };

@@ -33,8 +33,8 @@ export const planRun = (
   seed: string,
 ): RunPlan => {
   const plan = workload.plan(scenario, overrides, seed);
-  // The time limits of a built-in scenario were not written for the user's lock. Those of the user's
-  // own scenario are a requirement, unless it says otherwise.
+  // The time limits of a built-in scenario were not written for the user's lock. Those of the
+  // user's own scenario are a requirement, unless it says otherwise.
   const mayBeLate = workload.program !== undefined && overrides.chosen !== undefined;
   const story = mayBeLate
     ? { ...plan.story, recovery: { ...plan.story.recovery, mayBeLate } }

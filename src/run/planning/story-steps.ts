@@ -3,10 +3,10 @@
 import { isAboutVotes } from '../../faults/target.ts';
 import { effectsOf, type FaultEffects } from '../../model/fault-kinds.ts';
 import {
+  type Behaviour,
   type FaultSpec,
   faultsOf,
   type NodeSelector,
-  type Role,
   type Step,
   type Story,
   type Trigger,
@@ -18,11 +18,14 @@ export const mapSteps = (story: Story, change: (step: Step, index: number) => St
   steps: story.steps.map(change),
 });
 
-export const mapRoles = (story: Story, change: (role: Role) => Role): Story => {
+export const mapBehaviours = (story: Story, change: (behaviour: Behaviour) => Behaviour): Story => {
   const { workload } = story;
   if (!workload.roles) return story;
-  const roles = Object.entries(workload.roles).map(([name, role]) => [name, change(role)]);
-  return { ...story, workload: { ...workload, roles: Object.fromEntries(roles) } };
+  const behaviours = Object.entries(workload.roles).map(([name, behaviour]) => [
+    name,
+    change(behaviour),
+  ]);
+  return { ...story, workload: { ...workload, roles: Object.fromEntries(behaviours) } };
 };
 
 /**
@@ -30,7 +33,7 @@ export const mapRoles = (story: Story, change: (role: Role) => Role): Story => {
  */
 export const withoutExtensions = (story: Story): Story => {
   const { extend: _, ...workload } = story.workload;
-  return mapRoles({ ...story, workload }, ({ extend: __, ...role }) => role);
+  return mapBehaviours({ ...story, workload }, ({ extend: __, ...behaviour }) => behaviour);
 };
 
 export const faultsOfSteps = ({ steps }: Story): FaultSpec[] =>
@@ -77,8 +80,9 @@ export const namesContenders = ({ steps, workload }: Story): boolean =>
   steps.some(({ when }) => when.on === 'event' && when.by !== undefined);
 
 /** Whether the story's holders extend their leases on demand. */
-export const isExtended = ({ workload: { extend, roles = {} } }: Story): boolean =>
-  extend !== undefined || Object.values(roles).some((role) => role.extend !== undefined);
+export const isExtended = ({ workload: { extend, roles: behaviours = {} } }: Story): boolean =>
+  extend !== undefined ||
+  Object.values(behaviours).some((behaviour) => behaviour.extend !== undefined);
 
 /** Whether the story's holder is meant to work for longer than its lease. */
 export const expectsOverrun = ({ expect }: Story): boolean =>

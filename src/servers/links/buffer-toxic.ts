@@ -19,17 +19,17 @@ const PREFIX = 'buffer-';
  * holds, so that toxic must still be off.
  */
 export const addBuffer = async (
-  proxy: ToxiproxyProxy,
+  toxiproxyLink: ToxiproxyProxy,
   stream: ICreateToxicBody<unknown>['stream'],
 ): Promise<void> => {
-  const added = proxy.addToxic({
+  const added = toxiproxyLink.addToxic({
     name: `${PREFIX}${randomUUID()}`,
     type: 'latency',
     stream,
     toxicity: 0, // the share of connections that it delays
     attributes: {},
   });
-  await answerTo(`adding a buffer to ${proxy.name}`, added);
+  await answerTo(`adding a buffer to ${toxiproxyLink.name}`, added);
 };
 
 export const isBuffer = ({ name }: { readonly name: string }): boolean => name.startsWith(PREFIX);

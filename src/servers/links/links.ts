@@ -52,7 +52,7 @@ export type Toxic = { readonly name: string; readonly direction: Direction } & (
 );
 
 /** What we read of Toxiproxy's answer. */
-interface ProxyState {
+interface ToxiproxyState {
   readonly enabled: boolean;
   readonly toxics: readonly ListedToxic[];
 }
@@ -81,7 +81,7 @@ export class Link {
   readonly ofContenders: boolean;
   /** The address for clients on this machine. Only contenders' links are published. */
   readonly address: Endpoint;
-  readonly #proxy: ToxiproxyProxy;
+  readonly #toxiproxyLink: ToxiproxyProxy;
   /** The toxics that faults currently want on this link, by name. */
   readonly #wanted = new Map<string, Toxic>();
   /**
@@ -95,15 +95,15 @@ export class Link {
   #isEnabled = true;
   #upstream: string;
 
-  constructor(plan: LinkPlan, address: Address, proxy: ToxiproxyProxy) {
+  constructor(plan: LinkPlan, address: Address, toxiproxyLink: ToxiproxyProxy) {
     this.name = plan.name;
     this.from = plan.from;
     this.to = plan.to;
     this.ofContenders = plan.from === 'contenders' || isContenderName(plan.from);
     this.address = { ...address, ...plan.access };
-    this.#proxy = proxy;
+    this.#toxiproxyLink = toxiproxyLink;
     this.#upstream = plan.upstream;
-    this.#outage = new Outage(proxy);
+    this.#outage = new Outage(toxiproxyLink);
   }
 
   /** Lets the link be taken down. Must be called once, before the first connection. */
@@ -143,7 +143,7 @@ export class Link {
   async #place(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
     const placed = await answerTo(
       `adding ${body.type} to ${this.name}`,
-      this.#proxy.addToxic(body),
+      this.#toxiproxyLink.addToxic(body),
     );
     this.#placed.set(body.name, placed);
     return placed;
@@ -155,7 +155,7 @@ export class Link {
    */
   async #placeIdleLatency(body: ICreateToxicBody<unknown>): Promise<ToxiproxyToxic<unknown>> {
     const placed = await this.#place({ ...body, attributes: NO_DELAY });
-    await addBuffer(this.#proxy, body.stream);
+    await addBuffer(this.#toxiproxyLink, body.stream);
     return placed;
   }
 
@@ -253,10 +253,10 @@ export class Link {
    * Reads the link's state from Toxiproxy's API, because the client package's `Proxy` omits the
    * toxics.
    */
-  async #state(): Promise<ProxyState> {
+  async #state(): Promise<ToxiproxyState> {
     const { data } = await answerTo(
       `looking at ${this.name}`,
-      this.#proxy.api.get<ProxyState>(this.#proxy.getPath()),
+      this.#toxiproxyLink.api.get<ToxiproxyState>(this.#toxiproxyLink.getPath()),
     );
     return data;
   }
@@ -290,12 +290,15 @@ export class Link {
     await Promise.all(this.#switchListeners.map((listener) => listener(this.#wantedState)));
   }
 
-  async #setEnabled(request: string, enabled: boolean): Promise<void> {
+  async #setEnabled(action: string, enabled: boolean): Promise<void> {
     this.#isEnabled = enabled;
     if (!enabled) await this.#notifyListeners();
-    const { listen } = this.#proxy;
+    const { listen } = this.#toxiproxyLink;
     const upstream = this.#upstream;
-    await answerTo(`${request} ${this.name}`, this.#proxy.update({ enabled, listen, upstream }));
+    await answerTo(
+      `${action} ${this.name}`,
+      this.#toxiproxyLink.update({ enabled, listen, upstream }),
+    );
     if (enabled) await this.#notifyListeners();
   }
 }
@@ -341,7 +344,7 @@ export const openLinks = async (
     }),
   );
   // The client package cannot read Toxiproxy's answer to an empty list.
-  const proxies =
+  const toxiproxyLinks =
     bodies.length === 0
       ? {}
       : await answerTo(`creating the links of ${namespace.name}`, toxiproxy.populate(bodies));
@@ -350,7 +353,7 @@ export const openLinks = async (
       new Link(
         plan,
         runtime.address(namespace.name, plan.port),
-        proxies[plan.name] as ToxiproxyProxy,
+        toxiproxyLinks[plan.name] as ToxiproxyProxy,
       ),
   );
   const check = async (limit: Millis): Promise<void> => {

@@ -99,14 +99,14 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
 const UP: WantedOutage = { down: false, closing: 0 };
 
 export class Outage {
-  readonly #proxy: ToxiproxyProxy;
+  readonly #toxiproxyLink: ToxiproxyProxy;
   readonly #toxics = new Map<string, ToxiproxyToxic<unknown>>();
   /** The last state of each toxic that Toxiproxy has confirmed, by name. */
   readonly #confirmed = new Map<string, ICreateToxicBody<unknown>>();
   readonly #oneAtATime = pLimit(1);
 
-  constructor(proxy: ToxiproxyProxy) {
-    this.#proxy = proxy;
+  constructor(toxiproxyLink: ToxiproxyProxy) {
+    this.#toxiproxyLink = toxiproxyLink;
   }
 
   /** Adds the permanent toxics, in the state in which they let everything pass. */
@@ -114,12 +114,15 @@ export class Outage {
     for (const { body } of outageToxics({ upstream: UP, downstream: UP })) {
       this.#toxics.set(
         body.name,
-        await answerTo(`adding ${body.name} on ${this.#proxy.name}`, this.#proxy.addToxic(body)),
+        await answerTo(
+          `adding ${body.name} on ${this.#toxiproxyLink.name}`,
+          this.#toxiproxyLink.addToxic(body),
+        ),
       );
       this.#confirmed.set(body.name, body);
     }
     // Without a buffering toxic behind them, an update of these toxics can deadlock Toxiproxy.
-    for (const stream of DIRECTIONS) await addBuffer(this.#proxy, stream);
+    for (const stream of DIRECTIONS) await addBuffer(this.#toxiproxyLink, stream);
   }
 
   /** Switches the toxics. `wanted` is called only when earlier changes are done. */
@@ -143,7 +146,7 @@ export class Outage {
   async #update(body: ICreateToxicBody<unknown>): Promise<void> {
     this.#confirmed.delete(body.name); // until the answer, the state is unknown
     await answerTo(
-      `switching ${body.name} on ${this.#proxy.name}`,
+      `switching ${body.name} on ${this.#toxiproxyLink.name}`,
       (this.#toxics.get(body.name) as ToxiproxyToxic<unknown>).update(body),
     );
     this.#confirmed.set(body.name, body);

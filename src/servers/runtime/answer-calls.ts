@@ -23,10 +23,10 @@ const completeMessage = (error: unknown): string =>
     : messageOf(error);
 
 /** The parameter of `answerTo` is typed `never`, so that a handler for any type of order fits. */
-export const answerCalls = (answerTo: (request: never) => Promise<unknown>): void => {
-  process.on('message', async ({ id, request }: ChildCall) => {
+export const answerCalls = (answerTo: (order: never) => Promise<unknown>): void => {
+  process.on('message', async ({ id, order }: ChildCall) => {
     try {
-      send({ id, answer: await answerTo(request as never) });
+      send({ id, answer: await answerTo(order as never) });
     } catch (error) {
       send({
         id,

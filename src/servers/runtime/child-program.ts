@@ -9,7 +9,7 @@ import { programOf } from './package-root.ts';
 
 export interface ChildCall {
   readonly id: number;
-  readonly request: unknown;
+  readonly order: unknown;
 }
 
 /** What the child sends: the answer to a call, its error, or a line to show to the user (`say`). */
@@ -81,14 +81,14 @@ export class ChildProgram implements AsyncDisposable {
    * Sends an order, and resolves to the child's answer.
    * @throws UsageError or InfrastructureError, as the child did
    */
-  call<Answer>(request: object): Promise<Answer> {
+  call<Answer>(order: object): Promise<Answer> {
     const id = this.#nextId++;
     return new Promise<Answer>((resolve, reject) => {
       this.#pending.set(id, { resolve: (answer) => resolve(answer as Answer), reject });
       this.#keepAlive(true);
       // If the child ends before it answers, the `close` handler rejects the call.
       if (this.#child.connected) {
-        this.#child.send({ id, request } satisfies ChildCall, () => {});
+        this.#child.send({ id, order } satisfies ChildCall, () => {});
       } else {
         void this.#ended.then(() =>
           reject(new InfrastructureError('the process with the servers has ended')),

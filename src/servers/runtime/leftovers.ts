@@ -42,7 +42,7 @@ const serverHostPidOf = (owner: string): number | undefined => {
   return isHost ? pid : undefined;
 };
 
-export const endHost = async ({ owner }: Leftover): Promise<void> => {
+export const endServerHost = async ({ owner }: Leftover): Promise<void> => {
   const pid = serverHostPidOf(owner);
   if (pid === undefined) return;
   kill(pid);

@@ -140,8 +140,8 @@ export const fromPs: ProcessTable = {
   relations: () =>
     ps(['pid', 'ppid', 'pgid', 'comm'], '-ax').flatMap(([pid, rest]) => {
       const [parent, group, program] = rest.split(/\s+/);
-      const isThisQuery = Number(parent) === process.pid && program === 'ps';
-      return isThisQuery
+      const isPsItself = Number(parent) === process.pid && program === 'ps';
+      return isPsItself
         ? []
         : [{ pid: Number(pid), parent: Number(parent), group: Number(group), startedAt: -1 }];
     }),

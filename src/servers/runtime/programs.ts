@@ -19,7 +19,12 @@ import { versionOf } from './program-version.ts';
 export const cacheFolder = (part: 'bin' | 'data' | 'own-locks'): string =>
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'redlock-chaos', part);
 
-export const LOCAL_MODE = ['redis-server', 'toxiproxy-server', 'unshare', 'setpriv'] as const;
+export const LOCAL_MODE_PROGRAMS = [
+  'redis-server',
+  'toxiproxy-server',
+  'unshare',
+  'setpriv',
+] as const;
 
 const pathFolders = (): string[] => (process.env['PATH'] ?? '').split(delimiter);
 
@@ -132,7 +137,7 @@ export const checkLocalMode = async (): Promise<void> => {
       },
     );
   }
-  for (const name of LOCAL_MODE) findProgram(name);
+  for (const name of LOCAL_MODE_PROGRAMS) findProgram(name);
   try {
     if (!hasUserNamespaces) await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
     hasUserNamespaces = true;

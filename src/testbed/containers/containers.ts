@@ -8,7 +8,7 @@
 
 import { join } from 'node:path';
 import { WORK_URL } from '../../model/application.ts';
-import type { CopyAssignment, Source } from '../../model/custom-lock.ts';
+import type { InstanceAssignment, Source } from '../../model/custom-lock.ts';
 import { hasPlaceholder } from '../../model/placeholder.ts';
 import { INSTANCES_PER_ROLE, type Role, roleOf, rolesOf } from '../../model/roles.ts';
 import { LISTEN, serviceOutputOf } from '../../model/service.ts';
@@ -19,11 +19,13 @@ import type {
   InstanceContainer,
   Variables,
 } from '../../servers/runtime/application.ts';
-import type { UsersProgram } from '../copy-resources.ts';
 import { fillPlaceholders } from '../drivers/placeholders.ts';
+import type { UsersProgram } from '../instance-resources.ts';
 import { filesInContainer, type ProjectFiles } from '../project-files.ts';
 
-/** Matches a command that says where it runs. A mere argument such as `--profile docker` does not. */
+/**
+ * Matches a command that says where it runs. A mere argument such as `--profile docker` does not.
+ */
 const CALLS_DOCKER =
   /\b(?:docker|podman)[ -]compose\b|(?:^|[;&|(`]|\b(?:do|then|sudo)\s)\s*(?:\w+=\S*\s+)*(?:\S*\/bin\/)?(?:docker|podman)\s/m;
 /** Matches a command that is more than a program with its arguments. */
@@ -55,7 +57,7 @@ export const setupInService = (
 /** What an instance would get if it were a process. */
 export interface InstanceAccess {
   /** Its folders and ports on this machine. */
-  readonly copy: CopyAssignment;
+  readonly resources: InstanceAssignment;
   /** Its addresses of the test's proxy. */
   readonly servers: LockServers;
   /** `WORK_URL`. */
@@ -65,19 +67,23 @@ export interface InstanceAccess {
 /** The values of `--env`, in which a server's placeholder stands for its own name and port. */
 const variablesOf = (
   { environment }: UsersProgram,
-  { copy, work }: InstanceAccess,
+  { resources, work }: InstanceAccess,
   { servers }: Application,
 ): Variables => {
   const nodes = servers.map((address) => ({ name: address.host, address }));
   const urls = servers.map(({ host, port }) => `${host}:${port}`);
   const addresses = { nodes: urls, url: urls[0] ?? '', sentinels: [], variables: {} };
   // The test's own PORT is a port of this machine, which only the user's commands get.
-  const { PORT: _, ...templates } = copy.variables;
+  const { PORT: _, ...templates } = resources.variables;
   const variables = hasPlaceholder(environment['PORT'], LISTEN)
     ? { ...templates, PORT: LISTEN }
     : templates;
   return fillPlaceholders(
-    { on: 'other', environment: { ...work, ...environment }, copy: { ...copy, variables } },
+    {
+      on: 'other',
+      environment: { ...work, ...environment },
+      resources: { ...resources, variables },
+    },
     { servers: { nodes }, addresses },
   ).environment;
 };
@@ -111,11 +117,11 @@ export class Containers {
     signal: AbortSignal,
   ): Promise<void> {
     const { source, environment } = this.#program;
-    const { copy, servers, work } = access;
+    const { resources, servers, work } = access;
     const role = roleOf(source, instance) as Role;
     const position = rolesOf(source).indexOf(role);
     const variables = variablesOf(this.#program, access, this.#application);
-    const port = Number(copy.values['listen']);
+    const port = Number(resources.values['listen']);
     // `--env` can change the port in the container, as with `PORT=9000` or `HTTP_PORT={listen}`.
     const usesListen = Object.values(environment).some((value) => hasPlaceholder(value, LISTEN));
     const inside = (usesListen ? port : Number(variables['PORT'])) || undefined;

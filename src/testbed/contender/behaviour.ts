@@ -8,7 +8,7 @@ import { type Contract, MUTEX } from '../../model/contract.ts';
 import type { ContenderSettings, Extension, Range } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 
-export interface Behaviour {
+export interface LoopBehaviour {
   /** How long it stays in the critical section. */
   readonly hold: Range;
   /** How long it stays there during the recovery. */
@@ -37,18 +37,18 @@ export interface Behaviour {
 export const behaviourOf = (
   { hold, think, retry, extend, roles, contract = MUTEX }: ContenderSettings,
   name: string,
-): Behaviour => {
-  const role = roles?.[name];
+): LoopBehaviour => {
+  const overrides = roles?.[name];
   return {
-    hold: role?.hold ?? hold,
+    hold: overrides?.hold ?? hold,
     recoveryHold: hold,
-    think: role?.think ?? think,
-    retry: role?.retry ?? retry,
-    attempts: role?.attempts ?? Number.POSITIVE_INFINITY,
-    extend: role?.extend ?? extend,
+    think: overrides?.think ?? think,
+    retry: overrides?.retry ?? retry,
+    attempts: overrides?.attempts ?? Number.POSITIVE_INFINITY,
+    extend: overrides?.extend ?? extend,
     contract,
-    shared: role?.shared === true,
-    timer: role?.timer,
-    late: role?.connects === 'late',
+    shared: overrides?.shared === true,
+    timer: overrides?.timer,
+    late: overrides?.connects === 'late',
   };
 };

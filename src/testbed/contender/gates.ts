@@ -17,11 +17,11 @@ interface ClosedGate {
 export class Gates {
   readonly #closed = new Map<GateName, ClosedGate>();
   readonly #record: (line: GateLine) => void;
-  readonly #running: () => Promise<void>;
+  readonly #whenUnpaused: () => Promise<void>;
 
-  constructor(record: (line: GateLine) => void, running = async (): Promise<void> => {}) {
+  constructor(record: (line: GateLine) => void, whenUnpaused = async (): Promise<void> => {}) {
     this.#record = record;
-    this.#running = running;
+    this.#whenUnpaused = whenUnpaused;
   }
 
   close(gate: GateName, atMost?: Millis): void {
@@ -60,7 +60,7 @@ export class Gates {
       signal?.addEventListener('abort', abandon, { once: true });
       if (signal?.aborted) resolve();
     });
-    await Promise.race([closed.opened, timedOut, abandoned]).then(this.#running);
+    await Promise.race([closed.opened, timedOut, abandoned]).then(this.#whenUnpaused);
     signal?.removeEventListener('abort', abandon);
     clearTimeout(timer);
     this.#record({ type: 'gate', gate, state: 'passed', ...(signal?.aborted && { early: true }) });

@@ -22,7 +22,7 @@ import type {
 import { draw } from '../../model/random.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { Ledger, LedgerAnswer } from '../../servers/ledger.ts';
-import type { Behaviour } from './behaviour.ts';
+import type { LoopBehaviour } from './behaviour.ts';
 import type { Gates } from './gates.ts';
 import { ActiveHold } from './hold.ts';
 import { ObservedLease } from './observed-lease.ts';
@@ -45,7 +45,7 @@ export interface LoopOptions {
   readonly clock: Clock;
   readonly lock: Lock;
   readonly ledger: Ledger;
-  readonly behaviour: Behaviour;
+  readonly behaviour: LoopBehaviour;
   /** The resource checks fencing tokens. */
   readonly fenced: boolean;
   readonly random: () => number;
@@ -57,7 +57,7 @@ export interface LoopOptions {
    * Every wait is followed by this, so that the loop stands still while a fault pauses the
    * contender.
    */
-  readonly running: () => Promise<void>;
+  readonly whenUnpaused: () => Promise<void>;
   /** Aborts when the contender must finish. */
   readonly stop: AbortSignal;
 }
@@ -84,7 +84,7 @@ type ResourceAnswer = Stored | Refused | Unanswered;
 
 export class Loop {
   readonly #options: LoopOptions;
-  #op = 0;
+  #lastOp = 0;
   #hasAwaitedRecovery = false;
   #isRecovering = false;
   /** A write in the transaction that holds the lock. The release shows whether it was stored. */
@@ -98,11 +98,11 @@ export class Loop {
   }
 
   async run(): Promise<void> {
-    const { gates, behaviour, lock, random, running, stop } = this.#options;
+    const { gates, behaviour, lock, random, whenUnpaused, stop } = this.#options;
     for (let attempt = 1; !stop.aborted; attempt += 1) {
       if (attempt > behaviour.attempts) await this.#awaitRecovery();
       // A user's program says when it wants the lock. Other locks have nothing to wait for.
-      await lock.lockRequested?.(stop).finally(running);
+      await lock.lockRequested?.(stop).finally(whenUnpaused);
       await gates.pass('acquire');
       await this.#awaitTimer(attempt);
       if (stop.aborted) return;
@@ -114,7 +114,7 @@ export class Loop {
 
   /** Ends early if `signal` aborts. */
   #pause(duration: Millis, signal: AbortSignal): Promise<void> {
-    return pause(duration, signal).then(this.#options.running, this.#options.running);
+    return pause(duration, signal).then(this.#options.whenUnpaused, this.#options.whenUnpaused);
   }
 
   /** If the work is due once in each period, waits for the next one, as cron would. */
@@ -133,7 +133,9 @@ export class Loop {
   async #attempt(): Promise<boolean> {
     const grant = await this.#acquire();
     if (!grant) return false;
-    const hasReleasedByItself = await this.#criticalSection(grant).finally(this.#options.running);
+    const hasReleasedByItself = await this.#criticalSection(grant).finally(
+      this.#options.whenUnpaused,
+    );
     if (!hasReleasedByItself) await this.#release(grant.token);
     return true;
   }
@@ -174,10 +176,10 @@ export class Loop {
 
   /** @returns undefined if the lock was refused, or did not answer */
   async #acquire(): Promise<GrantedLock | undefined> {
-    const { behaviour, clock, lock, running, stop, key } = this.#options;
+    const { behaviour, clock, lock, whenUnpaused, stop, key } = this.#options;
     for (;;) {
       const op = this.#invoke('acquire', behaviour.shared ? { shared: true } : {});
-      const outcome = await lock.acquire(key, stop).catch(unknownOutcome).finally(running);
+      const outcome = await lock.acquire(key, stop).catch(unknownOutcome).finally(whenUnpaused);
       if (outcome.outcome === 'granted') {
         const {
           token,
@@ -226,7 +228,7 @@ export class Loop {
    * @returns whether a program has left the critical section by itself
    */
   async #criticalSection(grant: GrantedLock): Promise<boolean> {
-    const { clock, recorder, running, key, ttl } = this.#options;
+    const { clock, recorder, whenUnpaused, key, ttl } = this.#options;
     const hold = new ActiveHold(recorder, grant.op, key, grant.holder, grant.shared);
     hold.onRenewal(() => this.#recordRenewal(grant.token));
     const readStarted = clock.now();
@@ -246,7 +248,7 @@ export class Loop {
     await this.#stay(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
-    const mayWrite = await hold.mayWrite().finally(running);
+    const mayWrite = await hold.mayWrite().finally(whenUnpaused);
     // After a hold longer than the ttl, the judge needs to know when the lease really ended.
     const needsLeaseEnd = mayWrite && nanosToMillis(clock.now() - grant.since) > ttl;
     const [leaseEnd] = await Promise.all([
@@ -281,7 +283,7 @@ export class Loop {
     const { permits, oncePer } = behaviour.contract;
     const mayOverlapOthers = permits || oncePer || grant.shared;
     await (mayOverlapOthers ? this.#read(grant) : this.#write(basis, grant));
-    if (permits) await ledger.leave(resource, who).finally(this.#options.running);
+    if (permits) await ledger.leave(resource, who).finally(this.#options.whenUnpaused);
   }
 
   /**
@@ -300,7 +302,7 @@ export class Loop {
             ? ledger.join(resource, who)
             : ledger.read(resource, fencing)),
         );
-    await this.#options.running();
+    await this.#options.whenUnpaused();
     if (answer.outcome === 'done') {
       recorder.record({ type: 'ok', op, f: 'read', key, value: answer.value });
     } else {
@@ -312,12 +314,12 @@ export class Loop {
   async #write(basis: string, { token, fencing }: ResourceCredentials): Promise<ResourceAnswer> {
     const { key, ledger, lock, resource, who } = this.#options;
     // The value is unique: it ends in the number that `#invoke` is about to give this write.
-    const value = `${who}/${this.#op + 1}`;
+    const value = `${who}/${this.#lastOp + 1}`;
     const op = this.#invoke('write', { value, basis });
     const answer = lock.resource
       ? await lock.resource.write(key, token, value).catch(unknownOutcome)
       : fromLedger(fencing, await ledger.write(resource, value, fencing));
-    await this.#options.running();
+    await this.#options.whenUnpaused();
     if (answer.outcome !== 'done') {
       this.#recordFailedAccess(op, 'write', answer);
     } else if (lock.resource && !lock.resource.compares) {
@@ -402,7 +404,7 @@ export class Loop {
    * lock whose lease was not seen there.
    */
   #observedLease({ token, latestEnd }: GrantedLock): ObservedLease | undefined {
-    const { lock, recorder, running, key, clock } = this.#options;
+    const { lock, recorder, whenUnpaused, key, clock } = this.#options;
     const currentLease = lock.currentLease?.bind(lock, token);
     if (!currentLease || latestEnd === undefined) return undefined;
     const renewed = (until: Nanos): void => {
@@ -412,7 +414,7 @@ export class Loop {
     };
     return new ObservedLease({
       grantedUntil: latestEnd,
-      read: () => running().then(currentLease).finally(running),
+      read: () => whenUnpaused().then(currentLease).finally(whenUnpaused),
       renewed,
       clock,
     });
@@ -424,7 +426,7 @@ export class Loop {
     const outcome = await lock
       .release(key, token)
       .catch(unknownOutcome)
-      .finally(this.#options.running);
+      .finally(this.#options.whenUnpaused);
     this.#recordCommit(outcome);
     if (outcome.outcome === 'done') {
       recorder.record({ type: 'ok', op, f: 'release', key, answers: outcome.answers });
@@ -441,15 +443,15 @@ export class Loop {
       'token' | 'shared' | 'seen' | 'reported' | 'value' | 'basis'
     > = {},
   ): number {
-    this.#op += 1;
+    this.#lastOp += 1;
     this.#options.recorder.record({
       type: 'invoke',
-      op: this.#op,
+      op: this.#lastOp,
       f,
       key: this.#options.key,
       ...details,
     });
-    return this.#op;
+    return this.#lastOp;
   }
 
   #recordGrant(op: number, { token, start, until, fencing, answers }: Granted): void {

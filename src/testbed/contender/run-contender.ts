@@ -65,7 +65,7 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
     await serve(assignment, customLock, {
       host,
       gates: first.gates,
-      running: run.suspension.over,
+      whenUnpaused: run.suspension.over,
       ready,
       rerun: (code) => run.record({ type: 'rerun', ...(code !== undefined && { code }) }),
       submitted: (job) => run.record({ type: 'submit', job }),
@@ -236,7 +236,7 @@ const loopOf = (
     gates,
     recovery,
     recorder,
-    running: suspension.over,
+    whenUnpaused: suspension.over,
     stop: stop.signal,
   });
 };

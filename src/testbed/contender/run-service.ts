@@ -59,7 +59,7 @@ const SLOW_START_PAUSE = 1_000;
 export interface ServiceContext {
   readonly host: ProgramHost;
   readonly gates: Gates;
-  readonly running: () => Promise<void>;
+  readonly whenUnpaused: () => Promise<void>;
   /** Reports that the run may begin. */
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
@@ -84,13 +84,13 @@ interface LoadPace {
 const sendLoad = async (
   service: ServiceProcess,
   { rest, burst }: LoadPace,
-  { host, gates, running, started, stop, submitted }: ServiceContext,
+  { host, gates, whenUnpaused, started, stop, submitted }: ServiceContext,
 ): Promise<never> => {
   await started;
   await service.listening(stop);
   let reported: string | undefined;
   for (let calls = burst; ; calls = 1) {
-    await running();
+    await whenUnpaused();
     await gates.pass('acquire');
     stop.throwIfAborted();
     const [outcome] = await Promise.all(

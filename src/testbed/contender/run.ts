@@ -92,18 +92,18 @@ export class Run {
     }
   }
 
-  async #replyTo(request: Extract<RunMessage, { readonly id: number }>): Promise<FromContender> {
-    const { id } = request;
-    switch (request.type) {
+  async #replyTo(message: Extract<RunMessage, { readonly id: number }>): Promise<FromContender> {
+    const { id } = message;
+    switch (message.type) {
       case 'gate':
-        if (request.closed) this.#asker(request.asker)?.gates.close(request.gate, request.atMost);
-        else this.#asker(request.asker)?.gates.open(request.gate);
+        if (message.closed) this.#asker(message.asker)?.gates.close(message.gate, message.atMost);
+        else this.#asker(message.asker)?.gates.open(message.gate);
         return { type: 'gate-set', id };
       case 'cancel':
         return {
           type: 'cancelled',
           id,
-          found: this.#asker(request.asker)?.cancel(request.operation) ?? false,
+          found: this.#asker(message.asker)?.cancel(message.operation) ?? false,
         };
       case 'wall':
         return { type: 'wall', id, wall: this.wall() };

@@ -88,7 +88,7 @@ export class Stage implements AsyncDisposable {
   readonly lock = lockInMemory();
   readonly #ledger = ledgerInMemory() as Ledger;
   readonly #open: Disposable[] = [];
-  readonly #lives: Promise<void>[] = [];
+  readonly #runningLoops: Promise<void>[] = [];
   readonly #ends: (() => void)[] = [];
 
   constructor() {
@@ -141,12 +141,12 @@ export class Stage implements AsyncDisposable {
       gates,
       recovery,
       recorder,
-      running: suspension.over,
+      whenUnpaused: suspension.over,
       stop: stop.signal,
     });
     const live = (): Promise<void> => {
       const life = loop.run();
-      this.#lives.push(life);
+      this.#runningLoops.push(life);
       return life;
     };
     this.#open.push(recorder);
@@ -181,7 +181,7 @@ export class Stage implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     for (const end of this.#ends) end();
     await this.wait(10_000);
-    await Promise.all(this.#lives);
+    await Promise.all(this.#runningLoops);
     for (const one of this.#open) one[Symbol.dispose]();
     vi.useRealTimers();
     rmSync(this.#folder, { recursive: true, force: true });

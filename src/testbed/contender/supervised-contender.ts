@@ -34,7 +34,7 @@ export class SupervisedContender {
     this.#family = new ProgramFamily({
       mark,
       label,
-      running: suspension.over,
+      whenUnpaused: suspension.over,
       onStart: (group) => void tell({ type: 'group', group }),
       orderContainer: (order) => void tell({ type: 'container', order }),
     });

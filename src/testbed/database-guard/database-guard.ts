@@ -5,7 +5,7 @@
 
 import { rmSync, statSync } from 'node:fs';
 import { relative, sep } from 'node:path';
-import type { CopyAssignment, Templates } from '../../model/custom-lock.ts';
+import type { InstanceAssignment, Templates } from '../../model/custom-lock.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { LockServers } from '../../model/topology.ts';
@@ -14,8 +14,8 @@ import { postgresVariables } from '../../servers/kinds/postgresql/clients.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
-import type { UsersProgram } from '../copy-resources.ts';
 import { isFreePort, scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
+import type { UsersProgram } from '../instance-resources.ts';
 import {
   addressInWords,
   anyLeadsTo,
@@ -82,7 +82,7 @@ export class DatabaseGuard implements Disposable {
   /** The addresses of the run's servers and proxies. */
   readonly #own: DatabaseAddress[] = [];
   /** Both are undefined if no guard can run here. */
-  #access: CopyAssignment['databaseGuard'];
+  #guardCommand: InstanceAssignment['databaseGuard'];
   #server: GuardServer | undefined;
   #failure: Promise<BypassError> | undefined;
 
@@ -149,7 +149,7 @@ export class DatabaseGuard implements Disposable {
     });
     // Without an SQL server in the test, a SQLite file is how the application keeps its data.
     const options = this.#sqlServer ? ['--sqlite'] : [];
-    this.#access = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
+    this.#guardCommand = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
   }
 
   async #isAllowed(destination: Destination): Promise<boolean> {
@@ -181,19 +181,19 @@ export class DatabaseGuard implements Disposable {
   }
 
   /** Makes the commands of this instance run under a guard. */
-  guarded(copy: CopyAssignment): CopyAssignment {
-    return this.#access ? { ...copy, databaseGuard: this.#access } : copy;
+  guarded(resources: InstanceAssignment): InstanceAssignment {
+    return this.#guardCommand ? { ...resources, databaseGuard: this.#guardCommand } : resources;
   }
 
   /** The plan, in which the setup of the servers of `--server` runs under a guard. */
   get plan(): ClusterPlan {
     const { plan } = this.#options;
     const { setupCommand } = plan;
-    if (!this.#access || !setupCommand) return plan;
+    if (!this.#guardCommand || !setupCommand) return plan;
     const { service } = setupCommand;
     // A plan names its first program without a path. Its texts are templates, in which `$$` stands
     // for a dollar sign.
-    const guard = ['sh', '-c', 'exec "$0" "$@"', ...this.#access, '--setup'].map((word) =>
+    const guard = ['sh', '-c', 'exec "$0" "$@"', ...this.#guardCommand, '--setup'].map((word) =>
       word.split('$').join('$$'),
     );
     const entrypoint = [...guard, ...(service.entrypoint ?? [])];
@@ -225,7 +225,7 @@ export class DatabaseGuard implements Disposable {
    * Allows the instance's own addresses. That spares it the search for their owners, which takes
    * milliseconds.
    */
-  addInstance({ values }: CopyAssignment, { nodes, data }: LockServers): void {
+  addInstance({ values }: InstanceAssignment, { nodes, data }: LockServers): void {
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
     this.#own.push(
       ...nodes.map(({ address }) => address),

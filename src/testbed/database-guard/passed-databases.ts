@@ -7,7 +7,7 @@ import { existsSync } from 'node:fs';
 import { type DatabaseAddress, isLocalhost } from './database-address.ts';
 import { addressAt, databaseUrlsIn, hostAddressIn } from './database-urls.ts';
 
-export interface Passed {
+export interface PassedSettings {
   /** Commands, the values of variables, and the files that variables name. */
   readonly texts: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
@@ -56,7 +56,7 @@ const inObjects = (text: string): HostAndPort[] =>
   );
 
 /** As in `REPORTS_DB_HOST=db` with `REPORTS_DB_PORT=5433`. */
-const inVariables = (variables: Passed['variables']): HostAndPort[] => {
+const inVariables = (variables: PassedSettings['variables']): HostAndPort[] => {
   const prefixes = Object.keys(variables).flatMap(
     (name) => /^(.+?)(?:HOST|(?:TCP_)?PORT)$/i.exec(name)?.[1] ?? [],
   );
@@ -74,7 +74,7 @@ const inVariables = (variables: Passed['variables']): HostAndPort[] => {
 };
 
 /** The variables that a command sets, as in `PGPORT=5433 psql`, or that the lines of a file set. */
-const assignmentsIn = (text: string): Passed['variables'] =>
+const assignmentsIn = (text: string): PassedSettings['variables'] =>
   Object.fromEntries(
     [...text.matchAll(/(?<![\w-])([A-Z]\w*)=["']?([^\s"']+)/g)].map(([, name, value]) => [
       name,
@@ -99,7 +99,11 @@ const filesIn = (text: string): DatabaseAddress[] =>
     .filter((path) => /\.(\w+|s\.PGSQL\.\d+)$/.test(path) && existsSync(path))
     .map((path) => ({ path }));
 
-export const passedDatabases = ({ texts, variables, hasSqlServer }: Passed): DatabaseAddress[] => {
+export const passedDatabases = ({
+  texts,
+  variables,
+  hasSqlServer,
+}: PassedSettings): DatabaseAddress[] => {
   const commands = texts.flatMap((text) => text.split(/\n|&&|\|\|?|;\s/));
   const pairs = [
     ...[variables, ...texts.map(assignmentsIn)].flatMap(inVariables),

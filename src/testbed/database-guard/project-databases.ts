@@ -40,7 +40,9 @@ const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|ma
 /** `${DB_HOST:localhost}` becomes `localhost`, since the test sets few such variables. */
 const withDefaults = (text: string): string => text.replace(/\$\{[\w.]+:-?([^}]*)\}/g, '$1');
 
-/** Leaves out comments, and the long lines of minified code, on which the patterns would be slow. */
+/**
+ * Leaves out comments, and the long lines of minified code, on which the patterns would be slow.
+ */
 const writtenLinesOf = (text: string): string =>
   text
     .split('\n')

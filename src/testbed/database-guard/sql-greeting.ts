@@ -33,7 +33,9 @@ const isPostgres = ({ client }: Opening): boolean => {
   return client.readUInt16BE(4) === 3 && /^[a-z_]{2}/i.test(client.toString('latin1', 8, 10));
 };
 
-/** The server speaks first: packet 0, with protocol 10 and its version, or the X Protocol's hello. */
+/**
+ * The server speaks first: packet 0, with protocol 10 and its version, or the X Protocol's hello.
+ */
 const isMysql = ({ server }: Opening): boolean =>
   (startsWith(server.subarray(2), '00000a') && /^\d+\./.test(server.toString('latin1', 5, 9))) ||
   startsWith(server, '050000000b08051a00');

@@ -10,7 +10,7 @@ import type { ServiceCommand, StackServices } from '../../servers/runtime/applic
 import { refusal } from './refusal.ts';
 import type { StandInCall } from './stand-in-protocol.ts';
 
-export interface Surroundings {
+export interface GuardContext {
   /** Undefined without `--stack`. */
   readonly services: Pick<StackServices, 'serviceNamed'> | undefined;
   /**
@@ -125,7 +125,7 @@ const composeCommand = (
 const execCommand = (
   words: readonly string[],
   call: StandInCall,
-  { services }: Surroundings,
+  { services }: GuardContext,
 ): CommandInCopy | undefined => {
   const { options, rest } = splitOptions(words, COMMAND_OPTIONS);
   const [container = '', ...command] = rest;
@@ -145,7 +145,7 @@ interface CommandLine {
   readonly isProxied: boolean;
 }
 
-const commandLineOf = (typed: readonly string[], { usesProxy }: Surroundings): CommandLine => {
+const commandLineOf = (typed: readonly string[], { usesProxy }: GuardContext): CommandLine => {
   const isSudo = typed[0] === 'sudo';
   const [path = '', ...words] = isSudo ? splitOptions(typed.slice(1), SUDO_OPTIONS).rest : typed;
   const name = basename(path);
@@ -179,15 +179,15 @@ const isHarmless = ({ verb, rest }: CommandLine): boolean =>
  */
 export const commandInCopyFor = (
   call: StandInCall,
-  surroundings: Surroundings,
+  context: GuardContext,
 ): CommandInCopy | undefined => {
-  const line = commandLineOf(call.words, surroundings);
+  const line = commandLineOf(call.words, context);
   const { program, verb, rest, isProxied } = line;
-  const hasStack = surroundings.services !== undefined;
+  const hasStack = context.services !== undefined;
   const refused = (): UsageError =>
     refusal(`could reach your own containers or volumes (\`${program} ${verb}\`)`, hasStack);
   if (!program.endsWith('compose')) {
-    const command = verb === 'exec' ? execCommand(rest, call, surroundings) : undefined;
+    const command = verb === 'exec' ? execCommand(rest, call, context) : undefined;
     if (command || isProxied || isHarmless(line)) return command;
     throw refused();
   }

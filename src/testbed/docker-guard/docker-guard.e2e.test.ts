@@ -30,8 +30,8 @@ const guarded = async (script: string) => {
     instanceNamed: () => undefined,
     onRefusal: ({ message }) => refusals.push(message),
   });
-  const copy = guard.guarded({ variables: {}, files: {}, values: {}, fileFolder: '' });
-  return { output: await shell(script, copy.variables), refusals };
+  const resources = guard.guarded({ variables: {}, files: {}, values: {}, fileFolder: '' });
+  return { output: await shell(script, resources.variables), refusals };
 };
 
 describe.skipIf(!DOCKER || !(await engineAnswers()))('beside a container of the user', () => {

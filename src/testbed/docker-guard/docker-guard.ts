@@ -14,7 +14,7 @@ import { readFileSync, realpathSync, rmSync, statSync, writeFileSync } from 'nod
 import { createServer, type Socket } from 'node:net';
 import { basename, delimiter, join } from 'node:path';
 import { Readable } from 'node:stream';
-import type { CopyAssignment } from '../../model/custom-lock.ts';
+import type { InstanceAssignment } from '../../model/custom-lock.ts';
 import { BypassError, messageOf, RedlockChaosError, UsageError } from '../../model/errors.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type {
@@ -153,17 +153,17 @@ export class DockerGuard implements Disposable {
    * @param beside the instance whose network a new container shares. Without it, that container
    *   reaches the servers directly.
    */
-  guarded(copy: CopyAssignment, beside?: string): CopyAssignment {
+  guarded(resources: InstanceAssignment, beside?: string): InstanceAssignment {
     const { environment } = this.#options;
     const cleared = Object.keys(environment).filter((name) => ENGINE_VARIABLE.test(name));
     const variables = {
-      ...copy.variables,
+      ...resources.variables,
       ...Object.fromEntries(cleared.map((name) => [name, ''])),
       PATH: `${this.#folder}${delimiter}${environment['PATH'] ?? process.env['PATH'] ?? ''}`,
       DOCKER_HOST: this.#dockerHost,
       ...(beside !== undefined && this.#options.services && { [BESIDE_VARIABLE]: beside }),
     };
-    return { ...copy, variables };
+    return { ...resources, variables };
   }
 
   async #serve(socket: Socket): Promise<void> {

@@ -87,7 +87,8 @@ export class EngineProxy implements Disposable {
     const outgoing = request({
       method,
       path,
-      // The engine may answer before it has read all of an archive, and must not hang up on us then.
+      // The engine may answer before it has read all of an archive, and must not hang up on us
+      // then.
       headers: { ...headers, connection: 'keep-alive' },
       createConnection: () => connection,
     });

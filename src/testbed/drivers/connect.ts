@@ -206,7 +206,7 @@ const openDriver = async (
   // A lock with a fixed lease is asked for the same ttl as in the preflight.
   const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
   const start = (): Promise<LockDriver> =>
-    startDriver(lock, contender, { hosts, addresses, word: traits?.word, ttl });
+    startDriver(lock, contender, { hosts, addresses, messageKey: traits?.word, ttl });
   if (!traits || incarnation !== 1) return open(await start());
   // Only a grant shows that unknown servers are ready.
   const readyBy = clock.now() + millisToNanos(READINESS_LIMIT);
@@ -274,13 +274,15 @@ const clientsFor = (on: TopologyKind): ClientSupport => {
 };
 
 /** No message has this key, so that everything the program prints is its own output. */
-const NO_WORD = '';
+const NO_KEY = '';
 
 export const startWork = (contender: ContenderContext, lock: CustomLockAssignment): Promise<Work> =>
   openTogether(async (open, close) => {
     const addresses = await clientsFor(lock.on).addresses(contender.servers, open);
     const { ttl } = contender.workload;
-    const program = open(await startDriver(lock, contender, { addresses, word: NO_WORD, ttl }));
+    const program = open(
+      await startDriver(lock, contender, { addresses, messageKey: NO_KEY, ttl }),
+    );
     // No line counts as a message, so this acquire settles only when the program ends.
     return { ended: program.asker(1).acquire(), [Symbol.asyncDispose]: close };
   });
@@ -302,7 +304,7 @@ export const startService = (
   onDiscovery: () => void,
 ): Promise<{ readonly service: ServiceProcess } & AsyncDisposable> =>
   openTogether(async (open, close) => {
-    const { source, on, traits, copy } = lock;
+    const { source, on, traits, resources: instance } = lock;
     if (source.kind !== 'program') throw new Error('a module is no service');
     const addresses = await clientsFor(on).addresses(servers, open, onDiscovery);
     const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
@@ -320,10 +322,10 @@ export const startService = (
           : undefined,
         load: source.service?.load && fill(source.service.load),
         getsRequests: source.service?.requests !== undefined,
-        port: copy.values['listen'],
+        port: instance.values['listen'],
         startLimit: startLimitOf(source.service ?? {}),
         environment: { ...environment, ...variables },
-        guard: copy.databaseGuard,
+        guard: instance.databaseGuard,
         output: join(logs, serviceOutputOf(name)),
       }),
     );
@@ -405,7 +407,7 @@ interface DriverContext {
    * The name of the lock in the program's messages, as in `enter orders`. Undefined in the
    * preflight.
    */
-  readonly word: string | undefined;
+  readonly messageKey: string | undefined;
   /** The lease to ask for. */
   readonly ttl: Millis;
 }
@@ -414,7 +416,7 @@ interface DriverContext {
 const variablesOf = (
   { name, workload }: Pick<ContenderContext, 'name' | 'workload'>,
   { lockName, workLog }: CustomLockAssignment,
-  { addresses, ttl }: Omit<DriverContext, 'word'>,
+  { addresses, ttl }: Omit<DriverContext, 'messageKey'>,
 ): Record<string, string> => {
   const { permits, oncePer } = workload.contract ?? MUTEX;
   const { shared, timer = 0 } = workload.roles?.[name] ?? {};
@@ -437,11 +439,11 @@ const startDriver = async (
 ): Promise<LockDriver> => {
   const { name, workload } = contender;
   const { permits, readWrite, oncePer, reentrant } = workload.contract ?? MUTEX;
-  const role = workload.roles?.[name] ?? {};
+  const behaviour = workload.roles?.[name] ?? {};
   const { source, lockName } = lock;
-  const { addresses, word, ttl, hosts = new Map() } = context;
+  const { addresses, messageKey, ttl, hosts = new Map() } = context;
   const { environment, fill } = fillPlaceholders(lock, { servers: contender.servers, addresses });
-  const isPreflight = word === undefined;
+  const isPreflight = messageKey === undefined;
   if (source.kind === 'module') {
     Object.assign(process.env, environment);
     resolveInThisProcess(hosts);
@@ -453,7 +455,7 @@ const startDriver = async (
       { ...moduleAddresses, ...promised, ttl, contender: name },
       lockName,
       {
-        shared: role.shared === true,
+        shared: behaviour.shared === true,
         // A reentrant lock is taken twice. This says when the inner of the two is released.
         innerRelease: reentrant && (isPreflight ? 'after-exit' : 'before-enter'),
       },
@@ -467,12 +469,12 @@ const startDriver = async (
       ...variablesOf(contender, lock, context),
       ...(reentrant && !isPreflight && { LOCK_REENTRANT: '1' }),
     },
-    guard: lock.copy.databaseGuard,
+    guard: lock.resources.databaseGuard,
     output: 'pipe',
   });
   return new ProgramDriver(program, {
     // For another lock name, the driver must find the name in the messages anew.
-    word: role.otherName ? undefined : word,
+    messageKey: behaviour.otherName ? undefined : messageKey,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,
     log: contender.host.log,

@@ -13,7 +13,7 @@ import { connect } from 'node:net';
 import type { Source } from '../../model/custom-lock.ts';
 import type { Open } from '../../model/open-together.ts';
 import type { AnnouncedAddress } from '../../model/topology.ts';
-import { Relay } from '../../servers/relay.ts';
+import { Forwarder } from '../../servers/forwarder.ts';
 import {
   canReplaceHostsFile,
   hostsFileWith,
@@ -75,10 +75,10 @@ export const openHostNames = async (
     );
   try {
     for (const [index, { port, link }] of servers.entries()) {
-      const relay = open(
-        new Relay({ connect: async () => ({ socket: connect(link.port, link.host) }) }),
+      const forwarder = open(
+        new Forwarder({ connect: async () => ({ socket: connect(link.port, link.host) }) }),
       );
-      await relay.listening({ host: network.address(index + 1), port });
+      await forwarder.listening({ host: network.address(index + 1), port });
     }
     return { hosts: hostsAt((index) => network.address(index)) };
   } catch (error) {

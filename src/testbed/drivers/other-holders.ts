@@ -49,7 +49,7 @@ export class OtherHolders implements AsyncDisposable {
 
   /** Whether a key with this value and lease belongs to another contender. */
   has(token: string, leaseEnd: Nanos): boolean {
-    this.#read();
+    this.#readNewEvents();
     const grant = this.#grants.get(token);
     if (grant === undefined) return false;
     if (!grant.sharesValue) return true;
@@ -63,11 +63,11 @@ export class OtherHolders implements AsyncDisposable {
 
   /** Whether the latest grant with this value was another contender's, also if it is over. */
   knows(token: string): boolean {
-    this.#read();
+    this.#readNewEvents();
     return this.#grants.has(token);
   }
 
-  #read(): void {
+  #readNewEvents(): void {
     for (const event of this.#tail.readWithoutProxy()) {
       if (event.type === 'invoke' && event.f === 'release') this.#noteRelease(event);
       else if (event.type === 'observed') this.#noteObservation(event);

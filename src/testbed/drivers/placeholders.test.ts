@@ -27,13 +27,13 @@ const filledIn = (environment: Record<string, string>, servers: Servers = {}) =>
     nodes = { 'redis-1': 'redis://127.0.0.1:41234' },
     url = Object.values(nodes)[0] ?? '',
   } = servers;
-  const copy = {
+  const instance = {
     ...templatesOf(environment, on === 'other'),
     values: { listen: '20001', listen2: '20002' },
     fileFolder: join(folder, 'c1'),
   };
   return fillPlaceholders(
-    { on, environment, copy },
+    { on, environment, resources: instance },
     {
       servers: {
         nodes: Object.keys(nodes).map((name) => ({ name, address: { host: '', port: 0 } })),

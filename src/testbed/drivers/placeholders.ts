@@ -179,27 +179,27 @@ export interface FilledIn {
  * forwarder changes.
  */
 export const fillPlaceholders = (
-  lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'copy'>,
+  lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'resources'>,
   serverAddresses: ServerAddresses,
 ): FilledIn => {
-  const { environment, copy } = lock;
+  const { environment, resources: instance } = lock;
   const serverValueOf = serverValues(lock.on, serverAddresses);
   // The instance's own values are `{folder}` and its free ports.
-  const values = new Map([...Object.entries(copy.values), ['work', environment['WORK_URL']]]);
+  const values = new Map([...Object.entries(instance.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     withPlaceholders(text, (name) => serverValueOf(name) ?? values.get(name));
   const write = (variable: string, { name, text, mode }: Templates['files'][string]): string => {
-    const path = join(copy.fileFolder, variable, name);
+    const path = join(instance.fileFolder, variable, name);
     mkdirSync(dirname(path), { recursive: true });
     rmSync(path, { force: true }); // it may be read-only
     writeFileSync(path, fill(text), { mode });
     return path;
   };
   const filled = [
-    ...Object.entries(copy.variables).map(([name, value]) => [name, fill(value)]),
-    ...Object.entries(copy.files).map(([name, file]) => [name, write(name, file)]),
+    ...Object.entries(instance.variables).map(([name, value]) => [name, fill(value)]),
+    ...Object.entries(instance.files).map(([name, file]) => [name, write(name, file)]),
   ];
   // Some clients read their addresses from a file, such as that in KUBECONFIG.
-  const clientFiles = writeClientFiles(serverAddresses.addresses, copy.fileFolder, 'client');
+  const clientFiles = writeClientFiles(serverAddresses.addresses, instance.fileFolder, 'client');
   return { environment: { ...environment, ...Object.fromEntries(filled), ...clientFiles }, fill };
 };

@@ -30,7 +30,7 @@ export class ProgramAsker implements AskerDriver {
   readonly #messages: QueuedMessage[] = [];
   /** Emits `change` for each message, and when the program ends. */
   readonly #changes = new EventEmitter();
-  #request: Extract<ProgramMessage, { readonly type: 'try' }> | undefined;
+  #latestTry: Extract<ProgramMessage, { readonly type: 'try' }> | undefined;
   /** It has printed `try`, and waits for a line. */
   #waitsForGo = false;
   #isAcquiring = false;
@@ -51,7 +51,7 @@ export class ProgramAsker implements AskerDriver {
 
   /** It has printed `try` at least once. */
   get asks(): boolean {
-    return this.#request !== undefined;
+    return this.#latestTry !== undefined;
   }
 
   /** It is acquiring the lock, or has said `refused` and not been sent `go` since. */
@@ -65,11 +65,11 @@ export class ProgramAsker implements AskerDriver {
 
   /** Its messages carry its number, as in `try orders as=2`. */
   get isNamed(): boolean {
-    return this.#request?.asker !== undefined;
+    return this.#latestTry?.asker !== undefined;
   }
 
   get isCancellable(): boolean {
-    return this.#request?.cancellable === true;
+    return this.#latestTry?.cancellable === true;
   }
 
   receive(message: ProgramMessage): void {
@@ -81,7 +81,7 @@ export class ProgramAsker implements AskerDriver {
       this.#hasRepeatedRelease = true;
       this.#send('leave');
     } else {
-      if (message.type === 'try') this.#request = message;
+      if (message.type === 'try') this.#latestTry = message;
       this.#messages.push(message);
       this.wake();
     }
@@ -98,7 +98,7 @@ export class ProgramAsker implements AskerDriver {
 
   /** Such as `go`, `leave 2` or `leave 2 cancel`. */
   #send(word: 'go' | 'leave' | 'cancel', ...more: readonly string[]): void {
-    const asker = this.#request?.asker;
+    const asker = this.#latestTry?.asker;
     this.#program.send([word, ...(asker === undefined ? [] : [asker]), ...more].join(' '));
   }
 

@@ -15,7 +15,7 @@ const start = (first: string, answers: Readonly<Record<string, string>>): Progra
     { command: ['/bin/sh', '-c', script], environment: {}, output: 'pipe' },
     'test',
   );
-  const driver = new ProgramDriver(program, { word: 'k', lockName: 'k', log: () => {} });
+  const driver = new ProgramDriver(program, { messageKey: 'k', lockName: 'k', log: () => {} });
   onTestFinished(() => driver[Symbol.asyncDispose]());
   return driver;
 };

@@ -31,7 +31,7 @@ const TERMINATION_LIMIT: Millis = 300;
 
 export interface ProgramOptions {
   /** Undefined in the preflight. */
-  readonly word: string | undefined;
+  readonly messageKey: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as the key of their messages. */
   readonly lockName: string;
   /** The run does not expect a read-write lock, so an `enter` as a reader is an error. */
@@ -46,7 +46,7 @@ export class ProgramDriver implements LockDriver {
   /** Resolves when it has ended, and no child of it has its output any more. */
   readonly #closed: Promise<void>;
   readonly #askers = new Map<number, ProgramAsker>();
-  #word: string | undefined;
+  #messageKey: string | undefined;
   /** Runs while a line may be the first message. Any further line cancels it. */
   #silenceTimer: NodeJS.Timeout | undefined;
   /** The last lines of other output, for error messages. */
@@ -69,7 +69,7 @@ export class ProgramDriver implements LockDriver {
 
   constructor(program: ProgramProcess, options: ProgramOptions) {
     this.#options = options;
-    this.#word = options.word;
+    this.#messageKey = options.messageKey;
     this.#program = program;
     const { stdin, stdout, stderr } = program.leader;
     // A program that no longer reads is noticed by its next message, or by its end.
@@ -99,7 +99,7 @@ export class ProgramDriver implements LockDriver {
     let askers = 0;
     while (askers < MOST_ASKERS && this.#askers.get(askers + 1)?.asks) askers += 1;
     return {
-      word: this.#word ?? this.#options.lockName,
+      word: this.#messageKey ?? this.#options.lockName,
       asks: askers > 0,
       ...(askers > 1 && { askers }),
       ...(this.asker(1).isCancellable && { cancels: true }),
@@ -151,9 +151,9 @@ export class ProgramDriver implements LockDriver {
     clearTimeout(this.#silenceTimer);
     // While the key is unknown, a log line such as `try again` looks like a message. So the line is
     // accepted only if silence follows, unless it cannot be a log line.
-    if (this.#word === undefined && (message?.type === 'try' || message?.type === 'enter')) {
+    if (this.#messageKey === undefined && (message?.type === 'try' || message?.type === 'enter')) {
       const accept = (): void => {
-        this.#word = message.key;
+        this.#messageKey = message.key;
         this.#receive(message, line);
       };
       // No log line has the name in LOCK_KEY as its key, or `as=2`. Several askers also print their
@@ -166,7 +166,7 @@ export class ProgramDriver implements LockDriver {
       } else {
         this.#silenceTimer = setTimeout(accept, SILENCE);
       }
-    } else if (message !== undefined && message.key === this.#word) {
+    } else if (message !== undefined && message.key === this.#messageKey) {
       this.#receive(message, line);
     } else {
       this.#log(line);
@@ -225,10 +225,10 @@ export class ProgramDriver implements LockDriver {
    * The program does not wait for a line while it holds the lock, so it took `leave` for the next
    * `go`. The preflight, in which no key is given, reports that itself. Any other run ends.
    */
-  #enteredUnasked(word: string): void {
+  #enteredUnasked(key: string): void {
     this.#entersUnasked = true;
-    if (this.#options.word !== undefined) {
-      this.#end(`it did not wait for a line after \`enter ${word}\``);
+    if (this.#options.messageKey !== undefined) {
+      this.#end(`it did not wait for a line after \`enter ${key}\``);
     }
   }
 
@@ -236,10 +236,10 @@ export class ProgramDriver implements LockDriver {
    * An `enter` has a detail such as `fencing=none`. A preflight reports that itself, and any other
    * run ends.
    */
-  #enteredUnreadably(word: string, detail: string): void {
+  #enteredUnreadably(key: string, detail: string): void {
     this.#unreadable ??= detail;
-    if (this.#options.word === undefined) return;
-    this.#endAt(`enter ${word} ${detail}`, 'it entered with a detail that is no whole number');
+    if (this.#options.messageKey === undefined) return;
+    this.#endAt(`enter ${key} ${detail}`, 'it entered with a detail that is no whole number');
   }
 
   #log(line: string): void {
@@ -249,7 +249,7 @@ export class ProgramDriver implements LockDriver {
     this.#unwrittenLog += `${line}\n`;
     if (this.#loggedLength <= LOG_LIMIT) return;
     this.#unwrittenLog += 'It prints too much: the rest is left out.\n';
-    if (this.#word === undefined) {
+    if (this.#messageKey === undefined) {
       this.#end(`it printed ${LOG_LIMIT / 1_048_576} MB, and never \`enter KEY\``);
     }
   }

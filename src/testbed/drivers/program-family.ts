@@ -18,7 +18,7 @@ export interface ProgramFamilyOptions {
   readonly mark: string;
   /** Names the run in the table of processes. */
   readonly label: string;
-  readonly running: () => Promise<void>;
+  readonly whenUnpaused: () => Promise<void>;
   /** Gets the process group of each program that starts. */
   readonly onStart: (group: number) => void;
   /** Passes an order for the instance's container to the conductor. */
@@ -152,7 +152,7 @@ export class ProgramFamily {
   }
 
   async #waitUntilAllowedToStart(): Promise<void> {
-    await this.#options.running();
+    await this.#options.whenUnpaused();
     if (this.#isClosed) throw new Error('its contender has ended');
   }
 

@@ -3,13 +3,14 @@
  *
  * The program is not the leader of that group, because a leader may not call setsid(2), which some
  * programs do. A shell leads the group instead, or the database guard that starts this shell. The
- * shell starts a second one, which reports its process id and then replaces itself with the program.
+ * shell starts a second one, which reports its process id and then replaces itself with the
+ * program.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
-import type { CopyAssignment } from '../../model/custom-lock.ts';
+import type { InstanceAssignment } from '../../model/custom-lock.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { hasJustEnded } from '../../servers/runtime/proc-stat.ts';
 import { markingCommand } from '../../servers/runtime/process-family.ts';
@@ -23,7 +24,7 @@ export interface ProgramStart {
    * end with it.
    */
   readonly output: 'pipe' | number;
-  readonly guard?: CopyAssignment['databaseGuard'];
+  readonly guard?: InstanceAssignment['databaseGuard'];
 }
 
 export interface ProgramEnd {

@@ -1,4 +1,4 @@
-import type { CopyAssignment } from '../../model/custom-lock.ts';
+import type { InstanceAssignment } from '../../model/custom-lock.ts';
 
 /**
  * The file and the arguments with which `spawn` runs a shell under the database guard. The guard
@@ -6,7 +6,7 @@ import type { CopyAssignment } from '../../model/custom-lock.ts';
  * @param name what a message calls the command, such as `--setup`
  */
 export const shellUnderGuard = (
-  guard: CopyAssignment['databaseGuard'],
+  guard: InstanceAssignment['databaseGuard'],
   name: string,
   shellArguments: readonly string[],
 ): [file: string, words: string[]] => {

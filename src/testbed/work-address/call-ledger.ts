@@ -11,7 +11,7 @@ import { idempotencyKeyOf } from './call-headers.ts';
 import { type ApiRequest, routeOf } from './call-route.ts';
 
 export interface WorkCall extends WorkRoute {
-  readonly copy: string;
+  readonly instance: string;
   readonly at: Nanos;
   /**
    * Which work it is about, such as an order: the key that `--call` or `--call-key` names, or else
@@ -23,7 +23,7 @@ export interface WorkCall extends WorkRoute {
 
 export class CallLedger {
   readonly #calls: WorkCall[] = [];
-  readonly #describe: (request: ApiRequest) => Omit<WorkCall, 'copy' | 'at'>;
+  readonly #describe: (request: ApiRequest) => Omit<WorkCall, 'instance' | 'at'>;
 
   constructor(options: ServiceOptions) {
     const pattern = options.call === undefined ? undefined : callPatternOf(options.call);
@@ -46,8 +46,8 @@ export class CallLedger {
     return this.#calls;
   }
 
-  add(copy: string, request: ApiRequest, at: Nanos): void {
-    this.#calls.push({ ...this.#describe(request), copy, at });
+  add(instance: string, request: ApiRequest, at: Nanos): void {
+    this.#calls.push({ ...this.#describe(request), instance, at });
   }
 
   /**

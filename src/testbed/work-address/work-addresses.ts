@@ -22,7 +22,7 @@ const ROUTES_KEPT = 6;
 const UNENCODED_TARGET = /^[A-Z]+ \/[!-~]*[^!-~\r\n].* HTTP\/1\.[01]\r\n/;
 
 export interface Call extends ApiRequest {
-  readonly copy: string;
+  readonly instance: string;
   answer(body: string, status?: number): void;
   /** Breaks the connection. */
   reset(): void;
@@ -31,13 +31,13 @@ export interface Call extends ApiRequest {
 }
 
 const callOf = (
-  copy: string,
+  instance: string,
   { method = '', url = '', headers }: IncomingMessage,
   body: string,
   response: ServerResponse,
 ): Call => {
   return {
-    copy,
+    instance,
     method,
     ...partsOfTarget(url),
     headers,
@@ -64,7 +64,7 @@ export class WorkAddresses implements Disposable {
    * If this is set before `open`, the instances call through a proxy. It gets the address of an
    * instance's server, and returns that of the proxy.
    */
-  proxyFor: ((copy: string, server: Address) => Promise<Address>) | undefined;
+  proxyFor: ((instance: string, server: Address) => Promise<Address>) | undefined;
   /** Gets every call, and must answer it. */
   onCall = (call: Call): void => call.answer('{}');
   /** The first routes that were called, for hints to the user. */
@@ -78,18 +78,21 @@ export class WorkAddresses implements Disposable {
    */
   wrongHeader: string | undefined;
 
-  async open(copies: readonly string[]): Promise<void> {
-    await Promise.all(copies.map((copy) => this.#listen(copy)));
+  async open(instances: readonly string[]): Promise<void> {
+    await Promise.all(instances.map((instance) => this.#listen(instance)));
   }
 
-  async #listen(copy: string): Promise<void> {
-    const server = this.#serve(copy).listen(0, '127.0.0.1');
+  async #listen(instance: string): Promise<void> {
+    const server = this.#serve(instance).listen(0, '127.0.0.1');
     await once(server, 'listening');
     const { address: host, port } = server.address() as AddressInfo;
-    this.#addresses.set(copy, (await this.proxyFor?.(copy, { host, port })) ?? { host, port });
+    this.#addresses.set(
+      instance,
+      (await this.proxyFor?.(instance, { host, port })) ?? { host, port },
+    );
   }
 
-  #serve(copy: string): Server {
+  #serve(instance: string): Server {
     // Idle connections stay open, so that a client never sends a call into one that is being
     // closed.
     const server = createServer({ keepAliveTimeout: 0 }, (request, response) => {
@@ -98,7 +101,7 @@ export class WorkAddresses implements Disposable {
       request.on('data', (chunk: string) => {
         if (body.length < LONGEST_BODY) body += chunk;
       });
-      request.once('end', () => this.#called(callOf(copy, request, body, response)));
+      request.once('end', () => this.#called(callOf(instance, request, body, response)));
     });
     // Codes that begin with HPE_ come from Node's HTTP parser. HPE_INVALID_EOF_STATE only means
     // that the connection ended in the middle of a request.
@@ -117,8 +120,8 @@ export class WorkAddresses implements Disposable {
       traffic.openConnections++;
       socket.once('close', () => traffic.openConnections--);
     });
-    this.#traffic.set(copy, traffic);
-    this.#servers.set(copy, server);
+    this.#traffic.set(instance, traffic);
+    this.#servers.set(instance, server);
     return server;
   }
 
@@ -129,12 +132,12 @@ export class WorkAddresses implements Disposable {
   }
 
   /** A proxy counts the traffic itself, and may keep its own connection after the caller's end. */
-  trafficOf(copy: string): ClientTraffic {
-    return { openConnections: 0, sent: 0, ...(!this.proxyFor && this.#traffic.get(copy)) };
+  trafficOf(instance: string): ClientTraffic {
+    return { openConnections: 0, sent: 0, ...(!this.proxyFor && this.#traffic.get(instance)) };
   }
 
-  variablesOf(copy: string): Readonly<Record<string, string>> {
-    const address = this.#addresses.get(copy);
+  variablesOf(instance: string): Readonly<Record<string, string>> {
+    const address = this.#addresses.get(instance);
     return address ? { [WORK_URL]: `http://${address.host}:${address.port}` } : {};
   }
 

@@ -17,20 +17,28 @@ export interface DataService {
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
   /** Undefined until the first run has learned the profile. */
-  readonly calls?: CallProfile | undefined;
+  readonly profile?: CallProfile | undefined;
 }
 
-/** Adds a request for each profile of a recording. It has only the route, by which reports name it. */
-export const withRecordedRoutes = (options: ServiceOptions, calls: CallProfile): ServiceOptions => {
-  const requests = profilesIn(calls).flatMap(({ recorded }) => {
+/**
+ * Adds a request for each profile of a recording. It has only the route, by which reports name it.
+ */
+export const withRecordedRoutes = (
+  options: ServiceOptions,
+  profile: CallProfile,
+): ServiceOptions => {
+  const requests = profilesIn(profile).flatMap(({ recorded }) => {
     const [method = '', path = ''] = recorded?.request.route.split(' ') ?? [];
     return recorded ? { name: recorded.request.route, http: { method, path } } : [];
   });
   return requests.length > 0 ? { ...options, requests } : options;
 };
 
-export const withCalls = (service: DataService, calls: CallProfile | undefined): DataService => {
+export const withProfile = (
+  service: DataService,
+  profile: CallProfile | undefined,
+): DataService => {
   const { source } = service;
-  const options = calls && source.service && withRecordedRoutes(source.service, calls);
-  return { ...service, calls, source: options ? { ...source, service: options } : source };
+  const options = profile && source.service && withRecordedRoutes(source.service, profile);
+  return { ...service, profile, source: options ? { ...source, service: options } : source };
 };

@@ -5,7 +5,7 @@
  * learns what a call does, unless an earlier run has. Then it hands over to its director.
  */
 
-import { type CallProfile, type CallRequest, profilesIn } from '../../model/data.ts';
+import { type CallProfile, type CallQuery, profilesIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
 import type { Millis } from '../../model/time.ts';
@@ -92,7 +92,7 @@ class Instances implements AsyncDisposable {
   }
 
   /** @param loop the query with which a self-driven application begins each round */
-  async #start(loop?: CallRequest): Promise<Caller> {
+  async #start(loop?: CallQuery): Promise<Caller> {
     if (this.#caller) return this.#caller;
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
@@ -102,8 +102,10 @@ class Instances implements AsyncDisposable {
     const alone = bed.roles.length > 0 && !loop ? 1 : 0;
     for (const group of [bed.instances.slice(0, alone), bed.instances.slice(alone)]) {
       // Opening its gate starts an instance.
-      await Promise.all(group.map((copy) => bed.testbed.contenders.gate(copy, 'acquire', 'open')));
-      await Promise.all(group.map((copy) => caller.ready(copy)));
+      await Promise.all(
+        group.map((instance) => bed.testbed.contenders.gate(instance, 'acquire', 'open')),
+      );
+      await Promise.all(group.map((instance) => caller.ready(instance)));
     }
     this.startTime = bed.since(0);
     return caller;
@@ -177,7 +179,7 @@ interface RunParts extends RunCompany {
 }
 
 const runnerOf = (
-  { bed, instances, known, director }: RunParts,
+  { bed, instances, known: knownProfile, director }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
   let learned: Learned | undefined;
@@ -195,7 +197,7 @@ const runnerOf = (
     bed.options = withRecordedRoutes(bed.options, profile);
     bed.write({ type: 'call-profile', profile });
   };
-  if (known) adopt(known);
+  if (knownProfile) adopt(knownProfile);
   return {
     async run(step, trial) {
       if (!trial.data) throw new Error(`${step} is no trial of the data`);
@@ -204,7 +206,7 @@ const runnerOf = (
         nemesis.log.milestone(step, ...milestoneOf(outcome));
         return !('spoilsRun' in outcome);
       }
-      if (!known || !director) {
+      if (!knownProfile || !director) {
         learned = await instances.learn(step, director?.learns);
         if (learned) adopt(learned.profile);
       }
@@ -231,7 +233,7 @@ const runnerOf = (
 
 /** Call this once the supervising processes know which command to start. */
 export const openDataStage = (
-  { source, on, calls: known }: DataService,
+  { source, on, profile: knownProfile }: DataService,
   context: WorkloadContext,
   company: RunCompany,
 ): Promise<Stage & AsyncDisposable> =>
@@ -242,11 +244,11 @@ export const openDataStage = (
     const instances = open(new Instances(bed, company));
     // Calls to the work address are answered at once.
     context.bed.work.onCall = (call) => {
-      bed.workCalls.add(call.copy, call, bed.now);
+      bed.workCalls.add(call.instance, call, bed.now);
       call.answer(bed.options.callAnswer ?? '{}');
     };
     return {
-      trialsOf: (nemesis) => runnerOf({ bed, instances, known, ...company }, nemesis),
+      trialsOf: (nemesis) => runnerOf({ bed, instances, known: knownProfile, ...company }, nemesis),
       [Symbol.asyncDispose]: close,
     };
   });

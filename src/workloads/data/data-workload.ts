@@ -40,11 +40,11 @@ const KEYS: WorkloadKeys = {
 };
 
 export const dataWorkload = (service: DataService, company: RunCompany = {}): Workload => {
-  const { source, on, ttl, calls } = service;
+  const { source, on, ttl, profile } = service;
   const name = sourceInWords(source);
   return {
     name,
-    program: { source, on, traits: { askedTtl: ttl, ...(calls && { calls }) } },
+    program: { source, on, traits: { askedTtl: ttl, ...(profile && { calls: profile }) } },
     plan: (scenario) => planOf(scenario, service, name),
     keysIn: () => KEYS,
     traitsIn({ topology, story }) {
@@ -73,7 +73,7 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
     timeLimitOf: ({
       data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0, jobDeadline = 0 } = {},
     }) =>
-      company.director || source.service?.verifySerial || calls?.callsWork
+      company.director || source.service?.verifySerial || profile?.callsWork
         ? LONGEST_TIMER
         : rounds * TRIAL_LIMIT +
           patience +
@@ -105,7 +105,8 @@ const runOf = (
   const source = { ...service.source, service: {} };
   // A call to the work address is recorded, and can be held back, like a query.
   const { work, proxy } = context.bed;
-  work.proxyFor = (copy, server) => proxy.proxyWork(copy, server, service.source.service?.call);
+  work.proxyFor = (instance, server) =>
+    proxy.proxyWork(instance, server, service.source.service?.call);
   return {
     assignment: {
       ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),

@@ -1,6 +1,6 @@
 /** A small service, and profiles of its calls, for unit tests that need no servers. */
 
-import type { CallProfile, CallRequest, RequestRole } from '../../model/data.ts';
+import type { CallProfile, CallQuery, QueryPurpose } from '../../model/data.ts';
 import type { DataService } from './data-service.ts';
 
 export const SERVICE: DataService = {
@@ -10,20 +10,20 @@ export const SERVICE: DataService = {
 };
 
 /** Its shape is its purpose, unless `details` has a shape. */
-export const place = (role: RequestRole, details: Partial<CallRequest> = {}): CallRequest => ({
+export const place = (purpose: QueryPurpose, details: Partial<CallQuery> = {}): CallQuery => ({
   node: 'data',
-  shape: role,
+  shape: purpose,
   count: 1,
-  role,
-  ...(!['lock', 'read', 'other'].includes(role) && { writes: true }),
+  role: purpose,
+  ...(!['lock', 'read', 'other'].includes(purpose) && { writes: true }),
   ...details,
 });
 
 export const profileOf = (
-  requests: readonly (CallRequest | RequestRole)[],
+  places: readonly (CallQuery | QueryPurpose)[],
   details: Partial<CallProfile> = {},
 ): CallProfile => ({
-  requests: requests.map((request) => (typeof request === 'string' ? place(request) : request)),
+  requests: places.map((entry) => (typeof entry === 'string' ? place(entry) : entry)),
   first: [],
   second: [],
   repeats: true,

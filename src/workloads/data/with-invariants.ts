@@ -15,7 +15,7 @@ import { failureAmong, type InvariantAnswer } from './calls/invariants.ts';
 export const withInvariants = (
   workload: Workload,
   { source }: WorkloadProgram,
-  calls: CallProfile,
+  profile: CallProfile,
 ): Workload => ({
   ...workload,
   traitsIn: (plan) => ({
@@ -29,7 +29,7 @@ export const withInvariants = (
       ...run,
       async afterStory() {
         await run.afterStory?.();
-        await checkInvariants(source, calls, context);
+        await checkInvariants(source, profile, context);
       },
     };
   },
@@ -71,7 +71,7 @@ const askAtRest = async (bed: DataBed): Promise<InvariantAnswer[]> => {
  */
 const checkInvariants = async (
   source: WorkloadProgram['source'],
-  calls: CallProfile,
+  profile: CallProfile,
   context: WorkloadContext,
 ): Promise<void> => {
   await using bed = await DataBed.open({ ...context, source, on: context.plan.topology });
@@ -85,6 +85,6 @@ const checkInvariants = async (
   }
   const answers = await invariants.settled();
   // `isSteady`: in the first run, the invariants held even while the application was working.
-  const mayBeMidWork = failureAmong(answers) && !hasLoad && !calls.isSteady;
+  const mayBeMidWork = failureAmong(answers) && !hasLoad && !profile.isSteady;
   invariants.record('end', 'run', mayBeMidWork ? await askAtRest(bed) : answers);
 };

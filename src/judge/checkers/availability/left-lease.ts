@@ -33,10 +33,10 @@ export const LONGEST_RETRY_WAIT = nearlyAll(millisToNanos(WORK_LIMIT));
  * then.
  */
 export const entryUnder = (
-  { copy, at }: WorkFailure,
+  { instance, at }: WorkFailure,
   { entries, turns }: RunState,
 ): Entry | undefined =>
-  entries.ofProcess(copy, at).find((entry) => turns.ofOwner(entry, at).length > 0);
+  entries.ofProcess(instance, at).find((entry) => turns.ofOwner(entry, at).length > 0);
 
 /** For a lock that the test can see on the servers. `nextWorkAt`: when that work was next begun. */
 const endOfLeftEntry = (
@@ -89,14 +89,14 @@ const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => 
 /** The finding for the first failed work whose lease was left to expire, if there is one. */
 export const waitedOutLease = (run: RunState): Finding | undefined => {
   for (const failure of run.work.failures) {
-    const { copy, at, line } = failure;
+    const { instance, at, line } = failure;
     const to = leaseLeftBy(failure, run);
     if (to === undefined) continue;
-    const text = `The work of ${copy} failed, and its lock stayed taken for the remaining ${span(at, to)} of its lease.`;
+    const text = `The work of ${instance} failed, and its lock stayed taken for the remaining ${span(at, to)} of its lease.`;
     return {
       check: 'liveness',
       text,
-      contenders: [copy],
+      contenders: [instance],
       from: at,
       to,
       lines: [line],

@@ -49,7 +49,7 @@ export class LostPermits {
     'fail acquire': ({ key, at }, line) => this.#refused(key, at, line),
     closed: (hold) => this.#polls?.closed(hold),
     request: (event, line) => {
-      const refusedKey = this.#polls?.requested(event);
+      const refusedKey = this.#polls?.queried(event);
       if (refusedKey !== undefined) this.#refused(refusedKey, event.at, line);
     },
     milestone: (event, line) => {

@@ -41,12 +41,12 @@ export class PolledRefusals {
   }
 
   opened({ contender, key, enterAt }: Hold): void {
-    const copy = processOf(contender);
+    const instance = processOf(contender);
     this.#key = this.#key === undefined || this.#key === key ? key : null;
-    this.#attempts.delete(copy);
+    this.#attempts.delete(instance);
     this.#holdCount += 1;
     if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
-    const shape = this.#latestShapes.get(copy);
+    const shape = this.#latestShapes.get(instance);
     if (shape === undefined) return;
     const entries = (this.#entriesAfterShape.get(shape) ?? 0) + 1;
     if (entries > (this.#entriesAfterShape.get(this.#acquireShape ?? '') ?? 0)) {
@@ -61,20 +61,20 @@ export class PolledRefusals {
   }
 
   /** @returns the key, if this query shows that the instance was refused it */
-  requested({ by: copy, shape }: EventOf<'request'>): string | undefined {
+  queried({ by: instance, shape }: EventOf<'request'>): string | undefined {
     const { holds, contract } = this.#run;
     const key = this.#key;
-    if (copy === undefined) return undefined;
-    this.#latestShapes.set(copy, shape);
+    if (instance === undefined) return undefined;
+    this.#latestShapes.set(instance, shape);
     if (
       !key ||
       shape !== this.#acquireShape ||
-      holds.open(key).some(({ contender }) => processOf(contender) === copy)
+      holds.open(key).some(({ contender }) => processOf(contender) === instance)
     ) {
       return undefined;
     }
-    const attempts = (this.#attempts.get(copy) ?? 0) + 1;
-    this.#attempts.set(copy, attempts);
+    const attempts = (this.#attempts.get(instance) ?? 0) + 1;
+    this.#attempts.set(instance, attempts);
     // A few acquires without an entry need not have been refused. The test reads a program's
     // reports late, and meanwhile the threads of one instance may release and take every permit.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);

@@ -185,7 +185,7 @@ export class Residue implements Checker {
     const { begin, servers, traffic } = this.#run;
     const gotError = (process: string): boolean =>
       traffic
-        .lockRequestsOf(process, doneAt - CLEANUP_TIME, doneAt)
+        .lockQueriesOf(process, doneAt - CLEANUP_TIME, doneAt)
         .some(({ reply }) => reply?.error);
     return servers.isReplicatedQuorum && begin.contenders.some(gotError);
   }

@@ -39,7 +39,7 @@ export class SilentServers {
    */
   readonly #attempts: Sample[] = [];
   /** Single queries to a server, as the proxy saw them. */
-  readonly #requests: Sample[] = [];
+  readonly #queries: Sample[] = [];
   /** By connection: when the query was sent that waits for its reply. */
   readonly #pending = new Map<number, Nanos>();
   /** By contender and node: when the last reply passed the proxy. */
@@ -98,7 +98,7 @@ export class SilentServers {
     ) {
       return;
     }
-    this.#requests.push({ at: event.at, dueToSilence: isAbandoned });
+    this.#queries.push({ at: event.at, dueToSilence: isAbandoned });
   }
 
   /**
@@ -119,7 +119,7 @@ export class SilentServers {
     // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
     const halfway = (from + to) / 2;
     const keptTimingOut =
-      wereMostSilent(this.#requests, from, halfway) && wereMostSilent(this.#requests, halfway, to);
+      wereMostSilent(this.#queries, from, halfway) && wereMostSilent(this.#queries, halfway, to);
     return keptTimingOut || wereMostSilent(this.#attempts, from, to) ? SILENCE : undefined;
   }
 }

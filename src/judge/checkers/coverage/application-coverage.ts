@@ -30,7 +30,7 @@ import {
 } from './coverage-rule.ts';
 import { isPromptHandover } from './handovers.ts';
 
-const copyOf = ({ contender }: Hold): string => processOf(contender);
+const instanceOf = ({ contender }: Hold): string => processOf(contender);
 
 /** The instances that a fault singles out. Empty for a fault of servers, or of all links. */
 const victimsOf = (fault: FaultSpan): readonly string[] => [
@@ -51,7 +51,7 @@ const faultMeetsHold = (fault: FaultSpan, hold: Hold): boolean => {
     acts &&
     (victims.length === 0 ||
       effectsOf(fault.kind).movesContenderClock === true ||
-      victims.includes(copyOf(hold)))
+      victims.includes(instanceOf(hold)))
   );
 };
 
@@ -63,15 +63,15 @@ const successorsIn = (holds: readonly Hold[]): ReadonlyMap<Hold, Hold> => {
   for (const hold of holds) {
     const ofKey = unfollowed.get(hold.key) ?? new Map<string, Set<Hold>>();
     unfollowed.set(hold.key, ofKey);
-    for (const [copy, earlierHolds] of ofKey) {
-      if (copy === copyOf(hold)) continue;
+    for (const [instance, earlierHolds] of ofKey) {
+      if (instance === instanceOf(hold)) continue;
       const ended = [...earlierHolds].filter(({ endLine }) => endLine < hold.enterLine);
       for (const earlier of ended) {
         earlierHolds.delete(earlier);
         successors.set(earlier, hold);
       }
     }
-    ofKey.set(copyOf(hold), (ofKey.get(copyOf(hold)) ?? new Set<Hold>()).add(hold));
+    ofKey.set(instanceOf(hold), (ofKey.get(instanceOf(hold)) ?? new Set<Hold>()).add(hold));
   }
   return successors;
 };
@@ -96,7 +96,7 @@ export class ApplicationCoverage implements CoverageRule {
    */
   readonly #detained: Hold[] = [];
   /** The servers' successful replies to the instances. */
-  readonly #replies: { readonly copy: string; readonly at: Nanos }[] = [];
+  readonly #replies: { readonly instance: string; readonly at: Nanos }[] = [];
   /**
    * When the scenario's last step began. A leader stays beyond that, and so through the healing of
    * the faults that the scenario has left in place.
@@ -118,7 +118,7 @@ export class ApplicationCoverage implements CoverageRule {
       if (what === 'triggered') this.#lastStepAt = at;
     },
     reply: ({ by, at, error }) => {
-      if (!error) this.#replies.push({ copy: by, at });
+      if (!error) this.#replies.push({ instance: by, at });
     },
   };
 
@@ -143,12 +143,12 @@ export class ApplicationCoverage implements CoverageRule {
     const faultsDuring = this.#run.faults.all.filter(
       ({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt,
     );
-    const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(copyOf(hold)));
+    const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(instanceOf(hold)));
     // These scenarios need no rival. If the work is made to fail, the run ends only when the work
     // has gone on. If an instance is delayed, the run ends only when that instance has asked for
     // the lock. If the holder gets no answer, the only question is whether its job comes again.
     const { outcome, isUnanswered } = this.#run.work.of(hold) ?? {};
-    if (outcome === 'failed' || isUnanswered || this.#hasSlowCopy) return undefined;
+    if (outcome === 'failed' || isUnanswered || this.#hasSlowInstance) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
       // After a kill, the question is whether the work goes on. A failed liveness check or a
       // successor answers it, and so does a run that follows each job (`begin.jobs`).
@@ -163,11 +163,11 @@ export class ApplicationCoverage implements CoverageRule {
     // passes, and the value `leftFirst` tells the report that it proved little.
     const rivalsAskOften = this.#takeoverInterval < renewalInterval(this.#run.lock.session ?? 0);
     if (this.#hasLeftFirst(hold) && rivalsAskOften) {
-      return `${copyOf(hold)} gave up its work before another instance asked for it, so only luck may have kept them apart. Use a longer lease.`;
+      return `${instanceOf(hold)} gave up its work before another instance asked for it, so only luck may have kept them apart. Use a longer lease.`;
     }
     if (this.#hasYielded(tested) || this.#hasPromptHandover(tested)) return undefined;
     if (this.#hasLostLock(tested)) {
-      return `The servers no longer had ${copyOf(hold)}'s lock, so something else kept the other instances out, such as an older lock.`;
+      return `The servers no longer had ${instanceOf(hold)}'s lock, so something else kept the other instances out, such as an older lock.`;
     }
     return this.#whyNoRivalCouldEnter(tested);
   }
@@ -186,7 +186,7 @@ export class ApplicationCoverage implements CoverageRule {
     if (hold.endAt - from < needed) return this.#tooShortInWords(hold, from, needed);
     return this.#hadRival(tested, from)
       ? undefined
-      : `No server answered another instance while ${copyOf(hold)} held ${hold.key}, so none could have taken the lock.`;
+      : `No server answered another instance while ${instanceOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
   /** The test can keep such a holder inside, by delaying the answer. */
@@ -195,7 +195,7 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /** Whether the scenario delayed an instance's query on its way to the lock. */
-  get #hasSlowCopy(): boolean {
+  get #hasSlowInstance(): boolean {
     return this.#run.faults.all.some(({ kind }) => effectsOf(kind).slowsApproach);
   }
 
@@ -312,7 +312,7 @@ export class ApplicationCoverage implements CoverageRule {
     const { key, process } = turns.of(hold);
     const isAnswered = (rival: Turn): boolean =>
       traffic
-        .lockRequestsOf(rival.process, rival.from, rival.to)
+        .lockQueriesOf(rival.process, rival.from, rival.to)
         .every(({ reply }) => reply && !reply.error);
     return turns.all.some(
       (turn) =>
@@ -341,7 +341,7 @@ export class ApplicationCoverage implements CoverageRule {
       );
     }
     const hasAsked = this.#replies.some(
-      ({ copy, at }) => copy !== copyOf(hold) && at > from && at < hold.endAt,
+      ({ instance, at }) => instance !== instanceOf(hold) && at > from && at < hold.endAt,
     );
     // A waiter that blocks on the server sends nothing. It shows itself when it takes over, or by
     // the reply that it had to wait for.
@@ -355,23 +355,25 @@ export class ApplicationCoverage implements CoverageRule {
   /** An instance is no rival if a fault kept it from asking for the lock during this hold. */
   #unhinderedRivalsOf(hold: Hold): string[] {
     const { begin, faults } = this.#run;
-    const isHeldUp = (copy: string): boolean =>
+    const isHeldUp = (instance: string): boolean =>
       faults
-        .disturbing(copy, 'links', hold.enterAt, hold.endAt)
+        .disturbing(instance, 'links', hold.enterAt, hold.endAt)
         .some(({ kind }) => effectsOf(kind).stallsHolder);
-    return begin.contenders.filter((copy) => copy !== copyOf(hold) && !isHeldUp(copy));
+    return begin.contenders.filter(
+      (instance) => instance !== instanceOf(hold) && !isHeldUp(instance),
+    );
   }
 
   /** An instance that watches the lock is a rival, although it sends no command while it waits. */
   #hasListeningRival(hold: Hold): boolean {
     const { traffic, faults, contract } = this.#run;
-    return this.#unhinderedRivalsOf(hold).some((copy) => {
-      const watch = traffic.subscriptionOf(copy, hold.certainAt);
+    return this.#unhinderedRivalsOf(hold).some((instance) => {
+      const watch = traffic.subscriptionOf(instance, hold.certainAt);
       // If the lock was not found, no query is known to be about it. But a candidate waits for
       // nothing else.
       if (!watch || !(watch.topic === 'lock' || contract.leader)) return false;
       return !faults
-        .disturbing(copy, 'servers', hold.certainAt, hold.certainAt)
+        .disturbing(instance, 'servers', hold.certainAt, hold.certainAt)
         .some(({ kind, nodes }) => effectsOf(kind).silencesNode && nodes.includes(watch.node));
     });
   }
@@ -382,7 +384,7 @@ export class ApplicationCoverage implements CoverageRule {
    */
   #hasBlockedRival(hold: Hold): boolean {
     return this.#unhinderedRivalsOf(hold)
-      .flatMap((copy) => this.#run.traffic.sentBy(copy, 0, hold.endAt - BUSY_DELAY))
+      .flatMap((instance) => this.#run.traffic.sentBy(instance, 0, hold.endAt - BUSY_DELAY))
       .some(({ reply }) => reply !== undefined && !reply.error && reply.at >= hold.endAt);
   }
 
@@ -392,7 +394,7 @@ export class ApplicationCoverage implements CoverageRule {
       hold.endAt > from
         ? `${span(from, hold.endAt)}${faults.all.length > 0 ? ' after the fault' : ''}`
         : 'no longer than the fault';
-    return `${copyOf(hold)} stayed inside for ${stay}, and another instance needs ${span(0, needed)} to enter. ${this.#remedyForShortHold(hold)}`;
+    return `${instanceOf(hold)} stayed inside for ${stay}, and another instance needs ${span(0, needed)} to enter. ${this.#remedyForShortHold(hold)}`;
   }
 
   #remedyForShortHold(hold: Hold): string {
@@ -408,7 +410,7 @@ export class ApplicationCoverage implements CoverageRule {
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { all } = this.#run.holds;
     // A scenario that delays an instance may keep nobody inside. Its first hold is judged then.
-    const testedHold = this.#detained.at(-1) ?? (this.#hasSlowCopy ? all[0] : undefined);
+    const testedHold = this.#detained.at(-1) ?? (this.#hasSlowInstance ? all[0] : undefined);
     const successors = successorsIn(all);
     const faultGaps = [...faults.gaps, ...faults.neverInjected];
     const serverLosses = this.#run.faults.all.filter(({ kind }) => effectsOf(kind).silencesNode);
@@ -429,7 +431,7 @@ export class ApplicationCoverage implements CoverageRule {
         contended: Number(gaps.length === 0),
         stayMillis: Math.round(nanosToMillis(length)),
         ...(testedHold && {
-          holder: copyOf(testedHold),
+          holder: instanceOf(testedHold),
           line: testedHold.enterLine,
           key: testedHold.key,
           end: this.#endOf(testedHold),

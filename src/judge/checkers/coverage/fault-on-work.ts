@@ -18,7 +18,7 @@ import { NewWork } from './new-work.ts';
 import type { AnsweredRival } from './service-keys.ts';
 
 /** The run at the start of the fault. */
-interface Situation {
+interface RunAtFault {
   /** The scenario expects that no instance gets the lock. */
   readonly isOutage: boolean;
   /** Enough servers are left to grant a lock. */
@@ -73,7 +73,7 @@ export class FaultOnWork {
 
   constructor(
     fault: FaultSpan,
-    { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: Situation,
+    { isOutage, needsRival, hasEnoughServers, unstarted, isUnwatched }: RunAtFault,
   ) {
     this.#isOutage = isOutage;
     this.fault = fault;

@@ -11,14 +11,16 @@ import { processOf } from '../../../model/life.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 /** This many of an instance's first holds are enough to see whether it always uses one key. */
-const KEYS_KEPT_PER_COPY = 10;
+const KEYS_KEPT_PER_INSTANCE = 10;
 
 /** Who has held one key, how often, and who held it last. */
 export interface KeyHolders {
   readonly key: string;
-  readonly copies: Set<string>;
+  readonly instances: Set<string>;
   holds: number;
-  last: { readonly copy: string; readonly enterAt: Nanos; exitAt: Nanos | undefined } | undefined;
+  last:
+    | { readonly instance: string; readonly enterAt: Nanos; exitAt: Nanos | undefined }
+    | undefined;
 }
 
 /**
@@ -31,7 +33,7 @@ export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nan
 export class Handovers {
   readonly #keys = new Map<string, KeyHolders>();
   /** The first keys of each instance. */
-  readonly #keysOfCopy = new Map<string, string[]>();
+  readonly #keysOfInstance = new Map<string, string[]>();
   #handoverCount = 0;
   #promptCount = 0;
   /** Some instance has held the same key twice. */
@@ -53,7 +55,7 @@ export class Handovers {
    * empty.
    */
   get ownKeys(): string[] {
-    const keys = [...this.#keysOfCopy.values()];
+    const keys = [...this.#keysOfInstance.values()];
     return keys.every((own) => own.length > 1 && own.every((key) => key === own[0]))
       ? keys.flatMap((own) => own.slice(0, 1))
       : [];
@@ -61,31 +63,31 @@ export class Handovers {
 
   /** @returns whether this instance had waited for the previous holder */
   entered({ writer, key, at }: EventOf<'enter'>): boolean {
-    const copy = processOf(writer);
-    this.#keysOfCopy.set(
-      copy,
-      [...(this.#keysOfCopy.get(copy) ?? []), key].slice(0, KEYS_KEPT_PER_COPY),
+    const instance = processOf(writer);
+    this.#keysOfInstance.set(
+      instance,
+      [...(this.#keysOfInstance.get(instance) ?? []), key].slice(0, KEYS_KEPT_PER_INSTANCE),
     );
-    const holders = this.#keys.get(key) ?? { key, copies: new Set(), holds: 0, last: undefined };
-    const { last, copies } = holders;
-    const isHandover = last !== undefined && last.copy !== copy;
+    const holders = this.#keys.get(key) ?? { key, instances: new Set(), holds: 0, last: undefined };
+    const { last, instances } = holders;
+    const isHandover = last !== undefined && last.instance !== instance;
     // An instance that enters before the previous holder's exit is recorded has also wanted the key
     // meanwhile.
     const isPrompt =
       isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
     if (isHandover) this.#handoverCount += 1;
     if (isPrompt) this.#promptCount += 1;
-    this.#hasRepeats ||= copies.has(copy);
-    copies.add(copy);
+    this.#hasRepeats ||= instances.has(instance);
+    instances.add(instance);
     holders.holds += 1;
-    holders.last = { copy, enterAt: at, exitAt: undefined };
+    holders.last = { instance, enterAt: at, exitAt: undefined };
     this.#keys.set(key, holders);
-    if (copies.size > (this.mostShared?.copies.size ?? 1)) this.mostShared = holders;
+    if (instances.size > (this.mostShared?.instances.size ?? 1)) this.mostShared = holders;
     return isPrompt;
   }
 
   exited({ writer, key, at }: EventOf<'exit'>): void {
     const last = this.#keys.get(key)?.last;
-    if (last?.copy === processOf(writer)) last.exitAt = at;
+    if (last?.instance === processOf(writer)) last.exitAt = at;
   }
 }

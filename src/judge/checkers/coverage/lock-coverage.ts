@@ -161,7 +161,7 @@ export class LockCoverage implements CoverageRule {
       return event;
     }
     const reply = this.#run.traffic
-      .lockRequestsOf(processOf(event.writer), since, event.at)
+      .lockQueriesOf(processOf(event.writer), since, event.at)
       .findLast((sent) => sent.reply?.refused)?.reply;
     return reply
       ? { ...event, answers: [{ node: reply.node, said: 'refused', at: reply.at }] }
@@ -188,8 +188,8 @@ export class LockCoverage implements CoverageRule {
     }
     const unfinished = holds.unfinished();
     for (const hold of unfinished.holds) fault.noteHold(hold);
-    for (const { event: request } of unfinished.operations) {
-      fault.noteUse(request.writer, request.at);
+    for (const { event: invocation } of unfinished.operations) {
+      fault.noteUse(invocation.writer, invocation.at);
     }
     this.#faults.set(span, fault);
     // `unseen` is also set for a key with several holders, which a server of a known protocol still

@@ -16,7 +16,7 @@ import type { Handlers } from '../checker.ts';
 import { mustMeet } from './coverage-rule.ts';
 
 /** The number of queries that one acquire may take, such as BEGIN, UPDATE and COMMIT. */
-const REQUESTS_OF_ACQUIRE = 3;
+const QUERIES_OF_ACQUIRE = 3;
 
 export class LostPeriod {
   readonly #run: RunState;
@@ -44,8 +44,8 @@ export class LostPeriod {
       if (!isCut || this.#isPromoted || this.#period !== undefined) return;
       this.#period = this.#periods.numberAt(at);
       this.#acquireShapes = traffic
-        .lockRequestsOf(processOf(writer), 0, at)
-        .slice(-REQUESTS_OF_ACQUIRE)
+        .lockQueriesOf(processOf(writer), 0, at)
+        .slice(-QUERIES_OF_ACQUIRE)
         .map(({ shape }) => shape);
     },
     milestone: ({ what }) => {

@@ -21,14 +21,14 @@ import {
   type FaultOutcome,
   hasCheckFailed,
 } from './coverage-rule.ts';
-import { LateCopies } from './late-copies.ts';
+import { LateInstances } from './late-instances.ts';
 import { LostPeriod } from './lost-period.ts';
 
 export class PeriodCoverage implements CoverageRule {
   readonly target = 'a job';
   readonly on: Handlers;
   readonly #run: RunState;
-  readonly #lateCopies: LateCopies;
+  readonly #lateInstances: LateInstances;
   readonly #lostPeriod: LostPeriod;
   readonly #periods: RunPeriods;
   #attempts = 0;
@@ -37,15 +37,15 @@ export class PeriodCoverage implements CoverageRule {
     this.#run = run;
     this.#periods = periods;
     const isSelfDriven = run.begin.work === true;
-    this.#lateCopies = new LateCopies(periods, isSelfDriven);
+    this.#lateInstances = new LateInstances(periods, isSelfDriven);
     this.#lostPeriod = new LostPeriod(run, periods);
     this.on = inOrder(this.#lostPeriod.on, {
-      enter: (event) => this.#lateCopies.see(event),
+      enter: (event) => this.#lateInstances.see(event),
       'invoke acquire': () => {
         this.#attempts += 1;
       },
-      'fail acquire': (event) => this.#lateCopies.see(event),
-      request: (event) => this.#lateCopies.see(event),
+      'fail acquire': (event) => this.#lateInstances.see(event),
+      request: (event) => this.#lateInstances.see(event),
     });
   }
 
@@ -107,15 +107,15 @@ export class PeriodCoverage implements CoverageRule {
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
     const { begin, traffic, servers } = this.#run;
     if (!begin.application || !effectsOf(kind).losesKeys) return false;
-    const requests = begin.contenders.flatMap((copy) => traffic.sentBy(copy, 0, NEVER));
-    return !requests.some(
+    const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
+    return !queries.some(
       ({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt),
     );
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const { begin, holds } = this.#run;
-    const { contendedPeriods } = this.#lateCopies;
+    const { contendedPeriods } = this.#lateInstances;
     const hasFinished = holds.all.some(({ end }) => end === 'exit');
     // A lock that has failed needs no further proof that it was tested.
     const needsRival = !hasCheckFailed(before, 'liveness') && !hasCheckFailed(before, 'once-per');

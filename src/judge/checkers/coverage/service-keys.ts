@@ -13,12 +13,12 @@ import { processOf } from '../../../model/life.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 
 /** A query of another instance for the key of an open hold. */
-export interface RivalRequest {
+export interface RivalQuery {
   readonly hold: Hold;
   readonly at: Nanos;
 }
 
-export interface AnsweredRival extends RivalRequest {
+export interface AnsweredRival extends RivalQuery {
   readonly answeredAt: Nanos;
 }
 
@@ -27,7 +27,7 @@ const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }
 export class ServiceKeys {
   readonly #run: RunState;
   /** By the id of the query. */
-  readonly #rivalRequests = new Map<number, RivalRequest>();
+  readonly #rivalQueries = new Map<number, RivalQuery>();
   readonly #contendedHolds = new Set<Hold>();
   /** For each hold whose key another instance has taken over: when that instance sent the query. */
   readonly #takenAt = new WeakMap<Hold, Nanos>();
@@ -36,26 +36,26 @@ export class ServiceKeys {
     this.#run = run;
   }
 
-  requested({ id, by, keys = [], at }: EventOf<'request'>): void {
+  queried({ id, by, keys = [], at }: EventOf<'request'>): void {
     const holds = keys.flatMap((key) => this.#run.holds.open(key));
     const hold = holds.find(({ contender }) => processOf(contender) !== by);
-    if (hold) this.#rivalRequests.set(id, { hold, at });
+    if (hold) this.#rivalQueries.set(id, { hold, at });
   }
 
   /**
    * A reply that answers no known query gets the id -1, which matches nothing.
    * @returns the query, if it was a rival's and the hold still lasts
    */
-  answered({ request = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
-    const rival = this.#rivalRequests.get(request);
+  answered({ request: query = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
+    const rival = this.#rivalQueries.get(query);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
     this.#contendedHolds.add(rival.hold);
     return { ...rival, answeredAt: at };
   }
 
   /** If a rival's query created the held key, the holder had lost it. */
-  changed({ what, key, request = -1 }: EventOf<'change'>): void {
-    const rival = this.#rivalRequests.get(request);
+  changed({ what, key, request: query = -1 }: EventOf<'change'>): void {
+    const rival = this.#rivalQueries.get(query);
     // A lock that needs several servers is not granted by one of them.
     if (what !== 'created' || rival?.hold.key !== key || this.#run.servers.grantsNeeded > 1) return;
     this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));

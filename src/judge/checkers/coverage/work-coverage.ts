@@ -70,7 +70,7 @@ export class WorkCoverage implements CoverageRule {
       }
     },
     exit: (event) => this.#handovers.exited(event),
-    request: (event) => this.#serviceKeys?.requested(event),
+    request: (event) => this.#serviceKeys?.queried(event),
     reply: (event) => {
       const rival = this.#serviceKeys?.answered(event);
       if (rival) {
@@ -86,7 +86,7 @@ export class WorkCoverage implements CoverageRule {
   };
 
   /** Each instance decides which key it locks. Otherwise a queue is taken to hand out the jobs. */
-  get #copiesChooseKeys(): boolean {
+  get #instancesChooseKeys(): boolean {
     return this.#run.begin.lockPer === 'key';
   }
 
@@ -99,7 +99,7 @@ export class WorkCoverage implements CoverageRule {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
     // Where instances choose their keys, new work is no evidence.
-    const isNew = !this.#copiesChooseKeys && !this.#seenKeys.has(hold.key);
+    const isNew = !this.#instancesChooseKeys && !this.#seenKeys.has(hold.key);
     if (isNew) {
       this.#seenKeys.add(hold.key);
       this.#newWork.taken(hold);
@@ -108,7 +108,7 @@ export class WorkCoverage implements CoverageRule {
     // takeover of a job that another instance is still doing, or any grant where instances choose
     // their keys.
     const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
-    if (isNew || isTakeover || this.#copiesChooseKeys) {
+    if (isNew || isTakeover || this.#instancesChooseKeys) {
       for (const fault of this.#faults) fault.tookNewWork(hold);
     }
   }
@@ -134,7 +134,7 @@ export class WorkCoverage implements CoverageRule {
     this.#faults.push(
       new FaultOnWork(fault, {
         isOutage: begin.expectation.kind === 'unavailable',
-        needsRival: begin.witness !== undefined && this.#copiesChooseKeys,
+        needsRival: begin.witness !== undefined && this.#instancesChooseKeys,
         hasEnoughServers: servers.enough,
         unstarted: this.#unstarted,
         isUnwatched,
@@ -148,14 +148,14 @@ export class WorkCoverage implements CoverageRule {
    * One hold may be seen by several, so they are not added up.
    */
   get #contendedHoldCount(): number {
-    const besideNewWork = this.#copiesChooseKeys ? 0 : this.#holdsBesideNewWork;
+    const besideNewWork = this.#instancesChooseKeys ? 0 : this.#holdsBesideNewWork;
     return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, besideNewWork);
   }
 
   #uncontendedInWords(): string {
     const shared = this.#handovers.mostShared;
     if (shared) {
-      return `${shared.key} was done ${shared.holds} times, by ${list([...shared.copies].toSorted())} in turn. No instance was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
+      return `${shared.key} was done ${shared.holds} times, by ${list([...shared.instances].toSorted())} in turn. No instance was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
     }
     const { ownKeys } = this.#handovers;
     if (
@@ -165,7 +165,7 @@ export class WorkCoverage implements CoverageRule {
     ) {
       return `Each instance took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
     }
-    return this.#copiesChooseKeys
+    return this.#instancesChooseKeys
       ? 'No two instances ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one instance was at work at a time, and no two had the same lock, so nothing was tested.';
   }
@@ -195,7 +195,7 @@ export class WorkCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const losses = unmetLossesOfWork(this.#run, before);
-    const what = this.#copiesChooseKeys
+    const what = this.#instancesChooseKeys
       ? 'holds that another instance waited for'
       : 'holds while another instance took new work';
     return {

@@ -16,9 +16,9 @@ const application = (): HistoryBuilder =>
   });
 
 /** The class of the overlap, if these instances now enter one right after the other. */
-const classOfEntries = (story: HistoryBuilder, copies: readonly string[]): string => {
-  for (const [index, copy] of copies.entries()) {
-    story.line(`${copy}/1`, { type: 'enter', op: 10 + index, key: 'job' });
+const classOfEntries = (story: HistoryBuilder, instances: readonly string[]): string => {
+  for (const [index, instance] of instances.entries()) {
+    story.line(`${instance}/1`, { type: 'enter', op: 10 + index, key: 'job' });
   }
   const run = new RunState(story.events[0] as Begin);
   for (const [index, event] of story.events.entries()) run.observe(event, index + 1);

@@ -35,16 +35,16 @@ const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly Faul
 const faultsLeavingStale = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
   const { session } = run.lock;
   if (session === undefined) return [];
-  const copy = processOf(contender);
+  const instance = processOf(contender);
   // The instance stayed inside under the fault for long enough to miss a renewal.
   const workedThrough = ({ provedAt, healAt }: FaultSpan): boolean =>
     run.holds.all.some(
       (hold) =>
-        processOf(hold.contender) === copy &&
+        processOf(hold.contender) === instance &&
         hold.enterAt < healAt &&
         Math.min(hold.endAt, healAt) - provedAt > renewalInterval(session),
     );
-  return faultsHoldingUp(copy, run).filter(
+  return faultsHoldingUp(instance, run).filter(
     (fault) =>
       effectsOf(fault.kind).stallsHolder &&
       fault.injectAt < enterAt &&

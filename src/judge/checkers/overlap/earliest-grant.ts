@@ -26,16 +26,19 @@ const mayHaveDelayedGrant = (
   if (!effectsOf(kind).stallsHolder) return false;
   const faultLength = healAt - injectAt;
   if (hold.enterAt < healAt || hold.enterAt > healedAt + faultLength) return false;
-  const copy = processOf(hold.contender);
+  const instance = processOf(hold.contender);
   const heldLockAtFault = run.holds.all.some(
     ({ contender, key, enterAt, endAt }) =>
-      processOf(contender) === copy && key === hold.key && enterAt < injectAt && provedAt <= endAt,
+      processOf(contender) === instance &&
+      key === hold.key &&
+      enterAt < injectAt &&
+      provedAt <= endAt,
   );
   // An instance that already held the lock had no further grant on its way, unless one of its
   // queries was still unanswered when the fault began.
   return (
     !heldLockAtFault ||
-    run.traffic.sentBy(copy, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
+    run.traffic.sentBy(instance, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
   );
 };
 
@@ -47,17 +50,17 @@ const mayHaveDelayedGrant = (
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;
-  const copy = processOf(contender);
+  const instance = processOf(contender);
   // After a pause, a process gets as long again to enter, up to `BUSY_DELAY`.
   const precedesEntry = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
   // If holds are calls to the work address, a pause of the conductor also makes them begin late.
   const isRecordedByTest = run.begin.witness === 'work';
   const pauses = [
-    ...run.pauses.of(copy),
+    ...run.pauses.of(instance),
     ...(isRecordedByTest ? run.pauses.of('conductor') : []),
   ].filter(precedesEntry);
-  const faults = faultsHoldingUp(copy, run).filter((fault) =>
+  const faults = faultsHoldingUp(instance, run).filter((fault) =>
     mayHaveDelayedGrant(fault, hold, run),
   );
   const askedAt = grant?.askedAt ?? Number.NEGATIVE_INFINITY;

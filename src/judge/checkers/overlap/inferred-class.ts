@@ -17,23 +17,25 @@ import { earliestGrantOf } from './earliest-grant.ts';
 
 export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
-  const earlierCopy = processOf(earlier.contender);
-  const laterCopy = processOf(later.contender);
+  const earlierInstance = processOf(earlier.contender);
+  const laterInstance = processOf(later.contender);
   const leaseBeforeEntry = [later.enterAt - lease, later.enterAt] as const;
   const laterDelayedFor = Math.max(
-    longestOf(faultsHoldingUp(laterCopy, run), ...leaseBeforeEntry),
-    run.pauses.longest(laterCopy, ...leaseBeforeEntry),
+    longestOf(faultsHoldingUp(laterInstance, run), ...leaseBeforeEntry),
+    run.pauses.longest(laterInstance, ...leaseBeforeEntry),
   );
   // A holder that was delayed for most of a lease before it entered may have been granted the lock
   // first.
   if (laterDelayedFor > lease - renewalInterval(lease)) return 'undetermined';
   const betweenEntries = [earlier.enterAt, later.enterAt] as const;
   // A fault kept the earlier holder from renewing.
-  if (longestOf(faultsHoldingUp(earlierCopy, run), ...betweenEntries) > renewalInterval(lease)) {
+  if (
+    longestOf(faultsHoldingUp(earlierInstance, run), ...betweenEntries) > renewalInterval(lease)
+  ) {
     return 'overrun';
   }
   // A pause may have done the same, or the lock may have failed.
-  if (run.pauses.longest(earlierCopy, ...betweenEntries) > renewalInterval(lease)) {
+  if (run.pauses.longest(earlierInstance, ...betweenEntries) > renewalInterval(lease)) {
     return 'undetermined';
   }
   return hasRunOut(earlier, later, run) ? 'overrun' : 'split-brain';
@@ -74,9 +76,9 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
  */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
-  const earlierCopy = processOf(earlier.contender);
+  const earlierInstance = processOf(earlier.contender);
   const betweenEntries = [earlier.enterAt, later.enterAt] as const;
-  const faults = faultsHoldingUp(earlierCopy, run);
+  const faults = faultsHoldingUp(earlierInstance, run);
   // Without a known lease, any fault may have ended the holder's connection, except for a slow
   // network.
   const disconnecting = faults.filter(({ kind }) => !effectsOf(kind).delaysLinks);
@@ -84,7 +86,7 @@ export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): Overla
     ? longestOf([...faults, ...serverFreezes(run)], ...betweenEntries) > renewalInterval(timeout)
     : longestOf(disconnecting, ...betweenEntries) > 0;
   if (isHeldUp) return 'overrun';
-  if (run.pauses.longest(earlierCopy, ...betweenEntries) > renewalInterval(timeout)) {
+  if (run.pauses.longest(earlierInstance, ...betweenEntries) > renewalInterval(timeout)) {
     return 'undetermined';
   }
   if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';

@@ -10,7 +10,7 @@
 
 import type { Hold } from '../../../history/holds.ts';
 import { overlongInWords } from '../../../history/overlong-fault.ts';
-import { resentInWords, resentRequestBefore } from '../../../history/resent-request.ts';
+import { resentInWords, resentQueryBefore } from '../../../history/resent-query.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/failures.ts';
@@ -150,7 +150,7 @@ export class MutualExclusion implements Checker {
 
   /** The excuse, if the two holders may have had two copies of one job, each with its own lock. */
   #repeatInWords({ inside, entering }: HoldPair): string | undefined {
-    const resent = resentRequestBefore(inside.enterAt, entering.enterAt, this.#run);
+    const resent = resentQueryBefore(inside.enterAt, entering.enterAt, this.#run);
     return resent && resentInWords(resent);
   }
 

@@ -117,7 +117,7 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
     : 'undetermined';
 };
 
-const classWithoutAttempts: Classifier = (earlier, later, run) => {
+const classOfReportedHolds: Classifier = (earlier, later, run) => {
   if (run.begin.application) return classOfApplication(earlier, later, run);
   if (run.begin.witness) return classOfService(earlier, later, run);
   return classOfSelfDriven(earlier, later, run);
@@ -126,7 +126,7 @@ const classWithoutAttempts: Classifier = (earlier, later, run) => {
 export const CLASSIFIERS: Readonly<Record<HoldSource, Classifier>> = {
   grants: classByGrants,
   unseen: classOfUnseen,
-  'self-driven': classWithoutAttempts,
+  'self-driven': classOfReportedHolds,
 };
 
 /**

@@ -100,8 +100,8 @@ export const classOfService = (earlier: Hold, later: Hold, run: RunState): Overl
 export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefined => {
   const lease = leaseOf(hold, run);
   if (!lease) return undefined;
-  const copy = processOf(hold.contender);
-  const pausedFor = run.pauses.longestIdle(copy, lease.grantedAt, hold.certainAt);
+  const instance = processOf(hold.contender);
+  const pausedFor = run.pauses.longestIdle(instance, lease.grantedAt, hold.certainAt);
   // An application has no configured ttl. Its lease was measured before the run, as `session`.
   const leaseLength = run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0;
   const hasMissedRenewal =
@@ -110,7 +110,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   // Pauses below `SHORTEST_GAP` are not recorded, so that much is added.
   const isEnough = pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
   return isEnough
-    ? `${copy} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
+    ? `${instance} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
     : undefined;
 };
 

@@ -86,7 +86,7 @@ const firstDuePeriod = (
  * The period in which an instance first reached the servers. Some schedulers queue a job for that
  * period when they store the schedule, although its tick has passed, and any instance may take it.
  */
-const periodOfFirstRequest = ({ begin, traffic, readyAt }: RunState, periods: RunPeriods): number =>
+const periodOfFirstQuery = ({ begin, traffic, readyAt }: RunState, periods: RunPeriods): number =>
   Math.min(
     ...begin.contenders
       .flatMap((instance) => traffic.sentBy(instance, 0, readyAt).slice(0, 1))
@@ -115,7 +115,7 @@ export const firstCaughtUpPeriod = (
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   const due = firstDuePeriod(emptyAt, laterJobs, periods);
   const worksAtStart = openingJobs.some(({ enterAt }) => enterAt < readyAt);
-  return Math.max(needed, worksAtStart ? Math.min(due, periodOfFirstRequest(run, periods)) : due);
+  return Math.max(needed, worksAtStart ? Math.min(due, periodOfFirstQuery(run, periods)) : due);
 };
 
 /**
@@ -137,7 +137,8 @@ export const firstPeriodOfSlowBacklog = (
     (from, to) => to - from - longestOf(faults.all, from, to) > regularRest,
   );
   const opening = openingJobsOf(holds, run, periods);
-  // Many schedulers never catch up. A repeat of theirs must not count for a tick before their start.
+  // Many schedulers never catch up. A repeat of theirs must not count for a tick before their
+  // start.
   const catchesUp = burstsOf(opening, periods).some((burst) => burst.length > 1);
   if (emptyAt === undefined || !catchesUp || jobs.length <= opening.length) {
     return Number.POSITIVE_INFINITY;
@@ -152,8 +153,8 @@ export const firstPeriodOfSlowBacklog = (
 
 /**
  * For a program whose jobs otherwise belong to the period in which they begin: the earlier periods
- * that the jobs of one key may make up for. One instance that does three jobs right after each other
- * may be catching up on the two periods before.
+ * that the jobs of one key may make up for. One instance that does three jobs right after each
+ * other may be catching up on the two periods before.
  */
 export const caughtUpPeriodsOf = (
   holds: readonly Hold[],

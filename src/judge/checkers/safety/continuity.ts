@@ -7,9 +7,9 @@
 
 import { grantingNodes } from '../../../history/grant.ts';
 import type { Grant } from '../../../history/holds.ts';
+import { isEmpty } from '../../../history/key-readings.ts';
 import { lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { isEmpty } from '../../../history/snapshots.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
@@ -96,7 +96,7 @@ export class ContinuityCheck implements Checker {
    */
   #absenceOf({ hold }: Grant): Interruption | undefined {
     // An empty reading counts only if the holder is known to have lost its key by then.
-    const empty = hold?.snapshots.find(isEmpty);
+    const empty = hold?.readings.find(isEmpty);
     if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
     return {
       words: 'the key was gone from every node',

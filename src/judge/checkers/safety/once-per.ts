@@ -107,8 +107,8 @@ export class OncePer implements Checker {
     const since = this.#enteredSince.get(enterLine) ?? enterAt;
     const period = this.#periods.numberAt(since);
     const start = this.#periods.startOf(period);
-    const copy = processOf(contender);
-    const wasHeldUp = faultsHoldingUp(copy, this.#run).some(
+    const instance = processOf(contender);
+    const wasHeldUp = faultsHoldingUp(instance, this.#run).some(
       ({ injectAt, healedAt }) => injectAt < since && healedAt > start,
     );
     // A self-driven program loads code between its first grant and its first job. The evidence is a
@@ -117,9 +117,9 @@ export class OncePer implements Checker {
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
       since - start < Math.min(BUSY_DELAY, millisToNanos(this.#periods.period.length) / 2) &&
-      this.#run.traffic.sentBy(copy, start - BUSY_DELAY, start).length > 0;
+      this.#run.traffic.sentBy(instance, start - BUSY_DELAY, start).length > 0;
     const beganAtOnce =
-      since - start - this.#run.pauses.total(copy, start, since) < ROUND_TRIP + SHORTEST_GAP;
+      since - start - this.#run.pauses.total(instance, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
     const mayBelongToPrevious =
       (wasHeldUp || isCold || beganAtOnce) &&

@@ -46,29 +46,29 @@ const reusedToken = (run: RunState): Finding[] => {
   const callsWithToken = run.work.attempts.filter(({ fencing }) => fencing !== undefined);
   for (const [key, attempts] of grouped(callsWithToken, (attempt) => attempt.key)) {
     const firstByToken = new Map<bigint | undefined, JobAttempt>();
-    const lastByCopy = new Map<string, JobAttempt>();
+    const lastByInstance = new Map<string, JobAttempt>();
     for (const attempt of attempts) {
-      const { copy, fencing, began } = attempt;
+      const { instance, fencing, began } = attempt;
       const first = firstByToken.get(fencing) ?? attempt;
-      const repeatsOwnLastToken = lastByCopy.get(copy)?.fencing === fencing;
+      const repeatsOwnLastToken = lastByInstance.get(instance)?.fencing === fencing;
       firstByToken.set(fencing, first);
-      lastByCopy.set(copy, attempt);
+      lastByInstance.set(instance, attempt);
       const wasTokenUsedBefore = isOtherCompletedCall(first, attempt);
       // An instance may make several calls in a row under one grant, and so with one token.
       if (!wasTokenUsedBefore || repeatsOwnLastToken) continue;
       // A restart or failover between the two calls, which may have reset the counter of tokens.
       const loss = dataLossIn(first.began.at, began.at, run);
       // An instance that returns to one of its own tokens is reported only after such a fault.
-      if (!loss && first.copy === copy) continue;
+      if (!loss && first.instance === instance) continue;
       return [
         {
           check: 'fencing',
           key,
           counts: false,
           caveat: 'token repeated',
-          text: `${copy} sent the Fencing-Token ${fencing} for ${key}${loss ? ` after "${loss.words}"` : ''}, and ${first.copy} had used it before.`,
+          text: `${instance} sent the Fencing-Token ${fencing} for ${key}${loss ? ` after "${loss.words}"` : ''}, and ${first.instance} had used it before.`,
           why: 'only an overlap fails a run. Take the tokens from a durable counter that only grows',
-          contenders: [first.copy, copy],
+          contenders: [first.instance, instance],
           lines: [first.began.line, began.line],
         },
       ];

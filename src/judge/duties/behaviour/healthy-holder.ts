@@ -89,10 +89,8 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   // The rival waited until the next hold, or until the experiment gave up.
   const end = next?.entered.at ?? round.to;
   // A query that it sent well before that end shows that it really asked, and was kept out.
-  const request = run.traffic
-    .sentBy(rival.process, rival.from, end - BUSY_DELAY)
-    .findLast(isAttempt);
-  if (!request) return undefined;
+  const query = run.traffic.sentBy(rival.process, rival.from, end - BUSY_DELAY).findLast(isAttempt);
+  if (!query) return undefined;
   const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
   // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
   // while after its session has ended (`lockDelay`).

@@ -58,7 +58,7 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
     );
   if (!intrusion?.neighbour) return;
   const { holder, intruder, neighbour } = intrusion;
-  const sent = run.traffic.lockRequestsOf(intruder.process, intruder.from, intruder.entered.at);
+  const sent = run.traffic.lockQueriesOf(intruder.process, intruder.from, intruder.entered.at);
   // The query that granted the lock to the intruder is its last one that changed the key. If none
   // did, it may be a successful SQL write that hit the other name's row, whose changes are not
   // recorded.

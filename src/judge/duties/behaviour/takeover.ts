@@ -73,12 +73,12 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
     end,
   );
   // First, a query that was sent well before the rival entered must have been refused.
-  const lastRefusedRequest = run.traffic
+  const lastRefusedQuery = run.traffic
     .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - pausedAtEnd)
     .findLast(isAttempt);
   // Second, a rival sleeps for at most `BACKOFF` between attempts, so the lock was not free for
   // longer.
-  const certainlyTakenUntil = Math.max(lastRefusedRequest?.at ?? 0, end - BACKOFF - pausedInTotal);
+  const certainlyTakenUntil = Math.max(lastRefusedQuery?.at ?? 0, end - BACKOFF - pausedInTotal);
   const diedAt = holder.died.at;
   return [
     {
@@ -194,16 +194,16 @@ const keptAlive = (
   const endedWithCulprit =
     maxDelay >= culpritLivedFor && maxDelay <= culpritLivedFor + maxNormalDelay + BACKOFF;
   if (!stayedTakenTooLong || !endedWithCulprit) return undefined;
-  const role = usesOtherName
+  const culpritState = usesOtherName
     ? 'held a lock of another name'
     : 'was idle after a fault in an earlier hold';
   return {
     name: usesOtherName ? 'release:other-name' : 'residue:kept-alive',
     contenders: [culprit, holder.asker],
     key: holder.key,
-    text: `The lock of the dead ${holder.asker} stayed taken for ${span(0, culpritLivedFor)}, while ${culprit} ${role}. It ended once ${culprit} was killed too. A usual takeover takes ${span(0, slowest.maxDelay)}.`,
+    text: `The lock of the dead ${holder.asker} stayed taken for ${span(0, culpritLivedFor)}, while ${culprit} ${culpritState}. It ended once ${culprit} was killed too. A usual takeover takes ${span(0, slowest.maxDelay)}.`,
     proof: [
-      ...linesOf(takeover, `while ${culprit} ${role}`),
+      ...linesOf(takeover, `while ${culprit} ${culpritState}`),
       ...linesOf(slowest, `after ${culprit} was restarted`),
     ],
     // The report adds the latest faults that hit the culprit, however early they came.

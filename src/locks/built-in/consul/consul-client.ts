@@ -68,7 +68,7 @@ export class ConsulClient extends HttpClient {
     return this.sendToAny({ method: 'GET', path: `/v1/${pathOfKey(key)}` });
   }
 
-  begin(session: SessionOptions): Promise<HttpReply<{ readonly ID: string }>> {
+  createSession(session: SessionOptions): Promise<HttpReply<{ readonly ID: string }>> {
     return this.sendToAny(put('session/create', session));
   }
 
@@ -77,7 +77,7 @@ export class ConsulClient extends HttpClient {
   }
 
   /** Destroys a session, which also releases the keys that it holds. */
-  end(session: string): Promise<HttpReply<unknown>> {
+  destroySession(session: string): Promise<HttpReply<unknown>> {
     return this.sendToAny(put(`session/destroy/${session}`));
   }
 

@@ -89,7 +89,7 @@ class ConsulLock {
         answers: [answerOf(found, 'refused')],
       };
     }
-    const session = await this.#client.begin(this.#sessionOptions);
+    const session = await this.#client.createSession(this.#sessionOptions);
     if (session.failure !== undefined) {
       return {
         outcome: 'refused',
@@ -117,7 +117,7 @@ class ConsulLock {
       };
     }
     // The key may be locked all the same. Destroying the session releases it.
-    const isSessionEnded = (await this.#client.end(token)).failure === undefined;
+    const isSessionEnded = (await this.#client.destroySession(token)).failure === undefined;
     const reason = reply.source.detail ?? 'no answer';
     return {
       outcome: isSessionEnded || reply.failure === 'refused' ? 'refused' : 'unknown',
@@ -136,7 +136,7 @@ class ConsulLock {
 
   async release(key: string, token: string): Promise<ReleaseOrExtension> {
     const reply = await this.#client.change(key, token, ...(this.#mistakes.release ?? ['unlock']));
-    await this.#client.end(token);
+    await this.#client.destroySession(token);
     return outcomeOf(reply, 'no longer held');
   }
 

@@ -10,11 +10,11 @@ import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { withMistake } from '../with-mistake.ts';
 import {
-  changed,
+  outcomeOfChange,
   POSTGRES_OPTIONS,
   POSTGRES_TOPOLOGIES,
   PostgresNode,
-  unanswered,
+  unansweredOutcome,
 } from './postgres-node.ts';
 
 /**
@@ -45,7 +45,7 @@ const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lo
         // The lock may have been granted. Without a release, all contenders would have to wait for
         // the ttl.
         if (reply.answer.said !== 'unsent') await node.askOrEndSession(RELEASE, key, token);
-        return unanswered(reply);
+        return unansweredOutcome(reply);
       }
       const [row] = reply.rows;
       if (!row) {
@@ -59,8 +59,10 @@ const connectWith = async (context: LockContext, ttl: Millis | null): Promise<Lo
         answers: [node.said('granted')],
       };
     },
-    release: async (key, token) => changed(node, await node.askOrEndSession(RELEASE, key, token)),
-    extend: async (key, token) => changed(node, await node.askOrEndSession(RENEW, key, token, ttl)),
+    release: async (key, token) =>
+      outcomeOfChange(node, await node.askOrEndSession(RELEASE, key, token)),
+    extend: async (key, token) =>
+      outcomeOfChange(node, await node.askOrEndSession(RENEW, key, token, ttl)),
     [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),
   };
 };

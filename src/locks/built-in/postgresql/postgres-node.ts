@@ -175,7 +175,7 @@ export class PostgresNode implements AsyncDisposable {
 }
 
 /** The outcome of a query without an answer: unknown, unless it was never sent. */
-export const unanswered = ({
+export const unansweredOutcome = ({
   answer,
 }: Extract<QueryReply, { readonly answer: NodeAnswer }>): Refused | Unanswered => {
   const reason = answer.detail ?? answer.said;
@@ -185,8 +185,8 @@ export const unanswered = ({
 /**
  * The outcome of a release or an extension, whose query returns a row if the lock was still held.
  */
-export const changed = (node: PostgresNode, reply: QueryReply): ReleaseOrExtension => {
-  if (reply.rows === undefined) return unanswered(reply);
+export const outcomeOfChange = (node: PostgresNode, reply: QueryReply): ReleaseOrExtension => {
+  if (reply.rows === undefined) return unansweredOutcome(reply);
   if (reply.rows.length > 0) return { outcome: 'done', answers: [node.said('1')] };
   return { outcome: 'refused', reason: 'no longer held', answers: [node.said('0')] };
 };

@@ -19,7 +19,7 @@ import {
   POSTGRES_OPTIONS,
   POSTGRES_TOPOLOGIES,
   PostgresNode,
-  unanswered,
+  unansweredOutcome,
 } from './postgres-node.ts';
 
 /**
@@ -66,7 +66,9 @@ const connectWith =
       if (reply.rows === undefined) {
         node.endSession();
         // An uncommitted change is not stored, whether the query arrived or not.
-        return begin ? { ...unanswered(reply), outcome: 'refused' } : unanswered(reply);
+        return begin
+          ? { ...unansweredOutcome(reply), outcome: 'refused' }
+          : unansweredOutcome(reply);
       }
       const [row] = reply.rows;
       return row ? { outcome: 'done', value: String(row['value']) } : ended();
@@ -77,7 +79,7 @@ const connectWith =
         const reply = await node.ask(acquireSql(key, begin));
         if (reply.rows === undefined) {
           node.endSession(); // it may have locked the row all the same
-          return unanswered(reply);
+          return unansweredOutcome(reply);
         }
         const token = node.session;
         // SKIP LOCKED returns no row if another transaction has locked it.
@@ -98,7 +100,7 @@ const connectWith =
         const reply = await node.ask('commit');
         if (reply.rows !== undefined) return { outcome: 'done', answers: [node.said('1')] };
         node.endSession();
-        return unanswered(reply);
+        return unansweredOutcome(reply);
       },
 
       /** There is no lease. It only checks that the transaction still exists. */
@@ -107,7 +109,7 @@ const connectWith =
         // `ask` reconnects if necessary, so the session is compared again afterwards.
         if (reply === undefined || node.session !== token) return ended();
         return reply.rows === undefined
-          ? unanswered(reply)
+          ? unansweredOutcome(reply)
           : { outcome: 'done', answers: [node.said('1')] };
       },
 

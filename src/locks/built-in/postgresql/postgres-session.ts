@@ -8,11 +8,11 @@ import type { Lock, LockContext, LockDefinition } from '../../../model/lock.ts';
 import { ADVISORY_NUMBER, IS_HELD, SESSION } from '../../../servers/kinds/postgresql/schema.ts';
 import { withMistake } from '../with-mistake.ts';
 import {
-  changed,
+  outcomeOfChange,
   POSTGRES_OPTIONS,
   POSTGRES_TOPOLOGIES,
   PostgresNode,
-  unanswered,
+  unansweredOutcome,
 } from './postgres-node.ts';
 
 /**
@@ -44,7 +44,7 @@ const connectWith = async (
       const reply = await node.ask(ACQUIRE, key);
       if (reply.rows === undefined) {
         node.endSession(); // it may hold the lock all the same
-        return unanswered(reply);
+        return unansweredOutcome(reply);
       }
       const fencing = reply.rows[0]?.['fencing'] ?? undefined;
       const connection = node.session;
@@ -67,15 +67,15 @@ const connectWith = async (
       if (!isHeld(token)) return ended();
       const reply = await node.ask(RELEASE, key);
       if (reply.rows === undefined) node.endSession();
-      return changed(node, reply);
+      return outcomeOfChange(node, reply);
     },
 
     /** There is no lease. It only checks that the lock is still held. */
     async extend(key, token) {
-      if (!detectsReconnect) return changed(node, await node.ask('select 1'));
+      if (!detectsReconnect) return outcomeOfChange(node, await node.ask('select 1'));
       const reply = isHeld(token) ? await node.ask(IS_STILL_HELD, key) : undefined;
       // `ask` reconnects if necessary, so the connection is compared again afterwards.
-      return reply === undefined || !isHeld(token) ? ended() : changed(node, reply);
+      return reply === undefined || !isHeld(token) ? ended() : outcomeOfChange(node, reply);
     },
 
     [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),

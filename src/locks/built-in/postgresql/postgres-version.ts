@@ -12,7 +12,7 @@ import {
   POSTGRES_OPTIONS,
   POSTGRES_TOPOLOGIES,
   PostgresNode,
-  unanswered,
+  unansweredOutcome,
 } from './postgres-node.ts';
 
 const readSql = (key: string): string =>
@@ -34,7 +34,7 @@ const connectWith =
     return {
       async acquire(key) {
         const reply = await node.askOrEndSession(readSql(key));
-        if (reply.rows === undefined) return unanswered(reply);
+        if (reply.rows === undefined) return unansweredOutcome(reply);
         const [row] = reply.rows;
         value = String(row?.['value']);
         return {
@@ -52,7 +52,7 @@ const connectWith =
           const reply = await (compares
             ? node.askOrEndSession(`${CHANGE} and version = $3 ${RETURNING}`, key, next, version)
             : node.askOrEndSession(`${CHANGE} ${RETURNING}`, key, next));
-          if (reply.rows === undefined) return unanswered(reply);
+          if (reply.rows === undefined) return unansweredOutcome(reply);
           const [row] = reply.rows;
           if (row) return { outcome: 'done', value: String(row['value']) };
           return {

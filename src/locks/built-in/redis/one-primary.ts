@@ -39,7 +39,7 @@ const outcomeOf = (answer: NodeAnswer): ReleaseOrExtension =>
   answer.said === '1' ? { outcome: 'done', answers: [answer] } : failedOutcome(answer);
 
 /** Asks for the key, and for some locks a fencing token in the same step. */
-export type AcquireRequest = (
+export type AcquireQuery = (
   key: string,
   token: string,
 ) => Promise<{ readonly answer: NodeAnswer; readonly fencing?: string }>;
@@ -47,7 +47,7 @@ export type AcquireRequest = (
 interface PrimaryLockOptions {
   readonly checkGrant?: GrantValidator | undefined;
   /** Replaces the plain SET NX PX. */
-  readonly ask?: AcquireRequest;
+  readonly ask?: AcquireQuery;
 }
 
 export const onePrimaryLock = async (
@@ -55,7 +55,7 @@ export const onePrimaryLock = async (
   { ttl, clock }: LockContext,
   { checkGrant, ask }: PrimaryLockOptions = {},
 ): Promise<Lock> => {
-  const acquireRequest: AcquireRequest =
+  const acquireQuery: AcquireQuery =
     ask ?? (async (key, token) => ({ answer: await node.set(key, token, ttl) }));
   await node.connected().catch((error: unknown) => {
     node.close(); // or it would keep trying to connect
@@ -65,7 +65,7 @@ export const onePrimaryLock = async (
     async acquire(key): Promise<Granted | Refused | Unanswered> {
       const token = randomBytes(16).toString('hex');
       const start = clock.now();
-      const { answer, fencing } = await acquireRequest(key, token);
+      const { answer, fencing } = await acquireQuery(key, token);
       const answers = [answer];
       if (answer.said === 'refused') {
         return { outcome: 'refused', reason: answer.detail ?? 'held by another', answers };

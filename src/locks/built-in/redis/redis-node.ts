@@ -196,13 +196,13 @@ export class RedisNode {
     );
   }
 
-  async #ask(request: () => Promise<NodeAnswer['said']>): Promise<NodeAnswer> {
+  async #ask(query: () => Promise<NodeAnswer['said']>): Promise<NodeAnswer> {
     const node = this.#currentServerName();
     if (this.#redis.status !== 'ready') {
       return { node, said: 'unsent', at: this.#clock.now(), detail: 'no connection' };
     }
     try {
-      const said = await within(this.#timeout, node, request());
+      const said = await within(this.#timeout, node, query());
       // A cluster may have redirected the command to another server.
       return { node: this.#currentServerName(), said, at: this.#clock.now() };
     } catch (error) {

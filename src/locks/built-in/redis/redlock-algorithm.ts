@@ -200,11 +200,11 @@ class Redlock implements Lock {
 
   async #ask(
     nodes: readonly RedisNode[],
-    request: (node: RedisNode) => Promise<NodeAnswer>,
+    query: (node: RedisNode) => Promise<NodeAnswer>,
   ): Promise<NodeAnswer[]> {
-    if (!this.#sequential) return Promise.all(nodes.map(request));
+    if (!this.#sequential) return Promise.all(nodes.map(query));
     const answers: NodeAnswer[] = [];
-    for (const node of nodes) answers.push(await request(node));
+    for (const node of nodes) answers.push(await query(node));
     return answers;
   }
 

@@ -26,7 +26,7 @@ const PINGS_PER_TIMEOUT = 6;
  * Queries that the leader must answer, so they prove that the session is valid. A server without a
  * leader answers others, even pings, for seconds.
  */
-const LEADER_REQUESTS: readonly ZookeeperRequest[0][] = ['create', 'delete', 'sync'];
+const LEADER_QUERIES: readonly ZookeeperQuery[0][] = ['create', 'delete', 'sync'];
 /** After this part of the session timeout without an answer, another server is tried. */
 const SILENCE_SHARE = 1 / 3;
 
@@ -34,11 +34,11 @@ const SILENCE_SHARE = 1 / 3;
 export class UnsentError extends Error {}
 
 /** The name of the operation, followed by its encoded fields. */
-type ZookeeperRequest = Parameters<ZookeeperConnection['ask']>;
+type ZookeeperQuery = Parameters<ZookeeperConnection['ask']>;
 
 export class ZookeeperSession implements AsyncDisposable {
   readonly #context: LockContext;
-  readonly #requestLimit: Millis;
+  readonly #queryLimit: Millis;
   readonly #stop = new AbortController();
   /** The index of the current server, or the last one. */
   #server = 0;
@@ -59,7 +59,7 @@ export class ZookeeperSession implements AsyncDisposable {
 
   private constructor(context: LockContext, limit: Millis) {
     this.#context = context;
-    this.#requestLimit = limit;
+    this.#queryLimit = limit;
     this.#maintenance = this.#maintainConnection();
   }
 
@@ -132,13 +132,14 @@ export class ZookeeperSession implements AsyncDisposable {
     // because a server that has lost its data refuses clients that have seen later ones.
     if (this.#alive.signal.aborted) this.#reset();
     const sentAt = clock.now();
-    const signal = abortedAfter(
-      Math.min(ttl * SILENCE_SHARE, this.#requestLimit),
-      this.#stop.signal,
-    );
+    const signal = abortedAfter(Math.min(ttl * SILENCE_SHARE, this.#queryLimit), this.#stop.signal);
     try {
-      const request = { session: this.#session, timeout: ttl, seen: this.#lastSeenTransaction };
-      const connection = await ZookeeperConnection.open(this.#node.address, request, signal);
+      const sessionOptions = {
+        session: this.#session,
+        timeout: ttl,
+        seen: this.#lastSeenTransaction,
+      };
+      const connection = await ZookeeperConnection.open(this.#node.address, sessionOptions, signal);
       this.#session = connection.session;
       this.#connection = connection;
       this.#confirm(sentAt);
@@ -168,11 +169,11 @@ export class ZookeeperSession implements AsyncDisposable {
   async #ask(
     connection: ZookeeperConnection,
     limit: Millis,
-    operation: ZookeeperRequest,
+    operation: ZookeeperQuery,
   ): Promise<ZookeeperMessage> {
     const sentAt = this.#context.clock.now();
     const answer = await within(limit, this.#node.name, connection.ask(...operation));
-    if (LEADER_REQUESTS.includes(operation[0])) this.#confirm(sentAt);
+    if (LEADER_QUERIES.includes(operation[0])) this.#confirm(sentAt);
     return answer;
   }
 
@@ -197,18 +198,18 @@ export class ZookeeperSession implements AsyncDisposable {
    * @throws UnsentError or ZookeeperRefusal if it was not applied. After any other error it may
    *   have been.
    */
-  async ask(...operation: ZookeeperRequest): Promise<ZookeeperMessage> {
+  async ask(...operation: ZookeeperQuery): Promise<ZookeeperMessage> {
     const currentConnection = async (): Promise<ZookeeperConnection | undefined> =>
       this.#connection;
     const connection = await pollUntil(
-      this.#requestLimit,
+      this.#queryLimit,
       'a connection',
       currentConnection,
       this.#stop.signal,
     ).catch(() => {
       throw new UnsentError('no connection');
     });
-    return this.#ask(connection, this.#requestLimit, operation);
+    return this.#ask(connection, this.#queryLimit, operation);
   }
 
   /** Resolves when the node is deleted, the connection ends, or after `limit`. */
@@ -224,7 +225,7 @@ export class ZookeeperSession implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const connection = this.#connection;
     if (connection) {
-      await within(this.#requestLimit, 'the end of the session', connection.ask('close')).catch(
+      await within(this.#queryLimit, 'the end of the session', connection.ask('close')).catch(
         () => {},
       );
     }

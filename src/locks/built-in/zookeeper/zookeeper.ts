@@ -64,7 +64,6 @@ interface SequentialNode {
   readonly fencing: string;
 }
 
-
 /**
  * The permissions of a new node: a list of one entry, which gives all five rights (31) to all
  * clients.

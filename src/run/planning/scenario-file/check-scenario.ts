@@ -88,10 +88,13 @@ const ttlFor = (topology: TopologyKind): Millis => {
  */
 const firstMoment = ({
   contenders,
-  roles = {},
+  roles: behaviours = {},
   waiting = [],
 }: ParsedStory['workload']): Trigger => {
-  const extraThreads = Object.values(roles).reduce((sum, { askers = 1 }) => sum + askers - 1, 0);
+  const extraThreads = Object.values(behaviours).reduce(
+    (sum, { askers = 1 }) => sum + askers - 1,
+    0,
+  );
   const doAllWait = new Set(waiting).size >= contenders + extraThreads;
   return doAllWait ? { on: 'previous' } : { on: 'event', type: 'enter' };
 };

@@ -23,11 +23,11 @@ const YAML = ['.yaml', '.yml'];
 const MODULES = ['.ts', '.mts', '.js', '.mjs'];
 
 /** The extension in lower case, since a file from Windows may end in `.YAML`. */
-const endingOf = (path: string): string => extname(path).toLowerCase();
+const extensionOf = (path: string): string => extname(path).toLowerCase();
 
 /** `./mine.ts` and `mine.yaml` are files; `failover` is a name. */
 export const isScenarioFile = (name: string): boolean =>
-  /[/\\]/.test(name) || [...YAML, ...MODULES].includes(endingOf(name));
+  /[/\\]/.test(name) || [...YAML, ...MODULES].includes(extensionOf(name));
 
 interface Exports {
   readonly default?: unknown;
@@ -54,7 +54,7 @@ interface LoadedFile {
 /** How many mistakes are listed. More would hide the first ones, which often cause the others. */
 const MOST_MISTAKES = 20;
 
-const refusal = (path: string, mistakes: readonly string[]): UsageError => {
+const errorOfMistakes = (path: string, mistakes: readonly string[]): UsageError => {
   const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;
   if (others.length === 0) return new UsageError(only, { hint });
@@ -79,7 +79,9 @@ const readYaml = (path: string): LoadedFile => {
   const at = ({ line, col }: Position, message: string): string =>
     `${path}:${line}:${col}: ${message}`;
   if (errors.length > 0) {
-    throw refusal(path, [...new Set(errors.map(({ position, message }) => at(position, message)))]);
+    throw errorOfMistakes(path, [
+      ...new Set(errors.map(({ position, message }) => at(position, message))),
+    ]);
   }
   return {
     value,
@@ -101,7 +103,7 @@ const readModule = async (path: string): Promise<LoadedFile> => ({
 
 const read = async (path: string): Promise<LoadedFile> => {
   try {
-    return YAML.includes(endingOf(path)) ? readYaml(path) : await readModule(path);
+    return YAML.includes(extensionOf(path)) ? readYaml(path) : await readModule(path);
   } catch (cause) {
     if (cause instanceof UsageError) throw cause;
     throw unreadable(path, cause);
@@ -123,14 +125,14 @@ export const loadScenarios = async (
   known: KnownNames = {},
 ): Promise<ScenarioFile> => {
   if (!existsSync(path)) throw new UsageError(`${path}: there is no such file`);
-  if (![...YAML, ...MODULES].includes(endingOf(path))) {
+  if (![...YAML, ...MODULES].includes(extensionOf(path))) {
     throw new UsageError(`${path}: not a scenario`, {
       hint: `A scenario is a file that ends in one of ${[...YAML, ...MODULES].join(', ')}.`,
     });
   }
   const { value, describe, order } = await read(path);
   if (value === undefined || value === null) {
-    const hint = YAML.includes(endingOf(path))
+    const hint = YAML.includes(extensionOf(path))
       ? 'It begins with a line such as `name: mine`.'
       : 'A module exports it: export default defineScenario({ … }).';
     throw new UsageError(`${path}: holds no scenario`, { hint });
@@ -139,7 +141,7 @@ export const loadScenarios = async (
   const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
     Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
   const errorListing = (mistakes: readonly FileMistake[]): UsageError =>
-    refusal(path, [...new Set(mistakes.toSorted(order).map(describe))]);
+    errorOfMistakes(path, [...new Set(mistakes.toSorted(order).map(describe))]);
   const mistakes = inEach(mistakesIn);
   const wrongNames = inEach((scenario) => wrongNamesIn(scenario, known));
   if (mistakes.length > 0) throw errorListing([...mistakes, ...wrongNames]);

@@ -26,7 +26,7 @@ const contenderIn = (text: string): string | undefined =>
   /^(?:votes of |exit of )?(c\d+(?:\/\d+)?)$/.exec(text)?.[1];
 
 const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
-  const { contenders = 3, roles } = isRecord(story.workload) ? story.workload : {};
+  const { contenders = 3, roles: behaviours } = isRecord(story.workload) ? story.workload : {};
   if (typeof contenders !== 'number') return [];
   const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
@@ -36,8 +36,9 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
         { path, message: `there is no contender ${contender}: the workload has ${contenders}` },
       ];
     }
-    const role = isRecord(roles) ? roles[contender] : undefined;
-    const askers = isRecord(role) && typeof role.askers === 'number' ? role.askers : 1;
+    const behaviour = isRecord(behaviours) ? behaviours[contender] : undefined;
+    const askers =
+      isRecord(behaviour) && typeof behaviour.askers === 'number' ? behaviour.askers : 1;
     return Number(number) > askers
       ? [
           {
@@ -54,14 +55,14 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
       : [],
   );
   return [
-    ...entriesOf(roles).flatMap(([name]) =>
+    ...entriesOf(behaviours).flatMap(([name]) =>
       mistakeAt(['workload', 'roles', String(name)], String(name)),
     ),
     ...named,
   ];
 };
 
-const WITHOUT_KEY: readonly unknown[] = ['gap', 'started', 'death'];
+const EVENTS_WITHOUT_KEY: readonly unknown[] = ['gap', 'started', 'death'];
 
 const suggestionFor = (name: string, known: readonly string[]): string => {
   const similar = known.length === 0 ? undefined : similarName(name, known);
@@ -84,7 +85,7 @@ const mistakesOfStep = (
       message: `no earlier step is called ${healed}${suggestionFor(healed, earlier)}`,
     }));
   const asksForKey = isRecord(when) && when.on === 'event' && when.key !== undefined;
-  if (asksForKey && WITHOUT_KEY.includes(when.type)) {
+  if (asksForKey && EVENTS_WITHOUT_KEY.includes(when.type)) {
     mistakes.push({ path: ['when', 'key'], message: `a line "${when.type}" has no key` });
   }
   if (typeof name === 'string' && earlier.includes(name)) {

@@ -71,7 +71,7 @@ const extend = z.strictObject({
     .enum(['leave', 'stay'])
     .describe('What the holder does when an extension is refused: leave, or keep working.'),
 });
-const role = z.strictObject({
+const behaviour = z.strictObject({
   hold: range.optional(),
   think: range.optional(),
   retry: range.optional(),
@@ -129,7 +129,7 @@ const workload = z.strictObject({
     .default([10, 30])
     .describe('Milliseconds from a refusal to the next attempt: minimum and maximum.'),
   extend: extend.optional().describe('Holders extend their lease.'),
-  roles: z.record(contender, role).optional().describe('Settings of individual contenders.'),
+  roles: z.record(contender, behaviour).optional().describe('Settings of individual contenders.'),
   contract: contractSchema
     .strict()
     .optional()

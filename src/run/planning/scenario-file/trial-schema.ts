@@ -5,7 +5,7 @@
 import { z } from 'zod';
 import { dataTrialSchema } from '../../../model/data-schema.ts';
 import { CONTENDER_NAME } from '../../../model/scenario.ts';
-import { PHASES, PROBES, REQUEST_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
+import { PHASES, PROBES, QUERY_FAULTS, TRIAL_LENGTHS } from '../../../model/trial.ts';
 
 /** `fault`: the schema of an ordinary fault, as a step's `inject` has it. */
 export const trialForm = (fault: z.ZodType<object>) =>
@@ -51,7 +51,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .optional()
         .describe('On independent servers: the fault hits that request to each of these.'),
       fault: z
-        .union([z.enum(REQUEST_FAULTS), fault])
+        .union([z.enum(QUERY_FAULTS), fault])
         .optional()
         .describe(
           'What the proxy does to the request, or a fault that comes while its reply is held back.',
@@ -74,7 +74,7 @@ export const trialForm = (fault: z.ZodType<object>) =>
         .optional()
         .describe('A trial of the data, as `test` stores it for a replay.'),
       next: z
-        .enum(REQUEST_FAULTS)
+        .enum(QUERY_FAULTS)
         .optional()
         .describe("A second fault, for a moment, at c1's next request."),
     })

@@ -86,10 +86,10 @@ export const wrongServers = (
   const allServers = nodes.map(({ name }) => name);
   // The ledger may be configured, but no fault may aim at it.
   const faultTargets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
-  const there = `on ${topologyInWords(topology)}`;
+  const onServers = `on ${topologyInWords(topology)}`;
   // Server names differ by one digit, so the hint lists them all instead of guessing one.
   const noServer = (name: string, hint = `The servers are ${faultTargets.join(', ')}`): string =>
-    `no server is called ${quote(name)} ${there}. ${hint}`;
+    `no server is called ${quote(name)} ${onServers}. ${hint}`;
   const turnWords = at(story, 'inTurn') ? TURN_WORDS : [];
   const selectors = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
   const hintFor = (name: string): string | undefined => {
@@ -105,7 +105,7 @@ export const wrongServers = (
     ...unknownAmong(faultTargets, serverNames, (name) => noServer(name, hintFor(name))),
     ...unmatchedWords.map(([path, word]) => ({
       path,
-      message: `${quote(word)} matches no server ${there}`,
+      message: `${quote(word)} matches no server ${onServers}`,
     })),
     ...unknownAmong(faultTargets, valuesOf(story, 'to'), noServer),
     ...unknownAmong(

@@ -41,22 +41,26 @@ const textOf = (object: unknown, name: string): string => String(fieldOf(object,
 /** Shortens a session's id. Its beginning is enough to tell it from the others. */
 export const shortId = (session: string): string => session.slice(0, 8);
 
-const keyCall = (method: string, key: string, query: URLSearchParams): ConsulCall => {
+const keyCall = (method: string, key: string, parameters: URLSearchParams): ConsulCall => {
   // `index` makes a read wait for a change. `index=0` does not, so it counts as absent.
   const used = LOCK_PARAMETERS.filter(
-    (parameter) => query.has(parameter) && (parameter !== 'index' || query.get(parameter) !== '0'),
+    (parameter) =>
+      parameters.has(parameter) && (parameter !== 'index' || parameters.get(parameter) !== '0'),
   );
   const locking = (['acquire', 'release'] as const).filter(
-    (kind) => method === 'PUT' && query.has(kind),
+    (kind) => method === 'PUT' && parameters.has(kind),
   );
   const writes: ConsulWrite[] = locking.map((kind) => ({
     kind,
     key,
-    session: query.get(kind) ?? '',
+    session: parameters.get(kind) ?? '',
   }));
-  if (method === 'DELETE') writes.push({ kind: 'delete', key, isPrefix: query.has('recurse') });
+  if (method === 'DELETE')
+    writes.push({ kind: 'delete', key, isPrefix: parameters.has('recurse') });
   const shown = used
-    .map((parameter) => [parameter, shortId(query.get(parameter) ?? '')].filter(Boolean).join('='))
+    .map((parameter) =>
+      [parameter, shortId(parameters.get(parameter) ?? '')].filter(Boolean).join('='),
+    )
     .join('&');
   const text = `${method} kv/${key}${shown && `?${shown}`}`;
   return {
@@ -124,9 +128,9 @@ const sessionCall = (
  * @throws URIError if the path is malformed
  */
 export const consulCallOf = ({ start: [method, target], body }: HttpMessage): ConsulCall => {
-  const [, path = '', query] = /^([^?]*)\??(.*)$/.exec(target) ?? [];
+  const [, path = '', parameters] = /^([^?]*)\??(.*)$/.exec(target) ?? [];
   const [, , endpoint = '', ...rest] = decodeURIComponent(path).split('/');
-  if (endpoint === 'kv') return keyCall(method, rest.join('/'), new URLSearchParams(query));
+  if (endpoint === 'kv') return keyCall(method, rest.join('/'), new URLSearchParams(parameters));
   if (endpoint === 'txn') return transactionCall(jsonIn(body));
   if (endpoint === 'session') return sessionCall(method, rest, body);
   const name = `${method} ${endpoint}`;

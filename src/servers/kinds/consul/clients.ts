@@ -9,8 +9,8 @@ import { within } from '../../../model/deadline.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
+import { Forwarder } from '../../forwarder.ts';
 import type { ClientSupport } from '../../kind.ts';
-import { Relay } from '../../relay.ts';
 import { ConsulServer } from './server.ts';
 
 const ANSWER_LIMIT: Millis = 500;
@@ -46,7 +46,7 @@ export const consulClients: ClientSupport = {
     const address =
       others.length === 0
         ? first
-        : await open(new Relay({ connect: connectToAnyServer })).listening();
+        : await open(new Forwarder({ connect: connectToAnyServer })).listening();
     const url = `http://${hostAndPort(address)}`;
     return {
       nodes: nodes.map((node) => `http://${hostAndPort(node.address)}`),

@@ -28,7 +28,7 @@ interface KeyValue {
   readonly LockIndex: number;
 }
 
-interface Snapshot {
+interface Reading {
   /** Consul's version number of this state. A later state has a higher one. */
   readonly index: number;
   readonly entries: readonly KeyValue[];
@@ -56,7 +56,7 @@ export class ConsulWatch implements KeyWatch {
   /** The index of the last state that was reported. Undefined while the watch is off. */
   #index: number | undefined;
   /** The number of servers that are being queried. The watch is off when none is. */
-  #queryCount = 0;
+  #watchedServerCount = 0;
 
   constructor(context: KindContext, writes: ConsulWrites) {
     this.#context = context;
@@ -73,7 +73,7 @@ export class ConsulWatch implements KeyWatch {
     this.attached = Promise.all(attempts).then(() => {});
   }
 
-  async #ask(url: string, signal: AbortSignal): Promise<Snapshot> {
+  async #ask(url: string, signal: AbortSignal): Promise<Reading> {
     const response = await sendRequest(url, { method: 'GET', signal });
     const body = await text(response);
     const index = Number(response.headers['x-consul-index']);
@@ -88,23 +88,23 @@ export class ConsulWatch implements KeyWatch {
   /**
    * Reads the keys with `consistent`, so that the leader answers and the state is not an old one.
    */
-  #list(url: string): Promise<Snapshot> {
+  #list(url: string): Promise<Reading> {
     return this.#ask(`${url}&consistent`, abortedAfter(LIST_LIMIT, this.#closed.signal));
   }
 
   async #watch(url: string, onAttached: () => void): Promise<void> {
-    let snapshot = await this.#list(url);
-    this.#queryCount += 1;
+    let reading = await this.#list(url);
+    this.#watchedServerCount += 1;
     try {
       for (;;) {
-        this.#onSnapshot(snapshot);
+        this.#onReading(reading);
         onAttached();
         // Blocks until there is a later state. `stale` lets a follower answer by itself.
-        snapshot = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
+        reading = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
       }
     } finally {
-      this.#queryCount -= 1;
-      if (this.#queryCount === 0) this.#turnOff();
+      this.#watchedServerCount -= 1;
+      if (this.#watchedServerCount === 0) this.#turnOff();
     }
   }
 
@@ -115,7 +115,7 @@ export class ConsulWatch implements KeyWatch {
 
   #isWatched = (key: string): boolean => this.#placeOf(key) !== undefined;
 
-  #onSnapshot({ index, entries }: Snapshot): void {
+  #onReading({ index, entries }: Reading): void {
     if (index <= (this.#index ?? 0)) return; // another server has reported this state already
     const byKey = new Map(entries.map((entry) => [entry.Key, entry]));
     // Turning the watch off marks the gap. This reading then turns it on again, as a first one.
@@ -164,7 +164,7 @@ export class ConsulWatch implements KeyWatch {
     };
     this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
       // A certain author is the only suspect.
-      if (author.request !== undefined) holder.since = suspects[0]?.request.passedAt ?? 0;
+      if (author.request !== undefined) holder.since = suspects[0]?.query.passedAt ?? 0;
       const removal = isUnprompted ? 'expired' : 'deleted';
       this.#write(holder, isRemoval ? removal : 'created', author);
     });
@@ -189,8 +189,8 @@ export class ConsulWatch implements KeyWatch {
   }
 
   async caughtUp(): Promise<void> {
-    const snapshot = await Promise.any(this.#urls.map((url) => this.#list(url)));
-    if (this.#index !== undefined) this.#onSnapshot(snapshot);
+    const reading = await Promise.any(this.#urls.map((url) => this.#list(url)));
+    if (this.#index !== undefined) this.#onReading(reading);
     this.#writes.attribution.flush();
   }
 

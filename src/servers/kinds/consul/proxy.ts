@@ -13,7 +13,7 @@ export const consulProxy: OpenKindProxy = (context) => {
   return {
     protocol: (connection) =>
       observedProtocol(connection, consulReader(context.keys, writes), () =>
-        writes.attribution.noteUnknownRequests(),
+        writes.attribution.noteUnknownQueries(),
       ),
     ...(context.servers.every(({ admin }) => admin) && { watch: new ConsulWatch(context, writes) }),
   };

@@ -7,7 +7,7 @@ import type { Topic } from '../../../model/conversation.ts';
 import { type HttpMessage, HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
-import type { Reply, Request } from '../../links/proxy/protocol.ts';
+import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 
@@ -36,11 +36,11 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
   // For each query without a reply, oldest first, the function that describes its reply.
   const unanswered: ((response: HttpMessage) => Reply)[] = [];
   return {
-    requestsIn: (chunk, newRequest) =>
-      described(messages.client.read(chunk), (message): Request | undefined => {
+    queriesIn: (chunk, newQuery) =>
+      described(messages.client.read(chunk), (message): Query | undefined => {
         if (message.continues) return undefined;
         const call = consulCallOf(message);
-        const sent = newRequest();
+        const sent = newQuery();
         const topic = topicOf(call, keys);
         const onReply = writes.follow(call, sent);
         unanswered.push(({ start: [, status], body }) => {

@@ -10,7 +10,7 @@ import {
   type Involvement,
   now,
   type ReportedChange,
-  type SentRequest,
+  type SentQuery,
   type Suspect,
 } from '../../links/proxy/attribution.ts';
 import { jsonIn } from '../../links/proxy/http-messages.ts';
@@ -49,7 +49,7 @@ const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
 };
 
 export class ConsulSuspect implements Suspect<HolderChange> {
-  readonly request: SentRequest;
+  readonly query: SentQuery;
   readonly writes: readonly ConsulWrite[];
   /**
    * When Consul answered with status 200; undefined until then. `Attribution` orders writes by this
@@ -57,16 +57,16 @@ export class ConsulSuspect implements Suspect<HolderChange> {
    */
   position: bigint | undefined;
 
-  constructor(writes: readonly ConsulWrite[], request: SentRequest) {
+  constructor(writes: readonly ConsulWrite[], query: SentQuery) {
     this.writes = writes;
-    this.request = request;
+    this.query = query;
   }
 
   /** The write of this query that may have ended that holding, if there is one. */
   endOf(holding: Holding): ConsulWrite | undefined {
     const wasAnsweredBeforeHolding = this.position !== undefined && this.position < holding.since;
     // A trap may still be holding the query back.
-    const isUnsent = this.request.passedAt === undefined;
+    const isUnsent = this.query.passedAt === undefined;
     return wasAnsweredBeforeHolding || isUnsent
       ? undefined
       : this.writes.find((write) => ends(write, holding));
@@ -114,9 +114,9 @@ export class ConsulWrites {
     holderOf: (key: string) => string | undefined,
   ): boolean {
     // If some queries could not be parsed, any of them may have been an acquire.
-    let isMissed = !this.attribution.knowsAllRequests;
+    let isMissed = !this.attribution.knowsAllQueries;
     for (const [suspect, { key, session }] of this.#unseenAcquires) {
-      const since = suspect.request.passedAt;
+      const since = suspect.query.passedAt;
       if (since === undefined) continue; // it has not reached Consul yet
       const isSeen = !isWatched(key) || holderOf(key) === session;
       const mayHaveEndedUnseen =
@@ -130,8 +130,8 @@ export class ConsulWrites {
   }
 
   /** @returns the function to call with the query's reply */
-  follow(call: ConsulCall, request: SentRequest): (status: number, body: string) => void {
-    const suspect = new ConsulSuspect(call.writes, request);
+  follow(call: ConsulCall, query: SentQuery): (status: number, body: string) => void {
+    const suspect = new ConsulSuspect(call.writes, query);
     if (call.writes.length > 0) this.attribution.add(suspect);
     for (const write of call.writes) {
       if (write.kind === 'acquire') this.#unseenAcquires.set(suspect, write);
@@ -139,7 +139,7 @@ export class ConsulWrites {
     const [oldest = suspect] = this.#unseenAcquires.keys();
     if (this.#unseenAcquires.size > MAX_UNSEEN) this.#unseenAcquires.delete(oldest);
     return (status, body) => {
-      if (status === 200) this.#noteSession(call, request, body);
+      if (status === 200) this.#noteSession(call, query, body);
       if (call.writes.length === 0) return;
       // Consul refuses with the body `false`, or with a client error. After a server error the
       // write may still have happened, unless the session was invalid.
@@ -155,7 +155,7 @@ export class ConsulWrites {
   }
 
   /** Remembers how long a session lasts at least, after its creation or renewal. */
-  #noteSession(call: ConsulCall, { passedAt }: SentRequest, body: string): void {
+  #noteSession(call: ConsulCall, { passedAt }: SentQuery, body: string): void {
     // Only a creation has a `ttl`, and its session's id is in the reply. A renewal keeps the TTL.
     const id =
       call.ttl === undefined

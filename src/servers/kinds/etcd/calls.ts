@@ -58,38 +58,36 @@ const rangeIn = (fields: Fields): KeyRange => ({
 const rangeText = ({ key, end }: KeyRange): string => (end === '' ? key : `${key}…`);
 const ttlIn = (reply: Fields): string => `TTL ${reply.integer('TTL', 3)}`;
 
-const range = (request: Fields): EtcdCall => ({
+const range = (query: Fields): EtcdCall => ({
   name: 'Range',
-  detail: rangeText(rangeIn(request)),
-  ranges: [rangeIn(request)],
+  detail: rangeText(rangeIn(query)),
+  ranges: [rangeIn(query)],
   // The reply's `count` ignores the query's filters, so the returned keys are counted instead.
   replyText: (reply) =>
     counted(
-      request.integer('count_only', 9)
-        ? reply.integer('count', 4)
-        : reply.messages('kvs', 2).length,
+      query.integer('count_only', 9) ? reply.integer('count', 4) : reply.messages('kvs', 2).length,
       'key',
     ),
 });
 
-const put = (request: Fields): EtcdCall => {
-  const key = singleKey(request.text('key', 1));
-  const lease = request.integer('lease', 3);
+const put = (query: Fields): EtcdCall => {
+  const key = singleKey(query.text('key', 1));
+  const lease = query.integer('lease', 3);
   const write = {
     kind: 'put',
     ...key,
-    ...(!request.integer('ignore_lease', 6) && { lease }),
+    ...(!query.integer('ignore_lease', 6) && { lease }),
     isDoneBy: () => true,
   } as const;
   return { name: 'Put', detail: key.key, ranges: [key], writes: [write], replyText: ok };
 };
 
-const deleteRange = (request: Fields): EtcdCall => ({
+const deleteRange = (query: Fields): EtcdCall => ({
   name: 'DeleteRange',
-  detail: rangeText(rangeIn(request)),
-  ranges: [rangeIn(request)],
+  detail: rangeText(rangeIn(query)),
+  ranges: [rangeIn(query)],
   writes: [
-    { kind: 'delete', ...rangeIn(request), isDoneBy: (reply) => reply.integer('deleted', 2) > 0n },
+    { kind: 'delete', ...rangeIn(query), isDoneBy: (reply) => reply.integer('deleted', 2) > 0n },
   ],
   replyText: (reply) => `${reply.integer('deleted', 2)} deleted`,
 });
@@ -106,8 +104,8 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[]
     // An operation has one of these four fields. They are in the order of their numbers, 1 to 4.
     Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(
       ([name, read], position) =>
-        operation.messages(`request_${name}`, position + 1).map((request): EtcdCall => {
-          const call = read(request);
+        operation.messages(`request_${name}`, position + 1).map((query): EtcdCall => {
+          const call = read(query);
           const ownReplies = (reply: Fields): readonly Fields[] =>
             hasSucceeded(reply) === isSuccess
               ? (reply
@@ -128,12 +126,12 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[]
     ),
   );
 
-const txn = (request: Fields): EtcdCall => {
-  const compared = request
+const txn = (query: Fields): EtcdCall => {
+  const compared = query
     .messages('compare', 1)
     .map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
-  const success = branchOf(request.messages('success', 2), true);
-  const failure = branchOf(request.messages('failure', 3), false);
+  const success = branchOf(query.messages('success', 2), true);
+  const failure = branchOf(query.messages('failure', 3), false);
   const all = [...success, ...failure];
   const ranges = [...compared, ...all.flatMap((call) => call.ranges ?? [])];
   // A transaction is named after its success branch, such as `Put` or `Put+Range`.
@@ -152,17 +150,17 @@ const txn = (request: Fields): EtcdCall => {
 
 const leaseCall =
   (name: string, replyText: EtcdCall['replyText']) =>
-  (request: Fields): EtcdCall => ({
+  (query: Fields): EtcdCall => ({
     name,
-    detail: inHex(request.integer('ID', 1)),
-    lease: request.integer('ID', 1),
+    detail: inHex(query.integer('ID', 1)),
+    lease: query.integer('ID', 1),
     replyText,
   });
 
-const grant = (request: Fields): EtcdCall => ({
+const grant = (query: Fields): EtcdCall => ({
   name: 'LeaseGrant',
-  detail: `${request.integer('TTL', 1)} s`,
-  lease: request.integer('ID', 2),
+  detail: `${query.integer('TTL', 1)} s`,
+  lease: query.integer('ID', 2),
   replyText: (reply) => `${inHex(reply.integer('ID', 2))}, ${ttlIn(reply)}`,
 });
 
@@ -177,8 +175,8 @@ const watchReply = (reply: Fields): string => {
 };
 
 /** A message on a watch stream creates a watch, cancels one, or asks for progress. */
-const watch = (request: Fields): EtcdCall => {
-  const [watched] = request.messages('create_request', 1).map(rangeIn);
+const watch = (query: Fields): EtcdCall => {
+  const [watched] = query.messages('create_request', 1).map(rangeIn);
   if (watched) {
     return {
       name: 'Watch',
@@ -189,7 +187,7 @@ const watch = (request: Fields): EtcdCall => {
     };
   }
   return {
-    name: request.messages('cancel_request', 2).length > 0 ? 'WatchCancel' : 'WatchProgress',
+    name: query.messages('cancel_request', 2).length > 0 ? 'WatchCancel' : 'WatchProgress',
     detail: '',
     replyText: watchReply,
   };
@@ -200,9 +198,9 @@ const watch = (request: Fields): EtcdCall => {
  */
 const enqueue =
   (name: string) =>
-  (request: Fields): EtcdCall => {
-    const queue = request.text('name', 1);
-    const lease = request.integer('lease', 2);
+  (query: Fields): EtcdCall => {
+    const queue = query.text('name', 1);
+    const lease = query.integer('lease', 2);
     // The key is named after the lease. Without a lease the server grants one, so any key in the
     // queue may be meant. (`0` is the character after `/`.)
     const place =
@@ -224,18 +222,17 @@ const keyCall = (name: string, kind: 'put' | 'delete', key: string): EtcdCall =>
   writes: [{ kind, ...singleKey(key) }],
   replyText: ok,
 });
-const leaderKeyIn = (request: Fields): string =>
-  request.messages('leader', 1)[0]?.text('key', 2) ?? '';
+const leaderKeyIn = (query: Fields): string => query.messages('leader', 1)[0]?.text('key', 2) ?? '';
 
-const electionCall = (name: string, request: Fields): EtcdCall => ({
+const electionCall = (name: string, query: Fields): EtcdCall => ({
   name,
-  detail: request.text('name', 1),
-  ranges: [singleKey(request.text('name', 1))],
+  detail: query.text('name', 1),
+  ranges: [singleKey(query.text('name', 1))],
   replyText: ok,
 });
 
 /** The interpreter for each call, by its name in lower case and without the prefix `lease`. */
-const CALLS = new Map<string, (request: Fields) => EtcdCall>(
+const CALLS = new Map<string, (query: Fields) => EtcdCall>(
   Object.entries({
     range,
     put,
@@ -247,13 +244,13 @@ const CALLS = new Map<string, (request: Fields) => EtcdCall>(
     keepalive: leaseCall('LeaseKeepAlive', ttlIn),
     timetolive: leaseCall('LeaseTimeToLive', ttlIn),
     lock: enqueue('Lock'),
-    unlock: (request: Fields) => keyCall('Unlock', 'delete', request.text('key', 1)),
+    unlock: (query: Fields) => keyCall('Unlock', 'delete', query.text('key', 1)),
     campaign: enqueue('Campaign'),
-    proclaim: (request: Fields) => keyCall('Proclaim', 'put', leaderKeyIn(request)),
-    resign: (request: Fields) => keyCall('Resign', 'delete', leaderKeyIn(request)),
-    leader: (request: Fields) => electionCall('Leader', request),
-    observe: (request: Fields): EtcdCall => ({
-      ...electionCall('Observe', request),
+    proclaim: (query: Fields) => keyCall('Proclaim', 'put', leaderKeyIn(query)),
+    resign: (query: Fields) => keyCall('Resign', 'delete', leaderKeyIn(query)),
+    leader: (query: Fields) => electionCall('Leader', query),
+    observe: (query: Fields): EtcdCall => ({
+      ...electionCall('Observe', query),
       listens: true,
     }),
   }),
@@ -263,12 +260,12 @@ const CALLS = new Map<string, (request: Fields) => EtcdCall>(
  * Interprets a call. `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's,
  * such as `/v3/lease/grant`. The query of any other call is not read, since it may have a password.
  */
-export const etcdCallOf = (path: string, request: () => Fields): EtcdCall => {
+export const etcdCallOf = (path: string, query: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';
   const read = /^\/v3\w*\/auth\//.test(path)
     ? undefined
     : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
   return read
-    ? read(request())
+    ? read(query())
     : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };
 };

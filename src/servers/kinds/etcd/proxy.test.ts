@@ -1,6 +1,6 @@
 /**
- * The proxy reads what real clients have said to etcd. Their password, and the value of another key,
- * were `hunter2`.
+ * The proxy reads what real clients have said to etcd. Their password, and the value of another
+ * key, were `hunter2`.
  */
 import { expect, it } from 'vitest';
 import { toBase64 } from '../../../model/base64.ts';

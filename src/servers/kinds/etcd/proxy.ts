@@ -13,7 +13,7 @@ export const etcdProxy: OpenKindProxy = (context) => {
   return {
     protocol: (connection) =>
       observedProtocol(connection, etcdReader(context.keys, writes), () =>
-        writes.attribution.noteUnknownRequests(),
+        writes.attribution.noteUnknownQueries(),
       ),
     ...(context.servers.every(({ admin }) => admin) && { watch: new EtcdWatch(context, writes) }),
   };

@@ -7,12 +7,12 @@ import { HttpMessages, jsonIn } from '../../links/proxy/http-messages.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import { described, type MessageReader } from '../../links/proxy/observed-protocol.ts';
 import type { Reply } from '../../links/proxy/protocol.ts';
-import { EtcdExchange } from './exchange.ts';
 import { jsonFields, protobufFields } from './fields.ts';
 import { type GrpcEvent, GrpcFrames, PREFACE } from './grpc-frames.ts';
+import { EtcdStream } from './stream.ts';
 import type { EtcdWrites } from './writes.ts';
 
-type OpenExchange = (path: string) => EtcdExchange;
+type OpenStream = (path: string) => EtcdStream;
 
 /** gRPC's status code for an unknown error. */
 const UNKNOWN_STATUS = 2;
@@ -21,16 +21,16 @@ const UNKNOWN_STATUS = 2;
 const digitsOfLongInteger = (written: string): string | undefined =>
   /^-?\d{16,}$/.test(written) ? written : undefined;
 
-const grpcReader = (open: OpenExchange): MessageReader => {
+const grpcReader = (open: OpenStream): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
-  const streams = new Map<number, EtcdExchange>();
+  const streams = new Map<number, EtcdStream>();
   const close = (stream: number): undefined => {
     streams.get(stream)?.abandon();
     streams.delete(stream);
   };
   const replyIn = (event: GrpcEvent): Reply | undefined => {
-    const exchange = streams.get(event.stream);
-    if (event.type === 'message') return exchange?.reply(() => protobufFields(event.bytes));
+    const etcdStream = streams.get(event.stream);
+    if (event.type === 'message') return etcdStream?.reply(() => protobufFields(event.bytes));
     if (event.type === 'reset') return close(event.stream);
     // A call ends with headers that have its status, where 0 means success.
     const status = event.headers.get('grpc-status');
@@ -38,15 +38,13 @@ const grpcReader = (open: OpenExchange): MessageReader => {
     streams.delete(event.stream);
     return status === '0'
       ? undefined
-      : exchange?.failure(Number(status), event.headers.get('grpc-message') ?? '');
+      : etcdStream?.failure(Number(status), event.headers.get('grpc-message') ?? '');
   };
   return {
-    requestsIn: (chunk, newRequest) =>
+    queriesIn: (chunk, newQuery) =>
       described(frames.client.read(chunk), (event) => {
         if (event.type === 'message') {
-          return streams
-            .get(event.stream)
-            ?.request(() => protobufFields(event.bytes), newRequest());
+          return streams.get(event.stream)?.query(() => protobufFields(event.bytes), newQuery());
         }
         if (event.type === 'reset') return close(event.stream);
         const path = event.headers.get(':path');
@@ -68,23 +66,23 @@ interface GatewayBody {
   readonly message?: string;
 }
 
-const gatewayReader = (open: OpenExchange): MessageReader => {
+const gatewayReader = (open: OpenStream): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
-  const unanswered: EtcdExchange[] = [];
+  const unanswered: EtcdStream[] = [];
   // The streams whose query and reply are being read. A body may be a stream of JSON values, and
   // all but the first of them have `continues`.
-  let requesting: EtcdExchange | undefined;
-  let answering: EtcdExchange | undefined;
+  let requesting: EtcdStream | undefined;
+  let answering: EtcdStream | undefined;
   return {
-    requestsIn: (chunk, newRequest) =>
+    queriesIn: (chunk, newQuery) =>
       described(messages.client.read(chunk), ({ start: [, path], body, continues }) => {
         if (!continues) {
           requesting = open(path);
           unanswered.push(requesting);
         }
-        return requesting?.request(
+        return requesting?.query(
           () => jsonFields(parseExactJson(body, digitsOfLongInteger)),
-          newRequest(),
+          newQuery(),
         );
       }),
     repliesIn: (chunk) =>
@@ -99,24 +97,24 @@ const gatewayReader = (open: OpenExchange): MessageReader => {
         return answering?.failure(error.code ?? UNKNOWN_STATUS, error.message ?? '');
       }),
     onClosed() {
-      for (const exchange of [answering, ...unanswered]) exchange?.abandon();
+      for (const etcdStream of [answering, ...unanswered]) etcdStream?.abandon();
     },
   };
 };
 
 export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader => {
-  const open: OpenExchange = (path) => new EtcdExchange(path, keys, writes);
+  const open: OpenStream = (path) => new EtcdStream(path, keys, writes);
   const grpc = grpcReader(open);
   const gateway = gatewayReader(open);
   /** The client's first two bytes, which tell HTTP/2's `PRI` from `POST` and `PUT`. */
   let firstBytes = '';
   const chosen = (): MessageReader => (PREFACE.startsWith(firstBytes) ? grpc : gateway);
   return {
-    requestsIn(chunk, newRequest) {
+    queriesIn(chunk, newQuery) {
       firstBytes += chunk.toString('latin1', 0, 2 - firstBytes.length);
       // After a single `P` the choice is still open, so both readers get that byte.
-      if (firstBytes === 'P') gateway.requestsIn(chunk, newRequest);
-      return chosen().requestsIn(chunk, newRequest);
+      if (firstBytes === 'P') gateway.queriesIn(chunk, newQuery);
+      return chosen().queriesIn(chunk, newQuery);
     },
     repliesIn: (chunk) => chosen().repliesIn(chunk),
     onClosed: () => chosen().onClosed?.(),

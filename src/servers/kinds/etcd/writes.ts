@@ -10,7 +10,7 @@ import {
   Attribution,
   type Involvement,
   type ReportedChange,
-  type SentRequest,
+  type SentQuery,
   type Suspect,
 } from '../../links/proxy/attribution.ts';
 import { type EtcdCall, type EtcdWrite, isInRange } from './calls.ts';
@@ -42,7 +42,7 @@ interface Lease {
 }
 
 class EtcdSuspect implements Suspect<EtcdChange> {
-  readonly request: SentRequest;
+  readonly query: SentQuery;
   readonly #call: EtcdCall;
   /**
    * The revision in the reply, which is etcd's number for its latest change. Undefined without a
@@ -53,9 +53,9 @@ class EtcdSuspect implements Suspect<EtcdChange> {
   /** The call has failed, or the client has given it up. */
   isAbandoned = false;
 
-  constructor(call: EtcdCall, request: SentRequest) {
+  constructor(call: EtcdCall, query: SentQuery) {
     this.#call = call;
-    this.request = request;
+    this.query = query;
   }
 
   involvement(change: EtcdChange): Involvement {
@@ -107,13 +107,13 @@ export class EtcdWrites {
   }
 
   /** @returns the function to call with the query's outcome */
-  follow(call: EtcdCall, request: SentRequest): (outcome: CallOutcome) => void {
-    const suspect = new EtcdSuspect(call, request);
+  follow(call: EtcdCall, query: SentQuery): (outcome: CallOutcome) => void {
+    const suspect = new EtcdSuspect(call, query);
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
     if (mayWrite) this.attribution.add(suspect);
     return (outcome) => {
       const isReply = typeof outcome === 'object';
-      if (isReply) this.#noteLease(call, request, outcome);
+      if (isReply) this.#noteLease(call, query, outcome);
       if (!mayWrite) return;
       if (isReply) {
         suspect.reply = outcome;
@@ -137,7 +137,7 @@ export class EtcdWrites {
    * Remembers how long a lease lasts at least, counted from when the proxy passed its grant or
    * renewal on to etcd (`passedAt`).
    */
-  #noteLease({ name, lease }: EtcdCall, { passedAt }: SentRequest, reply: Fields): void {
+  #noteLease({ name, lease }: EtcdCall, { passedAt }: SentQuery, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
     // etcd refuses to revoke a lease that has expired, so a revoked one did not expire.
     if (name === 'LeaseRevoke') {

@@ -83,12 +83,12 @@ const saveDatabase = (
 
 export class OtherDatabases implements Disposable {
   readonly unread = new Set<string>();
-  readonly #kept: KeptConnection<Session>;
+  readonly #connection: KeptConnection<Session>;
   readonly #caches = new Map<string, RowCache>();
 
   /** It takes over `connection`, whose current database it changes. That does not block a DROP. */
-  constructor(kept: KeptConnection<Session>) {
-    this.#kept = kept;
+  constructor(connection: KeptConnection<Session>) {
+    this.#connection = connection;
   }
 
   #inDatabase<T>(
@@ -97,7 +97,7 @@ export class OtherDatabases implements Disposable {
   ): Promise<T> {
     const cache = this.#caches.get(name) ?? new RowCache();
     this.#caches.set(name, cache);
-    return this.#kept.use(async (session) => {
+    return this.#connection.use(async (session) => {
       await session.query(`use ${quotedName(name)}`);
       return work(session, cache);
     });
@@ -187,6 +187,6 @@ export class OtherDatabases implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#kept[Symbol.dispose]();
+    this.#connection[Symbol.dispose]();
   }
 }

@@ -2,8 +2,9 @@
  * Keeps MariaDB's check of the certificate working when the proxy has ended TLS. Since 11.4, the
  * server ends a login with a proof: a hash of the stored password, the greeting's random bytes and
  * its certificate. MariaDB's clients compare that by default with the certificate that they see,
- * which is the proxy's. So the proxy asks the new session for its own stored password, and computes the
- * proof again. The client sees neither that query nor its response, and nothing of it is recorded.
+ * which is the proxy's. So the proxy asks the new session for its own stored password, and computes
+ * the proof again. The client sees neither that query nor its response, and nothing of it is
+ * recorded.
  */
 import { createHash, type X509Certificate } from 'node:crypto';
 import {

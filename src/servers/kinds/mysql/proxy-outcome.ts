@@ -13,7 +13,7 @@ import {
   HEADER,
   IN_TRANSACTION,
   OK,
-  type PacketRole,
+  type PacketKind,
   statusIn,
   statusOffsetIn,
 } from './proxy-packets.ts';
@@ -61,17 +61,17 @@ export class Outcome {
   }
 
   /** `columns` is 0 unless the response has a result set. */
-  add(packet: Buffer, role: PacketRole, columns: number): void {
-    if (this.#content) this.#addContent(this.#content, packet, role);
-    if (role === 'error') {
+  add(packet: Buffer, kind: PacketKind, columns: number): void {
+    if (this.#content) this.#addContent(this.#content, packet, kind);
+    if (kind === 'error') {
       this.#error = packet.readUInt16LE(HEADER + 1);
-    } else if (role === 'row') {
+    } else if (kind === 'row') {
       this.#rows += 1;
       this.#isLockRefused ||=
         this.#rows === 1 &&
         GET_LOCK.test(this.#statement.sql) &&
         beginsWithNothing(packet, columns, this.#isBinary);
-    } else if (role === 'status') {
+    } else if (kind === 'status') {
       // The rows of a cursor are not part of this response, so their absence says nothing.
       this.#hasResultSet ||= columns > 0 && (statusIn(packet) & CURSOR_EXISTS) === 0;
       this.#isInTransaction = (statusIn(packet) & IN_TRANSACTION) !== 0;
@@ -79,17 +79,17 @@ export class Outcome {
     }
   }
 
-  #addContent(content: ReplyContent, packet: Buffer, role: PacketRole): void {
-    if (role === 'row' || role === 'continuation') {
+  #addContent(content: ReplyContent, packet: Buffer, kind: PacketKind): void {
+    if (kind === 'row' || kind === 'continuation') {
       content.add(`row ${packet.length}:`);
       content.add(packet.subarray(HEADER));
-    } else if (role === 'head') {
+    } else if (kind === 'head') {
       content.add('result');
-    } else if (role === 'error') {
+    } else if (kind === 'error') {
       content.add(`error ${packet.readUInt16LE(HEADER + 1)}`);
-    } else if (role === 'status' && (statusIn(packet) & CURSOR_EXISTS) !== 0) {
+    } else if (kind === 'status' && (statusIn(packet) & CURSOR_EXISTS) !== 0) {
       this.#content = undefined;
-    } else if (role === 'status' && packet[HEADER] === OK) {
+    } else if (kind === 'status' && packet[HEADER] === OK) {
       content.add(reportsRow(packet, this.#statement) ? 'matched' : 'unmatched');
       content.add(affectedRowsIn(packet));
     }

@@ -86,10 +86,10 @@ export const statusIn = (packet: Buffer): number => packet.readUInt16LE(statusOf
 export type ResponseForm = 'results' | 'prepared' | 'rows' | 'packet';
 
 /**
- * `status` is a packet with status flags, `head` begins a result set, and `continuation` has more of
- * a huge row.
+ * `status` is a packet with status flags, `head` begins a result set, and `continuation` has more
+ * of a huge row.
  */
-export type PacketRole = 'status' | 'head' | 'row' | 'continuation' | 'error' | 'other';
+export type PacketKind = 'status' | 'head' | 'row' | 'continuation' | 'error' | 'other';
 
 /** Follows the response to one command, packet by packet. */
 export class Response {
@@ -112,7 +112,7 @@ export class Response {
   }
 
   /** @throws if the packet is too short for its kind */
-  read(packet: Buffer): PacketRole {
+  read(packet: Buffer): PacketKind {
     const isContinuation = this.#isContinued;
     this.#isContinued = isFull(packet);
     if (isContinuation) return 'continuation';
@@ -139,7 +139,7 @@ export class Response {
     }
   }
 
-  #beginResult(packet: Buffer): PacketRole {
+  #beginResult(packet: Buffer): PacketKind {
     if (packet[HEADER] === OK) return this.#endResult(packet);
     if (packet[HEADER] === SEND_FILE) {
       this.#next = 'nothing';
@@ -153,7 +153,7 @@ export class Response {
     return 'head';
   }
 
-  #beginPrepared(packet: Buffer): PacketRole {
+  #beginPrepared(packet: Buffer): PacketKind {
     const packetsFor = (count: number): number => (count > 0 ? count + Number(this.#hasEof) : 0);
     this.#missing =
       packetsFor(packet.readUInt16LE(HEADER + 5)) + packetsFor(packet.readUInt16LE(HEADER + 7));
@@ -161,7 +161,7 @@ export class Response {
     return 'other';
   }
 
-  #readDefinition(packet: Buffer, isClosing: boolean): PacketRole {
+  #readDefinition(packet: Buffer, isClosing: boolean): PacketKind {
     this.#missing -= 1;
     if (this.#missing === 0) {
       // The rows of a cursor come only when the client fetches them.
@@ -171,7 +171,7 @@ export class Response {
     return isClosing ? 'status' : 'other';
   }
 
-  #endResult(packet: Buffer): PacketRole {
+  #endResult(packet: Buffer): PacketKind {
     this.#next = statusIn(packet) & MORE_RESULTS ? 'results' : 'nothing';
     return 'status';
   }

@@ -2,8 +2,8 @@
  * Lets the proxy read a MySQL connection that uses TLS. MySQL 8 and MariaDB 11.4 offer that by
  * default, and most clients take it. The proxy cannot simply hide that the server offers TLS: some
  * clients require it, and others need it to send the password at an account's first login. So the
- * proxy terminates the client's TLS, and opens a TLS connection of its own to the server. Both sides
- * exchange the same packets as they would without the proxy.
+ * proxy terminates the client's TLS, and opens a TLS connection of its own to the server. Both
+ * sides exchange the same packets as they would without the proxy.
  *
  * It does so only if the server has generated its certificate by itself. No client can know such a
  * certificate in advance, so the proxy's serves as well. A certificate that the user has configured
@@ -34,25 +34,25 @@ const newIdentity = async () => {
 let identity: ReturnType<typeof newIdentity> | undefined;
 
 /** `sslPacket` is the packet with which a client asks for TLS. */
-const startTls = async (socket: Socket, request: Buffer): Promise<TLSSocket> => {
-  await new Promise((resolve) => socket.write(request, resolve));
+const startTls = async (socket: Socket, sslPacket: Buffer): Promise<TLSSocket> => {
+  await new Promise((resolve) => socket.write(sslPacket, resolve));
   // Whoever waits for this socket gets its error too.
   return connectTls({ ...ANY_VERSION, socket, rejectUnauthorized: false }).on('error', () => {});
 };
 
 /**
- * Uses a connection of its own, because a client's can no longer be passed on as it is once the proxy
- * has begun a handshake on it.
+ * Uses a connection of its own, because a client's can no longer be passed on as it is once the
+ * proxy has begun a handshake on it.
  */
 const hasGeneratedCertificate = async (
   { host, port }: Address,
-  request: Buffer,
+  sslPacket: Buffer,
 ): Promise<boolean> => {
   const signal = abortedAfter(LOOK_LIMIT);
   const socket = connect({ host, port }).on('error', () => {}); // each wait gets the error too
   try {
     await once(socket, 'data', { signal });
-    const secure = await startTls(socket, request);
+    const secure = await startTls(socket, sslPacket);
     await once(secure, 'secureConnect', { signal });
     return GENERATED.test(secure.getPeerX509Certificate()?.subject ?? '');
   } finally {
@@ -79,11 +79,11 @@ export class MysqlTls {
     node: string,
     link: Address,
     { client, server }: Sockets,
-    request: Buffer,
+    sslPacket: Buffer,
   ): Promise<Decrypted | undefined> {
     const isGenerated =
       this.#isGenerated.get(node) ??
-      hasGeneratedCertificate(link, request).catch(() => {
+      hasGeneratedCertificate(link, sslPacket).catch(() => {
         // A fault may have been in the way, so the next connection looks again.
         this.#isGenerated.delete(node);
         return false;
@@ -93,7 +93,7 @@ export class MysqlTls {
     const [mayDecrypt, { certificate, secureContext }] = await Promise.all([isGenerated, identity]);
     if (!mayDecrypt || !client.readable || !server.readable) return undefined;
     const sockets = {
-      server: await startTls(server, request),
+      server: await startTls(server, sslPacket),
       client: new TLSSocket(client, { isServer: true, secureContext }),
     };
     return { sockets, certificate };

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { clockFrom } from '../../../model/time.ts';
 import { isMysqlGreeting } from '../../links/mysql-greeting.ts';
-import type { ConnectionContext, Reply, Request } from '../../links/proxy/protocol.ts';
+import type { ConnectionContext, Query, Reply } from '../../links/proxy/protocol.ts';
 import { describeMysql, mysqlProtocol } from './proxy.ts';
 import { MysqlTls } from './proxy-tls.ts';
 
@@ -11,7 +11,7 @@ const packet = (sequence: number, ...parts: (string | number[])[]) => {
 };
 
 const connection = (flags = [0x00, 0x02]) => {
-  const seen = { requests: [] as Request[], replies: [] as Reply[], sent: [] as Buffer[] };
+  const seen = { requests: [] as Query[], replies: [] as Reply[], sent: [] as Buffer[] };
   const context: ConnectionContext = {
     by: 'c1',
     node: 'data',
@@ -70,7 +70,7 @@ it('gives the error of a held commit in place of the last packet of a result set
   const { protocol, requests } = connection();
   const query = packet(0, [0x03], 'INSERT INTO seats VALUES (1) RETURNING id');
   protocol.fromClient(query);
-  const split = protocol.split?.(requests.at(-1) as Request, query);
+  const split = protocol.split?.(requests.at(-1) as Query, query);
   const ok = packet(1, [0, 0, 0, 3, 0, 0, 0]);
   const eof = (sequence: number, status: number) => packet(sequence, [0xfe, 0, 0, status, 0]);
   const rows = (status: number) => [

@@ -21,8 +21,8 @@ import { bursts } from '../../links/proxy/bursts.ts';
 import type {
   ConnectionContext,
   Protocol,
+  Query,
   Reply,
-  Request,
   SplitStatement,
 } from '../../links/proxy/protocol.ts';
 import { RecentMap } from '../../links/proxy/recent-map.ts';
@@ -102,7 +102,7 @@ export const describeMysql = (sql: string): SqlStatement =>
   );
 
 /** Any real work may be a part of the lock. */
-const topicOf = (kind: SqlStatement['kind']): Request['topic'] => {
+const topicOf = (kind: SqlStatement['kind']): Query['topic'] => {
   if (kind === 'ping') return 'heartbeat';
   return kind === 'setup' ? 'other' : 'lock';
 };
@@ -163,7 +163,7 @@ class MysqlProtocol implements Protocol {
     input.add(chunk);
     if (this.#isReadable === undefined) this.#readFirstPacket();
     if (this.#isReadable) {
-      for (const packet of packetsIn(input)) this.#readRequest(packet);
+      for (const packet of packetsIn(input)) this.#readQuery(packet);
     } else if (this.#isReadable === false) {
       this.#fallback.fromClient(this.unread('client'));
     }
@@ -179,15 +179,15 @@ class MysqlProtocol implements Protocol {
     else this.#isReadable = (flags & COMPRESS) === 0;
   }
 
-  #endTls(request: Buffer): void {
+  #endTls(sslPacket: Buffer): void {
     const { node, toServer } = this.#context;
     // A client begins its handshake without waiting for an answer.
-    const handshake = this.unread('client').subarray(request.length);
+    const handshake = this.unread('client').subarray(sslPacket.length);
     this.#context.replaceSockets?.(handshake, async (sockets, link) => {
-      const decrypted = await this.#tls.decrypt(node, link, sockets, request);
+      const decrypted = await this.#tls.decrypt(node, link, sockets, sslPacket);
       this.#isReadable = decrypted !== undefined;
       if (!decrypted) {
-        this.#fallback.fromClient(request);
+        this.#fallback.fromClient(sslPacket);
         return undefined;
       }
       this.#proof = new CertificateProof({
@@ -201,7 +201,7 @@ class MysqlProtocol implements Protocol {
     });
   }
 
-  #readRequest(packet: Buffer): void {
+  #readQuery(packet: Buffer): void {
     const unfinished = this.#unfinished;
     // A file ends with an empty packet.
     if (unfinished !== 'file' || packet.length === HEADER) {
@@ -278,9 +278,9 @@ class MysqlProtocol implements Protocol {
       this.#prepared.set(packet.readUInt32LE(HEADER + 1), preparing);
     }
     pending.preparing = undefined;
-    const role = response.read(packet);
-    if (role === 'status') this.#status = statusIn(packet);
-    outcome.add(packet, role, response.columns);
+    const packetKind = response.read(packet);
+    if (packetKind === 'status') this.#status = statusIn(packet);
+    outcome.add(packet, packetKind, response.columns);
     if (!response.isComplete) return undefined;
     this.#queue.shift();
     if (packet[HEADER] !== SEND_FILE) return { request: id, ...outcome.finish() };
@@ -288,7 +288,7 @@ class MysqlProtocol implements Protocol {
     return { request: id, text: 'send the file' };
   }
 
-  split({ id }: Request, bytes: Buffer): SplitStatement | undefined {
+  split({ id }: Query, bytes: Buffer): SplitStatement | undefined {
     const [pending] = this.#queue;
     // While earlier queries are under way, the state in which this one will run is unknown.
     if (pending?.id !== id || isFull(bytes) || this.#mayHaveTableLocks) return undefined;
@@ -302,12 +302,12 @@ class MysqlProtocol implements Protocol {
     return canSplit ? splitCommand(bytes, this.#dialect) : undefined;
   }
 
-  commentsOf({ id }: Request): readonly string[] | undefined {
+  commentsOf({ id }: Query): readonly string[] | undefined {
     return this.#queue.find((pending) => pending.id === id)?.statement.comments;
   }
 
   /** The server itself raises the error, so it comes after the responses to earlier commands. */
-  reject(_: Request, bytes: Buffer, message: string): Buffer {
+  reject(_: Query, bytes: Buffer, message: string): Buffer {
     const isStatement = RESPONSE_FORMS[bytes[HEADER] ?? 0] === 'results';
     if (!this.#isReadable || !isStatement || isFull(bytes)) return bytes;
     return queryPacket(`signal sqlstate '45000' set message_text = '${message}'`, this.#dialect);

@@ -77,7 +77,7 @@ export const mysqlStore = (
   endpoint: Endpoint,
   database: string | undefined,
 ): SqlStore<Databases<SavedDatabases>> => {
-  const kept = keptSession(endpoint, database);
+  const mainConnection = keptSession(endpoint, database);
   const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
   // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
@@ -90,7 +90,7 @@ export const mysqlStore = (
     readMain: (session: Session, tables: readonly Table[]) => Promise<Main>,
     readOthers: (names: readonly string[]) => Promise<Others>,
   ): Promise<{ names: DatabaseNames; main: Main; others: Others }> =>
-    kept.use(async (session) => {
+    mainConnection.use(async (session) => {
       const names = await listDatabases(session);
       const ofOthers = readOthers(names.others);
       ofOthers.catch(() => {}); // its failure must wait until this session's transaction has ended
@@ -120,7 +120,7 @@ export const mysqlStore = (
       return saved;
     },
     restore: (saved, includes) =>
-      kept.use(async (session) => {
+      mainConnection.use(async (session) => {
         await restoreRows(session, saved.main, includes, (tables) => readRows(session, tables));
         cache.expect(saved.main);
         await others.restore((await listDatabases(session)).others, saved.others, includes);
@@ -144,7 +144,7 @@ export const mysqlStore = (
         ...tables.others,
       ];
     },
-    indirectNames: () => kept.use(indirectNames),
+    indirectNames: () => mainConnection.use(indirectNames),
     blockedStatements: () => connected(blockedStatements),
     isEmpty: async () => (await connected(tablesOf)).length === 0,
     dump: () => connected(dumpDatabase),
@@ -169,7 +169,7 @@ export const mysqlStore = (
         );
       }),
     [Symbol.dispose]() {
-      kept[Symbol.dispose]();
+      mainConnection[Symbol.dispose]();
       others[Symbol.dispose]();
     },
   };

@@ -45,7 +45,7 @@ export class KnockResponder implements Disposable {
     if (!(await once(server, 'connect').catch(() => undefined))) return;
     server.pipe(client);
     client.on('data', async (chunk: Buffer) => {
-      if (!chunk.equals(HTTP_KNOCK.request)) server.write(chunk);
+      if (!chunk.equals(HTTP_KNOCK.bytes)) server.write(chunk);
       else if (await this.#runs().catch(() => false)) client.write('\n');
     });
   }

@@ -12,14 +12,14 @@ import { PROBE_TIMEOUT } from '../../until-answered.ts';
 export interface KnockStyle {
   /** True if the server speaks first. The knock then waits for that greeting before its query. */
   readonly greets: boolean;
-  readonly request: Buffer;
+  readonly bytes: Buffer;
 }
 
 /**
  * The knock for servers that speak first. They talk in lines or packets, and close the connection
  * at once if the first letter is none that they know.
  */
-export const AFTER_GREETING: KnockStyle = { greets: true, request: Buffer.from('PING\r\n') };
+export const AFTER_GREETING: KnockStyle = { greets: true, bytes: Buffer.from('PING\r\n') };
 
 /** An OP_MSG with `{ hello: 1, $db: "admin" }`: header, flags and section kind, BSON document. */
 const MONGODB_HELLO = [
@@ -34,7 +34,7 @@ const POSTGRESQL_SSL_REQUEST = '0000000804d2162f';
 /** The usual knock. Its path distinguishes it from the query of a real client. */
 export const HTTP_KNOCK: KnockStyle = {
   greets: false,
-  request: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n'),
+  bytes: Buffer.from('GET /redlock-chaos HTTP/1.0\r\n\r\n'),
 };
 
 /**
@@ -44,8 +44,8 @@ export const HTTP_KNOCK: KnockStyle = {
  */
 export const WITHOUT_GREETING: readonly KnockStyle[] = [
   HTTP_KNOCK,
-  { greets: false, request: Buffer.from(MONGODB_HELLO.join(''), 'hex') },
-  { greets: false, request: Buffer.from(POSTGRESQL_SSL_REQUEST, 'hex') },
+  { greets: false, bytes: Buffer.from(MONGODB_HELLO.join(''), 'hex') },
+  { greets: false, bytes: Buffer.from(POSTGRESQL_SSL_REQUEST, 'hex') },
 ];
 
 /** A server that speaks first does so within this time. */
@@ -54,12 +54,12 @@ const GREETING_LIMIT: Millis = 300;
 export class Knock implements Disposable {
   readonly #socket: Socket;
   readonly #greets: boolean;
-  #request: Buffer;
+  #unsent: Buffer;
 
-  private constructor(socket: Socket, { greets, request }: KnockStyle) {
+  private constructor(socket: Socket, { greets, bytes }: KnockStyle) {
     this.#socket = socket;
     this.#greets = greets;
-    this.#request = request;
+    this.#unsent = bytes;
     socket.on('error', () => {}); // every wait gets the error as well
   }
 
@@ -92,8 +92,8 @@ export class Knock implements Disposable {
    * have sent something survive.
    */
   begin(): void {
-    this.#socket.write(this.#request.subarray(0, 1));
-    this.#request = this.#request.subarray(1);
+    this.#socket.write(this.#unsent.subarray(0, 1));
+    this.#unsent = this.#unsent.subarray(1);
   }
 
   /**
@@ -106,7 +106,7 @@ export class Knock implements Disposable {
     const options = { signal: AbortSignal.any([signal, settled.signal]) };
     const answer = once(this.#socket, 'data', options).then(() => true);
     const end = once(this.#socket, 'end', options).then(() => this.#greets);
-    this.#socket.write(this.#request);
+    this.#socket.write(this.#unsent);
     try {
       return await Promise.race([answer, end]);
     } catch {
@@ -158,7 +158,7 @@ export const speaksFirst = async (address: Address): Promise<boolean> => {
  * Toxiproxy, like Docker's port proxy, accepts connections to a server that is gone, and closes
  * them within this time.
  */
-const PROXY_CLOSES: Millis = 50;
+const CLOSE_LIMIT: Millis = 50;
 
 /** Whether the server accepts a connection and keeps it open. Nothing is sent. */
 export const acceptsConnections = async (
@@ -166,6 +166,6 @@ export const acceptsConnections = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   using knock = await Knock.open(address, HTTP_KNOCK, signal).catch(() => undefined);
-  if (knock) await pause(PROXY_CLOSES);
+  if (knock) await pause(CLOSE_LIMIT);
   return knock?.isOpen === true;
 };

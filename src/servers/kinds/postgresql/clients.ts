@@ -8,8 +8,8 @@ import { until, within } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
+import { Forwarder } from '../../forwarder.ts';
 import type { ClientSupport } from '../../kind.ts';
-import { Relay } from '../../relay.ts';
 import { PostgresConnection } from './connection.ts';
 
 /** During a promotion, new connections wait for the primary, as with a load balancer. */
@@ -65,7 +65,7 @@ export const postgresClients: ClientSupport = {
     };
     open({ [Symbol.asyncDispose]: async () => closed.abort() });
     const address =
-      standbys.length === 0 ? first : await open(new Relay({ connect: toPrimary })).listening();
+      standbys.length === 0 ? first : await open(new Forwarder({ connect: toPrimary })).listening();
     const url = urlOf(address);
     const variables = postgresVariables(address.host, String(address.port));
     return { nodes: nodes.map((node) => urlOf(node.address)), url, sentinels: [], variables };

@@ -22,7 +22,7 @@ import {
   fieldsSql,
   idSql,
   NOW_SQL,
-  type Query,
+  type RunQuery,
   readTables,
   type Table,
   timeColumnOf,
@@ -100,7 +100,7 @@ const isRefusal = (error: unknown): boolean => {
  * Runs the SELECTs as one query. It fails if a table was dropped, changed or locked since it was
  * listed, or has a value that JSON cannot hold. Bisection then finds that SELECT, and skips it.
  */
-const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly Row[]> => {
+const readAll = async (ask: RunQuery, selects: readonly string[]): Promise<readonly Row[]> => {
   try {
     return await ask(
       `set local ${LOCK_TIMEOUT}; select * from (${selects.join('\nunion all ')}) as its_lock (name, id, session, fields, pttl)`,
@@ -123,7 +123,7 @@ const readAll = async (ask: Query, selects: readonly string[]): Promise<readonly
  * the session for an advisory lock or a locked row, and otherwise the row's content.
  */
 const readLocks = async (
-  ask: Query,
+  ask: RunQuery,
   tables: readonly Table[],
   selects: readonly string[],
 ): Promise<ForeignLocks> => {
@@ -148,7 +148,7 @@ const readLocks = async (
  * Finds the locks that are held now, in all forms but `record`. If a row has several times, each
  * may be the end of a lease.
  */
-export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
+export const findForeignLocks = async (ask: RunQuery): Promise<ForeignLocks> => {
   const tables = await readTables(ask);
   const rows = tables.flatMap((table) => [
     lockedRows(table),
@@ -158,7 +158,7 @@ export const findForeignLocks = async (ask: Query): Promise<ForeignLocks> => {
 };
 
 /** Finds recently written rows, which may be locks although they have no expiry time. */
-export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
+export const findRecords = async (ask: RunQuery): Promise<ForeignLocks> => {
   const tables = (await readTables(ask)).filter((table) => table.known_by.length > 0);
   return readLocks(
     ask,
@@ -169,7 +169,7 @@ export const findRecords = async (ask: Query): Promise<ForeignLocks> => {
 
 /** Reads one lock that was found earlier. Undefined if it is free. */
 export const readForeignLock = async (
-  ask: Query,
+  ask: RunQuery,
   lock: LockName,
 ): Promise<ForeignLock | undefined> => {
   if (lock.form === 'advisory') {

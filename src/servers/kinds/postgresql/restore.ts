@@ -19,7 +19,7 @@ import {
 } from './table-state.ts';
 import { inShortTransaction, isConflict } from './transaction.ts';
 
-export interface Snapshot {
+export interface SavedData {
   readonly tables: DatabaseState;
   /** Both maps are by the id of the part. */
   readonly checksums: ReadonlyMap<string, string>;
@@ -67,7 +67,7 @@ const tablesToLock = async (
 const checkViews = async (
   client: Client,
   refreshed: readonly Part[],
-  { checksums }: Snapshot,
+  { checksums }: SavedData,
 ): Promise<void> => {
   const ids = refreshed.map(({ id }) => id).filter((id) => checksums.has(id));
   if (ids.length === 0) return;
@@ -84,7 +84,7 @@ const checkViews = async (
 const restoreParts = async (
   client: Client,
   parts: readonly Part[],
-  saved: Snapshot,
+  saved: SavedData,
 ): Promise<void> => {
   const { byPart } = await checksumsOf(client, parts);
   const changed = parts.filter(({ id }) => byPart.get(id) !== saved.checksums.get(id));
@@ -126,10 +126,10 @@ const restoreTable = async (
 };
 
 /** Restores the changed tables and parts whose name `includes` accepts, in one transaction. */
-export const restoreSnapshot = async (
+export const restoreSavedData = async (
   client: Client,
   mirror: Mirror,
-  saved: Snapshot,
+  saved: SavedData,
   includes: (name: string) => boolean,
 ): Promise<void> => {
   const relations = (await mirror.relations(client)).filter(({ name }) => includes(name));

@@ -20,7 +20,7 @@ import {
 import { PostgresConnection } from './connection.ts';
 import { findForeignLocks, findRecords, readForeignLock } from './foreign-locks.ts';
 import { IS_HELD, IS_LOCKED, SESSION } from './schema.ts';
-import type { Query } from './tables.ts';
+import type { RunQuery } from './tables.ts';
 
 /**
  * Reads a built-in lock: an advisory lock or a locked row with its session, or a lease with its
@@ -44,7 +44,7 @@ const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
 const IS_SUPERUSER = "select current_setting('is_superuser')::boolean";
 
 export class PostgresServer extends PostgresConnection implements Server {
-  readonly #ask: Query = (text) => this.call(text);
+  readonly #ask: RunQuery = (text) => this.call(text);
   #statQuery: string | undefined;
 
   async process(): Promise<ServerProcess> {

@@ -18,7 +18,7 @@ import {
   MANAGING_EXTENSIONS,
   USERS_RELATIONS,
 } from './relations.ts';
-import { restoreSnapshot, type Snapshot } from './restore.ts';
+import { restoreSavedData, type SavedData } from './restore.ts';
 import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
 import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
@@ -41,12 +41,12 @@ const readData = async (client: Client, mirror: Mirror, others: OtherDatabases) 
   return { tables, parts, checksums: byPart };
 };
 
-const takeSnapshot = async (
+const saveData = async (
   client: Client,
   mirror: Mirror,
   others: OtherDatabases,
-  earlier: Snapshot | undefined,
-): Promise<Snapshot> => {
+  earlier: SavedData | undefined,
+): Promise<SavedData> => {
   await checkExtensions(client);
   const { tables, parts, checksums } = await readData(client, mirror, others);
   const changed = parts.filter(({ id }) => checksums.get(id) !== earlier?.checksums.get(id));
@@ -58,7 +58,7 @@ const takeSnapshot = async (
   return { tables, checksums, rows: new Map([...(earlier?.rows ?? []), ...rows]) };
 };
 
-export const postgresStore = (target: StoreTarget): SqlStore<Snapshot> => {
+export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
   const connection = keptClient(target);
   const mirror = new Mirror();
   const others = new OtherDatabases(target);
@@ -86,11 +86,11 @@ export const postgresStore = (target: StoreTarget): SqlStore<Snapshot> => {
       const ofTables = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
       return new Map([...ofTables, ...checksums]);
     },
-    save: (earlier) => inSnapshot((client) => takeSnapshot(client, mirror, others, earlier)),
+    save: (earlier) => inSnapshot((client) => saveData(client, mirror, others, earlier)),
     restore: (saved, includes) =>
       connection.use(async (client) => {
         await others.checkUnused(client);
-        await restoreSnapshot(client, mirror, saved, includes);
+        await restoreSavedData(client, mirror, saved, includes);
       }),
     changesBetween: (before, after) => changesBetween(before.tables, after.tables),
     generators: () => inTransaction(generatorStatements),

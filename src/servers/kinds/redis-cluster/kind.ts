@@ -5,8 +5,8 @@
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
+import { Forwarder } from '../../forwarder.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
-import { Relay } from '../../relay.ts';
 import { connectAuthenticated } from '../redis/clients/authenticated-connection.ts';
 import { addressTranslator } from '../redis/clients/translate.ts';
 import { redis } from '../redis/kind.ts';
@@ -29,15 +29,18 @@ const clusterClients: ClientSupport = {
   /** `natMap` has the address of each node's link, by the address that the node announces. */
   async addresses({ natMap }, open) {
     // The address of each node's forwarder, by the `host:port` that the node announces.
-    const relays = new Map<string, Address>();
-    const rewriteReplies = addressTranslator((host, port) => relays.get(`${host}:${port}`));
+    const forwarders = new Map<string, Address>();
+    const rewriteReplies = addressTranslator((host, port) => forwarders.get(`${host}:${port}`));
     for (const [announced, address] of Object.entries(natMap)) {
-      const relay = open(
-        new Relay({ connect: async () => connectAuthenticated(address), answers: rewriteReplies }),
+      const forwarder = open(
+        new Forwarder({
+          connect: async () => connectAuthenticated(address),
+          answers: rewriteReplies,
+        }),
       );
-      relays.set(announced, await relay.listening());
+      forwarders.set(announced, await forwarder.listening());
     }
-    const nodes = [...relays.values()].map(({ host, port }) => `redis://${host}:${port}`);
+    const nodes = [...forwarders.values()].map(({ host, port }) => `redis://${host}:${port}`);
     const [url] = nodes;
     if (url === undefined) throw new UsageError('there is no server for this lock');
     return { nodes, url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: nodes.join() } };

@@ -37,13 +37,13 @@ export const clusterFailover = (
     followsProof: 'its ROLE is slave',
     whyNoPromotion: async () => '',
     async handOver() {
-      const roles = await Promise.all(
+      const shardMembers = await Promise.all(
         shard.map(async ([name, { server }]) => ({ server, isReplica: await isReplica(name) })),
       );
-      const replica = roles.find((node) => node.isReplica);
+      const replica = shardMembers.find((node) => node.isReplica);
       if (!replica) throw new InfrastructureError('there is no replica to promote');
       // Without FORCE the replica would ask its master to coordinate, which fails if none answers.
-      const hasNoMaster = roles.every((node) => node.isReplica !== false);
+      const hasNoMaster = shardMembers.every((node) => node.isReplica !== false);
       await replica.server.call('CLUSTER', 'FAILOVER', ...(hasNoMaster ? ['FORCE'] : []));
     },
     // Cluster nodes are connected directly, not through links, so no fault can isolate one.

@@ -1,6 +1,6 @@
 /**
- * The proxy reads what a real client has said to ZooKeeper. Its password, and the data of its znodes,
- * were `hunter2`.
+ * The proxy reads what a real client has said to ZooKeeper. Its password, and the data of its
+ * znodes, were `hunter2`.
  */
 import { expect, it } from 'vitest';
 import { captured, replay } from '../../links/proxy/replay.fixture.ts';

@@ -10,7 +10,7 @@ import { ZookeeperWrites } from './writes.ts';
 
 export const zookeeperProxy: OpenKindProxy = (context) => {
   const writes = new ZookeeperWrites();
-  const onUnreadable = (): void => writes.attribution.noteUnknownRequests();
+  const onUnreadable = (): void => writes.attribution.noteUnknownQueries();
   const hasStartedAllServers = context.servers.every(({ admin }) => admin);
   return {
     protocol: (connection) =>

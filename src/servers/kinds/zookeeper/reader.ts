@@ -5,18 +5,18 @@
  * query behind each change of a znode.
  */
 import type { Topic } from '../../../model/conversation.ts';
-import type { SentRequest } from '../../links/proxy/attribution.ts';
+import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
 import type { Ending, MessageReader } from '../../links/proxy/observed-protocol.ts';
-import type { Reply, Request } from '../../links/proxy/protocol.ts';
+import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import {
   EVENTS,
   errorName,
-  requestIn,
+  queryIn,
   resultIn,
-  type ZookeeperRequest,
+  type ZookeeperQuery,
   type ZookeeperResult,
-} from './requests.ts';
+} from './queries.ts';
 import { EVENT, ZookeeperMessage } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
@@ -57,8 +57,8 @@ class Frames {
 interface Pending {
   /** The query's number, which its reply repeats. */
   readonly xid: number;
-  readonly parsed: ZookeeperRequest;
-  readonly request: Request;
+  readonly parsed: ZookeeperQuery;
+  readonly query: Query;
   readonly onReply: (zxid: bigint, result: ZookeeperResult) => void;
 }
 
@@ -86,13 +86,13 @@ export class ZookeeperReader implements MessageReader {
     this.#writes = writes;
   }
 
-  requestsIn(chunk: Buffer, newRequest: () => SentRequest): Ending<Request>[] {
+  queriesIn(chunk: Buffer, newQuery: () => SentQuery): Ending<Query>[] {
     this.#isAdminCommand ||=
       this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
     if (this.#isAdminCommand) return [];
     return this.#frames.client
       .read(chunk)
-      .map(({ end, message }) => ({ end, message: this.#request(message, newRequest()) }));
+      .map(({ end, message }) => ({ end, message: this.#query(message, newQuery()) }));
   }
 
   repliesIn(chunk: Buffer): Ending<Reply>[] {
@@ -113,7 +113,7 @@ export class ZookeeperReader implements MessageReader {
     );
   }
 
-  #topicOf({ name, operations }: ZookeeperRequest): Topic {
+  #topicOf({ name, operations }: ZookeeperQuery): Topic {
     // A follower answers a ping by itself, so some clients keep their session with a sync.
     if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
     return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path))
@@ -121,13 +121,13 @@ export class ZookeeperReader implements MessageReader {
       : 'other';
   }
 
-  #request(fields: ZookeeperMessage, sent: SentRequest): Request {
+  #query(fields: ZookeeperMessage, sent: SentQuery): Query {
     if (this.#handshake === undefined) {
       this.#handshake = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
     }
     const xid = fields.int();
-    const parsed = requestIn(fields);
+    const parsed = queryIn(fields);
     const { name } = parsed;
     const lockOperations = parsed.operations.filter(({ path }) => this.#concerns(path));
     const topic = this.#topicOf(parsed);
@@ -142,7 +142,7 @@ export class ZookeeperReader implements MessageReader {
     // say so already.
     const watch = listens && !name.includes('Watch') ? ' watch' : '';
     const text = `${name} ${parts.join(', ')}`.trim() + watch;
-    const request: Request = {
+    const query: Query = {
       id: sent.id,
       topic,
       text,
@@ -153,10 +153,10 @@ export class ZookeeperReader implements MessageReader {
     this.#pending.push({
       xid,
       parsed,
-      request,
+      query,
       onReply: this.#writes.follow(parsed, sent, () => this.#session),
     });
-    return request;
+    return query;
   }
 
   #reply(fields: ZookeeperMessage): Reply {
@@ -176,7 +176,7 @@ export class ZookeeperReader implements MessageReader {
     const index = this.#pending.findIndex((pending) => pending.xid === xid);
     const [pending] = index < 0 ? [] : this.#pending.splice(index, 1);
     if (!pending) throw new Error('a reply has no request');
-    const { id, topic } = pending.request;
+    const { id, topic } = pending.query;
     const result = resultIn(pending.parsed, fields);
     pending.onReply(zxid, result);
     if (result.code !== 0) return { request: id, text: errorName(result.code), error: true };
@@ -188,11 +188,11 @@ export class ZookeeperReader implements MessageReader {
     fields.int(); // the version of the protocol
     const timeout = fields.int();
     const id = fields.long();
-    const request = this.#handshake === undefined ? {} : { request: this.#handshake };
+    const query = this.#handshake === undefined ? {} : { request: this.#handshake };
     this.#session = { id, timeout };
-    if (timeout <= 0) return { ...request, text: 'SessionExpired', error: true };
+    if (timeout <= 0) return { ...query, text: 'SessionExpired', error: true };
     return {
-      ...request,
+      ...query,
       text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms`,
     };
   }

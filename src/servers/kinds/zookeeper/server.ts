@@ -29,7 +29,7 @@ export interface ServerMode {
   readonly epoch: number;
 }
 
-interface LockNode {
+interface EphemeralZnode {
   readonly path: string;
   readonly session: string;
 }
@@ -45,7 +45,7 @@ const lockOf = (path: string): string =>
  * Identifies the owner: by the name of a sequential znode, which is unique, or by the session of
  * any other.
  */
-const ownerOf = ({ path, session }: LockNode): string =>
+const ownerOf = ({ path, session }: EphemeralZnode): string =>
   isSequential(path) ? path.slice(path.lastIndexOf('/') + 1) : session;
 
 /** Two computed start times that differ by less than this belong to the same process. */
@@ -105,7 +105,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     );
   }
 
-  async #ephemeralZnodes(): Promise<readonly LockNode[]> {
+  async #ephemeralZnodes(): Promise<readonly EphemeralZnode[]> {
     // `dump` has a line such as `0x1a2b:` for each session, followed by its indented paths.
     let session = '';
     return (await this.wordWhileServing('dump', 'Connections dump:'))
@@ -121,7 +121,7 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
   }
 
   /** The holder: the first znode in the queue. */
-  async #holderOf(key: string): Promise<LockNode | undefined> {
+  async #holderOf(key: string): Promise<EphemeralZnode | undefined> {
     const lock = pathOfLock(key);
     const queue = (await this.#ephemeralZnodes()).filter(({ path }) => lockOf(path) === lock);
     return queue.sort((left, right) => byNumber(left.path, right.path))[0];

@@ -102,12 +102,12 @@ const frames = async function* (socket: Socket): AsyncGenerator<ZookeeperMessage
   }
 };
 
-interface PendingRequest {
+interface PendingQuery {
   resolve(answer: ZookeeperMessage): void;
   reject(reason: Error): void;
 }
 
-export interface SessionRequest {
+export interface SessionOptions {
   /** The session to resume. Default: a new one. */
   readonly session?: Session | undefined;
   /** The requested timeout. The server may choose another. */
@@ -123,11 +123,11 @@ export class ZookeeperConnection {
   /** The id of the last transaction that this client has seen. */
   seen: bigint;
   readonly #socket: Socket;
-  readonly #pending = new Map<number, PendingRequest>();
+  readonly #pending = new Map<number, PendingQuery>();
   /** For each path, the callback that waits for its deletion. */
   readonly #watches = new Map<string, () => void>();
   readonly #ended = new AbortController();
-  #requestCount = 0;
+  #queryCount = 0;
   #onEvent: ((type: number, path: string) => void) | undefined;
 
   private constructor(socket: Socket, session: Session, seen: bigint) {
@@ -142,7 +142,7 @@ export class ZookeeperConnection {
    */
   static async open(
     { host, port }: Address,
-    { session, timeout, seen }: SessionRequest,
+    { session, timeout, seen }: SessionOptions,
     signal: AbortSignal,
   ): Promise<ZookeeperConnection> {
     const socket = connect({ host, port, noDelay: true });
@@ -227,9 +227,9 @@ export class ZookeeperConnection {
   }
 
   /** As `ask`, but `pending` is called before any later notification is handled. */
-  send(operation: Operation, body: readonly Buffer[], pending: PendingRequest): void {
-    this.#requestCount += 1;
-    const number = operation === 'ping' ? PING : this.#requestCount;
+  send(operation: Operation, body: readonly Buffer[], pending: PendingQuery): void {
+    this.#queryCount += 1;
+    const number = operation === 'ping' ? PING : this.#queryCount;
     if (this.ended.aborted) {
       pending.reject(new Error('the connection has ended'));
     } else {

@@ -13,16 +13,16 @@ import {
   Attribution,
   type Involvement,
   type ReportedChange,
-  type SentRequest,
+  type SentQuery,
   type Suspect,
 } from '../../links/proxy/attribution.ts';
-import { isSequential, withoutNumber } from './queue-order.ts';
 import {
   isRefusalCode,
   type Operation,
-  type ZookeeperRequest,
+  type ZookeeperQuery,
   type ZookeeperResult,
-} from './requests.ts';
+} from './queries.ts';
+import { isSequential, withoutNumber } from './queue-order.ts';
 
 export type WriteName = 'create' | 'delete' | 'setData';
 
@@ -45,7 +45,7 @@ const NO_OWNER = 0n;
 const SUCCESS = 0;
 
 export class ZookeeperSuspect implements Suspect<ZnodeChange> {
-  readonly request: SentRequest;
+  readonly query: SentQuery;
   readonly #operations: readonly Operation[];
   readonly #session: () => bigint | undefined;
   /** The zxid in the reply. Undefined until a reply has reported success. */
@@ -53,13 +53,9 @@ export class ZookeeperSuspect implements Suspect<ZnodeChange> {
   /** For each operation, the path that the reply says it has created. */
   created: ZookeeperResult['created'] = [];
 
-  constructor(
-    { operations }: ZookeeperRequest,
-    request: SentRequest,
-    session: () => bigint | undefined,
-  ) {
+  constructor({ operations }: ZookeeperQuery, query: SentQuery, session: () => bigint | undefined) {
     this.#operations = operations;
-    this.request = request;
+    this.query = query;
     this.#session = session;
   }
 
@@ -132,15 +128,15 @@ export class ZookeeperWrites {
 
   /** @returns the function to call with the query's reply */
   follow(
-    parsed: ZookeeperRequest,
-    request: SentRequest,
+    parsed: ZookeeperQuery,
+    query: SentQuery,
     session: () => ClientSession | undefined,
   ): (zxid: bigint, result: ZookeeperResult) => void {
-    const suspect = new ZookeeperSuspect(parsed, request, () => session()?.id);
+    const suspect = new ZookeeperSuspect(parsed, query, () => session()?.id);
     const mayWrite = parsed.operations.some(({ name }) => WRITES.includes(name));
     if (mayWrite) this.attribution.add(suspect);
     return (zxid, { code, created }) => {
-      if (code === SUCCESS) this.#noteAnswer(session(), request, parsed.name === 'closeSession');
+      if (code === SUCCESS) this.#noteAnswer(session(), query, parsed.name === 'closeSession');
       if (!mayWrite) return;
       if (code === SUCCESS) {
         suspect.position = zxid;
@@ -156,7 +152,7 @@ export class ZookeeperWrites {
   /** A successful query renews its session. The timeout counts at the earliest from `passedAt`. */
   #noteAnswer(
     session: ClientSession | undefined,
-    { passedAt }: SentRequest,
+    { passedAt }: SentQuery,
     isClosed: boolean,
   ): void {
     if (!session || passedAt === undefined) return;

@@ -168,8 +168,8 @@ export class ZnodeChanges {
       },
       mayBeExpiry: (at) => name === 'delete' && this.#writes.mayHaveExpired(znode.owner, at, lag),
     };
-    this.#writes.attribution.report(change, (finding) =>
-      this.#onAttributed(change, znode, finding),
+    this.#writes.attribution.report(change, (attributed) =>
+      this.#onAttributed(change, znode, attributed),
     );
   }
 
@@ -208,7 +208,7 @@ export class ZnodeChanges {
       // The znode may have been gone before we could read its owner. The owner still follows if all
       // possible creators agree on it, and the proxy has missed no query.
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
-      if (owners.size === 1 && this.#writes.attribution.knowsAllRequests) {
+      if (owners.size === 1 && this.#writes.attribution.knowsAllQueries) {
         znode.owner ??= [...owners][0];
       }
       this.#write(change.path, znode, 'created', author);

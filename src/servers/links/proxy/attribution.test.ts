@@ -13,7 +13,7 @@ const suspect = (
   id: number,
   { isHeld = false, position = undefined as bigint | undefined } = {},
 ) => ({
-  request: { by, id, passedAt: isHeld ? undefined : now() },
+  query: { by, id, passedAt: isHeld ? undefined : now() },
   position,
   verdict: 'may' as Involvement,
   involvement(): Involvement {
@@ -78,7 +78,7 @@ it('names the contender, but no request, if several of its requests are possible
 it('concludes nothing by elimination once a connection is unreadable', () => {
   const only = suspect('c1', 1);
   const { attribution, found, report } = attributionOf(only);
-  attribution.noteUnknownRequests();
+  attribution.noteUnknownQueries();
   report(removal(false));
   attribution.flush();
   attribution.clear(only);

@@ -31,11 +31,13 @@ const MAX_WAIT_IF_OVERDUE: Millis = 50;
 const LOST_AFTER: Millis = 120_000;
 const MAX_SUSPECTS = 1_000;
 
-export interface SentRequest {
+export interface SentQuery {
   /** The contender's name. */
   readonly by: string;
   readonly id: number;
-  /** When the proxy passed it on to the server. Undefined while a fault holds it back in the proxy. */
+  /**
+   * When the proxy passed it on to the server. Undefined while a fault holds it back in the proxy.
+   */
   readonly passedAt: Millis | undefined;
 }
 
@@ -43,7 +45,7 @@ export interface SentRequest {
 export type Involvement = 'did' | 'may' | 'did-not';
 
 export interface Suspect<Change> {
-  readonly request: SentRequest;
+  readonly query: SentQuery;
   /** The server's revision or transaction id in the reply. Undefined while the outcome is open. */
   readonly position: bigint | undefined;
   involvement(change: Change): Involvement;
@@ -72,11 +74,11 @@ export interface Attributed<Found> {
 interface WaitingChange<Change, Found> {
   readonly change: Change;
   readonly at: Millis;
-  readonly write: (finding: Attributed<Found>) => void;
+  readonly write: (attributed: Attributed<Found>) => void;
 }
 
 /** Names the client if all queries are its own, and the query too if there is only one. */
-const authorAmong = ([first, ...others]: readonly SentRequest[]): Attributed<never>['author'] => {
+const authorAmong = ([first, ...others]: readonly SentQuery[]): Attributed<never>['author'] => {
   if (!first || others.some(({ by }) => by !== first.by)) return {};
   return others.length === 0 ? { by: first.by, request: first.id } : { by: first.by };
 };
@@ -89,11 +91,11 @@ export class Attribution<
   readonly #suspects = new Map<Found, Set<string>>();
   readonly #waiting: WaitingChange<Change, Found>[] = [];
   #timer: NodeJS.Timeout | undefined;
-  #knowsAllRequests = true;
+  #knowsAllQueries = true;
 
   /** Whether every query so far could be read, so that the suspects are complete. */
-  get knowsAllRequests(): boolean {
-    return this.#knowsAllRequests;
+  get knowsAllQueries(): boolean {
+    return this.#knowsAllQueries;
   }
 
   get suspects(): readonly Found[] {
@@ -107,7 +109,7 @@ export class Attribution<
     const all = [...this.#suspects.keys()];
     const answered = all.find(({ position }) => position !== undefined);
     // An unanswered query may still change a key, and we would no longer know of it.
-    if (!answered) this.noteUnknownRequests();
+    if (!answered) this.noteUnknownQueries();
     this.#suspects.delete(answered ?? all[0] ?? suspect);
   }
 
@@ -121,12 +123,12 @@ export class Attribution<
    * Notes that some queries are unknown, for example because a connection cannot be parsed. From
    * then on, only a reply can prove an author.
    */
-  noteUnknownRequests(): void {
-    this.#knowsAllRequests = false;
+  noteUnknownQueries(): void {
+    this.#knowsAllQueries = false;
   }
 
   /** Calls `write` once the author of the change is decided. Changes keep their order. */
-  report(change: Change, write: (finding: Attributed<Found>) => void): void {
+  report(change: Change, write: (attributed: Attributed<Found>) => void): void {
     this.#waiting.push({ change, at: now(), write });
     this.review();
   }
@@ -144,7 +146,7 @@ export class Attribution<
   #writeDecided({ mayWait }: { readonly mayWait: boolean }): void {
     clearTimeout(this.#timer);
     for (let [next] = this.#waiting; next; [next] = this.#waiting) {
-      const { finding, maxWait } = this.#examine(next);
+      const { attributed, maxWait } = this.#examine(next);
       const timeLeft = next.at + maxWait - now();
       if (mayWait && maxWait > 0 && timeLeft > 0) {
         // After a stall of this process, replies that have arrived meanwhile are read first.
@@ -153,12 +155,12 @@ export class Attribution<
       }
       this.#waiting.shift();
       // A query that has made this change cannot also explain a later one of the same subject.
-      if (finding.author.request !== undefined) {
-        for (const suspect of finding.suspects) {
+      if (attributed.author.request !== undefined) {
+        for (const suspect of attributed.suspects) {
           this.#suspects.get(suspect)?.add(next.change.subject);
         }
       }
-      next.write(finding);
+      next.write(attributed);
     }
   }
 
@@ -169,7 +171,7 @@ export class Attribution<
   #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
     const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
-      const { passedAt = Number.POSITIVE_INFINITY } = suspect.request;
+      const { passedAt = Number.POSITIVE_INFINITY } = suspect.query;
       const isLost = suspect.position === undefined && at - passedAt > LOST_AFTER;
       const isFullyReported = suspect.position !== undefined && suspect.position <= change.after;
       const wasSentBeforeChange = passedAt <= at;
@@ -186,7 +188,7 @@ export class Attribution<
    * Returns what is known about a change, and how long after it more facts are worth waiting for.
    */
   #examine({ change, at }: WaitingChange<Change, Found>): {
-    finding: Attributed<Found>;
+    attributed: Attributed<Found>;
     maxWait: Millis;
   } {
     const involved = this.#groupSuspects(change, at);
@@ -194,24 +196,24 @@ export class Attribution<
     const suspects = isProved ? involved.did : involved.may;
     // Without a proof, the author follows by elimination, if no unseen query and no expiry can be
     // the cause.
-    const isCertain = isProved || (this.#knowsAllRequests && !change.mayBeExpiry(at));
-    const author = isCertain ? authorAmong(suspects.map(({ request }) => request)) : {};
-    const finding = {
+    const isCertain = isProved || (this.#knowsAllQueries && !change.mayBeExpiry(at));
+    const author = isCertain ? authorAmong(suspects.map(({ query }) => query)) : {};
+    const attributed = {
       author,
       suspects,
-      isUnprompted: this.#knowsAllRequests && suspects.length === 0,
+      isUnprompted: this.#knowsAllQueries && suspects.length === 0,
     };
-    const unansweredAges = suspects.flatMap(({ position, request }) =>
-      position === undefined ? [at - (request.passedAt ?? at)] : [],
+    const unansweredAges = suspects.flatMap(({ position, query }) =>
+      position === undefined ? [at - (query.passedAt ?? at)] : [],
     );
-    if (author.request !== undefined) return { finding, maxWait: 0 };
+    if (author.request !== undefined) return { attributed, maxWait: 0 };
     // Details of the change, or the reply to a recent query, should arrive any moment.
     if (change.isIncomplete || unansweredAges.some((age) => age < OVERDUE_AFTER)) {
-      return { finding, maxWait: MAX_WAIT };
+      return { attributed, maxWait: MAX_WAIT };
     }
     // Any missing reply is overdue by now. It is worth a short wait only if not even the client is
     // known.
     const awaitsOverdueReply = unansweredAges.length > 0 && author.by === undefined;
-    return { finding, maxWait: awaitsOverdueReply ? MAX_WAIT_IF_OVERDUE : 0 };
+    return { attributed, maxWait: awaitsOverdueReply ? MAX_WAIT_IF_OVERDUE : 0 };
   }
 }

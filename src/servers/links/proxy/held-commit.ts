@@ -5,7 +5,7 @@
  * proxy, so that neither the client nor the history sees anything that the proxy has added.
  */
 import type { Chunk } from './lane.ts';
-import type { Request, SplitStatement } from './protocol.ts';
+import type { Query, SplitStatement } from './protocol.ts';
 
 export class HeldCommit {
   readonly #split: SplitStatement;
@@ -13,7 +13,7 @@ export class HeldCommit {
   readonly #passing: Set<Chunk<unknown>>;
   #state: 'held' | 'released' | 'sent' = 'held';
 
-  constructor(split: SplitStatement, waiting: readonly Chunk<Request>[]) {
+  constructor(split: SplitStatement, waiting: readonly Chunk<Query>[]) {
     this.#split = split;
     this.#passing = new Set(waiting);
   }
@@ -40,7 +40,7 @@ export class HeldCommit {
   }
 
   /** Returns the commit once, when it has been released and the statement has run. */
-  takeCommit(): Chunk<Request> | undefined {
+  takeCommit(): Chunk<Query> | undefined {
     if (this.#state !== 'released' || !this.hasRun) return undefined;
     this.#state = 'sent';
     const chunk = { bytes: this.#split.commit, message: undefined };

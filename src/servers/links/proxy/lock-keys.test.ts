@@ -9,7 +9,7 @@ it('matches patterns only at their stars', () => {
 
 it('shows no value in a preflight', () => {
   const keys = new LockKeys({ exact: ['orders'], patterns: ['*'], isPreflight: true });
-  keys.requested('SET NX', ['customer']);
+  keys.noteQuery('SET NX', ['customer']);
   keys.created('SET NX', 'customer');
   expect([
     keys.follows('customer'),
@@ -20,7 +20,7 @@ it('shows no value in a preflight', () => {
 
 it('shows the values of only those keys of an acquire script that it has created', () => {
   const keys = new LockKeys({ exact: [], patterns: ['order:*'], acquires: ['script 3f2a1b'] });
-  keys.requested('script 3f2a1b', ['order:7', 'order:7:customer']);
+  keys.noteQuery('script 3f2a1b', ['order:7', 'order:7:customer']);
   keys.created('script 3f2a1b', 'order:7');
   keys.created('SET NX', 'order:7:session');
   expect(

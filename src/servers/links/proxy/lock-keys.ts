@@ -154,7 +154,7 @@ export class LockKeys {
    * Notes that a query names these keys, and begins to follow those that it may lock. If it names
    * several, only its effects show which of them it acquires.
    */
-  requested(shape: string, keys: readonly string[]): void {
+  noteQuery(shape: string, keys: readonly string[]): void {
     const matching = this.mayLock(shape) ? keys.filter((key) => this.has(key)) : [];
     for (const key of matching) this.#follow(key, { isAcquired: false });
     if (matching.length === 1 && this.isAcquire(shape)) {

@@ -6,7 +6,7 @@
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import type { Origin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import type { ServerError, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
+import type { ServerError, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
 import type { LockKeySpec } from './lock-keys.ts';
@@ -79,8 +79,8 @@ export interface ProxyCall {
 }
 
 /**
- * What the proxy sends back: the answer to a call, or the news that it has written lines, that a trap
- * has sprung, that it has seen a new sign of TLS, or that it cannot write.
+ * What the proxy sends back: the answer to a call, or the news that it has written lines, that a
+ * trap has sprung, that it has seen a new sign of TLS, or that it cannot write.
  */
 export type FromProxy =
   | {
@@ -90,6 +90,6 @@ export type FromProxy =
       readonly error?: string;
     }
   | { readonly type: 'wrote' }
-  | { readonly type: 'sprung'; readonly trap: number; readonly request: TrappedRequest }
+  | { readonly type: 'sprung'; readonly trap: number; readonly query: TrappedQuery }
   | { readonly type: 'tls'; readonly node: string; readonly sign: TlsSign }
   | { readonly type: 'failed'; readonly error: string };

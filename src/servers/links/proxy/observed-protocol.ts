@@ -6,8 +6,8 @@
  * forwards the parts without waiting for the rest of a message. A fault that holds a message back
  * therefore holds only its last bytes, without which the receiver cannot act on it.
  */
-import { now, type SentRequest } from './attribution.ts';
-import type { ConnectionContext, Emit, Protocol, Reply, Request } from './protocol.ts';
+import { now, type SentQuery } from './attribution.ts';
+import type { ConnectionContext, Emit, Protocol, Query, Reply } from './protocol.ts';
 
 /** A message, and the offset after its last byte in the chunk that completed it. */
 export interface Ending<Message> {
@@ -20,7 +20,7 @@ export interface MessageReader {
   /**
    * Returns the queries that end in this chunk. It calls `newQuery` once for each, to get an id.
    */
-  requestsIn(chunk: Buffer, newRequest: () => SentRequest): readonly Ending<Request>[];
+  queriesIn(chunk: Buffer, newQuery: () => SentQuery): readonly Ending<Query>[];
   repliesIn(chunk: Buffer): readonly Ending<Reply>[];
   /** The client has closed the connection, or has lost it. */
   onClosed?(): void;
@@ -67,11 +67,11 @@ export const observedProtocol = (
   const unread = { client: NO_BYTES, server: NO_BYTES };
   // The queries that have not left the proxy yet, by id. The reader keeps the same objects, and so
   // sees the time that `onPassed` writes into them when they are forwarded.
-  const held = new Map<number, { passedAt: SentRequest['passedAt'] }>();
-  const newRequest = (): SentRequest => {
-    const request = { by: context.by, id: context.newId(), passedAt: undefined };
-    held.set(request.id, request);
-    return request;
+  const held = new Map<number, { passedAt: SentQuery['passedAt'] }>();
+  const newQuery = (): SentQuery => {
+    const query = { by: context.by, id: context.newId(), passedAt: undefined };
+    held.set(query.id, query);
+    return query;
   };
   const tryReading = <Found>(
     side: 'client' | 'server',
@@ -88,8 +88,8 @@ export const observedProtocol = (
   };
   return {
     fromClient(chunk) {
-      const requests = tryReading('client', chunk, () => reader.requestsIn(chunk, newRequest));
-      emitAll(chunk, requests, context.toServer);
+      const queries = tryReading('client', chunk, () => reader.queriesIn(chunk, newQuery));
+      emitAll(chunk, queries, context.toServer);
     },
     fromServer(chunk) {
       const replies = tryReading('server', chunk, () => reader.repliesIn(chunk));
@@ -101,8 +101,8 @@ export const observedProtocol = (
       return bytes;
     },
     onPassed({ id }) {
-      const request = held.get(id);
-      if (request) request.passedAt = now();
+      const query = held.get(id);
+      if (query) query.passedAt = now();
       held.delete(id);
     },
     onClosed: () => reader.onClosed?.(),

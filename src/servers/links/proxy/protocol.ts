@@ -6,7 +6,7 @@
  * records only bursts.
  */
 import type { Socket } from 'node:net';
-import type { ChangeLine, ReplyLine, RequestLine, WatchLine } from '../../../model/conversation.ts';
+import type { ChangeLine, QueryLine, ReplyLine, WatchLine } from '../../../model/conversation.ts';
 import type { Clock } from '../../../model/time.ts';
 import type { Address, Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
@@ -17,7 +17,7 @@ import type { LockKeys } from './lock-keys.ts';
 type Envelope = 'type' | 'by' | 'node' | 'connection';
 
 /** A query as a protocol describes it. The proxy shortens its texts if they are long. */
-export type Request = Omit<RequestLine, Envelope>;
+export type Query = Omit<QueryLine, Envelope>;
 
 /**
  * A reply as a protocol describes it. `request` may be the id of any earlier query of the
@@ -52,7 +52,7 @@ export interface ConnectionContext {
   /** Undefined unless the run records everything. */
   readonly answers?: Answers | undefined;
   /** A trap holds back the bytes of a query, and all that follow. */
-  readonly toServer: Emit<Request>;
+  readonly toServer: Emit<Query>;
   readonly toClient: Emit<Reply>;
   /** The protocol must call this when its `awaitsWatch` turns false again. */
   resume?(): void;
@@ -105,7 +105,7 @@ export interface Protocol {
   /**
    * Called when the query leaves the proxy for the server. A trap may delay that, or prevent it.
    */
-  onPassed?(request: Request): void;
+  onPassed?(query: Query): void;
   onClosed?(): void;
   /**
    * Whether the server has yet to answer a query that the protocol itself has inserted, such as an
@@ -119,26 +119,26 @@ export interface Protocol {
    */
   awaitsWatch?(): boolean;
   /** The errors that the server could give to this query, which has not been passed on. */
-  errorsFor?(request: Request): readonly ServerError[];
+  errorsFor?(query: Query): readonly ServerError[];
   /**
    * Makes a held query fail. The protocol emits the error after the replies to earlier queries.
    * @returns the bytes that the server gets in place of `bytes`
    */
-  fail?(request: Request, bytes: Buffer, error: ServerError): Buffer;
+  fail?(query: Query, bytes: Buffer, error: ServerError): Buffer;
   /** The comments in the SQL of a query that awaits its reply, even if it was prepared earlier. */
-  commentsOf?(request: Request): readonly string[] | undefined;
+  commentsOf?(query: Query): readonly string[] | undefined;
   /** Like `fail`, with an error that has this message. It returns `bytes` if that is impossible. */
-  reject?(request: Request, bytes: Buffer, message: string): Buffer;
+  reject?(query: Query, bytes: Buffer, message: string): Buffer;
   /**
    * Separates the query that was just emitted from its implicit commit. Undefined if it has none,
    * or if the server has yet to answer earlier queries.
    */
-  split?(request: Request, bytes: Buffer): SplitStatement | undefined;
+  split?(query: Query, bytes: Buffer): SplitStatement | undefined;
   /**
    * Whether the query's implicit commit is still to come. PostgreSQL may answer an Execute before
    * the Sync that commits it has even been sent.
    */
-  awaitsCommit?(request: Request): boolean;
+  awaitsCommit?(query: Query): boolean;
 }
 
 /**

@@ -18,8 +18,8 @@ import type {
   ConnectionContext,
   KindProxy,
   Protocol,
+  Query,
   Reply,
-  Request,
   Sockets,
   WrapSockets,
 } from './protocol.ts';
@@ -37,10 +37,10 @@ const READ_AHEAD = 64 * 1_024 * 1_024;
 
 /** How a connection shows its messages to the traps, and asks whether a chunk is held back. */
 export interface ConnectionTraps {
-  onRequest(connection: ProxiedConnection, queued: Chunk<Request>, request: Request): void;
+  onQuery(connection: ProxiedConnection, queued: Chunk<Query>, query: Query): void;
   onReply(connection: ProxiedConnection, queued: Chunk<Reply>, reply: Reply): void;
   /** The client has sent bytes that are no query of their own, such as PostgreSQL's Sync. */
-  onContinuation(connection: ProxiedConnection, queued: Chunk<Request>): void;
+  onContinuation(connection: ProxiedConnection, queued: Chunk<Query>): void;
   /** Called after each chunk from the server has been read. */
   onProgress(connection: ProxiedConnection): void;
   holds(connection: ProxiedConnection, queued: Chunk<unknown>): boolean;
@@ -65,11 +65,13 @@ export class ProxiedConnection {
   readonly name: ConnectionName;
   readonly #log: ProxyLog;
   readonly #tcpSockets: Sockets;
-  /** The sockets that are read and written. They differ from those of TCP once the proxy ends TLS. */
+  /**
+   * The sockets that are read and written. They differ from those of TCP once the proxy ends TLS.
+   */
   #sockets: Sockets;
   #isReplacingSockets = false;
   /** The queues, by the side that sends. */
-  readonly #lanes: { readonly client: Lane<Request>; readonly server: Lane<Reply> };
+  readonly #lanes: { readonly client: Lane<Query>; readonly server: Lane<Reply> };
   readonly #protocol: Protocol;
   /** The fallback for bytes that the protocol cannot parse. */
   readonly #bursts: Protocol;
@@ -109,7 +111,7 @@ export class ProxiedConnection {
       beforeSend: () => log.flush(),
     };
     this.#lanes = {
-      client: new Lane<Request>({
+      client: new Lane<Query>({
         ...shared,
         // A query also waits while our watch on the server has yet to see what the previous one did
         // to the lock.
@@ -119,7 +121,7 @@ export class ProxiedConnection {
           this.#protocol.awaitsWatch?.() === true,
         from: client,
         to: server,
-        onPass: (queued) => this.#passRequest(queued),
+        onPass: (queued) => this.#passQuery(queued),
       }),
       server: new Lane<Reply>({
         ...shared,
@@ -142,7 +144,7 @@ export class ProxiedConnection {
         this.#lanes.client.add(queued);
         if (!message) return traps.onContinuation(this, queued);
         log.add({ type: 'request', ...name, ...message });
-        traps.onRequest(this, queued, message);
+        traps.onQuery(this, queued, message);
       },
       toClient: (bytes, message) => {
         const queued = { bytes, message };
@@ -281,7 +283,7 @@ export class ProxiedConnection {
     this.pass();
   }
 
-  #passRequest({ message }: Chunk<Request>): void {
+  #passQuery({ message }: Chunk<Query>): void {
     // A burst comes from the fallback, so the protocol does not know it.
     if (message && message.topic !== 'burst') this.#protocol.onPassed?.(message);
   }
@@ -310,7 +312,7 @@ export class ProxiedConnection {
     return this.#tcpSockets.client.bytesRead;
   }
 
-  get waitingRequests(): readonly Chunk<Request>[] {
+  get waitingQueries(): readonly Chunk<Query>[] {
     return this.#lanes.client.waiting;
   }
 
@@ -322,23 +324,23 @@ export class ProxiedConnection {
   }
 
   /** The errors that can be injected as the reply to this query. */
-  errorsFor(request: Request): readonly ServerError[] {
-    return (this.#isParsed.client && this.#protocol.errorsFor?.(request)) || [];
+  errorsFor(query: Query): readonly ServerError[] {
+    return (this.#isParsed.client && this.#protocol.errorsFor?.(query)) || [];
   }
 
   /** Makes a query fail. `queued` must be held back, and `error` must be one of `errorsFor`. */
-  fail(queued: Chunk<Request>, error: ServerError): void {
+  fail(queued: Chunk<Query>, error: ServerError): void {
     if (queued.message) {
       queued.bytes = this.#protocol.fail?.(queued.message, queued.bytes, error) ?? queued.bytes;
     }
   }
 
-  commentsOf(request: Request): readonly string[] | undefined {
-    return this.#protocol.commentsOf?.(request);
+  commentsOf(query: Query): readonly string[] | undefined {
+    return this.#protocol.commentsOf?.(query);
   }
 
   /** Makes a held query fail with this message, if its protocol can. */
-  reject(queued: Chunk<Request>, message: string): void {
+  reject(queued: Chunk<Query>, message: string): void {
     if (!queued.message || !this.#isParsed.client) return;
     queued.bytes = this.#protocol.reject?.(queued.message, queued.bytes, message) ?? queued.bytes;
   }
@@ -347,12 +349,12 @@ export class ProxiedConnection {
    * Lets the query that was just queued run without its implicit commit.
    * @returns undefined if that is not possible, in which case nothing has changed
    */
-  holdCommit(queued: Chunk<Request>): HeldCommit | undefined {
+  holdCommit(queued: Chunk<Query>): HeldCommit | undefined {
     if (this.#heldCommit || !queued.message) return undefined;
     const split = this.#protocol.split?.(queued.message, queued.bytes);
     if (!split) return undefined;
     queued.bytes = split.statement;
-    this.#heldCommit = new HeldCommit(split, this.waitingRequests);
+    this.#heldCommit = new HeldCommit(split, this.waitingQueries);
     return this.#heldCommit;
   }
 
@@ -363,8 +365,8 @@ export class ProxiedConnection {
   }
 
   /** Whether the query's implicit commit is still to come, even if it has been answered. */
-  awaitsCommit(request: Request | undefined): boolean {
-    return request !== undefined && this.#protocol.awaitsCommit?.(request) === true;
+  awaitsCommit(query: Query | undefined): boolean {
+    return query !== undefined && this.#protocol.awaitsCommit?.(query) === true;
   }
 
   /** Closes both sockets, and drops what is held back. */

@@ -219,10 +219,10 @@ class ProxyHost implements ProxyCalls {
   }
 
   setTrap(trap: number, spec: TrapSpec): void {
-    this.#traps.set(trap, spec, (request) => {
+    this.#traps.set(trap, spec, (query) => {
       // The query must be in the history before anything that a fault does about it.
       this.#log?.flush();
-      this.#post({ type: 'sprung', trap, request });
+      this.#post({ type: 'sprung', trap, query });
     });
   }
 

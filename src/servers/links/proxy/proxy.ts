@@ -8,7 +8,7 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
-import type { ProxyControl, Trap, TrappedRequest, TrapSpec } from '../../../model/trap.ts';
+import type { ProxyControl, Trap, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
 import type { Link } from '../links.ts';
 import type { TlsSign, TlsSigns } from '../tls-watch.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
@@ -57,7 +57,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     (answer: { readonly value?: unknown; readonly error?: string }) => void
   >();
   /** For each trap that has not sprung, the function that resolves its `sprung` promise. */
-  readonly #unsprung = new Map<number, (request: TrappedRequest | undefined) => void>();
+  readonly #unsprung = new Map<number, (query: TrappedQuery | undefined) => void>();
   readonly #tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
   /** The proxy's address for each of `#routes`. */
   #addresses: readonly Address[] = [];
@@ -72,7 +72,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     this.#routes = routesOf(options);
     port.on('message', (message: FromProxy) => {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
-      else if (message.type === 'sprung') this.#settleTrap(message.trap, message.request);
+      else if (message.type === 'sprung') this.#settleTrap(message.trap, message.query);
       else if (message.type === 'tls') this.#addTlsSign(message.node, message.sign);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
       else if (!this.#closed) options.onWrite(); // the message is `wrote`
@@ -145,8 +145,8 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
    * Resolves a trap's `sprung` promise: with the query that it has caught, or with undefined if it
    * has ended without one.
    */
-  #settleTrap(trap: number, request: TrappedRequest | undefined): void {
-    this.#unsprung.get(trap)?.(request);
+  #settleTrap(trap: number, query: TrappedQuery | undefined): void {
+    this.#unsprung.get(trap)?.(query);
     this.#unsprung.delete(trap);
   }
 
@@ -209,7 +209,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
 
   async setTrap(spec: TrapSpec): Promise<Trap> {
     const trap = ++this.#lastId;
-    const sprung = new Promise<TrappedRequest | undefined>((resolve) =>
+    const sprung = new Promise<TrappedQuery | undefined>((resolve) =>
       this.#unsprung.set(trap, resolve),
     );
     await this.#call('setTrap', trap, spec);

@@ -43,12 +43,10 @@ const replayInChunks = (
     node: 'a',
     connection: 1,
     newId: () => ++lastId,
-    toServer(bytes, request) {
+    toServer(bytes, query) {
       passed.client.push(bytes);
-      if (request) {
-        lines.push(
-          `${request.id} ${request.topic}: ${request.text}${request.listens ? ' (listens)' : ''}`,
-        );
+      if (query) {
+        lines.push(`${query.id} ${query.topic}: ${query.text}${query.listens ? ' (listens)' : ''}`);
       }
     },
     toClient(bytes, reply) {

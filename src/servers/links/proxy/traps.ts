@@ -14,12 +14,12 @@ import type { Millis } from '../../../model/time.ts';
 import {
   keyFamilyOf,
   type ServerError,
-  type TrappedRequest,
+  type TrappedQuery,
   type TrapSpec,
 } from '../../../model/trap.ts';
 import type { HeldCommit } from './held-commit.ts';
 import type { Chunk } from './lane.ts';
-import type { Reply, Request } from './protocol.ts';
+import type { Query, Reply } from './protocol.ts';
 import type { ConnectionTraps, ProxiedConnection } from './proxied-connection.ts';
 import { bounded, boundedKeys } from './proxy-log.ts';
 
@@ -34,10 +34,10 @@ const REPLY_LIMIT: Millis = 300;
  */
 const COMMIT_LIMIT: Millis = 2_000;
 
-interface CaughtRequest {
+interface CaughtQuery {
   readonly connection: ProxiedConnection;
-  readonly chunk: Chunk<Request>;
-  readonly request: TrappedRequest;
+  readonly chunk: Chunk<Query>;
+  readonly query: TrappedQuery;
   /** The chunks that came with the query or before it, and may still pass. */
   readonly passing: Set<Chunk<unknown>>;
   /** Set if the query runs, and the trap holds its commit. */
@@ -46,14 +46,14 @@ interface CaughtRequest {
 
 interface ActiveTrap {
   readonly spec: TrapSpec;
-  readonly onSprung: (request: TrappedRequest) => void;
+  readonly onSprung: (query: TrappedQuery) => void;
   matchCount: number;
   /**
    * A trap with `spec.followedBy` lets its matching query pass, and catches the next query of that
    * second shape on the same connection. This is that connection.
    */
   followed?: ProxiedConnection;
-  caught?: CaughtRequest;
+  caught?: CaughtQuery;
   /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
   /** Runs while the trap waits for the server. */
@@ -72,18 +72,14 @@ const covers = (
  * Counts a query if it matches the trap's shape.
  * @returns whether it is the query that the trap waits for
  */
-const countAndMatch = (
-  trap: ActiveTrap,
-  connection: ProxiedConnection,
-  request: Request,
-): boolean => {
+const countAndMatch = (trap: ActiveTrap, connection: ProxiedConnection, query: Query): boolean => {
   const { spec, followed } = trap;
   // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
   // too.
-  const shape = bounded(request.shape);
+  const shape = bounded(query.shape);
   if (followed) return followed === connection && shape === spec.followedBy;
   // `notOn` excludes families of keys, in which `worker:*:alive` stands for `worker:17:alive`.
-  if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(request.keys) }))) return false;
+  if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(query.keys) }))) return false;
   if (spec.shape !== undefined && spec.shape !== shape) return false;
   trap.matchCount += 1;
   if (trap.matchCount < spec.count) return false;
@@ -104,47 +100,42 @@ export class Traps implements ConnectionTraps {
     this.#traps.set(id, { spec, onSprung, matchCount: 0 });
   }
 
-  onRequest(connection: ProxiedConnection, chunk: Chunk<Request>, request: Request): void {
+  onQuery(connection: ProxiedConnection, chunk: Chunk<Query>, query: Query): void {
     for (const trap of this.#traps.values()) {
       const { spec } = trap;
       // A trap catches only one query.
-      if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(request.topic)) {
+      if (trap.caught || !covers(spec, connection.name) || !spec.topics.includes(query.topic)) {
         continue;
       }
-      if (countAndMatch(trap, connection, request)) this.#catch(trap, connection, chunk, request);
+      if (countAndMatch(trap, connection, query)) this.#catch(trap, connection, chunk, query);
     }
   }
 
-  #catch(
-    trap: ActiveTrap,
-    connection: ProxiedConnection,
-    chunk: Chunk<Request>,
-    request: Request,
-  ): void {
+  #catch(trap: ActiveTrap, connection: ProxiedConnection, chunk: Chunk<Query>, query: Query): void {
     const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
     const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
-    const comments = connection.commentsOf(request);
-    const trapped: TrappedRequest = {
-      id: request.id,
+    const comments = connection.commentsOf(query);
+    const trapped: TrappedQuery = {
+      id: query.id,
       node: connection.name.node,
-      text: bounded(request.text),
-      keys: boundedKeys(request.keys),
+      text: bounded(query.text),
+      keys: boundedKeys(query.keys),
       // An error can replace only a query that has not reached the server.
-      errors: goesOn ? [] : connection.errorsFor(request),
+      errors: goesOn ? [] : connection.errorsFor(query),
       ...(commit && { hasRun: true }),
       ...(comments && { comments }),
     };
     const passing = new Set(
-      connection.waitingRequests.filter((waiting) => goesOn || waiting !== chunk),
+      connection.waitingQueries.filter((waiting) => goesOn || waiting !== chunk),
     );
-    trap.caught = { connection, chunk, request: trapped, passing, commit };
-    const limit = request.shape === 'COMMIT' ? COMMIT_LIMIT : REPLY_LIMIT;
+    trap.caught = { connection, chunk, query: trapped, passing, commit };
+    const limit = query.shape === 'COMMIT' ? COMMIT_LIMIT : REPLY_LIMIT;
     if (goesOn) trap.timer = setTimeout(() => this.#spring(trap), limit);
     else this.#spring(trap);
   }
 
   /** A trap that holds a reply lets the server have the rest of the query, up to its commit. */
-  onContinuation(connection: ProxiedConnection, chunk: Chunk<Request>): void {
+  onContinuation(connection: ProxiedConnection, chunk: Chunk<Query>): void {
     for (const { spec, caught } of this.#traps.values()) {
       if (spec.holds !== 'reply' || caught?.connection !== connection) continue;
       if (connection.awaitsCommit(caught.chunk.message)) caught.passing.add(chunk);
@@ -154,7 +145,7 @@ export class Traps implements ConnectionTraps {
   onReply(_: ProxiedConnection, chunk: Chunk<Reply>, reply: Reply): void {
     for (const trap of this.#traps.values()) {
       const awaitsReply = trap.spec.holds === 'reply' && !trap.reply;
-      if (!awaitsReply || !trap.caught || trap.caught.request.id !== reply.request) continue;
+      if (!awaitsReply || !trap.caught || trap.caught.query.id !== reply.request) continue;
       trap.reply = chunk;
     }
   }
@@ -172,7 +163,7 @@ export class Traps implements ConnectionTraps {
   #spring(trap: ActiveTrap): void {
     clearTimeout(trap.timer);
     trap.timer = undefined;
-    if (trap.caught) trap.onSprung(trap.caught.request);
+    if (trap.caught) trap.onSprung(trap.caught.query);
   }
 
   holds(connection: ProxiedConnection, chunk: Chunk<unknown>): boolean {
@@ -225,7 +216,7 @@ export class Traps implements ConnectionTraps {
    */
   fail(id: number, error: ServerError): void {
     const caught = this.#traps.get(id)?.caught;
-    if (!caught?.request.errors.includes(error)) {
+    if (!caught?.query.errors.includes(error)) {
       throw new Error(`the trap holds no request that can get the error ${error}`);
     }
     caught.connection.fail(caught.chunk, error);

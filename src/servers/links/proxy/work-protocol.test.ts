@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import type { Reply, Request } from './protocol.ts';
+import type { Query, Reply } from './protocol.ts';
 import { workProtocol } from './work-protocol.ts';
 
 const recorded = (fromClient: string, fromServer: string) => {
-  const messages: (Request | Reply)[] = [];
+  const messages: (Query | Reply)[] = [];
   let forwarded = '';
   let lastId = 0;
-  const emit = (bytes: Buffer, message?: Request | Reply): void => {
+  const emit = (bytes: Buffer, message?: Query | Reply): void => {
     forwarded += bytes;
     if (message) messages.push(message);
   };

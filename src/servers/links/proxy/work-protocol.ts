@@ -20,11 +20,11 @@ export const workProtocol = (context: ConnectionContext, call: string | undefine
   /** The ids of the requests without an answer, the oldest first. */
   const unanswered: number[] = [];
   const reader: MessageReader = {
-    requestsIn: (chunk, newRequest) =>
+    queriesIn: (chunk, newQuery) =>
       described(requests.read(chunk), ({ start: [method, target], continues }) => {
         if (continues) return undefined;
         const { route, isEffect } = workRouteOf({ method, ...partsOfTarget(target) }, pattern);
-        const { id } = newRequest();
+        const { id } = newQuery();
         unanswered.push(id);
         return { id, topic: 'other', text: route, shape: route, ...(isEffect && { isEffect }) };
       }),

@@ -224,7 +224,7 @@ const recipesNamed = (
   return names.length === 0 ? recipes : recipes.filter(({ name }) => names.includes(name));
 };
 
-interface ImageRequest {
+interface BuildOptions {
   /** The recipes of all servers. Those of Toxiproxy and Node.js are added here. */
   readonly recipes: readonly ImageRecipe[];
   /** The images to build. If it is empty, all are built. */
@@ -237,7 +237,7 @@ interface ImageRequest {
  */
 export const buildImages = async (
   docker: Docker,
-  { recipes, names }: ImageRequest,
+  { recipes, names }: BuildOptions,
   say: (line: string) => void,
 ): Promise<void> => {
   const wanted = recipesNamed([...recipes, TOXIPROXY, NODE], names);

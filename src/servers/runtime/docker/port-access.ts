@@ -109,7 +109,7 @@ class TunnelAccess implements PortAccess {
       once(tunnel, 'data'),
     );
     tunnel.on('error', () => {}); // connections through it then fail
-    tunnel.hold(false); // the tunnel must not keep this process alive
+    tunnel.keepProcessAlive(false); // the tunnel must not keep this process alive
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -48,10 +48,14 @@ const containerState = async (container: Container, name: string): Promise<Proce
  * show SIGSTOP, but `top` does. It runs `ps` on the engine's machine, so it also works with a
  * remote engine.
  */
-const statesOf = async (container: Container, name: string, columns: string): Promise<string[]> => {
+const statesOf = async (
+  container: Container,
+  name: string,
+  psColumns: string,
+): Promise<string[]> => {
   const what = `looking at the processes of ${name}`;
   const { Processes } = await call(what, (abortSignal) =>
-    container.top({ ps_args: columns, abortSignal }),
+    container.top({ ps_args: psColumns, abortSignal }),
   );
   if (!Processes) throw new InfrastructureError(`Docker, ${what}: there are none`);
   return (Processes as [string, string][]).map(([, stat]) => stat);
@@ -65,8 +69,8 @@ const statesOf = async (container: Container, name: string, columns: string): Pr
 export const hasSeveralProcesses = async (
   container: Container,
   name: string,
-  columns: string,
-): Promise<boolean> => (await statesOf(container, name, columns)).length > 1;
+  psColumns: string,
+): Promise<boolean> => (await statesOf(container, name, psColumns)).length > 1;
 
 /**
  * The server counts as stopped only if all its processes are.
@@ -75,12 +79,12 @@ export const hasSeveralProcesses = async (
 export const processState = async (
   container: Container,
   name: string,
-  columns: string,
+  psColumns: string,
 ): Promise<ProcessState> => {
   const state = await containerState(container, name);
   if (state !== 'running') return state;
   try {
-    return (await statesOf(container, name, columns)).every((stat) => stat.startsWith('T'))
+    return (await statesOf(container, name, psColumns)).every((stat) => stat.startsWith('T'))
       ? 'stopped'
       : 'running';
   } catch (error) {

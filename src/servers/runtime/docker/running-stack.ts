@@ -24,7 +24,7 @@ import {
   namespaceOwnerOf,
   volumeName,
 } from '../stack/isolate.ts';
-import { type Copy, inlineFilesOf } from '../stack/mounts.ts';
+import { inlineFilesOf, type PathCopy } from '../stack/mounts.ts';
 import { dependenciesOf, needsHealthOf } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
 import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
@@ -39,7 +39,7 @@ const POLL_INTERVAL: Millis = 200;
 interface NotReady {
   readonly service: string;
   /** The reason, worded to follow the service's name. */
-  readonly words: string;
+  readonly reason: string;
   /** Whether waiting longer cannot help. */
   readonly isFinal: boolean;
   /** Whether the run goes on without it when the time is over. */
@@ -62,7 +62,7 @@ export class RunningStack implements AsyncDisposable {
   /**
    * For each service, the user's files and folders that are copied in, since they are not mounted.
    */
-  readonly #copies: ReadonlyMap<string, readonly Copy[]>;
+  readonly #copies: ReadonlyMap<string, readonly PathCopy[]>;
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
@@ -254,7 +254,7 @@ export class RunningStack implements AsyncDisposable {
       let notReady = await this.#firstNotReady(services);
       while (notReady) {
         if (notReady.isFinal) {
-          throw new InfrastructureError(`${notReady.service} ${notReady.words}`);
+          throw new InfrastructureError(`${notReady.service} ${notReady.reason}`);
         }
         await pause(POLL_INTERVAL, deadline);
         notReady = await this.#firstNotReady(services);
@@ -269,7 +269,7 @@ export class RunningStack implements AsyncDisposable {
     }
   }
 
-  async #failureOf({ service, words, isFinal }: NotReady, cause: unknown): Promise<Error> {
+  async #failureOf({ service, reason, isFinal }: NotReady, cause: unknown): Promise<Error> {
     const log = lastLineOf(await readLog(this.container(service), service));
     const when = isFinal ? '' : ` after ${duration(this.readyLimit)}`;
     const { file, services: userServices } = this.#stack.project;
@@ -281,7 +281,7 @@ export class RunningStack implements AsyncDisposable {
       !isFinal && this.#stack.setups.length > 0 && 'If it needs longer, raise --setup-timeout.',
     ].filter(Boolean);
     return new InfrastructureError(
-      `${file}: ${service} ${words}${when}; the last line of its log: ${log}`,
+      `${file}: ${service} ${reason}${when}; the last line of its log: ${log}`,
       { ...(hints.length > 0 && { hint: hints.join(' ') }), cause },
     );
   }
@@ -315,10 +315,10 @@ export class RunningStack implements AsyncDisposable {
     if (!Running) {
       return ExitCode === 0 && !isServer
         ? undefined
-        : { service, words: `ended with code ${ExitCode}`, isFinal: true };
+        : { service, reason: `ended with code ${ExitCode}`, isFinal: true };
     }
     if (isSetup) {
-      return { service, words: 'is taken for a setup, and has not ended', isFinal: false };
+      return { service, reason: 'is taken for a setup, and has not ended', isFinal: false };
     }
     return this.#whyNotHealthy(service, Status, Health);
   }
@@ -340,8 +340,8 @@ export class RunningStack implements AsyncDisposable {
     const hasFailed = Health.Status === 'unhealthy' && Status !== 'restarting';
     if (isOptional && (hasFailed || runsOwnCode(this.#stack, service))) return undefined;
     const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
-    const words = `does not pass its health check${output ? ` (${output})` : ''}`;
-    return { service, words, isFinal: hasFailed, isOptional };
+    const reason = `does not pass its health check${output ? ` (${output})` : ''}`;
+    return { service, reason, isFinal: hasFailed, isOptional };
   }
 
   #inspect(service: string): Promise<ContainerInspectInfo> {

@@ -52,7 +52,7 @@ const CLOSED_NETWORK = {
 export interface DockerRuntimeOptions {
   readonly docker: Docker;
   /** How this machine reaches published ports. By default, the engine is on this machine. */
-  readonly reach?: PortAccess;
+  readonly portAccess?: PortAccess;
   readonly project: string;
   readonly kept: boolean;
   /** The compose file, for compose's own labels. */
@@ -79,13 +79,20 @@ export class DockerRuntime implements Runtime {
   stackServices: RunningServices | undefined;
   application: RunningApplication | undefined;
 
-  constructor({ docker, reach = LOOPBACK_ACCESS, project, kept, file, say }: DockerRuntimeOptions) {
+  constructor({
+    docker,
+    portAccess = LOOPBACK_ACCESS,
+    project,
+    kept,
+    file,
+    say,
+  }: DockerRuntimeOptions) {
     this.project = project;
     this.hint = `docker compose -p ${project} ps`;
     this.#docker = docker;
-    this.#portAccess = reach;
+    this.#portAccess = portAccess;
     this.#resources = new RunResources(docker, { project, kept, file, owner: thisOwner() }, say);
-    this.#namespaces = new Namespaces(this.#resources, this.#members, reach);
+    this.#namespaces = new Namespaces(this.#resources, this.#members, portAccess);
     this.#processes = new ServerProcesses(docker, this.#members);
   }
 

@@ -81,14 +81,14 @@ export class SshStream extends Duplex {
     done(error);
   }
 
-  hold(held: boolean): void {
+  keepProcessAlive(isNeeded: boolean): void {
     const { stdin, stdout, stderr } = this.#child;
     const handles = [this.#child, stdin, stdout, stderr] as unknown as readonly Pick<
       NodeJS.Timeout,
       'ref' | 'unref'
     >[];
     for (const part of handles) {
-      if (held) part.ref();
+      if (isNeeded) part.ref();
       else part.unref();
     }
   }
@@ -112,11 +112,11 @@ export class SshAgent extends Agent {
   }
 
   override keepSocketAlive(stream: SshStream): boolean {
-    stream.hold(false);
+    stream.keepProcessAlive(false);
     return true;
   }
 
   override reuseSocket(stream: SshStream): void {
-    stream.hold(true);
+    stream.keepProcessAlive(true);
   }
 }

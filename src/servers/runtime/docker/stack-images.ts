@@ -11,8 +11,8 @@ import { leakyNetwork } from './engine-kind.ts';
 import { imageId } from './images.ts';
 
 /**
- * The builds that this process has made. A command makes many runs, and all must test the same code.
- * A later command builds again, and so tests a fix.
+ * The builds that this process has made. A command makes many runs, and all must test the same
+ * code. A later command builds again, and so tests a fix.
  */
 const builds = new Map<string, Promise<void>>();
 

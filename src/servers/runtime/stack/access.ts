@@ -81,11 +81,11 @@ export const withAdminLogin = (service: Service, { product }: StackServer): Serv
   const isRandom = Object.entries(variablesOf(service)).some(
     ([name, value]) => name.endsWith('_RANDOM_ROOT_PASSWORD') && value !== '',
   );
-  const kept = Object.entries(service.environment ?? {}).filter(
+  const otherVariables = Object.entries(service.environment ?? {}).filter(
     ([name]) => !HIDES_ROOT.test(name) && !(isRandom && ROOT_PASSWORD.test(name)),
   );
   const environment = {
-    ...Object.fromEntries(kept),
+    ...Object.fromEntries(otherVariables),
     MYSQL_ROOT_HOST: '%',
     ...(isRandom && { MYSQL_ROOT_PASSWORD: 'redlock-chaos' }),
   };

@@ -12,7 +12,7 @@ import { adaptServices } from './adapt-services.ts';
 import { servicesDeclaredBy, servicesUsedBy } from './addresses.ts';
 import { caveatsOf, outsideVariablesOf } from './caveats.ts';
 import { checkIsolable } from './check-isolable.ts';
-import { labelledRoleOf, ROLE_LABEL } from './labels.ts';
+import { labelledKindOf, ROLE_LABEL } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
 import { isIntermediary, productOf } from './products.ts';
 import { builderOf, dependenciesOf, type Project, replicasOf, type Service } from './project.ts';
@@ -80,20 +80,20 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
     names.some((name) => used.includes(name) || named.includes(name))
       ? names.filter((name) => used.includes(name))
       : names.filter((name) => isUnclaimed(survey, name));
-  const unlabelled = available.filter((name) => labelledRoleOf(project, name) === undefined);
+  const unlabelled = available.filter((name) => labelledKindOf(project, name) === undefined);
   const ofProducts = (...products: string[]): string[] =>
     usedOrUnclaimed(unlabelled.filter((name) => products.includes(productOf(project, name) ?? '')));
   const sql = ofProducts('postgresql', 'mysql');
   const stores = usedOrUnclaimed(unlabelled.filter((name) => hasPurpose(survey, name, 'store')));
   const labelled = available.filter(
-    (name) => labelledRoleOf(project, name) === 'server' && !hasPurpose(survey, name, 'setup'),
+    (name) => labelledKindOf(project, name) === 'server' && !hasPurpose(survey, name, 'setup'),
   );
   const guessed = [...(sql.length > 0 ? sql : stores), ...ofProducts('redis')];
   return [...new Set([...named, ...labelled, ...guessed])];
 };
 
 /** The services besides the roles that are started. */
-const chooseCompany = (survey: Survey, servers: readonly string[]): string[] => {
+const chooseOtherServices = (survey: Survey, servers: readonly string[]): string[] => {
   const { project, roles, available } = survey;
   // A reverse proxy that reads the Docker socket, as Traefik does, only leads requests to
   // containers.
@@ -111,7 +111,7 @@ const chooseCompany = (survey: Survey, servers: readonly string[]): string[] => 
     });
   const wanted = available.filter(
     (name) =>
-      ['setup', 'support'].includes(labelledRoleOf(project, name) ?? '') ||
+      ['setup', 'support'].includes(labelledKindOf(project, name) ?? '') ||
       (hasPurpose(survey, name, 'scheduler') && builderOf(project, name) !== undefined) ||
       (hasPurpose(survey, name, 'backing', 'store') && isUnclaimed(survey, name)),
   );
@@ -184,7 +184,7 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   const available = names.filter(
     (name) =>
       !roles.includes(name) &&
-      labelledRoleOf(project, name) !== 'unused' &&
+      labelledKindOf(project, name) !== 'unused' &&
       replicasOf(project.services[name] as Service) > 0,
   );
   const withEnv = (some: Project): Project => withVariables(some, roles, choice.variables ?? {});
@@ -192,9 +192,9 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   const candidates = chooseServers(survey, choice.servers);
   if (candidates.length === 0) throw noServer(survey);
   const servers = candidates.slice(0, Math.max(MAX_SERVERS, choice.servers.length));
-  const company = chooseCompany(survey, candidates);
-  const others = names.filter((name) => company.includes(name) && !servers.includes(name));
-  const adapted = adaptServices(project, [...roles, ...company], roles);
+  const otherServices = chooseOtherServices(survey, candidates);
+  const others = names.filter((name) => otherServices.includes(name) && !servers.includes(name));
+  const adapted = adaptServices(project, [...roles, ...otherServices], roles);
   for (const name of [...roles, ...servers]) checkIsolable(adapted, name, true);
   for (const name of others) checkIsolable(adapted, name, false);
   const stack: Stack = {

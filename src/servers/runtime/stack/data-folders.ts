@@ -1,6 +1,7 @@
 /**
  * Guesses which mounted folders of a compose file hold a server's data, such as `./pgdata`. A run
- * starts those empty, and gets a copy of any other folder. A wrong guess harms nothing of the user's.
+ * starts those empty, and gets a copy of any other folder. A wrong guess harms nothing of the
+ * user's.
  */
 import { relative } from 'node:path';
 import { entriesOf, kindAt, unescaped } from './host-paths.ts';

@@ -7,7 +7,7 @@
  */
 import { withAdminLogin } from './access.ts';
 import { hasOpenNetwork } from './check-isolable.ts';
-import { type Copy, isolateMounts, namedVolumesIn } from './mounts.ts';
+import { isolateMounts, namedVolumesIn, type PathCopy } from './mounts.ts';
 import { hostNamesOf, imageOf, type Mount, type Service } from './project.ts';
 import { isCopiedKey, NETWORK_KEYS } from './service-keys.ts';
 import { isRole, portOf, type Stack, type StackServer, servicesOf } from './stack.ts';
@@ -34,7 +34,7 @@ export interface IsolatedFile extends Settings {
 export interface IsolatedStack {
   readonly file: IsolatedFile;
   /** For each service, the user's files and folders that must be copied in before it starts. */
-  readonly copies: ReadonlyMap<string, readonly Copy[]>;
+  readonly copies: ReadonlyMap<string, readonly PathCopy[]>;
 }
 
 export const namespaceOwnerOf = (server: string): string => `${server}-netns`;

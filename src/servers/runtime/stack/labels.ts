@@ -7,22 +7,22 @@ import type { Project } from './project.ts';
 
 export const ROLE_LABEL = 'redlock-chaos.role';
 const PORT_LABEL = 'redlock-chaos.port';
-const ROLES = ['application', 'server', 'setup', 'support', 'unused'] as const;
+const KINDS = ['application', 'server', 'setup', 'support', 'unused'] as const;
 
-export type LabelledRole = (typeof ROLES)[number];
+export type LabelledKind = (typeof KINDS)[number];
 
 export const isPort = (text: string): boolean => /^[1-9]\d*$/.test(text) && Number(text) <= 65_535;
 
 /** @throws UsageError */
-export const labelledRoleOf = (
+export const labelledKindOf = (
   { file, services }: Project,
   name: string,
-): LabelledRole | undefined => {
+): LabelledKind | undefined => {
   const label = services[name]?.labels[ROLE_LABEL];
-  const role = ROLES.find((known) => known === label);
-  if (label === role) return role;
+  const kind = KINDS.find((known) => known === label);
+  if (label === kind) return kind;
   throw new UsageError(`${file}: services.${name}.labels: ${ROLE_LABEL} "${label}" is not known`, {
-    hint: `One of: ${ROLES.join(', ')}.`,
+    hint: `One of: ${KINDS.join(', ')}.`,
   });
 };
 

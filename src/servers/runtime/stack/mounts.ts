@@ -23,7 +23,7 @@ const ENGINE_PATH = /^\/(etc\/(hosts|hostname|resolv\.conf)$|(dev|proc|sys)\/)/;
  * A path of the user, and the place of its copy: a volume for a folder, a path in the container for
  * a file.
  */
-export type Copy = { readonly source: string } & (
+export type PathCopy = { readonly source: string } & (
   | { readonly volume: string }
   | { readonly target: string }
 );
@@ -31,7 +31,7 @@ export type Copy = { readonly source: string } & (
 export interface IsolatedMounts {
   readonly volumes: readonly Mount[];
   /** These copies must be made before the service starts. */
-  readonly copies: readonly Copy[];
+  readonly copies: readonly PathCopy[];
 }
 
 /**

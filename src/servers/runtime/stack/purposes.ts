@@ -3,7 +3,7 @@
  * command. For example, `celery -A shop beat` is a scheduler, and `python manage.py migrate` is a
  * setup.
  */
-import { labelledRoleOf } from './labels.ts';
+import { labelledKindOf } from './labels.ts';
 import { productOf } from './products.ts';
 import { builderOf, imageOf, isAwaited, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf } from './service-program.ts';
@@ -90,7 +90,7 @@ const purposeOfJob = (name: string, service: Service, program: Program): Purpose
 
 /** @throws UsageError for a label that is not known */
 export const purposeOf = (project: Project, name: string): Purpose => {
-  const label = labelledRoleOf(project, name);
+  const label = labelledKindOf(project, name);
   if (label === 'setup' || isAwaited(project, name)) return 'setup';
   if (label === 'server' || productOf(project, name) !== undefined) return 'server';
   const program = programOf(project, name);

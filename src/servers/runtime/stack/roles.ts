@@ -2,7 +2,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import { servicesDeclaredBy, servicesUsedBy } from './addresses.ts';
-import { isPort, labelledPortOf, labelledRoleOf } from './labels.ts';
+import { isPort, labelledKindOf, labelledPortOf } from './labels.ts';
 import { isIntermediary } from './products.ts';
 import { builderOf, buildOf, type Project, replicasOf, type Service } from './project.ts';
 import { type Purpose, WEB_COMMAND, WORKER_COMMAND, WORKER_WORD } from './purposes.ts';
@@ -11,7 +11,9 @@ import { type StackRole, tcpPortsIn } from './stack.ts';
 
 export type Purposes = ReadonlyMap<string, Purpose>;
 
-/** The usual ports of debuggers and of live reloading, for Node.js, Python, Java, Ruby, Go and PHP. */
+/**
+ * The usual ports of debuggers and of live reloading, for Node.js, Python, Java, Ruby, Go and PHP.
+ */
 const DEBUGGER_PORTS = [
   9229, 9230, 5858, 5678, 5005, 1234, 12_345, 26_162, 2345, 40_000, 9003, 35_729, 24_678,
 ];
@@ -122,13 +124,13 @@ const guessedRoles = (project: Project, purposes: Purposes): string[] => {
     names.filter(
       (name) =>
         purposes.get(name) === purpose &&
-        labelledRoleOf(project, name) === undefined &&
+        labelledKindOf(project, name) === undefined &&
         builderOf(project, name) !== undefined &&
         replicasOf(project.services[name] as Service) > 0 &&
         !isIntermediary(project, name),
     );
   const labelled = names.filter(
-    (name) => labelledRoleOf(project, name) === 'application' && purposes.get(name) !== 'setup',
+    (name) => labelledKindOf(project, name) === 'application' && purposes.get(name) !== 'setup',
   );
   const roles = [...labelled, ...backEndsAmong(project, purposes, unlabelled('own code'))];
   // A scheduler that is the whole application is what the user wants to test.

@@ -12,7 +12,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { checkIsolable } from './check-isolable.ts';
-import { labelledPortOf, labelledRoleOf } from './labels.ts';
+import { labelledKindOf, labelledPortOf } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
 import { configuredPortOf, type Product, productOf, usualPortOf } from './products.ts';
 import { dependenciesOf, hostNamesOf, isAwaited, type Project, type Service } from './project.ts';
@@ -127,9 +127,9 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   const project = withHooksAsServices(userProject);
   const nonServers = Object.keys(project.services).filter((name) => !servers.includes(name));
   const isSetup = (name: string): boolean => {
-    const role = labelledRoleOf(project, name);
+    const kind = labelledKindOf(project, name);
     return (
-      role === 'setup' || isAwaited(project, name) || (role === undefined && SETUP_NAME.test(name))
+      kind === 'setup' || isAwaited(project, name) || (kind === undefined && SETUP_NAME.test(name))
     );
   };
   const usesServer = (name: string): boolean =>
@@ -140,10 +140,10 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
     nonServers.includes(name) &&
     usesServer(name) &&
     !isSetup(name) &&
-    labelledRoleOf(project, name) !== 'support';
+    labelledKindOf(project, name) !== 'support';
   const isWanted = (name: string): boolean => {
-    const role = labelledRoleOf(project, name);
-    if (role !== undefined) return role !== 'unused' && role !== 'application';
+    const kind = labelledKindOf(project, name);
+    if (kind !== undefined) return kind !== 'unused' && kind !== 'application';
     // Without a label, only the setups of our servers are started. A setup that depends on the
     // application is left out, since it would start the application too.
     return isSetup(name) && usesServer(name) && !dependenciesOf(project, name).some(isApplication);

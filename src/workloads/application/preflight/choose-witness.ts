@@ -13,7 +13,11 @@ import { processOf } from '../../../model/life.ts';
 import type { ServiceLog, ServiceTraits } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
-import { FIRST_COPY, type PreflightBed, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+import {
+  FIRST_INSTANCE,
+  type PreflightBed,
+  SECOND_INSTANCE,
+} from '../../lock/preflight/preflight-bed.ts';
 import {
   changesConnection,
   familyMatching,
@@ -21,7 +25,7 @@ import {
   type KeyFamily,
   keyUsesIn,
   looksLikeLock,
-} from './request-holds.ts';
+} from './key-uses.ts';
 import { type SeenLog, seenLogOf } from './seen-log.ts';
 import { needsWitness, whichLock, wrongName } from './service-refusals.ts';
 import {
@@ -50,10 +54,10 @@ const HANDOVER_LIMIT = 15_000;
  */
 export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => {
   if (bed.hasCalls) return true;
-  const { asks: printsTry } = await bed.contenders.traits(FIRST_COPY);
+  const { asks: printsTry } = await bed.contenders.traits(FIRST_INSTANCE);
   if (printsTry) return false;
   if (keyUsesIn(bed.events).filter(looksLikeLock).length > 1) return true;
-  const lines = bed.linesOf(FIRST_COPY).slice(-MOST_LINES);
+  const lines = bed.linesOf(FIRST_INSTANCE).slice(-MOST_LINES);
   // Only the number of holds matters here, so the lines need no real time of reading (`wall`).
   const log = await seenLogOf(
     lines.map((text) => ({ text, wall: 0 })),
@@ -63,7 +67,7 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
 };
 
 type Choice =
-  | { readonly lockSeenInRequests: LockTraits }
+  | { readonly lockSeenInQueries: LockTraits }
   | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
 
 /**
@@ -104,18 +108,18 @@ const chooseLog = (
  * Whether one instance takes the key and another releases it, as the sender and the worker of a job
  * do. Only two instances can show that, so this may start the second one.
  */
-const isReleasedByOtherCopy = async (
+const isReleasedByOtherInstance = async (
   { bed }: ServiceContext,
   { pattern, uses }: KeyFamily,
 ): Promise<boolean> => {
   // If any use began and ended on the same connection, one process does both.
   if (!uses.every(changesConnection)) return false;
-  await bed.startCopy(SECOND_COPY);
+  await bed.startInstance(SECOND_INSTANCE);
   const usesSince = (since: number) =>
     familyMatching(pattern, keyUsesIn(bed.events, pattern)).uses.filter(({ from }) => from > since);
   const joined = await bed.next(
     'a second instance',
-    (event) => event.type === 'request' && event.by !== FIRST_COPY,
+    (event) => event.type === 'request' && event.by !== FIRST_INSTANCE,
     NEXT_HOLD_LIMIT,
   );
   const since = joined?.at ?? bed.now;
@@ -130,11 +134,11 @@ const isReleasedByOtherCopy = async (
   return usesSince(since).some(isHandedOver);
 };
 
-const whyNoWitnessWithTwoCopies = async (
+const whyNoWitnessWithTwoInstances = async (
   context: ServiceContext,
   family: KeyFamily,
 ): Promise<string | undefined> =>
-  (await isReleasedByOtherCopy(context, family))
+  (await isReleasedByOtherInstance(context, family))
     ? `takes ${family.pattern} in one instance and releases it in another, so its requests do not show who is at work`
     : undefined;
 
@@ -173,7 +177,7 @@ const observeOnRedis = async (
   const reason =
     whyNoPeriodicJob(family, period) ??
     whyNoWitness(family, traits) ??
-    (await whyNoWitnessWithTwoCopies(context, family));
+    (await whyNoWitnessWithTwoInstances(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);
   for (const line of locksInWords(name, family, traits, sighting)) say(line);
@@ -196,8 +200,8 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
   // The work address or the events file has reported a hold.
   if (firstEnter) {
     const hasOwnWork = loadedAt === undefined || firstEnter.at < loadedAt;
-    if (processOf(firstEnter.writer) !== FIRST_COPY) {
-      throw wrongName(name, processOf(firstEnter.writer), FIRST_COPY);
+    if (processOf(firstEnter.writer) !== FIRST_INSTANCE) {
+      throw wrongName(name, processOf(firstEnter.writer), FIRST_INSTANCE);
     }
     // A program that calls the work address always gets the experiments, which can keep its holder
     // inside. So does one on `other` servers, whose protocol the test does not know.
@@ -208,7 +212,7 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
   }
   // A leader keeps its lock for good, so its holds come from its log.
   const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
-  if (traits) return { lockSeenInRequests: traits };
+  if (traits) return { lockSeenInQueries: traits };
   if (!log) throw new Error('the service has shown no hold');
   return chooseLog(context, log, sighting);
 };

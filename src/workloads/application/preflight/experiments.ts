@@ -22,7 +22,7 @@ import { processOf } from '../../../model/life.ts';
 import { type ServiceTraits, startLimitOf, timeIn } from '../../../model/service.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
-import { SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+import { SECOND_INSTANCE } from '../../lock/preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 import { conclude, intervalOf, type LongWork, type Results } from './conclusions.ts';
@@ -79,7 +79,7 @@ interface Measurement {
 type Kill = NonNullable<Results['kill']>;
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
-const copyOf = ({ writer }: HistoryEvent): string => processOf(writer);
+const instanceOf = ({ writer }: HistoryEvent): string => processOf(writer);
 
 export class ApplicationExperiments {
   readonly #options: Experiment;
@@ -114,7 +114,7 @@ export class ApplicationExperiments {
     // The log of a leader shows one long term, and so no pace.
     const hasPace = service.log?.leader === undefined;
     if (hasPace && !(await this.#worksAgain())) return { kind: 'one-time-work', service };
-    await this.#start(SECOND_COPY);
+    await this.#start(SECOND_INSTANCE);
     const beforeKill = {
       service,
       worksOnce: false,
@@ -139,7 +139,7 @@ export class ApplicationExperiments {
   async measureOneTimeWork(): Promise<Results> {
     const { bed, witness, service, options } = this.#options;
     const beforeKill = { service, worksOnce: true };
-    await bed.startCopy(SECOND_COPY);
+    await bed.startInstance(SECOND_INSTANCE);
     const firstHolder = this.#keepNextHolder(Math.max(HOLDER_LIMIT, startLimitOf(options)));
     bed.contenders.go();
     const victim = await firstHolder;
@@ -162,7 +162,7 @@ export class ApplicationExperiments {
   async measureLongWork(kill: Kill): Promise<Results> {
     const known = { service: this.#options.service, worksOnce: false };
     if (!(await this.#worksAgain())) return this.#withStoppedWork(known);
-    await this.#start(SECOND_COPY);
+    await this.#start(SECOND_INSTANCE);
     const paced = { ...known, pace: await this.#watchPace() };
     if (paced.pace.overlaps) return this.#withRerunsAndSleep(await this.#withLock(paced));
     const timing = { lease: undefined, interval: intervalOf(paced) };
@@ -196,7 +196,7 @@ export class ApplicationExperiments {
     return (
       this.#options.service.callsWork === true &&
       events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) &&
-      hasLeftLock(copyOf(victim), history.watch.run)
+      hasLeftLock(instanceOf(victim), history.watch.run)
     );
   }
 
@@ -220,10 +220,10 @@ export class ApplicationExperiments {
     return event && isEnter(event) ? event : undefined;
   }
 
-  async #start(copy: string): Promise<void> {
+  async #start(instance: string): Promise<void> {
     const { bed, signal } = this.#options;
-    await bed.startCopy(copy);
-    await this.#readiness.waitFor([copy], { hasLoad: false }, signal);
+    await bed.startInstance(instance);
+    await this.#readiness.waitFor([instance], { hasLoad: false }, signal);
   }
 
   async #worksAgain(): Promise<boolean> {
@@ -244,7 +244,7 @@ export class ApplicationExperiments {
     // The second instance gets some time for a hold of its own. No interval between holds is known
     // yet.
     const interval = 0;
-    await this.#readiness.afterTurns([SECOND_COPY], interval, this.#options.signal);
+    await this.#readiness.afterTurns([SECOND_INSTANCE], interval, this.#options.signal);
     bed.mark();
     const since = bed.now;
     let holds = 0;
@@ -276,9 +276,9 @@ export class ApplicationExperiments {
     // By itself, the scout looks only at work that has recurred, which this work never does.
     if (before.worksOnce || before.service.log?.leader) await scout.look(victim);
     bed.mark();
-    await bed.contenders.kill(copyOf(victim), 'the preflight killed it');
+    await bed.contenders.kill(instanceOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean =>
-      enter.key === victim.key && copyOf(enter) !== copyOf(victim);
+      enter.key === victim.key && instanceOf(enter) !== instanceOf(victim);
     const what = 'another instance to take over from a killed holder';
     const promptHeir = await this.#nextEnter(what, isHeir, USUAL_TAKEOVER);
     if (promptHeir) return promptHeir;
@@ -287,7 +287,7 @@ export class ApplicationExperiments {
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
       intervalOf(before);
     const expiresInTime = bed.history.watch.run.entries
-      .ofProcess(copyOf(victim), bed.now)
+      .ofProcess(instanceOf(victim), bed.now)
       .some((entry) => expiryOf(entry) < victim.at + millisToNanos(limit));
     if (!expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim)) {
       const kill = { victimAt: victim.at, heirAt: undefined };
@@ -299,10 +299,10 @@ export class ApplicationExperiments {
   /** @returns the lease that the kill suggests, which decides how long the long work must last */
   async #restartAsRival(victim: Enter, afterKill: Results): Promise<LeaseTiming> {
     const { ownTtl, application } = conclude(this.#withRerunsAndSleep(afterKill));
-    await this.#start(copyOf(victim));
+    await this.#start(instanceOf(victim));
     if (application.takesTurns) {
       await this.#readiness.afterTurns(
-        [copyOf(victim)],
+        [instanceOf(victim)],
         application.interval,
         this.#options.signal,
       );
@@ -326,11 +326,11 @@ export class ApplicationExperiments {
     if (!holder) return resultsWith(undefined);
     const { traffic, entries } = bed.history.watch.run;
     const keptLock = (): LongWork => ({
-      wasSilent: traffic.sentBy(copyOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
+      wasSilent: traffic.sentBy(instanceOf(holder), holder.at + ROUND_TRIP, bed.now).length === 0,
     });
     const hasRenewed = (): boolean =>
       entries
-        .ofProcess(copyOf(holder), bed.now)
+        .ofProcess(instanceOf(holder), bed.now)
         .some((entry) =>
           renewalsOf(entry).some(({ earliestAt }) => earliestAt > holder.at + BUSY_DELAY),
         );

@@ -31,7 +31,7 @@ import {
   RECORDING_LAG,
   ROUND_TRIP,
 } from '../../../model/tolerances.ts';
-import { guardsWork, rivalRequestsFor, type Sighting } from './key-guards-work.ts';
+import { guardsWork, rivalQueriesFor, type Sighting } from './key-guards-work.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
 /** The sightings of keys of one form, such as `order:*`. */
@@ -187,7 +187,7 @@ const ignoredRefusal = (hold: HeldTurn, { sightings }: Candidate, run: RunState)
   return sightings
     .filter(({ hold: { died }, entry }) => died && entry.from < hold.from && hold.from < entry.to)
     .some((sighting) =>
-      rivalRequestsFor(
+      rivalQueriesFor(
         sighting,
         Math.max(sighting.entry.from, hold.from - BUSY_DELAY),
         hold.from,
@@ -248,7 +248,7 @@ const isConfirmed = (candidate: Candidate, run: RunState): boolean => {
 
 /** Whether a rival asked for the key during the hold, and did not get it. */
 const isContested = (sighting: Sighting, run: RunState): boolean =>
-  rivalRequestsFor(sighting, sighting.hold.from, sighting.hold.to, run).some(
+  rivalQueriesFor(sighting, sighting.hold.from, sighting.hold.to, run).some(
     ({ changes }) => changes.length === 0,
   );
 
@@ -390,7 +390,7 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
       : !postgresLock && commonPatternOf(serverKeys));
   const recurs = (work: string): boolean =>
     run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
-  const requests = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
+  const queries = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
   // A queue hands out ever new keys, which no rival asks for.
   const isQueue =
     serverKeys.length > 1 &&
@@ -403,11 +403,11 @@ const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
         ? []
         : [...keys].filter(([work]) => !pattern || recurs(work)).slice(0, MOST_EXACT_KEYS),
       ...(pattern && { pattern }),
-      acquires: [...new Set(requests.map(({ shape }) => shape))],
+      acquires: [...new Set(queries.map(({ shape }) => shape))],
       tenure: tenureOf(candidate),
       ...(isQueue && { isQueue }),
       // The lock is then one field of a hash, whose other fields may be the user's data.
-      ...(requests.some(({ shape }) => shape === 'HSETNX') && { isField: true }),
+      ...(queries.some(({ shape }) => shape === 'HSETNX') && { isField: true }),
     },
     name: pattern || list(serverKeys.map(keyInWords)),
     lease: leaseOf(candidate),
@@ -424,8 +424,8 @@ const compareScores = (a: readonly number[], b: readonly number[]): number =>
   b.map((score, index) => score - (a[index] ?? 0)).find(Boolean) ?? 0;
 
 /** Whether a dead instance still has some lock, which need not be that of its work. */
-export const hasLeftLock = (copy: string, { entries }: RunState): boolean =>
-  entries.open.some((entry) => entry.owner === copy && isTakenAsLock({ entry }));
+export const hasLeftLock = (instance: string, { entries }: RunState): boolean =>
+  entries.open.some((entry) => entry.owner === instance && isTakenAsLock({ entry }));
 
 /**
  * Whether the key is used as a lock is, and has failed: each holder takes it for one piece of work,

@@ -16,7 +16,7 @@ import { namesKey } from '../../../model/conversation.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { BACKOFF, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
-import { FIRST_COPY, SECOND_COPY } from '../../lock/preflight/preflight-bed.ts';
+import { FIRST_INSTANCE, SECOND_INSTANCE } from '../../lock/preflight/preflight-bed.ts';
 
 /** An entry that a holder had at the start of its hold. */
 export interface Sighting {
@@ -36,10 +36,10 @@ export const wordOfLock = (key: string): string | undefined => {
 };
 
 const rivalOf = ({ process }: HeldTurn): string =>
-  process === FIRST_COPY ? SECOND_COPY : FIRST_COPY;
+  process === FIRST_INSTANCE ? SECOND_INSTANCE : FIRST_INSTANCE;
 
 /** The queries about the sighting's key that the holder's rival has sent in this time. */
-export const rivalRequestsFor = (
+export const rivalQueriesFor = (
   { hold, entry: { key } }: Sighting,
   from: Nanos,
   to: Nanos,
@@ -47,10 +47,8 @@ export const rivalRequestsFor = (
 ): Exchange[] => {
   const word = wordOfLock(key);
   return traffic
-    .lockRequestsOf(rivalOf(hold), from, to)
-    .filter((request) =>
-      word ? request.shape.toLowerCase().includes(word) : namesKey(request, key),
-    );
+    .lockQueriesOf(rivalOf(hold), from, to)
+    .filter((query) => (word ? query.shape.toLowerCase().includes(word) : namesKey(query, key)));
 };
 
 /**
@@ -85,10 +83,10 @@ const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean 
   const { hold, entry } = sighting;
   const { ended, to: freedAt } = lastEntryOf(sighting, run);
   // A query that blocks may have been sent before the holder got the key.
-  const requests = rivalRequestsFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
-    (request) => (request.reply?.at ?? NEVER) > entry.from && wasTurnedAway(request, entry.key),
+  const queries = rivalQueriesFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
+    (query) => (query.reply?.at ?? NEVER) > entry.from && wasTurnedAway(query, entry.key),
   );
-  const wasRefused = requests.some(({ shape }) => keys.acquires.has(shape));
+  const wasRefused = queries.some(({ shape }) => keys.acquires.has(shape));
   const rivalsHold = run.turns.held.find(
     ({ process, key, from }) =>
       process !== hold.process && from > hold.from && (keys.isCommon || key === hold.key),
@@ -103,7 +101,7 @@ const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean 
   // how the record of a job passes from a dead worker to the next one.
   const wasFreed = ended !== undefined && ended.by !== rivalsHold.process;
   // The rival may look at the key before it tries to take it.
-  if (requests.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
+  if (queries.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
   // A queue's worker asks for no key in particular. It gets the job of a dead worker only when that
   // worker's key has ended.
   return hold.died !== undefined && wasFreed && freedAt > hold.to - RECORDING_LAG;

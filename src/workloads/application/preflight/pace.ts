@@ -55,7 +55,7 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
   };
 };
 
-const isRequestOrReply = (
+const isQueryOrReply = (
   event: HistoryEvent,
   { traffic }: RunState,
 ): event is EventOf<'request' | 'reply'> => {
@@ -64,9 +64,9 @@ const isRequestOrReply = (
 };
 
 /** Whether other instances, and only they, were inside at this time. */
-const isLockedOut = (copy: string, at: Nanos, { turns }: RunState): boolean => {
+const isLockedOut = (instance: string, at: Nanos, { turns }: RunState): boolean => {
   const holders = turns.held.filter(({ from, to }) => from <= at && at <= to);
-  return holders.length > 0 && holders.every(({ process }) => process !== copy);
+  return holders.length > 0 && holders.every(({ process }) => process !== instance);
 };
 
 /**
@@ -82,7 +82,7 @@ export const backOffIn = (events: readonly HistoryEvent[], run: RunState): Milli
   for (const event of events) {
     if (event.type === 'enter') refusedAt.delete(processOf(event.writer));
     if (event.type === 'death') refusedAt.delete(event.contender);
-    if (!isRequestOrReply(event, run)) continue;
+    if (!isQueryOrReply(event, run)) continue;
     const { by, at } = event;
     if (event.type === 'request') longest = Math.max(longest, at - (refusedAt.get(by) ?? at));
     if (isLockedOut(by, at, run)) refusedAt.set(by, at);

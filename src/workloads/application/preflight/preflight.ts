@@ -5,7 +5,8 @@
  * 2. If the servers show its lock and its lease, they are read there. The program then gets the
  *    usual stories, adapted to it.
  * 3. Otherwise experiments on two instances measure them, and it gets the stories for applications.
- * 4. If the servers are used up before the experiments are complete, the rest is made on fresh ones.
+ * 4. If the servers are used up before the experiments are complete, the rest is made on fresh
+ *    ones.
  */
 
 import { JOB } from '../../../model/delivery.ts';
@@ -27,7 +28,7 @@ import {
   ONE_INSTANCE,
   onFreshServers,
   openWitnessOn,
-  type PreflightRequest,
+  type PreflightSubject,
   type Session,
 } from './session.ts';
 import { watchService } from './watch-service.ts';
@@ -37,16 +38,16 @@ import { watchService } from './watch-service.ts';
  *   does not run, StoppedWorkError
  */
 export const preflightOfApplication = async (
-  request: PreflightRequest,
+  subject: PreflightSubject,
 ): Promise<DescribedApplication> => {
-  const outcome = await onFreshServers(request, ONE_INSTANCE, examineApplication);
+  const outcome = await onFreshServers(subject, ONE_INSTANCE, examineApplication);
   switch (outcome.kind) {
     case 'described':
       return outcome;
     case 'one-time-work':
-      return measureOneTimeWork(request, outcome);
+      return measureOneTimeWork(subject, outcome);
     case 'blocked-takeover':
-      return measureLongWork(request, outcome);
+      return measureLongWork(subject, outcome);
   }
 };
 
@@ -57,9 +58,9 @@ const examineApplication = async (
   const mustCountJobs = options.delivery !== undefined || hasPlaceholder(options.load, JOB);
 
   const choice = await chooseWitness(session);
-  if ('lockSeenInRequests' in choice) {
+  if ('lockSeenInQueries' in choice) {
     if (mustCountJobs) throw needsWitness(name, 'shows its locks, but not which jobs it finishes');
-    return describeFromFacts(session, choice.lockSeenInRequests);
+    return describeFromFacts(session, choice.lockSeenInQueries);
   }
 
   const { service, mayServersShowLock } = choice;
@@ -101,13 +102,13 @@ const readLockFromServers = async (
 };
 
 const measureOneTimeWork = (
-  request: PreflightRequest,
+  subject: PreflightSubject,
   { service }: OneTimeWork,
 ): Promise<DescribedApplication> => {
-  request.settings.say(
+  subject.settings.say(
     'Its work is done only once, so its instances start together, and again when they end.',
   );
-  return onFreshServers(request, { instances: 2, witnessedAs: service }, async (session) => {
+  return onFreshServers(subject, { instances: 2, witnessedAs: service }, async (session) => {
     using scout = new RowScout(session.bed, session.witness);
     const results = await experimentsIn(session, service, scout).measureOneTimeWork();
     return await describeFromExperiments(session, results);
@@ -115,10 +116,10 @@ const measureOneTimeWork = (
 };
 
 const measureLongWork = (
-  request: PreflightRequest,
+  subject: PreflightSubject,
   { service, kill }: BlockedTakeover,
 ): Promise<DescribedApplication> =>
-  onFreshServers(request, ONE_INSTANCE, async (session) => {
+  onFreshServers(subject, ONE_INSTANCE, async (session) => {
     await watchService(session);
     using scout = new RowScout(session.bed, session.witness);
     const results = await experimentsIn(session, service, scout).measureLongWork(kill);

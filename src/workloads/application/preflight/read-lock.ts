@@ -29,7 +29,7 @@ const HOLD_LIMIT: Millis = 120_000;
 const NEXT_HOLD_LIMIT: Millis = 5_000;
 /** Lines with less time between them may have been buffered and written together. */
 const SHORTEST_HOLD: Millis = 20;
-const MOST_SNAPSHOTS = 5;
+const MOST_READINGS = 5;
 /**
  * How many more holds may be needed to find the lock. On PostgreSQL, recording begins only during
  * the first hold, and two complete holds must agree.
@@ -37,7 +37,7 @@ const MOST_SNAPSHOTS = 5;
 const FURTHER_HOLDS = 3;
 
 /** What the servers stored during one hold. */
-interface Snapshot {
+interface Reading {
   readonly enter: Enter;
   readonly exitAt: Nanos;
   /** The keys that may be a lock, each with its state on every server that has it. */
@@ -77,12 +77,12 @@ const awaitExit = async ({ bed, name }: ServiceContext, { op, key }: Enter): Pro
  * Reads the servers during this hold, and waits for its end. On a busy machine, a short hold may
  * have ended before they were read. A later hold is tried then.
  */
-const takeSnapshot = async (
+const takeReading = async (
   context: ServiceContext,
   scout: RowScout,
   enter: Enter,
-  tries = MOST_SNAPSHOTS,
-): Promise<Snapshot> => {
+  tries = MOST_READINGS,
+): Promise<Reading> => {
   const { bed, on: topology } = context;
   const [keys, data] = await Promise.all([
     bed.servers.keys(),
@@ -96,7 +96,7 @@ const takeSnapshot = async (
   const mayHaveMissedHold = exitAt <= readAt + millisToNanos(SHORTEST_HOLD);
   const later = mayHaveMissedHold && tries > 1 && (await awaitHoldAfter(context, bed.now));
   return later
-    ? takeSnapshot(context, scout, later, tries - 1)
+    ? takeReading(context, scout, later, tries - 1)
     : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
 };
 
@@ -121,7 +121,7 @@ const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]
  */
 const leaseIn = async (
   { bed, askedTtl }: ServiceContext,
-  { keys }: Snapshot,
+  { keys }: Reading,
   contract: Contract,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'askedTtl'>> => {
   const expiring = [...keys.keys()].filter((key) => expires(keys, key));
@@ -172,7 +172,7 @@ const findLockAfter = async (
  * of a list or set there, or if the next job was already stored there during this one.
  */
 const isFromQueue = (
-  { enter, exitAt, data }: Snapshot,
+  { enter, exitAt, data }: Reading,
   events: readonly HistoryEvent[],
 ): boolean => {
   const next = events.find(({ type, at }) => type === 'enter' && at >= exitAt);
@@ -204,14 +204,14 @@ export const readLock = async (
   const { bed, name } = context;
   const first = await awaitHoldAfter(context, since, HOLD_LIMIT);
   if (!first) return undefined;
-  const snapshot = await takeSnapshot(context, scout, first);
-  const jobDuration = Math.ceil(nanosToMillis(snapshot.exitAt - snapshot.enter.at));
+  const reading = await takeReading(context, scout, first);
+  const jobDuration = Math.ceil(nanosToMillis(reading.exitAt - reading.enter.at));
   if (jobDuration < SHORTEST_HOLD) {
     throw new UsageError(`${name} wrote \`enter\` and \`exit\` within ${jobDuration} ms`, {
       hint: 'Write each line at once, without a buffer. Let a piece of work take a few seconds, so that faults can happen during it.',
     });
   }
-  if (snapshot.keys.size === 0) return undefined;
+  if (reading.keys.size === 0) return undefined;
   // In the events file, a holder may state that it takes a permit or a shared lock.
   const claims = bed.events.flatMap((event) =>
     event.type === 'enter' ? contractOfClaim(event) : [],
@@ -222,10 +222,10 @@ export const readLock = async (
   // runs could not tell attempts and releases from the queries for it.
   const isExclusive = hasOneHolder(contract);
   const [lease, foundLock] = await Promise.all([
-    leaseIn(context, snapshot, contract),
-    isExclusive && findLockAfter(context, snapshot.exitAt),
+    leaseIn(context, reading, contract),
+    isExclusive && findLockAfter(context, reading.exitAt),
   ]);
-  const queue = isExclusive && isFromQueue(snapshot, bed.events) && { isQueue: true as const };
+  const queue = isExclusive && isFromQueue(reading, bed.events) && { isQueue: true as const };
   return {
     word: first.key,
     jobDuration,

@@ -7,7 +7,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { LISTEN, type ServiceOptions } from '../../../model/service.ts';
 import type { SeenCall } from '../../../testbed/work-address/call-route.ts';
-import type { KeyFamily } from './request-holds.ts';
+import type { KeyFamily } from './key-uses.ts';
 import type { SeenLog } from './seen-log.ts';
 
 const LOAD_HINT = `If it is a web service, give \`test\` a request that changes data, such as --request 'POST /orders'. To send it requests from a command of your own, let it listen on ${LISTEN}, and add --load 'curl -X POST http://127.0.0.1:${LISTEN}/orders'.`;
@@ -25,8 +25,8 @@ export interface Observation {
   readonly namesWork: boolean;
   /** The variable with the address of its servers. */
   readonly variable: string | undefined;
-  readonly hasRequests: boolean;
-  readonly kinds: readonly KeyFamily[];
+  readonly hasQueries: boolean;
+  readonly lockFamilies: readonly KeyFamily[];
   readonly lines: readonly string[];
   readonly log: SeenLog | undefined;
   readonly calls: readonly SeenCall[];
@@ -51,17 +51,17 @@ const distinctLines = (lines: readonly string[]): string[] => {
 const callInWords = ({ route, fields }: SeenCall): string =>
   `${route}${fields.length > 0 ? ` (with ${fields.join(', ')})` : ''}`;
 
-const requestsInWords = ({ hasRequests, kinds }: Observation): string => {
-  if (!hasRequests) return 'none';
-  return kinds.length > 0
-    ? `some, and it locks ${list(kinds.map(({ pattern }) => pattern))}`
+const queriesInWords = ({ hasQueries, lockFamilies }: Observation): string => {
+  if (!hasQueries) return 'none';
+  return lockFamilies.length > 0
+    ? `some, and it locks ${list(lockFamilies.map(({ pattern }) => pattern))}`
     : 'some, but none that shows which instance is working';
 };
 
 const seenInWords = (observation: Observation): string[] => {
   const { lines, calls, loadOutcome } = observation;
   return [
-    `queries to its servers: ${requestsInWords(observation)}`,
+    `queries to its servers: ${queriesInWords(observation)}`,
     `requests to WORK_URL: ${calls.map(callInWords).join('; ') || 'none'}`,
     ...(loadOutcome === undefined ? [] : [loadOutcome]),
     `output: ${plural(lines.length, 'line')}`,
@@ -126,10 +126,10 @@ const diagnoseLog = ({ options, log }: Observation): Diagnosis | undefined => {
 
 /** The most specific reason why no hold was seen. */
 const diagnose = (observation: Observation): Diagnosis => {
-  const { options, namesWork, variable, hasRequests } = observation;
+  const { options, namesWork, variable, hasQueries } = observation;
   const callMistake = diagnoseCalls(observation);
   if (callMistake) return callMistake;
-  if (!hasRequests) {
+  if (!hasQueries) {
     return {
       reason: 'it sent nothing to its servers',
       hint: `Does it use ${variable ?? 'the address in --env'}?`,
@@ -195,10 +195,10 @@ export const whichCall = (name: string, calls: readonly SeenCall[]): UsageError 
     },
   );
 
-export const whichLock = (name: string, kinds: readonly KeyFamily[]): UsageError =>
+export const whichLock = (name: string, lockFamilies: readonly KeyFamily[]): UsageError =>
   new UsageError(`${name} uses several locks, and the test takes one at a time`, {
     hint: `${WORK_HINT} Or, if one of these keys guards that work, choose it:`,
-    choices: kinds.map(({ pattern }) => `--key '${pattern}'`),
+    choices: lockFamilies.map(({ pattern }) => `--key '${pattern}'`),
   });
 
 /** Its queries show a lock, but cannot show who is working under it. */
@@ -208,9 +208,9 @@ export const needsWitness = (name: string, reason: string): UsageError =>
   });
 
 /** A line of the events file begins with another name than that of the instance which wrote it. */
-export const wrongName = (name: string, stated: string, copy: string): UsageError =>
+export const wrongName = (name: string, stated: string, instance: string): UsageError =>
   new UsageError(
-    `${name} calls itself ${stated} in REDLOCK_CHAOS_EVENTS, but its name is ${copy}`,
+    `${name} calls itself ${stated} in REDLOCK_CHAOS_EVENTS, but its name is ${instance}`,
     {
       hint: 'Begin `who` with the value of CONTENDER, as in c1/job-7.',
     },

@@ -23,7 +23,7 @@ import {
   mostAtOnce,
   timeHeld,
   usualHoldOf,
-} from './request-holds.ts';
+} from './key-uses.ts';
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
@@ -42,7 +42,7 @@ const LEASE_STEP: Millis = 50;
 /** A log message that directly follows the release comes within this time. */
 const LOG_DELAY: Millis = 50;
 
-interface Sighting {
+interface SeenOnRedis {
   readonly uses: readonly KeyUse[];
   readonly log: SeenLog | undefined;
   /** When `--load` began. Undefined without it. */
@@ -177,7 +177,7 @@ export const whyNoPeriodicJob = (
 /** The traits with which later runs test the service, if this family is its lock. */
 export const serviceOnRedis = (
   family: KeyFamily,
-  { log: seenLog, loadedAt }: Sighting,
+  { log: seenLog, loadedAt }: SeenOnRedis,
 ): LockTraits => {
   const { pattern, uses } = family;
   const log = logOf(family, seenLog);
@@ -242,7 +242,7 @@ export const locksInWords = (
   name: string,
   { pattern, uses }: KeyFamily,
   traits: LockTraits,
-  sighting: Sighting,
+  seen: SeenOnRedis,
 ): string[] => {
   const { ownTtl = PREFLIGHT_TTL, renews, jobDuration = 0, service, isQueue } = traits;
   const shape = uses[0]?.acquire.shape.replace(/^script .*/, 'a script');
@@ -253,10 +253,10 @@ export const locksInWords = (
   const longest = Math.max(...uses.map(({ from, to }) => nanosToMillis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
   const others = keyFamiliesOf(
-    sighting.uses.filter((use) => looksLikeLock(use) && !uses.includes(use)),
+    seen.uses.filter((use) => looksLikeLock(use) && !uses.includes(use)),
   ).map((other) => other.pattern);
   return [
-    `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each instance. ${witnessInWords(traits, sighting.log)}`,
+    `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each instance. ${witnessInWords(traits, seen.log)}`,
     ...(traits.ownTtl === undefined ? [LEASE_IS_VARIED] : []),
     ...(others.length > 0
       ? [

@@ -6,16 +6,16 @@ import type { ServiceOptions, ServiceTraits } from '../../../model/service.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { shortLockName } from '../../../report/text/lock-name.ts';
 import {
-  FIRST_COPY,
+  FIRST_INSTANCE,
   PreflightBed,
   type PreflightOptions,
-  SECOND_COPY,
+  SECOND_INSTANCE,
 } from '../../lock/preflight/preflight-bed.ts';
 import { openWitness, type ServiceWitness } from '../witness/witnesses.ts';
 import { StoppedWorkError } from './stopped-preflight.ts';
 import type { ServiceContext } from './watch-service.ts';
 
-export interface PreflightRequest {
+export interface PreflightSubject {
   readonly program: Extract<Source, { readonly kind: 'program' }>;
   readonly on: TopologyKind;
   readonly settings: PreflightOptions;
@@ -23,7 +23,7 @@ export interface PreflightRequest {
   readonly writesEvents: boolean;
 }
 
-export interface Session extends PreflightRequest, ServiceContext {
+export interface Session extends PreflightSubject, ServiceContext {
   readonly witness: ServiceWitness;
 }
 
@@ -50,7 +50,7 @@ export const openWitnessOn = (
     service,
     options,
     history: bed.history,
-    copies: [FIRST_COPY, SECOND_COPY],
+    instances: [FIRST_INSTANCE, SECOND_INSTANCE],
     addresses: bed.work,
     logs: bed.logs,
     quorum: 1,
@@ -58,11 +58,11 @@ export const openWitnessOn = (
 
 /** If the steps refuse the program, its output is kept for the user. */
 export const onFreshServers = async <Result>(
-  request: PreflightRequest,
+  subject: PreflightSubject,
   { instances, witnessedAs }: Launch,
   steps: (session: Session) => Promise<Result>,
 ): Promise<Result> => {
-  const { program, on, settings } = request;
+  const { program, on, settings } = subject;
   const { contract, environment, say, signal, ttl: askedTtl = PREFLIGHT_TTL } = settings;
   const { service: options = {}, command } = program;
   const source = { ...program, service: options };
@@ -76,7 +76,7 @@ export const onFreshServers = async <Result>(
     await bed.prepare(source, on, workload, beforeFirstInstance);
     if (!witness) throw new Error('the test bed has no witness');
     return await steps({
-      ...request,
+      ...subject,
       bed,
       witness,
       name: shortLockName(sourceInWords(source)),

@@ -23,17 +23,17 @@ import { packageVersion } from '../../../servers/runtime/package-root.ts';
 import { infraOf } from '../../../testbed/deployment.ts';
 import { customLockDefinition } from '../../lock/planning/custom-lock-definition.ts';
 import {
-  FIRST_COPY,
+  FIRST_INSTANCE,
   type PreflightBed,
   type PreflightOptions,
-  SECOND_COPY,
+  SECOND_INSTANCE,
 } from '../../lock/preflight/preflight-bed.ts';
 import { applicationWorkload } from '../application-workload.ts';
 import { commonestLine, linesPrintedBy } from '../stage/commonest-line.ts';
 import { WorkProgress } from '../stage/work-progress.ts';
 
 const SEED = 'preflight';
-const COPIES = [FIRST_COPY, SECOND_COPY];
+const INSTANCES = [FIRST_INSTANCE, SECOND_INSTANCE];
 
 /**
  * The preflight has ended with a finding, so no run can follow. A command that has reports puts
@@ -123,7 +123,7 @@ export const judgeStoppedWork = async (
   const infra = infraOf(deployment);
   const { foundLock } = customLock.traits;
   const progress = new WorkProgress(watch.run, {
-    copies: COPIES,
+    instances: INSTANCES,
     worksOnce: application?.worksOnce === true,
     // `external` servers are the user's own, and may remember work from before the test.
     hasNewServers: infra !== 'external',
@@ -143,7 +143,7 @@ export const judgeStoppedWork = async (
   );
   const folder = createRunFolder(process.cwd(), clock, [BASELINE.name, SEED]);
   // The line that the instances printed most often is usually the error that stops them.
-  const printed = commonestLine(linesPrintedBy(COPIES, bed.keepLogs(folder.logs)));
+  const printed = commonestLine(linesPrintedBy(INSTANCES, bed.keepLogs(folder.logs)));
   const startedAt = isoDate(clock.wall() - nanosToMillis(now));
   const begin = {
     ...beginLineOf({ plan, deployment, seed: SEED, origin, clock }, { keys: [], nodes }),

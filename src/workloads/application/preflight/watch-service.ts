@@ -15,14 +15,14 @@ import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
 import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
-import { FIRST_COPY, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
+import { FIRST_INSTANCE, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import {
   type KeyFamily,
   type KeyUse,
   keyFamiliesOf,
   keyUsesIn,
   looksLikeLock,
-} from './request-holds.ts';
+} from './key-uses.ts';
 import { type SeenLog, seenLogOf, type TimedLine } from './seen-log.ts';
 import { noHoldSeen, type Observation, whichCall } from './service-refusals.ts';
 import { chooseKeyFamily, hasSeenEnough, otherLockFamiliesOf } from './service-traits.ts';
@@ -151,14 +151,14 @@ const observationOf = (
     options,
     namesWork: namesWork(context),
     variable: on === 'other' ? undefined : clientsOf(on)?.variable,
-    hasRequests: bed.usedServers.size > 0,
-    kinds: keyFamiliesOf(uses.filter(looksLikeLock)),
+    hasQueries: bed.usedServers.size > 0,
+    lockFamilies: keyFamiliesOf(uses.filter(looksLikeLock)),
     lines: output.lines.map(({ text }) => text),
     log,
     calls: [...bed.work.seen.values()],
     hasForeignClient: bed.work.hasForeignClient,
     hasUnencodedKey: bed.work.hasUnencodedKey,
-    loadOutcome: options.load === undefined ? undefined : bed.lastLineOf(FIRST_COPY),
+    loadOutcome: options.load === undefined ? undefined : bed.lastLineOf(FIRST_INSTANCE),
   };
 };
 
@@ -220,11 +220,11 @@ class WatchDeadline {
   /** The instance has started once it rests, its command has ended, or it has answered its load. */
   #checkReadiness(now: Nanos, lines: number): void {
     const { bed, options } = this.#context;
-    const cpu = bed.contenders.cpu(FIRST_COPY);
+    const cpu = bed.contenders.cpu(FIRST_INSTANCE);
     const isResting =
       cpu - this.#last.cpu < STARTING_SHARE * nanosToMillis(now - this.#last.at) &&
-      !bed.contenders.isRunnable(FIRST_COPY);
-    const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_COPY) !== undefined;
+      !bed.contenders.isRunnable(FIRST_INSTANCE);
+    const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_INSTANCE) !== undefined;
     if (rerunsIn(bed) > 0 || isResting || hasAnswered) this.#readyAt = now;
     this.#last = { at: now, cpu };
     this.#linesWhenReady = lines;
@@ -355,7 +355,7 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   using start = showStart(
     (text) => bed.doing(text),
     bed.logs,
-    () => FIRST_COPY,
+    () => FIRST_INSTANCE,
   );
   let wait = LOOK_INTERVAL;
   while (true) {

@@ -53,14 +53,15 @@ const approachOf = (
   isPeriodic: boolean,
 ): NonNullable<ApplicationTraits['approach']> => {
   if (!first) return [];
-  const { copy, began } = first;
+  const { instance, began } = first;
   const startedAt =
-    events.findLast(({ type, writer, at }) => type === 'rerun' && writer === copy && at < began.at)
-      ?.at ?? 0;
+    events.findLast(
+      ({ type, writer, at }) => type === 'rerun' && writer === instance && at < began.at,
+    )?.at ?? 0;
   // The timer is assumed to have fired at most BUSY_DELAY before the work. Only queries about a
   // lock count, and those of a protocol that the proxy cannot read (`burst`).
   const shapes = traffic
-    .sentBy(copy, isPeriodic ? began.at - BUSY_DELAY : startedAt, began.at)
+    .sentBy(instance, isPeriodic ? began.at - BUSY_DELAY : startedAt, began.at)
     .flatMap(({ topic, shape }) => (topic === 'lock' || topic === 'burst' ? shape : []));
   return shapes
     .map((shape, index) => ({
@@ -117,7 +118,7 @@ const waitsOnServer = ({ turns: { held }, entries, traffic }: RunState): boolean
       .ofProcess(process, waitingAt)
       .some(({ created, to }) => created.at > previous.from && to > previous.to);
     const isBlocked = traffic
-      .lockRequestsOf(process, 0, waitingAt)
+      .lockQueriesOf(process, 0, waitingAt)
       .some(({ reply }) => reply && reply.at > previous.to - OUTPUT_DELAY && reply.at <= from);
     return hasPlace || isBlocked;
   });

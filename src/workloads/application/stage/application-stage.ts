@@ -28,7 +28,7 @@ const OVERDUE = { suspect: 20_000, certain: 90_000 } as const satisfies Record<s
 interface StageOptions {
   readonly service: ServiceTraits;
   /** The instances that start at once. */
-  readonly copies: readonly string[];
+  readonly instances: readonly string[];
   /** Its work is due once in a period. */
   readonly isPeriodic: boolean;
   readonly isTrial: boolean;
@@ -54,7 +54,7 @@ const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): strin
 /** Must be called before the instances start. */
 export const applicationStage = ({
   service,
-  copies,
+  instances,
   isPeriodic,
   isTrial,
   progress: showProgress,
@@ -77,7 +77,7 @@ export const applicationStage = ({
   });
   const { infra, foundLock } = watch.run.begin;
   const workProgress = new WorkProgress(watch.run, {
-    copies,
+    instances,
     worksOnce: application?.worksOnce === true,
     hasNewServers: infra !== 'external',
     foundLock,
@@ -92,12 +92,12 @@ export const applicationStage = ({
       // If the work is rare or is done only once, the steps must not miss it, so they begin at
       // once.
       if (application && !startsWithStory(application)) {
-        await readiness.waitFor(copies, { hasLoad: !hasOwnWork }, signal);
+        await readiness.waitFor(instances, { hasLoad: !hasOwnWork }, signal);
         onStarted();
         // If the instances are known to share the work, each gets time for a hold of its own.
         // Periodic work only gets time to finish the jobs that piled up during the start.
         if (application.takesTurns && hasOwnWork) {
-          await readiness.afterTurns(copies, application.interval, signal);
+          await readiness.afterTurns(instances, application.interval, signal);
         } else if (isPeriodic) {
           await pause(BACKLOG_TIME, signal);
         }
@@ -139,7 +139,7 @@ export const applicationStage = ({
       if (hasResumed) return false;
       const standstill = workProgress.standstillAt(clock.now());
       if (!standstill) return false;
-      const printed = commonestLine(linesPrintedBy(copies, logs));
+      const printed = commonestLine(linesPrintedBy(instances, logs));
       writer.append({ ...standstill, ...(printed && { printed }) }, clock.now());
       return true;
     },

@@ -40,9 +40,9 @@ const tailOf = (file: string): string => {
  * The latest lines of these instances, without colours.
  * @param logs the folder with their output
  */
-export const linesPrintedBy = (copies: readonly string[], logs: string): string[] =>
-  copies
-    .map((copy) => join(logs, serviceOutputOf(copy)))
+export const linesPrintedBy = (instances: readonly string[], logs: string): string[] =>
+  instances
+    .map((instance) => join(logs, serviceOutputOf(instance)))
     .flatMap((file) =>
       existsSync(file) ? stripVTControlCharacters(tailOf(file)).split('\n') : [],
     );

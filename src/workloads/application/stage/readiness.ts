@@ -48,7 +48,7 @@ export interface ReadinessOptions {
   /** Shows a wait to the user. */
   readonly doing: (text: string) => void;
   /** Whether the instance's log has yet to say that it follows a leader. */
-  readonly isUnannounced: (copy: string) => boolean;
+  readonly isUnannounced: (instance: string) => boolean;
 }
 
 export class Readiness {
@@ -88,17 +88,17 @@ export class Readiness {
    * @throws InfrastructureError if an instance ends, or is not ready in time
    */
   async waitFor(
-    copies: readonly string[],
+    instances: readonly string[],
     { hasLoad }: { hasLoad: boolean },
     signal: AbortSignal,
   ): Promise<void> {
     const { contenders, clock, startLimit: limit, logs, doing } = this.#options;
     const began = clock.now();
-    let starting = copies.filter((copy) => !this.#working.has(copy));
+    let starting = instances.filter((instance) => !this.#working.has(instance));
     if (starting.length === 0) return;
     using _ = showStart(doing, logs, () => starting[0] ?? '');
     while (starting.length > 0) {
-      const cpuBefore = starting.map((copy) => contenders.cpu(copy));
+      const cpuBefore = starting.map((instance) => contenders.cpu(instance));
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
@@ -106,9 +106,9 @@ export class Readiness {
       // that would wait forever, since no instance works before all are ready.
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter(
-        (copy, index) =>
-          !this.#working.has(copy) &&
-          !(mayBeReady && this.#hasStarted(copy, cpuBefore[index] ?? 0)),
+        (instance, index) =>
+          !this.#working.has(instance) &&
+          !(mayBeReady && this.#hasStarted(instance, cpuBefore[index] ?? 0)),
       );
       if (starting.length > 0 && nanosToMillis(clock.now() - began) > limit) {
         const output = serviceOutputOf(starting[0] ?? '');
@@ -129,12 +129,12 @@ export class Readiness {
    * @param interval the time between two holds
    */
   async afterTurns(
-    copies: readonly string[],
+    instances: readonly string[],
     interval: Millis,
     signal: AbortSignal,
   ): Promise<void> {
     const haveWorked = async (): Promise<true | undefined> =>
-      copies.every((copy) => this.#working.has(copy)) || undefined;
+      instances.every((instance) => this.#working.has(instance)) || undefined;
     const limit = Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval);
     const allHaveWorked = until(
       limit,
@@ -147,18 +147,18 @@ export class Readiness {
     await pause(BACKLOG_TIME, signal);
   }
 
-  #hasStarted(copy: string, cpuBefore: Millis): boolean {
+  #hasStarted(instance: string, cpuBefore: Millis): boolean {
     const { contenders, clock, isUnannounced } = this.#options;
-    const connectedAt = this.#connectedAt.get(copy);
+    const connectedAt = this.#connectedAt.get(instance);
     if (connectedAt === undefined) return false;
-    if (isUnannounced(copy) && nanosToMillis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) {
+    if (isUnannounced(instance) && nanosToMillis(clock.now() - connectedAt) < ANNOUNCEMENT_LIMIT) {
       return false;
     }
-    const cpu = contenders.cpu(copy);
+    const cpu = contenders.cpu(instance);
     // On a busy machine, a starting instance may use little CPU time because it waits for a
     // processor.
     const isResting =
-      cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(copy);
+      cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(instance);
     return isResting || cpu >= (this.#startCost ?? Number.POSITIVE_INFINITY);
   }
 }

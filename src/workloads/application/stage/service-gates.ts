@@ -23,7 +23,7 @@ import type { ContenderControl, GateState } from '../../../testbed/contender-con
 import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { Watch } from '../../../testbed/watch.ts';
-import { isRelease } from '../witness/request-witness.ts';
+import { isRelease } from '../witness/query-witness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
 const STOP_LIMIT: Millis = 1_000;
@@ -78,7 +78,7 @@ export class ServiceGates implements Disposable {
   /** For each instance, the number (`op`) of its open hold that the steps have been shown. */
   readonly #shownHolds = new Map<string, number>();
   /** The operation of each query that the steps have been shown, by the query's ID. */
-  readonly #requests = new Map<number, 'acquire' | 'release'>();
+  readonly #queries = new Map<number, 'acquire' | 'release'>();
   /** The IDs of the queries whose reply has been delivered. */
   readonly #answered = new Set<number>();
   /** The keys that a server has created, by their queries, until the reply is delivered. */
@@ -95,7 +95,7 @@ export class ServiceGates implements Disposable {
    * Traps each instance's first query about a lock. Call it before the instances start, if they
    * have work of their own.
    */
-  async holdFirstRequests(proxy: ProxyControl): Promise<void> {
+  async holdFirstQueries(proxy: ProxyControl): Promise<void> {
     for (const contender of this.#options.begin.contenders) {
       this.#traps.set(
         contender,
@@ -114,37 +114,37 @@ export class ServiceGates implements Disposable {
    * Resolves when every instance has asked for a lock.
    * @returns the key that the first instance asks for
    */
-  async firstRequests({ limit, logs, doing }: StartWait): Promise<string | undefined> {
+  async firstQueries({ limit, logs, doing }: StartWait): Promise<string | undefined> {
     const { service, signal } = this.#options;
     const starting = new Set(this.#traps.keys());
     using _ = starting.size > 0 ? showStart(doing, logs, () => [...starting][0] ?? '') : undefined;
-    const caughtRequests = [...this.#traps].map(([copy, trap]) => {
+    const caughtQueries = [...this.#traps].map(([instance, trap]) => {
       const late = (): Error =>
         lateStartError({
-          instance: copy,
+          instance,
           goal: 'ask for its lock',
           limit,
-          output: join(logs, serviceOutputOf(copy)),
+          output: join(logs, serviceOutputOf(instance)),
         });
-      return within(limit, late, trap.sprung, signal).finally(() => starting.delete(copy));
+      return within(limit, late, trap.sprung, signal).finally(() => starting.delete(instance));
     });
-    const [first] = await Promise.all(caughtRequests);
+    const [first] = await Promise.all(caughtQueries);
     // A key that ends in an ellipsis was cut short when it was recorded.
     return first?.keys.find(
-      (word) => !word.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', word),
+      (key) => !key.endsWith('…') && matchesPattern(service.locks?.pattern ?? '', key),
     );
   }
 
   /** Removes the traps of these instances, which lets their queries through. */
-  async #lift(copies: readonly string[]): Promise<void> {
-    const traps = copies.flatMap((copy) => this.#traps.get(copy) ?? []);
-    for (const copy of copies) this.#traps.delete(copy);
+  async #lift(instances: readonly string[]): Promise<void> {
+    const traps = instances.flatMap((instance) => this.#traps.get(instance) ?? []);
+    for (const instance of instances) this.#traps.delete(instance);
     await Promise.all(traps.map((trap) => trap.lift()));
   }
 
   /** Lets the trapped queries through, except those of the instances that are to wait. */
   go(waiting: readonly string[]): Promise<void> {
-    return this.#lift([...this.#traps.keys()].filter((copy) => !waiting.includes(copy)));
+    return this.#lift([...this.#traps.keys()].filter((instance) => !waiting.includes(instance)));
   }
 
   /**
@@ -154,23 +154,23 @@ export class ServiceGates implements Disposable {
   get contenders(): ContenderControl {
     const { contenders } = this.#options;
     const overrides: Partial<ContenderControl> = {
-      gate: (copy, gate, state, atMost) => this.#gate(copy, gate, state, atMost),
+      gate: (instance, gate, state, atMost) => this.#gate(instance, gate, state, atMost),
       recover: () => {
         this[Symbol.dispose]();
         contenders.recover();
       },
       // A detained holder is stopped (process state T), but must count as being at work (S).
-      states: (copy) =>
+      states: (instance) =>
         contenders
-          .states(copy)
-          .map((state) => (state === 'T' && !this.#stoppedByFault.has(copy) ? 'S' : state)),
-      stop: (copy) => {
-        this.#stoppedByFault.add(copy);
-        contenders.stop(copy);
+          .states(instance)
+          .map((state) => (state === 'T' && !this.#stoppedByFault.has(instance) ? 'S' : state)),
+      stop: (instance) => {
+        this.#stoppedByFault.add(instance);
+        contenders.stop(instance);
       },
-      resume: (copy) => {
-        this.#stoppedByFault.delete(copy);
-        if (!this.#detained.has(copy)) contenders.resume(copy);
+      resume: (instance) => {
+        this.#stoppedByFault.delete(instance);
+        if (!this.#detained.has(instance)) contenders.resume(instance);
       },
     };
     return new Proxy(contenders, {
@@ -182,21 +182,21 @@ export class ServiceGates implements Disposable {
   }
 
   async #gate(
-    copy: string,
+    instance: string,
     gate: GateName,
     state: GateState,
     atMost = Number.POSITIVE_INFINITY,
   ): Promise<void> {
     if (gate === 'acquire') {
       await Promise.all([
-        this.#options.contenders.gate(copy, gate, state),
-        state === 'open' && this.#lift([copy]),
+        this.#options.contenders.gate(instance, gate, state),
+        state === 'open' && this.#lift([instance]),
       ]);
     } else if (state === 'closed') {
-      this.#exitGates.set(copy, atMost);
+      this.#exitGates.set(instance, atMost);
     } else {
-      this.#exitGates.delete(copy);
-      this.#release(copy);
+      this.#exitGates.delete(instance);
+      this.#release(instance);
     }
   }
 
@@ -242,9 +242,9 @@ export class ServiceGates implements Disposable {
     this.watch.look();
   }
 
-  #showAs(copy: string, body: Body): void {
+  #showAs(instance: string, body: Body): void {
     this.#show({
-      writer: copy,
+      writer: instance,
       incarnation: 1,
       seq: 0,
       at: this.#options.history.clock.now(),
@@ -263,8 +263,8 @@ export class ServiceGates implements Disposable {
       const { locks } = this.#options.service;
       const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
       // A rival's threads may all wait for other keys of the detained instance.
-      const heldKeys = [...this.#detained.keys()].flatMap((copy) =>
-        this.#options.witness.holds.of(copy).map((hold) => hold.key),
+      const heldKeys = [...this.#detained.keys()].flatMap((instance) =>
+        this.#options.witness.holds.of(instance).map((hold) => hold.key),
       );
       // On other servers than Redis, `--load` causes every query, and it asks for this key.
       const isAboutKey = locks
@@ -274,74 +274,78 @@ export class ServiceGates implements Disposable {
       // attempts.
       const isFromHolder = f === 'acquire' && this.#shownHolds.has(event.by);
       if (!isAboutKey || isFromHolder) return;
-      this.#requests.set(event.id, f);
+      this.#queries.set(event.id, f);
       this.#showAs(event.by, { type: 'invoke', op: event.id, f, key });
       return;
     }
     const op = event.request ?? -1;
-    const f = this.#requests.get(op);
+    const f = this.#queries.get(op);
     if (f === 'release' && !event.error) this.#showAs(event.by, { type: 'ok', op, f, key });
     if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: 'answered' });
   }
 
   /** Detains the new holder if its exit gate is closed, and then shows its grant to the steps. */
   async #entered({ writer, op, key }: EventOf<'enter'>): Promise<void> {
-    const copy = processOf(writer);
-    if (this.#shownHolds.has(copy) || this.#detained.has(copy)) return;
-    const atMost = this.#exitGates.get(copy);
-    if (atMost !== undefined && !(await this.#detain(copy, writer, atMost))) return;
-    if (this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(copy)) {
+    const instance = processOf(writer);
+    if (this.#shownHolds.has(instance) || this.#detained.has(instance)) return;
+    const atMost = this.#exitGates.get(instance);
+    if (atMost !== undefined && !(await this.#detain(instance, writer, atMost))) return;
+    if (
+      this.#options.service.log &&
+      this.#stoppedByFault.size > 0 &&
+      this.#detained.has(instance)
+    ) {
       await pause(OVERLAP_TIME);
     }
-    this.#shownHolds.set(copy, op);
-    this.#showAs(copy, { type: 'ok', op, f: 'acquire', key });
-    this.#showAs(copy, { type: 'enter', op, key });
+    this.#shownHolds.set(instance, op);
+    this.#showAs(instance, { type: 'ok', op, f: 'acquire', key });
+    this.#showAs(instance, { type: 'enter', op, key });
   }
 
   #exited({ writer, op, key }: EventOf<'exit'>): void {
-    const copy = processOf(writer);
-    if (this.#shownHolds.get(copy) !== op) return;
-    this.#shownHolds.delete(copy);
-    this.#showAs(copy, { type: 'exit', op, key });
+    const instance = processOf(writer);
+    if (this.#shownHolds.get(instance) !== op) return;
+    this.#shownHolds.delete(instance);
+    this.#showAs(instance, { type: 'exit', op, key });
   }
 
   /**
    * Stops the holder's processes, unless too little of its lease is left for that.
    * @returns false if the holder had left before it stood still. Its next hold is tried then.
    */
-  async #detain(copy: string, writer: string, atMost: Millis): Promise<boolean> {
+  async #detain(instance: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;
     const hold = witness.holds
-      .of(copy)
-      .find(({ key, lane }) => key === this.key && writer === `${copy}/${lane}`);
+      .of(instance)
+      .find(({ key, lane }) => key === this.key && writer === `${instance}/${lane}`);
     if (!hold) return false;
-    const limit = Math.min(atMost, this.#timeLeft(copy));
+    const limit = Math.min(atMost, this.#timeLeft(instance));
     if (limit <= IN_FLIGHT) return true;
-    contenders.stop(copy);
-    const timer = setTimeout(() => this.#release(copy), limit);
-    this.#detained.set(copy, timer);
+    contenders.stop(instance);
+    const timer = setTimeout(() => this.#release(instance), limit);
+    this.#detained.set(instance, timer);
     const standsStill = async (): Promise<true | undefined> =>
-      contenders.states(copy).every((state) => state === 'T') || undefined;
-    await until(STOP_LIMIT, copy, standsStill).catch(() => {});
+      contenders.states(instance).every((state) => state === 'T') || undefined;
+    await until(STOP_LIMIT, instance, standsStill).catch(() => {});
     await pause(IN_FLIGHT);
     // The holder may have left just before it stopped, so the record of holds is brought up to
     // date.
     witness.look();
-    const isInside = witness.holds.of(copy).includes(hold);
-    if (!isInside) this.#release(copy);
+    const isInside = witness.holds.of(instance).includes(hold);
+    if (!isInside) this.#release(instance);
     return isInside;
   }
 
   /** How long the instance may stand still, and yet finish all its holds within their leases. */
-  #timeLeft(copy: string): Millis {
+  #timeLeft(instance: string): Millis {
     const { witness, history, usualHold, begin } = this.#options;
     if (begin.session !== undefined) return SESSION_SHARE * begin.session;
     const lease = begin.ttl ?? Number.POSITIVE_INFINITY;
     const now = history.clock.now();
-    const keys = witness.holds.of(copy).map(({ key }) => key);
+    const keys = witness.holds.of(instance).map(({ key }) => key);
     // When each of these keys expires on the servers.
     const ends = history.watch.run.entries.open
-      .filter(({ owner, key }) => owner === copy && keys.includes(key))
+      .filter(({ owner, key }) => owner === instance && keys.includes(key))
       .map(expiryOf);
     const left = Math.min(
       lease,
@@ -352,19 +356,19 @@ export class ServiceGates implements Disposable {
     return Number.isFinite(lease) ? left - SPARE_LEASE * lease - timeToFinish : left;
   }
 
-  #release(copy: string): void {
-    clearTimeout(this.#detained.get(copy));
-    if (!this.#detained.delete(copy)) return;
-    if (this.#shownHolds.has(copy)) {
-      this.#showAs(copy, { type: 'gate', gate: 'exit', state: 'passed' });
+  #release(instance: string): void {
+    clearTimeout(this.#detained.get(instance));
+    if (!this.#detained.delete(instance)) return;
+    if (this.#shownHolds.has(instance)) {
+      this.#showAs(instance, { type: 'gate', gate: 'exit', state: 'passed' });
     }
-    if (!this.#stoppedByFault.has(copy)) this.#options.contenders.resume(copy);
+    if (!this.#stoppedByFault.has(instance)) this.#options.contenders.resume(instance);
   }
 
   /** Opens all gates. */
   [Symbol.dispose](): void {
     this.#exitGates.clear();
-    for (const copy of [...this.#detained.keys()]) this.#release(copy);
+    for (const instance of [...this.#detained.keys()]) this.#release(instance);
     // This fails if the proxy has already been closed, and nothing is held back then.
     this.go([]).catch(() => {});
   }

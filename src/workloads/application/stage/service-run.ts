@@ -39,20 +39,22 @@ export const openServiceRun = async (
     service,
     options,
     history,
-    copies: begin.contenders,
+    instances: begin.contenders,
     addresses,
     logs,
     quorum: grantsNeeded(begin),
   });
   // The `waiting` instances are started later, by a step.
-  const copies = begin.contenders.filter((copy) => !story.workload.waiting?.includes(copy));
+  const instances = begin.contenders.filter(
+    (instance) => !story.workload.waiting?.includes(instance),
+  );
   const isPeriodic = begin.contract?.oncePer !== undefined;
   if (service.application) {
     return applicationStage({
       isTrial: hasTrials(story),
       progress,
       service,
-      copies,
+      instances,
       isPeriodic,
       history,
       witness,
@@ -82,7 +84,7 @@ export const openServiceRun = async (
   };
   // A service that works without `--load` would begin at once, so the proxy holds it back.
   if (hasOwnWork) {
-    await gates?.holdFirstRequests(proxy).catch((error: unknown) => {
+    await gates?.holdFirstQueries(proxy).catch((error: unknown) => {
       close();
       throw error;
     });
@@ -90,7 +92,7 @@ export const openServiceRun = async (
   return {
     async stage() {
       if (!gates) return undefined;
-      const firstKey = await gates.firstRequests({
+      const firstKey = await gates.firstQueries({
         limit: startLimitOf(options),
         logs,
         doing: progress,

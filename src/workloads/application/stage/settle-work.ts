@@ -86,7 +86,7 @@ export const settleWork = async ({
     !run.work.successorOf(failure) &&
     nanosToMillis(clock.now() - failure.at) > nearlyAll(WORK_LIMIT);
   if (mayHaveKeptLock) {
-    await contenders.kill(failure.copy, 'it may have kept its lock after failed work');
+    await contenders.kill(failure.instance, 'it may have kept its lock after failed work');
     await unlessLate(
       watch.next(() => run.work.successorOf(failure) !== undefined, patience, signal),
       undefined,
@@ -107,7 +107,7 @@ export const settleWork = async ({
   // even while the instance is being restarted.
   if (run.work.submissions.length > 0) {
     await Promise.all(
-      run.begin.contenders.map((copy) => contenders.gate(copy, 'acquire', 'closed')),
+      run.begin.contenders.map((instance) => contenders.gate(instance, 'acquire', 'closed')),
     );
   }
   // Only the jobs known so far are awaited. Otherwise ever new ones could keep the run from ending.

@@ -52,7 +52,7 @@ it.each<[string, Act, Act, Partial<KnownWork>, string | undefined]>([
   const now = talk.events.at(-1)?.at ?? 0;
   const foundLock = { keys: [[KEY, KEY]], acquires: ['SET NX'], tenure: 'work' } as const;
   const progress = new WorkProgress(talk.run, {
-    copies: ['c1'],
+    instances: ['c1'],
     worksOnce: false,
     hasNewServers: true,
     foundLock,

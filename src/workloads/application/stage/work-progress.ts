@@ -18,7 +18,7 @@ import { matchesPattern } from '../../../model/service.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 export interface KnownWork {
-  readonly copies: readonly string[];
+  readonly instances: readonly string[];
   /** The work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
   /**
@@ -33,7 +33,7 @@ export class WorkProgress {
   readonly #work: KnownWork;
   /** Each time that an instance's command has ended, and was started again. */
   readonly #reruns: EventOf<'rerun'>[] = [];
-  #firstRequestAt: Nanos | undefined;
+  #firstQueryAt: Nanos | undefined;
   #isDisturbed = false;
 
   constructor(run: RunState, work: KnownWork) {
@@ -44,7 +44,7 @@ export class WorkProgress {
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (event.type === 'rerun') this.#reruns.push(event);
-    if (event.type === 'request') this.#firstRequestAt ??= event.at;
+    if (event.type === 'request') this.#firstQueryAt ??= event.at;
     // In a run with `longWork`, the test detains a holder for longer than its lease. That can cost
     // it its lock, as a fault can.
     const isKeptTooLong = event.type === 'kept' && this.#run.begin.longWork;
@@ -56,11 +56,11 @@ export class WorkProgress {
    * long enough.
    */
   standstillAt(now: Nanos): Standstill | undefined {
-    if (this.#isDisturbed || this.#firstRequestAt === undefined) return undefined;
+    if (this.#isDisturbed || this.#firstQueryAt === undefined) return undefined;
     // The silence began when the last holder left, or with the first query if nobody has worked.
     const from = this.#run.turns.held.reduce(
       (latest, { to }) => Math.max(latest, to),
-      this.#firstRequestAt,
+      this.#firstQueryAt,
     );
     // Only the second half of the silence counts, since the first may still show the end of the
     // last work.
@@ -83,20 +83,20 @@ export class WorkProgress {
 
   /** Whether the lock was taken for this whole time, while an instance asked for it. */
   #isLockedOut(from: Nanos, to: Nanos): boolean {
-    const { foundLock, copies } = this.#work;
+    const { foundLock, instances } = this.#work;
     // Some locks stay taken by design, such as a leader's. So this applies only to a lock that is
     // normally released after each piece of work (`hasPhases`).
     if (!foundLock || !hasPhases(foundLock)) return false;
     const { entries, traffic } = this.#run;
     const isLock = (key: string): boolean =>
       exactKeysOf(foundLock).includes(key) || matchesPattern(foundLock.pattern ?? '', key);
-    const attempts = copies
-      .flatMap((copy) => traffic.lockRequestsOf(copy, from, to))
+    const attempts = instances
+      .flatMap((instance) => traffic.lockQueriesOf(instance, from, to))
       .filter(({ shape }) => foundLock.acquires.includes(shape));
     // A statement to PostgreSQL names no key, so any attempt counts there.
     const isOnPostgres = (key: string): boolean => lockNameOf(key) !== undefined;
     const isWanted = (key: string): boolean =>
-      attempts.some((request) => isOnPostgres(key) || namesKey(request, key));
+      attempts.some((query) => isOnPostgres(key) || namesKey(query, key));
     return entries.all.some(
       (entry) => entry.from < from && entry.to >= to && isLock(entry.key) && isWanted(entry.key),
     );

@@ -103,13 +103,13 @@ interface Outline {
    * Default: all.
    */
   readonly meeting?: readonly string[];
-  readonly copies?: number;
+  readonly instances?: number;
 }
 
 /** Completes the steps to a story, with settings and a recovery that suit the application. */
 export const storyOf = (
   application: Application,
-  { steps, expect, unhealed, meeting, copies = 2 }: Outline,
+  { steps, expect, unhealed, meeting, instances = 2 }: Outline,
 ): Story => {
   const {
     lease = certainLeaseOf(application),
@@ -128,7 +128,13 @@ export const storyOf = (
   const hold = Number.isFinite(longestHold) ? Math.min(longestHold, lease) : USUAL_WORK;
   return {
     // An application sets its own pace, so `think` and `retry` add no pause between attempts.
-    workload: { contenders: copies, ttl: lease, hold: [hold, hold], think: [0, 0], retry: [0, 0] },
+    workload: {
+      contenders: instances,
+      ttl: lease,
+      hold: [hold, hold],
+      think: [0, 0],
+      retry: [0, 0],
+    },
     steps,
     recovery: {
       grants: expectsNoFurtherHold ? 0 : 2,
@@ -217,7 +223,7 @@ export const beforeTimers = ({ interval }: Application): Step[] => [
 ];
 
 /** Makes c2 late by cutting its connections, so that its query waits on the way. */
-export const LATE_REQUEST = {
+export const LATE_QUERY = {
   name: 'late-request',
   inject: { kind: 'cut', nodes: 'all', from: 'c2', direction: 'both' },
 } as const;
@@ -236,7 +242,7 @@ export const LATE_TIMER = {
  * period can repeat its work. So the faults of `late` hold instances back until c1 has done the
  * job, and until `fault` is over.
  */
-export const withLateCopies = (
+export const withLateInstances = (
   application: Application,
   { late, fault }: { readonly late: readonly FaultStep[]; readonly fault?: FaultStep },
   { before = [], sequel = [], ...outline }: AroundFault,
@@ -264,8 +270,8 @@ export const withLateCopies = (
   ];
   return storyOf(application, {
     steps,
-    meeting: [(fault ?? LATE_REQUEST).name],
-    copies: 1 + late.length,
+    meeting: [(fault ?? LATE_QUERY).name],
+    instances: 1 + late.length,
     ...outline,
   });
 };

@@ -4,7 +4,7 @@ import { askedBy } from '../../../model/asked-by.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { checkStoredScenario } from '../../../run/planning/scenario-file/check-scenario.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
-import { slowCopyStory } from './slow-copy.ts';
+import { slowInstanceStory } from './slow-instance.ts';
 
 const QUEUE: Application = {
   callsWork: true,
@@ -78,7 +78,7 @@ it('keeps the server of a queue down for longer than its clients retry', () => {
 });
 
 it('lets the slow copy of a frequent job go on within its period', () => {
-  const story = slowCopyStory('slow-copy-1', {
+  const story = slowInstanceStory('slow-copy-1', {
     ...FREQUENT,
     approach: [{ shape: 'SET NX', count: 1 }],
   });

@@ -29,7 +29,7 @@ import {
   CUT,
   faultDuringHold,
   keepInside,
-  LATE_REQUEST,
+  LATE_QUERY,
   LATE_TIMER,
   LET_OVERLAP_SHOW,
   NOW,
@@ -41,7 +41,7 @@ import {
   storyOf,
   watchForRival,
   whyCannotHold,
-  withLateCopies,
+  withLateInstances,
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
@@ -114,7 +114,7 @@ const killOfHolder = (application: Application): Step => ({
  * One instance may schedule a periodic job that another one works on. So both get the fault in
  * turn, unless that would take minutes.
  */
-const hitsBothCopies = ({ period }: Application): boolean =>
+const hitsBothInstances = ({ period }: Application): boolean =>
   period !== undefined && period <= SHORT_PERIOD;
 
 /**
@@ -134,7 +134,7 @@ const killHolder: ForApplication = (application) => {
   const { takeover, takeoverLimit } = application;
   const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
-  if (hitsBothCopies(application)) {
+  if (hitsBothInstances(application)) {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
     return storyOf(application, { steps, expect, unhealed: true, meeting: [kill.name] });
   }
@@ -168,7 +168,7 @@ const holderIsHeldUp = (
   // If the holder's lock can end at all, a rival has it within this time.
   const time = patienceOf(application);
   const first: Step = { ...onHolder(application, name, time + SLACK), inject };
-  if (!hitsBothCopies(application)) {
+  if (!hitsBothInstances(application)) {
     return storyOf(application, {
       steps: [
         first,
@@ -228,9 +228,10 @@ const BRIEF_LOSS = {
 const TIME_TO_RECONNECT = 3_000;
 
 /**
- * A consumer that reconnects sets itself up again while its old connections are torn down. A mistake
- * there shows only now and then, so the workers of a busy queue go through it several times. Each
- * loss hits a worker that has just begun a job, because a further one could revive a hung worker.
+ * A consumer that reconnects sets itself up again while its old connections are torn down. A
+ * mistake there shows only now and then, so the workers of a busy queue go through it several
+ * times. Each loss hits a worker that has just begun a job, because a further one could revive a
+ * hung worker.
  */
 const earlierLosses = (application: Application): Step[] => {
   const { jobs, callsWork, interval } = application;
@@ -257,9 +258,9 @@ const lostConnection: ForApplication = (application) =>
 
 const latency: ForApplication = (application) => {
   if (application.period !== undefined) {
-    return withLateCopies(
+    return withLateInstances(
       application,
-      { late: [LATE_REQUEST] },
+      { late: [LATE_QUERY] },
       { expect: holds('the lock of a period outlasts its job') },
     );
   }
@@ -343,7 +344,7 @@ const delayedRelease: ForApplication = (application) => {
     storyOf(application, {
       steps,
       expect: holds("a release frees only its sender's lock"),
-      copies: 3,
+      instances: 3,
     })
   );
 };
@@ -387,15 +388,15 @@ const faultOnServers = (
   // Stopping an instance (LATE_TIMER) may repeat a job by itself. If the servers keep their locks,
   // they would wrongly get the blame for that.
   if (!allowsViolation(around.expect)) {
-    return withLateCopies(application, { late: [LATE_REQUEST], fault }, around);
+    return withLateInstances(application, { late: [LATE_QUERY], fault }, around);
   }
   const mayRepeat = mayViolate(
     ['once-per', 'mutual-exclusion'],
     'the servers have lost the lock of the period',
   );
-  return withLateCopies(
+  return withLateInstances(
     application,
-    { late: [LATE_REQUEST, LATE_TIMER], fault },
+    { late: [LATE_QUERY, LATE_TIMER], fault },
     { ...around, expect: mayRepeat },
   );
 };
@@ -472,7 +473,7 @@ const failover: ForApplication = (application, topology) => {
     ...around,
     before: [killOfHolder(application), cut],
     holder: { when: RIVAL_ENTERS },
-    copies: 3,
+    instances: 3,
   };
   return (
     whyCannotHold(application, USEFUL_HOLD) ??

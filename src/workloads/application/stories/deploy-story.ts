@@ -78,7 +78,7 @@ export const deployStory = (
   ];
   const base = storyOf(application, {
     steps,
-    copies: 3,
+    instances: 3,
     expect: holds('a holder keeps its lock until its work has ended'),
   });
   // However rare the work is, one grant is needed to show that the lock is free again. Only work

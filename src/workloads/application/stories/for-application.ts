@@ -18,7 +18,7 @@ import { referenceOf } from '../../lock/planning/expected-outcome.ts';
 import { checkServers } from '../../lock/planning/fit/fit.ts';
 import { lockOn } from '../../lock/planning/plan-lock-run.ts';
 import { APPLICATION_STORIES } from './application-stories.ts';
-import { slowCopyStory } from './slow-copy.ts';
+import { slowInstanceStory } from './slow-instance.ts';
 import { unansweredWorkStory } from './unanswered-work.ts';
 import { waiterStoryOfReadLock } from './waiter-story.ts';
 
@@ -44,14 +44,14 @@ const ownStoryOf = (
   // Undefined if the lock is not a measured application.
   const application = applicationOf(lock.customLock?.traits);
   // The usual story of this scenario decides who waits, so no self-driven program can play it.
-  const ofReadLock =
+  const storyOfReadLock =
     name === 'late-turn' && lock.customLock ? waiterStoryOfReadLock(lock.customLock) : undefined;
   for (const topology of lock.topologies.toReversed()) {
     const story = application
       ? (APPLICATION_STORIES[name]?.(application, topology) ??
-        slowCopyStory(name, application) ??
+        slowInstanceStory(name, application) ??
         unansweredWorkStory(name, application))
-      : ofReadLock;
+      : storyOfReadLock;
     if (story !== undefined) return 'why' in story ? story : { topology, story };
   }
   return undefined;
@@ -76,16 +76,16 @@ const applicationStoryOf = (
 ): ApplicationStory | undefined => {
   const application = applicationOf(lock.customLock?.traits);
   if (chosen === undefined) return undefined;
-  const own = ownStoryOf(scenario, lock);
-  if (own && 'story' in own) return own;
-  if (!application && own) throw new UnfitError(scenario.name, own);
+  const ownStory = ownStoryOf(scenario, lock);
+  if (ownStory && 'story' in ownStory) return ownStory;
+  if (!application && ownStory) throw new UnfitError(scenario.name, ownStory);
   if (!application) return undefined;
   // The usual story is the fallback if there is no story for applications. It also is if that story
   // was refused for an application that does not call WORK_URL.
-  const canFallBack = own === undefined || !application.callsWork;
+  const canFallBack = ownStory === undefined || !application.callsWork;
   // Such a run often proves nothing, so it is made only if the user has named the scenario.
   if (chosen === 'by-name' && canFallBack) return undefined;
-  throw new UnfitError(scenario.name, own ?? NEEDS_PROGRAM);
+  throw new UnfitError(scenario.name, ownStory ?? NEEDS_PROGRAM);
 };
 
 /**
@@ -99,9 +99,9 @@ export const planOwnStory = (
   definition: LockDefinition,
   overrides: Overrides,
 ): StoryPlan | undefined => {
-  const own = applicationStoryOf(scenario, definition, overrides.chosen);
-  if (!own) return undefined;
-  const { topology, story: base } = own;
+  const ownStory = applicationStoryOf(scenario, definition, overrides.chosen);
+  if (!ownStory) return undefined;
+  const { topology, story: base } = ownStory;
   const lock = lockOn(topology, definition);
   const { externalServers } = overrides;
   checkServers(scenario.name, { story: base, topology, lock, externalServers });

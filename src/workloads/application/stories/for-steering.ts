@@ -25,10 +25,10 @@ import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 export const forSteering = (story: Story, lock: LockProfile): Story => {
   // Such a program decides its own timing and threads, so it cannot be given behaviours.
   const { roles: _, ...workload } = story.workload;
-  const withoutRoles = { ...story, workload };
+  const withoutBehaviours = { ...story, workload };
   return lock.steering === 'gates'
-    ? forGates(withoutRoles, lock)
-    : forUnsteered(withoutRoles, lock);
+    ? forGates(withoutBehaviours, lock)
+    : forUnsteered(withoutBehaviours, lock);
 };
 
 /**
@@ -175,8 +175,8 @@ const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
     // The gate was to close after `after` exits, so the step waits for just those.
     return when.after > 0 ? { on: 'event', type: 'exit', count: when.after } : { on: 'previous' };
   }
-  const waitsForNamedCopy = when.on === 'event' && when.by !== undefined;
-  if (waitsForNamedCopy && hasHolder && !onlyAwaitsExit(step)) {
+  const waitsForNamedInstance = when.on === 'event' && when.by !== undefined;
+  if (waitsForNamedInstance && hasHolder && !onlyAwaitsExit(step)) {
     return { on: 'event', type: 'enter', held: true };
   }
   return when;

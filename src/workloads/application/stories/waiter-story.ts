@@ -132,7 +132,7 @@ export const waiterStory = (
     storyOf(application, {
       steps,
       expect,
-      copies: 3,
+      instances: 3,
       meeting: mayEndEarly ? [] : ['kill'],
       unhealed: true,
     })

@@ -24,7 +24,7 @@ import {
   type Moves,
   requestedLengthOf,
 } from '../../lock/trials/moves.ts';
-import { type ApplicationTrialStage, Copies } from './copies.ts';
+import { type ApplicationTrialStage, Instances } from './instances.ts';
 
 /** An instance that gets any work at all gets some within this many holds of all instances. */
 const MOST_HOLDS_UNTIL_TURN = 8;
@@ -41,7 +41,7 @@ const victimWaits = ({ phase, rival }: Trial): boolean =>
 
 export class ApplicationMoves implements Moves {
   readonly #stage: ApplicationTrialStage;
-  readonly #copies: Copies;
+  readonly #instances: Instances;
   readonly #renewsLease: boolean;
   #victim = VICTIM;
   /** The victims of all trials so far. */
@@ -52,7 +52,7 @@ export class ApplicationMoves implements Moves {
   constructor(stage: ApplicationTrialStage) {
     const { lock } = stage.watch.run;
     this.#stage = stage;
-    this.#copies = new Copies(stage);
+    this.#instances = new Instances(stage);
     this.#renewsLease = lock.renews && lock.session !== undefined;
   }
 
@@ -68,12 +68,12 @@ export class ApplicationMoves implements Moves {
 
   /** Keeps the next holder inside, and chooses the victim. */
   async prepare(trial: Trial): Promise<void> {
-    this.#hold = await this.#copies.keepNext();
+    this.#hold = await this.#instances.keepNext();
     const waiter = victimWaits(trial) ? this.#mostActiveWaiter() : undefined;
     this.#victim = waiter ?? processOf(this.#hold);
     this.#victims.add(this.#victim);
     // The victim must find the lock free, so the holder is let go while the rivals are held back.
-    if (trial.phase === 'acquiring') await this.#copies.freeFor(this.#victim, this.#hold);
+    if (trial.phase === 'acquiring') await this.#instances.freeFor(this.#victim, this.#hold);
   }
 
   /**
@@ -83,24 +83,24 @@ export class ApplicationMoves implements Moves {
   #mostActiveWaiter(): string | undefined {
     const { cast, names } = this.#stage;
     const waiters = names.filter((name) => name !== processOf(this.#hold));
-    return waiters.toSorted((a, b) => cast.lastRequestOf(b) - cast.lastRequestOf(a))[0];
+    return waiters.toSorted((a, b) => cast.lastQueryOf(b) - cast.lastQueryOf(a))[0];
   }
 
   /** Lets the victim go through the phase, so that it sends the query under test. */
   async play(trial: Trial): Promise<void> {
     const { detainer, ttl } = this.#stage;
-    const copies = this.#copies;
+    const instances = this.#instances;
     const { phase, heartbeat } = trial;
     // A trial without a fault may just ask the victim to hold or to wait for a certain time.
     const requestedLength = requestedLengthOf(trial);
     if (phase === 'working') return this.#playAllPhases(trial);
     // The holder works until it must have sent a renewal.
-    if (phase === 'holding') return copies.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
+    if (phase === 'holding') return instances.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
     if (phase === 'waiting') {
       // It works until the waiter has asked again, or for a whole lease if the trial aims at a
       // heartbeat.
-      await copies.letWork(
-        requestedLength ?? Math.max(copies.attemptInterval, heartbeat ? ttl : 0),
+      await instances.letWork(
+        requestedLength ?? Math.max(instances.attemptInterval, heartbeat ? ttl : 0),
       );
     }
     if (requestedLength !== undefined) return;
@@ -114,7 +114,7 @@ export class ApplicationMoves implements Moves {
    */
   async #playAllPhases(trial: Trial): Promise<void> {
     const { cast, detainer, watch, ttl } = this.#stage;
-    const copies = this.#copies;
+    const instances = this.#instances;
     const renewals = cast.count('renewals', this.#victim);
     // A trial without a fault only lists the queries, and two renewals are enough for that.
     const hasShownAll = (): boolean =>
@@ -122,10 +122,10 @@ export class ApplicationMoves implements Moves {
     // The holder first works until the waiters have asked. If it is the victim, it works on until
     // it has renewed.
     if (victimWaits(trial) || !this.#takesOrEndsJob(trial)) {
-      await copies.letWork(copies.attemptInterval);
+      await instances.letWork(instances.attemptInterval);
       if (watch.run.lock.renews && !victimWaits(trial)) {
-        await copies.letWork(
-          Math.max(0, LAST_RENEWAL_SHARE * ttl - copies.attemptInterval),
+        await instances.letWork(
+          Math.max(0, LAST_RENEWAL_SHARE * ttl - instances.attemptInterval),
           hasShownAll,
         );
       }
@@ -143,11 +143,11 @@ export class ApplicationMoves implements Moves {
     const { begin, traffic } = watch.run;
     if (begin.foundLock?.isQueue !== true) return false;
     return names
-      .flatMap((name) => traffic.lockRequestsOf(name, 0, NEVER))
+      .flatMap((name) => traffic.lockQueriesOf(name, 0, NEVER))
       .some(
-        (sent) =>
-          sent.shape === shape &&
-          sent.changes.some(({ what }) => what === 'created' || what === 'deleted'),
+        (query) =>
+          query.shape === shape &&
+          query.changes.some(({ what }) => what === 'created' || what === 'deleted'),
       );
   }
 
@@ -158,7 +158,7 @@ export class ApplicationMoves implements Moves {
     const wanted = cast.count('enters', this.#victim) + count;
     await cast.until(
       () => cast.count('enters', this.#victim) >= wanted || cast.count('enters') >= limit,
-      MOST_HOLDS_UNTIL_TURN * this.#copies.attemptInterval,
+      MOST_HOLDS_UNTIL_TURN * this.#instances.attemptInterval,
     );
   }
 
@@ -167,22 +167,23 @@ export class ApplicationMoves implements Moves {
    */
   async trapped({ phase }: Trial): Promise<void> {
     const { cast } = this.#stage;
-    await this.#copies.admitRivals();
+    await this.#instances.admitRivals();
     if (phase === 'working') return;
     cast.endWaits();
     // A waiter needs a holder to wait for. If `play` has let the first one go, the latest is kept.
     if (phase === 'waiting' && !cast.is(this.#hold, 'inside')) {
       this.#hold = cast.lastHold ?? this.#hold;
-      await this.#copies.keep(this.#hold);
+      await this.#instances.keep(this.#hold);
     }
   }
 
   /** Lets the fault last, and gives a rival the chance to enter. */
   async duringFault(trial: Trial): Promise<void> {
     const { phase, lasts = 'moment', rival, race } = trial;
-    const copies = this.#copies;
+    const instances = this.#instances;
     // A holder whose renewal is held up for long must stay inside, even beyond its lease.
-    if (phase === 'holding' && lasts !== 'moment') await copies.keep(this.#hold, copies.patience);
+    if (phase === 'holding' && lasts !== 'moment')
+      await instances.keep(this.#hold, instances.patience);
     // In a race, the holder's release is to overtake its renewal. For a waiting victim, `gone`
     // means that the holder has left by the end of the fault.
     const holderLeaves = race || (phase === 'waiting' && rival === 'gone');
@@ -199,7 +200,7 @@ export class ApplicationMoves implements Moves {
     await Promise.all([
       pause(MOMENT, signal),
       mayBeFree &&
-        this.#letRivalEnter(trial, Math.min(this.#copies.attemptInterval, renewalInterval(ttl))),
+        this.#letRivalEnter(trial, Math.min(this.#instances.attemptInterval, renewalInterval(ttl))),
     ]);
   }
 
@@ -213,7 +214,7 @@ export class ApplicationMoves implements Moves {
       await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
     } else {
       // The victim's lock has ended, or is about to.
-      await this.#letRivalEnter(trial, ttl / 2 + this.#copies.attemptInterval);
+      await this.#letRivalEnter(trial, ttl / 2 + this.#instances.attemptInterval);
     }
   }
 
@@ -222,8 +223,8 @@ export class ApplicationMoves implements Moves {
    * lock is kept free for the victim.
    */
   async #letRivalEnter({ rival }: Trial, limit: Millis): Promise<void> {
-    const hold = await this.#copies.keepEntering(limit);
-    if (hold !== undefined && rival === 'gone') await this.#copies.freeFor(this.#victim, hold);
+    const hold = await this.#instances.keepEntering(limit);
+    if (hold !== undefined && rival === 'gone') await this.#instances.freeFor(this.#victim, hold);
   }
 
   /**
@@ -231,7 +232,7 @@ export class ApplicationMoves implements Moves {
    */
   async afterFault({ phase, lasts = 'moment', fault, race }: Trial): Promise<void> {
     const { cast, aftermath, detainer } = this.#stage;
-    const copies = this.#copies;
+    const instances = this.#instances;
     const isRenewing = phase === 'holding' && this.#renewsLease && !race;
     // A fault that is named by a string has hit one query. Others, such as a kill, are objects.
     const hitOneRequest = typeof fault === 'string';
@@ -242,35 +243,35 @@ export class ApplicationMoves implements Moves {
       // The victim still has its lock, and should renew it again. If it does not, a rival takes
       // over and is kept inside, which shows how often a holder normally renews. `endWaits` cancels
       // the wait for that rival.
-      copies.keepEntering(aftermath.patience).catch(() => {});
+      instances.keepEntering(aftermath.patience).catch(() => {});
       await awaitNextRenewal(this.#stage, this.#hold);
       cast.endWaits();
     }
     // The victim's release must come while the rival is still inside.
     if (phase === 'holding') await detainer.release(this.#hold);
-    await copies.letWork(phase === 'working' ? copies.attemptInterval : MOMENT);
-    await copies.admitRivals();
+    await instances.letWork(phase === 'working' ? instances.attemptInterval : MOMENT);
+    await instances.admitRivals();
   }
 
   /** Checks that an instance can still take the lock, and keep it. */
   async aftermath({ phase, lasts }: Trial): Promise<void> {
     const { cast, detainer, watch, ttl } = this.#stage;
-    const copies = this.#copies;
-    const nextHold = await copies.keepNext();
+    const instances = this.#instances;
+    const nextHold = await instances.keepNext();
     const showsEachRelease = hasPhases(watch.run.begin.foundLock);
     if (!showsEachRelease) {
       // The servers show no acquire and release for each hold. So only a rival that enters too can
       // reveal what the fault has left behind.
-      await copies.letWork(copies.attemptInterval);
+      await instances.letWork(instances.attemptInterval);
     } else if (this.#renewsLease && phase === 'holding' && lasts === 'lease') {
       // A client that has lost a lock may fail to renew its next one, so the victim holds again.
       if (processOf(nextHold) !== this.#victim) {
-        await copies.freeFor(this.#victim, nextHold);
-        await copies.keepEntering(copies.attemptInterval);
+        await instances.freeFor(this.#victim, nextHold);
+        await instances.keepEntering(instances.attemptInterval);
       }
-      await copies.admitRivals();
+      await instances.admitRivals();
       const renewals = cast.count('renewals');
-      await copies.letWork(1.2 * ttl, () => cast.count('renewals') > renewals);
+      await instances.letWork(1.2 * ttl, () => cast.count('renewals') > renewals);
     }
     await detainer.releaseAll();
   }

@@ -20,7 +20,7 @@ import {
   serviceOutputOf,
 } from '../../../model/service.ts';
 import { type Clock, millisToNanos, type Nanos } from '../../../model/time.ts';
-import { isRelease } from './request-witness.ts';
+import { isRelease } from './query-witness.ts';
 import type { ServiceHolds } from './service-holds.ts';
 import {
   isEnd,
@@ -34,7 +34,7 @@ import {
 const NO_THREAD = undefined;
 
 export interface LogWitnessOptions {
-  readonly copies: readonly string[];
+  readonly instances: readonly string[];
   /** The folder of the instances' output. */
   readonly logs: string;
   readonly log: ServiceLog;
@@ -48,7 +48,7 @@ export interface LogWitnessOptions {
 export class LogWitness implements Disposable {
   readonly #options: LogWitnessOptions;
   readonly #outputs: readonly {
-    readonly copy: string;
+    readonly instance: string;
     readonly tail: Tail;
     readonly read: LogLineReader;
   }[];
@@ -58,18 +58,18 @@ export class LogWitness implements Disposable {
    */
   readonly #logsEndOfWork: boolean;
   /** When each instance sent its last query. */
-  readonly #requestedAt = new Map<string, Nanos>();
+  readonly #lastQueryAt = new Map<string, Nanos>();
   /** Instances whose log has said whether they lead. */
   readonly #announced = new Set<string>();
   #polledAt: Nanos = 0;
 
   constructor(options: LogWitnessOptions) {
-    const { copies, logs, log, reading } = options;
+    const { instances, logs, log, reading } = options;
     this.#options = options;
-    this.#outputs = copies.map((copy) => {
-      const file = join(logs, serviceOutputOf(copy));
+    this.#outputs = instances.map((instance) => {
+      const file = join(logs, serviceOutputOf(instance));
       writeFileSync(file, '', { flag: 'a' });
-      return { copy, tail: new Tail(file), read: messageReader(reading) };
+      return { instance, tail: new Tail(file), read: messageReader(reading) };
     });
     const read = messageReader(reading);
     // Only the types of the sample's messages matter here, so the time of reading is 0.
@@ -85,7 +85,7 @@ export class LogWitness implements Disposable {
     const { clock } = this.#options;
     const unreadSince = this.#polledAt;
     this.#polledAt = clock.now();
-    const messages = this.#outputs.flatMap(({ copy, tail, read }) => {
+    const messages = this.#outputs.flatMap(({ instance, tail, read }) => {
       const lines = tail.lines();
       const readAt = clock.now();
       const wall = clock.wall();
@@ -96,14 +96,14 @@ export class LogWitness implements Disposable {
         // between the previous poll (`earliest`) and now (`at`).
         const at =
           message.age === undefined ? readAt : Math.max(0, readAt - millisToNanos(message.age));
-        return [{ copy, message, at, earliest: message.age === undefined ? unreadSince : at }];
+        return [{ instance, message, at, earliest: message.age === undefined ? unreadSince : at }];
       });
     });
-    for (const { copy, message, at, earliest } of messages.toSorted((a, b) => a.at - b.at)) {
+    for (const { instance, message, at, earliest } of messages.toSorted((a, b) => a.at - b.at)) {
       if (this.#options.log.leader) {
-        this.#applyToLeader(copy, message, at, earliest);
+        this.#applyToLeader(instance, message, at, earliest);
       } else if (message.type === 'enter' || isEnd(message.type)) {
-        this.#apply(copy, message, message.type === 'enter' ? at : earliest);
+        this.#apply(instance, message, message.type === 'enter' ? at : earliest);
       }
     }
   }
@@ -113,12 +113,12 @@ export class LogWitness implements Disposable {
    * lock. The message `holds` says that it still leads, and `outside` that it does not. A term is
    * one hold of a leader.
    */
-  #applyToLeader(copy: string, { type }: LockMessage, at: Nanos, earliest: Nanos): void {
+  #applyToLeader(instance: string, { type }: LockMessage, at: Nanos, earliest: Nanos): void {
     const { holds } = this.#options;
-    const [term] = holds.of(copy);
-    this.#announced.add(copy);
+    const [term] = holds.of(instance);
+    this.#announced.add(instance);
     if (!term) {
-      if (type === 'enter' || type === 'holds') holds.enter(copy, UNNAMED_LOCK, NO_THREAD, at);
+      if (type === 'enter' || type === 'holds') holds.enter(instance, UNNAMED_LOCK, NO_THREAD, at);
     } else if (type === 'outside') {
       holds.abandon(term);
     } else if (isEnd(type)) {
@@ -132,38 +132,39 @@ export class LogWitness implements Disposable {
    * Whether this kind of log says when an instance follows the leader, and this instance has not
    * said yet whether it leads or follows.
    */
-  isUnannounced(copy: string): boolean {
+  isUnannounced(instance: string): boolean {
     const { log, reading } = this.#options;
     return (
       log.leader !== undefined &&
       reading.wording.sources.some(({ outside }) => outside) &&
-      !this.#announced.has(copy)
+      !this.#announced.has(instance)
     );
   }
 
   /** The instance's command has ended, and with it the holds whose end it did not log. */
-  ended(copy: string): void {
+  ended(instance: string): void {
     const { holds } = this.#options;
     this.poll();
-    for (const hold of holds.of(copy)) holds.abandon(hold);
+    for (const hold of holds.of(instance)) holds.abandon(hold);
   }
 
   /** Begins or ends a hold of an ordinary lock. `who` is the thread that the line names. */
-  #apply(copy: string, { type, key: name, who }: LockMessage, at: Nanos): void {
+  #apply(instance: string, { type, key: name, who }: LockMessage, at: Nanos): void {
     const { log, locks, holds } = this.#options;
     // The log may say `order-7` for the key `lock:order-7`.
     const key = `${log.prefix}${name}${log.suffix}`;
     if (locks && !isLockKey(locks, key)) return;
-    const ofKey = holds.of(copy).filter((hold) => hold.key === key);
+    const ofKey = holds.of(instance).filter((hold) => hold.key === key);
     const ownHold = ofKey.find(({ owner }) => owner === who);
     if (type === 'enter') {
       // The service has not logged the end of this hold, for example after an exception.
       if (ownHold) holds.abandon(ownHold);
-      holds.enter(copy, key, who, at);
+      holds.enter(instance, key, who, at);
     } else if (ownHold) {
       // If the lock's queries are not known, the instance's last query is taken for the release.
       // Its reply, and so this message, may have been delayed.
-      const releasedAt = !locks && type === 'released' ? (this.#requestedAt.get(copy) ?? at) : at;
+      const releasedAt =
+        !locks && type === 'released' ? (this.#lastQueryAt.get(instance) ?? at) : at;
       const endedAt = releasedAt > ownHold.since ? Math.min(at, releasedAt) : at;
       holds.exit(ownHold, Math.max(ownHold.since, endedAt));
     }
@@ -173,13 +174,13 @@ export class LogWitness implements Disposable {
    * Must be called with every query. A message that follows the release may be logged only after
    * the next holder has entered. So such a hold ends with the query that releases it.
    */
-  requested(request: EventOf<'request'>): void {
+  seeQuery(query: EventOf<'request'>): void {
     const { locks, holds } = this.#options;
-    if (request.topic !== 'heartbeat') this.#requestedAt.set(request.by, request.at);
-    if (this.#logsEndOfWork || !locks?.releases.includes(request.shape)) return;
+    if (query.topic !== 'heartbeat') this.#lastQueryAt.set(query.by, query.at);
+    if (this.#logsEndOfWork || !locks?.releases.includes(query.shape)) return;
     this.poll();
-    for (const hold of holds.of(request.by)) {
-      if (isRelease(locks, request, hold.key)) holds.exit(hold, request.at);
+    for (const hold of holds.of(query.by)) {
+      if (isRelease(locks, query, hold.key)) holds.exit(hold, query.at);
     }
   }
 

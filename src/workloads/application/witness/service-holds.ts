@@ -19,7 +19,7 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 export const LATE_END: Nanos = millisToNanos(250);
 
 export interface ServiceHold {
-  readonly copy: string;
+  readonly instance: string;
   readonly key: string;
   /** Tells holds of one key in one instance apart: the thread that a log names. */
   readonly owner: string | undefined;
@@ -31,7 +31,7 @@ export interface ServiceHold {
   readonly lane: number;
 }
 
-const nameOf = ({ copy, lane }: ServiceHold): string => `${copy}/${lane}`;
+const nameOf = ({ instance, lane }: ServiceHold): string => `${instance}/${lane}`;
 
 export class ServiceHolds {
   readonly #workLog: Pick<WorkLog, 'record' | 'note'>;
@@ -47,8 +47,8 @@ export class ServiceHolds {
     this.#workLog = workLog;
   }
 
-  of(copy: string): ServiceHold[] {
-    return [...(this.#open.get(copy) ?? [])];
+  of(instance: string): ServiceHold[] {
+    return [...(this.#open.get(instance) ?? [])];
   }
 
   get all(): ServiceHold[] {
@@ -57,23 +57,23 @@ export class ServiceHolds {
 
   /** The open hold with this name, such as `c1/2`. */
   named(writer: string): ServiceHold | undefined {
-    const copy = processOf(writer);
-    return this.of(copy).find((hold) => nameOf(hold) === writer);
+    const instance = processOf(writer);
+    return this.of(instance).find((hold) => nameOf(hold) === writer);
   }
 
   enter(
-    copy: string,
+    instance: string,
     key: string,
     owner: string | undefined,
     at: Nanos,
     safeguards: Safeguards = {},
   ): ServiceHold {
-    const holds = this.#open.get(copy) ?? new Set();
-    this.#open.set(copy, holds);
+    const holds = this.#open.get(instance) ?? new Set();
+    this.#open.set(instance, holds);
     const lanes = new Set([...holds].map(({ lane }) => lane));
     let lane = 1;
     while (lanes.has(lane)) lane += 1;
-    const hold = { copy, key, owner, since: at, lane };
+    const hold = { instance, key, owner, since: at, lane };
     const rivals = this.all.filter((other) => other.key === key);
     holds.add(hold);
     if (rivals.length > 0) {
@@ -119,20 +119,20 @@ export class ServiceHolds {
   }
 
   #isOpen(hold: ServiceHold): boolean {
-    return this.#open.get(hold.copy)?.has(hold) === true;
+    return this.#open.get(hold.instance)?.has(hold) === true;
   }
 
   #close(hold: ServiceHold, details: Parameters<WorkLog['record']>[1]): void {
     for (const overlap of this.#possibleOverlaps) {
       if (overlap.hold === hold) this.#possibleOverlaps.delete(overlap);
     }
-    if (this.#open.get(hold.copy)?.delete(hold)) {
+    if (this.#open.get(hold.instance)?.delete(hold)) {
       this.#workLog.record({ who: nameOf(hold), type: 'exit', key: hold.key }, details);
     }
   }
 
   /** Forgets the holds of a dead instance. The work log writes their `death` lines itself. */
-  died(copy: string): void {
-    this.#open.delete(copy);
+  died(instance: string): void {
+    this.#open.delete(instance);
   }
 }

@@ -95,7 +95,7 @@ export const recogniseLog = async (
   });
   // `records` is the format of ordinary logs. There is no field map if no line about a lock was
   // recognised.
-  return reading?.format === 'records' && reading.roles.length > 0 ? reading : undefined;
+  return reading?.format === 'records' && reading.fieldMaps.length > 0 ? reading : undefined;
 };
 
 /** For example, a line with the time 12:00:00.000 that is read at 14:00:00.005 is 5 ms old. */
@@ -107,7 +107,7 @@ const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
 /** A reader has state, so each instance's output needs its own. */
 export const messageReader = ({
   wording,
-  roles: [roles],
+  fieldMaps: [fieldMap],
   precision,
   epoch,
 }: LogReading): LogLineReader => {
@@ -118,7 +118,7 @@ export const messageReader = ({
   let event: ReturnType<typeof eventIn>;
   const reader = entryReader(fileOf([]), { layout: 'lines', times, wording }, (record) => {
     const isBrokenJson = record[ADDED.broken] !== undefined;
-    event = roles && !isBrokenJson ? eventIn(record, roles) : undefined;
+    event = fieldMap && !isBrokenJson ? eventIn(record, fieldMap) : undefined;
   });
   const eventOf = (line: string): typeof event => {
     const bytes = Buffer.from(line);

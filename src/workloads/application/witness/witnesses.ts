@@ -14,7 +14,7 @@ import { RECORDING_LAG } from '../../../model/tolerances.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import type { WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import { LogWitness } from './log-witness.ts';
-import { RequestWitness } from './request-witness.ts';
+import { QueryWitness } from './query-witness.ts';
 import { LATE_END, ServiceHolds } from './service-holds.ts';
 import { recogniseLog } from './service-log.ts';
 import { WorkWitness } from './work-witness.ts';
@@ -25,7 +25,7 @@ export interface WitnessOptions {
   readonly service: ServiceTraits;
   readonly options: ServiceOptions;
   readonly history: LiveHistory;
-  readonly copies: readonly string[];
+  readonly instances: readonly string[];
   readonly addresses: WorkAddresses;
   /** The folder that has the output of the instances. */
   readonly logs: string;
@@ -50,14 +50,14 @@ export interface ServiceWitness extends Disposable {
   prolong(enter: Pick<HistoryEvent, 'writer'>, time: Millis): void;
   readonly failWork: FailWork;
   /** Whether the instance's log has yet to say that it follows a leader. */
-  isUnannounced(copy: string): boolean;
+  isUnannounced(instance: string): boolean;
 }
 
 export const openWitness = async ({
   service,
   options,
   history,
-  copies,
+  instances,
   addresses,
   logs,
   quorum,
@@ -74,16 +74,16 @@ export const openWitness = async ({
   }
   const holds = new ServiceHolds(history.workLog);
   const logWitness =
-    log && reading && new LogWitness({ copies, logs, log, reading, locks, holds, clock });
-  const requestWitness =
-    witnessKind === 'requests' && locks ? new RequestWitness(locks, quorum, holds) : undefined;
+    log && reading && new LogWitness({ instances, logs, log, reading, locks, holds, clock });
+  const queryWitness =
+    witnessKind === 'requests' && locks ? new QueryWitness(locks, quorum, holds) : undefined;
   const workWitness =
     witnessKind === 'work'
       ? new WorkWitness({ addresses, options, holds, clock, onChange: () => watch.look() })
       : undefined;
   const stopListening = watch.onEvent((event) => {
     if (event.type === 'death') holds.died(event.contender);
-    if (event.type === 'request') logWitness?.requested(event);
+    if (event.type === 'request') logWitness?.seeQuery(event);
     // `rerun`: the instance's command has ended, and is started again.
     if (event.type === 'rerun') logWitness?.ended(event.writer);
     // The work address reports each change at once, so it is not polled. Only an overlap needs a
@@ -92,7 +92,7 @@ export const openWitness = async ({
     if (event.type === 'enter' && workWitness) {
       setTimeout(look, nanosToMillis(LATE_END) + POLL_INTERVAL).unref();
     }
-    requestWitness?.see(event);
+    queryWitness?.see(event);
   });
   let isOpen = true;
   // A silent leader logs when it begins and ceases to lead, and nothing in between.
@@ -136,8 +136,8 @@ export const openWitness = async ({
       const hold = holds.named(writer);
       if (hold) workWitness?.prolong(hold, time);
     },
-    failWork: (copy, how) => workWitness?.fail(copy, how),
-    isUnannounced: (copy) => logWitness?.isUnannounced(copy) ?? false,
+    failWork: (instance, how) => workWitness?.fail(instance, how),
+    isUnannounced: (instance) => logWitness?.isUnannounced(instance) ?? false,
     [Symbol.dispose]() {
       if (!isOpen) return;
       confirmLeaders();

@@ -46,7 +46,7 @@ export class WorkWitness implements Disposable {
   #lastKept: ServiceHold | undefined;
   /** The calls of this instance for this key fail. */
   #failing:
-    | { readonly copy: string; readonly key: string; readonly how: 'status' | 'reset' }
+    | { readonly instance: string; readonly key: string; readonly how: 'status' | 'reset' }
     | undefined;
 
   constructor(options: WorkWitnessOptions) {
@@ -75,14 +75,17 @@ export class WorkWitness implements Disposable {
     const token = safeguards.fencing === undefined ? undefined : BigInt(safeguards.fencing);
     if (token !== undefined && !this.#isStale(key, token)) this.#highestTokens.set(key, token);
     // Another instance has taken this work over, which ends the failure.
-    if (this.#failing?.key === key && this.#failing.copy !== call.copy) this.#failing = undefined;
+    if (this.#failing?.key === key && this.#failing.instance !== call.instance)
+      this.#failing = undefined;
     // With `--call`, one holder may make several calls at once, and they share a hold. Otherwise
     // each call is a hold of its own.
     const sharedHold =
-      options.call === undefined ? undefined : holds.of(call.copy).find((open) => open.key === key);
+      options.call === undefined
+        ? undefined
+        : holds.of(call.instance).find((open) => open.key === key);
     // A call does not say which thread has made it.
     const thread = undefined;
-    const hold = sharedHold ?? holds.enter(call.copy, key, thread, clock.now(), safeguards);
+    const hold = sharedHold ?? holds.enter(call.instance, key, thread, clock.now(), safeguards);
     const work = this.#work.get(hold) ?? {
       token,
       calls: new Set(),
@@ -109,15 +112,15 @@ export class WorkWitness implements Disposable {
    * Fails the instance's present work, or keeps its answer from it. Returns undefined if the
    * instance is not working.
    */
-  readonly fail: FailWork = (copy, how) => {
-    const open = this.#options.holds.of(copy);
+  readonly fail: FailWork = (instance, how) => {
+    const open = this.#options.holds.of(instance);
     const hold = open.find((candidate) => candidate === this.#lastKept) ?? open.at(-1);
     if (!hold) return undefined;
     if (how === 'lost-answer' || how === 'no-answer') {
       this.#finishUnanswered(hold, how);
       return { [Symbol.dispose]() {} };
     }
-    const failing = { copy, key: hold.key, how };
+    const failing = { instance, key: hold.key, how };
     this.#failing = failing;
     this.finish(hold);
     return {
@@ -148,7 +151,7 @@ export class WorkWitness implements Disposable {
   finish(hold: ServiceHold): void {
     const { holds, clock, onChange } = this.#options;
     const failure =
-      this.#failing?.copy === hold.copy && this.#failing.key === hold.key
+      this.#failing?.instance === hold.instance && this.#failing.key === hold.key
         ? this.#failing.how
         : undefined;
     const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);

@@ -4,7 +4,7 @@
  */
 
 import type { Pair } from '../../../model/app-request.ts';
-import type { CallRequest } from '../../../model/data.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import { duration } from '../../../model/phrases.ts';
@@ -32,7 +32,7 @@ export interface Caller extends AsyncDisposable {
    * Resolves when the instance can make a call, or for a worker, take a job.
    * @throws InfrastructureError if it does not get that far
    */
-  ready(copy: string): Promise<void>;
+  ready(instance: string): Promise<void>;
   /**
    * Says which request each side is to send from now on, and runs their preparations.
    * @throws PreparationError
@@ -44,14 +44,14 @@ export interface Caller extends AsyncDisposable {
    * Resolves when the call has returned.
    * @throws PreparationError
    */
-  call(copy: string, options: SendOptions): Promise<CallReply>;
+  call(instance: string, options: SendOptions): Promise<CallReply>;
   /**
    * The id of the query at which the instance is held between two rounds of its loop. That query
    * belongs to the next call. Undefined during a round, and always for a service.
    */
-  restsAt(copy: string): number | undefined;
+  restsAt(instance: string): number | undefined;
   /** Drops what was held for an instance. Call it between its death and its next start. */
-  forget(copy: string): Promise<void>;
+  forget(instance: string): Promise<void>;
 }
 
 /**
@@ -62,9 +62,9 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
   openTogether(async (open, close) => {
     const { testbed } = bed;
     const shells = new Map<string, Shell>();
-    for (const copy of WEB_INSTANCES)
-      shells.set(copy, open(await testbed.shellOf(copy, 'proxied')));
-    const shellOf = (copy: string): Shell => shells.get(copy) as Shell;
+    for (const instance of WEB_INSTANCES)
+      shells.set(instance, open(await testbed.shellOf(instance, 'proxied')));
+    const shellOf = (instance: string): Shell => shells.get(instance) as Shell;
     const { options, signal } = bed;
     const clients = new Clients({ options, shellOf, now: () => bed.now, signal });
     const limit = startLimitOf(options);
@@ -81,31 +81,35 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
       readyLives.set(worker, bed.lifeOf(worker));
     };
     return {
-      async ready(copy) {
-        if (bed.workerOf(copy)) return workerReady(copy);
+      async ready(instance) {
+        if (bed.workerOf(instance)) return workerReady(instance);
         // There is no port if the user has not used `{listen}`.
-        const port = portOf(shellOf(copy));
+        const port = portOf(shellOf(instance));
         // The history learns of a crash a moment later than the port does.
-        const isSameProcess = (): boolean => readyLives.get(copy) === bed.lifeOf(copy);
-        if (isSameProcess() && (!port || (await isServing(bed, copy, port))) && isSameProcess()) {
+        const isSameProcess = (): boolean => readyLives.get(instance) === bed.lifeOf(instance);
+        if (
+          isSameProcess() &&
+          (!port || (await isServing(bed, instance, port))) &&
+          isSameProcess()
+        ) {
           return;
         }
-        using _ = bed.showStart(copy);
-        if (!(await bed.started(copy, () => isServing(bed, copy, port), limit))) {
+        using _ = bed.showStart(instance);
+        if (!(await bed.started(instance, () => isServing(bed, instance, port), limit))) {
           throw lateStartError({
-            instance: bed.nameOf(copy),
+            instance: bed.nameOf(instance),
             port,
-            inContainer: testbed.containers?.of(copy)?.portInWords,
+            inContainer: testbed.containers?.of(instance)?.portInWords,
             limit,
-            output: bed.outputOf(copy),
+            output: bed.outputOf(instance),
           });
         }
-        await endOfStart(bed, copy, limit);
-        readyLives.set(copy, bed.lifeOf(copy));
+        await endOfStart(bed, instance, limit);
+        readyLives.set(instance, bed.lifeOf(instance));
       },
       prepare: (pair, homes) => clients.prepare(pair, homes),
       assign: (pair, sessions) => clients.assign(pair, sessions),
-      call: (copy, sending) => clients.send(copy, sending),
+      call: (instance, sending) => clients.send(instance, sending),
       restsAt: () => undefined,
       async forget() {},
       [Symbol.asyncDispose]: close,
@@ -125,42 +129,42 @@ interface LoopStop {
  */
 export const loopCaller = async (
   bed: DataBed,
-  first: CallRequest,
+  first: CallQuery,
   limit = startLimitOf(bed.options),
 ): Promise<Caller> => {
   const stops = new Map<string, LoopStop>();
   /** Sets the trap for the next round, and returns the previous trap. */
-  const setStop = async (copy: string): Promise<Trap | undefined> => {
-    const earlier = stops.get(copy)?.trap;
-    const stop: LoopStop = { trap: await bed.setTrap(copy, first) };
-    stops.set(copy, stop);
-    void stop.trap.sprung.then((request) => Object.assign(stop, { query: request?.id }));
+  const setStop = async (instance: string): Promise<Trap | undefined> => {
+    const earlier = stops.get(instance)?.trap;
+    const stop: LoopStop = { trap: await bed.setTrap(instance, first) };
+    stops.set(instance, stop);
+    void stop.trap.sprung.then((query) => Object.assign(stop, { query: query?.id }));
     return earlier;
   };
-  const restsAt = (copy: string): number | undefined => stops.get(copy)?.query;
+  const restsAt = (instance: string): number | undefined => stops.get(instance)?.query;
   await Promise.all(WEB_INSTANCES.map(setStop));
   return {
-    async ready(copy) {
-      if (!(await bed.started(copy, () => restsAt(copy) !== undefined, limit))) {
+    async ready(instance) {
+      if (!(await bed.started(instance, () => restsAt(instance) !== undefined, limit))) {
         throw new TooLateError(
-          `${copy} did not begin the next round of its loop within ${duration(limit)}`,
+          `${instance} did not begin the next round of its loop within ${duration(limit)}`,
         );
       }
     },
     prepare: async () => ({ 1: UNPREPARED, 2: UNPREPARED }),
     assign() {},
-    async call(copy, { signal }) {
-      const earlier = await setStop(copy);
+    async call(instance, { signal }) {
+      const earlier = await setStop(instance);
       await earlier?.lift();
       await bed.until(
-        () => restsAt(copy) !== undefined || signal.aborted,
+        () => restsAt(instance) !== undefined || signal.aborted,
         Number.POSITIVE_INFINITY,
       );
       return { outcome: 'accepted', inShort: ROUND, inFull: ROUND, steps: [] };
     },
     restsAt,
-    async forget(copy) {
-      const earlier = await setStop(copy);
+    async forget(instance) {
+      const earlier = await setStop(instance);
       // Closing drops the dead instance's query, which lifting alone would pass on to the server.
       await earlier?.close();
       await earlier?.lift();

@@ -6,7 +6,7 @@
  */
 
 import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
@@ -50,7 +50,7 @@ export type Rhythm = Pick<
 
 /** A call that has begun. Its functions report the current state. */
 export interface AppCall {
-  readonly copy: string;
+  readonly instance: string;
   readonly side: Side;
   /** The position of its `--request`. */
   readonly requestIndex: number;
@@ -60,9 +60,9 @@ export interface AppCall {
   /** Everything that its instances have sent since it began, until the next preparation. */
   readonly sent: () => Exchange[];
   /** `sent` without the background. */
-  readonly requests: () => Exchange[];
+  readonly queries: () => Exchange[];
   /** `queries`, plus the queries that could belong to either this call or a background job. */
-  readonly possibleRequests: () => Exchange[];
+  readonly possibleQueries: () => Exchange[];
   readonly signatures: () => string[];
   readonly isOver: () => boolean;
   /** It counts as over only because its work after the reply has gone on for too long. */
@@ -80,7 +80,7 @@ export interface FinishedCall {
   /** The first query with which its own instance began a transaction, if any. */
   readonly begin: Exchange | undefined;
   /** `sent` without the background. */
-  readonly requests: readonly Exchange[];
+  readonly queries: readonly Exchange[];
 }
 
 interface LaunchOptions extends Pick<SendOptions, 'startsWhen' | 'takeTurn'> {
@@ -179,12 +179,14 @@ export class Calls implements Disposable {
       ({ isAsync, gap, preparationGap }) => preparationGap ?? (isAsync ? gap : []),
     );
     const quiet = gaps.length > 0 ? quietTimeOf({ gap: Math.max(...gaps) }) : 0;
-    const last = () => withoutBackground(bed.requestsOf(bed.instances, from), rhythms[0]).at(-1);
+    const last = () => withoutBackground(bed.queriesOf(bed.instances, from), rhythms[0]).at(-1);
     await bed.until(() => this.#silenceAfter(last(), endedAt) >= quiet, QUIET_LIMIT);
     return sessions;
   }
 
-  /** Call it when a hold or a fault ends. A job may go on then, long after its call has returned. */
+  /**
+   * Call it when a hold or a fault ends. A job may go on then, long after its call has returned.
+   */
   resume(): void {
     if (this.#bed.workers.length > 0) this.#resumedAt = this.#bed.now;
   }
@@ -256,21 +258,21 @@ export class Calls implements Disposable {
   ): AppCall {
     const bed = this.#bed;
     const { caller } = this;
-    const copy = this.instanceFor(planned);
+    const instance = this.instanceFor(planned);
     const from = bed.now;
     // A rhythm that is learned while the call goes on applies to it too.
     const index = this.#pair[side - 1] as number;
     const rhythm = (): Rhythm => this.#rhythmOf(index);
     // A round of a loop begins with the query at which its instance has been held.
-    const heldRequest = bed.run.traffic.exchange(caller.restsAt(copy));
+    const heldQuery = bed.run.traffic.exchange(caller.restsAt(instance));
     const abandoned = new AbortController();
     let returned: ReturnType<AppCall['returned']>;
-    this.#underWay.set(abandoned, copy);
+    this.#underWay.set(abandoned, instance);
     const round = this.#round;
     const request = this.nameOf(side);
-    bed.write({ type: 'call', step, copy, state: 'begins', ...(request && { request }) });
+    bed.write({ type: 'call', step, copy: instance, state: 'begins', ...(request && { request }) });
     void caller
-      .call(copy, { ...sending, side, signal: AbortSignal.any([abandoned.signal, bed.signal]) })
+      .call(instance, { ...sending, side, signal: AbortSignal.any([abandoned.signal, bed.signal]) })
       .catch((error: unknown) => {
         if (error instanceof PreparationError) this.#unprepared = error;
         return noReply(messageOf(error));
@@ -281,7 +283,7 @@ export class Calls implements Disposable {
         onReturn?.();
         // After disposal the map is empty, and nothing more is written.
         if (this.#underWay.delete(abandoned)) {
-          bed.write({ type: 'call', step, copy, state: 'ends' });
+          bed.write({ type: 'call', step, copy: instance, state: 'ends' });
         }
       });
     const sent = (): Exchange[] => {
@@ -289,25 +291,25 @@ export class Calls implements Disposable {
       const helpers = rhythm().isAsync ? candidates.filter((other) => other !== ignored) : [];
       // A query that is held back by now belongs to the next round.
       return bed
-        .requestsOf([...new Set([copy, ...helpers])], heldRequest?.at ?? from)
-        .filter(({ id, at }) => id !== caller.restsAt(copy) && at <= (round.endedAt ?? at));
+        .queriesOf([...new Set([instance, ...helpers])], heldQuery?.at ?? from)
+        .filter(({ id, at }) => id !== caller.restsAt(instance) && at <= (round.endedAt ?? at));
     };
-    const requests = (): Exchange[] => withoutBackground(sent(), rhythm());
+    const queries = (): Exchange[] => withoutBackground(sent(), rhythm());
     const isAtRest = (returnedAt: Nanos): boolean =>
       !rhythm().isAsync || this.#isAtRest(call, rhythm(), returnedAt);
     const isOverdue = (returnedAt: Nanos): boolean =>
       bed.since(Math.max(returnedAt, this.#resumedAt)) >
       QUIET_LIMIT + (bed.workers.length > 0 ? bed.invariants.settle : 0) + quietTimeOf(rhythm());
     const call: AppCall = {
-      copy,
+      instance,
       side,
       requestIndex: index,
-      from: heldRequest?.at ?? from,
+      from: heldQuery?.at ?? from,
       returned: () => returned,
       sent,
-      requests,
-      possibleRequests: () => withoutBackground(sent(), backgroundBeside(rhythm())),
-      signatures: () => requests().map(signatureOf),
+      queries,
+      possibleQueries: () => withoutBackground(sent(), backgroundBeside(rhythm())),
+      signatures: () => queries().map(signatureOf),
       isOver: () => returned !== undefined && (isAtRest(returned.at) || isOverdue(returned.at)),
       isRestless: () => returned !== undefined && isOverdue(returned.at) && !isAtRest(returned.at),
       abandon: () => abandoned.abort(),
@@ -319,23 +321,23 @@ export class Calls implements Disposable {
   #isAtRest(call: AppCall, rhythm: Rhythm, returnedAt: Nanos): boolean {
     const bed = this.#bed;
     const quiet = quietTimeOf(rhythm);
-    const requests = call.requests();
+    const queries = call.queries();
     // Several jobs may be under way, so the last query alone does not tell.
-    const isWaiting = (): boolean => requests.some((query) => bed.isPending(query));
+    const isWaiting = (): boolean => queries.some((query) => bed.isPending(query));
     if (bed.workers.length === 0) {
-      const silence = this.#silenceAfter(requests.at(-1), returnedAt);
+      const silence = this.#silenceAfter(queries.at(-1), returnedAt);
       const mayBeOver = silence > quiet - QUIET + QUIET_AT_KNOWN_END;
       return silence > quiet || (mayBeOver && !isWaiting() && this.#endings.isKnown(call));
     }
     if (isWaiting()) return false;
-    const replies = requests.map(({ reply }) => reply?.at ?? 0);
+    const replies = queries.map(({ reply }) => reply?.at ?? 0);
     const silence = bed.since(Math.max(returnedAt, this.#resumedAt, ...replies));
     if (silence <= QUIET_AFTER_JOB) return false;
     const { requests: places = [] } = rhythm;
-    const ofRound = withoutBackground(bed.requestsOf(bed.instances, this.#round.from), rhythm);
+    const ofRound = withoutBackground(bed.queriesOf(bed.instances, this.#round.from), rhythm);
     if (rhythm.isAsyncInWorkers && jobStateIn(ofRound, places) === 'done') return true;
     // A worker that is slow, as on a busy machine, gets all the time of `--settle`.
-    const isAwaited = jobStateIn(requests, places) === 'awaited';
+    const isAwaited = jobStateIn(queries, places) === 'awaited';
     return silence > (isAwaited ? Math.max(quiet, bed.invariants.settle) : quiet);
   }
 
@@ -349,10 +351,10 @@ export class Calls implements Disposable {
    * @throws TooLateError, PreparationError
    */
   async finish(...calls: readonly AppCall[]): Promise<void> {
-    for (const { copy, isOver } of calls) {
+    for (const { instance, isOver } of calls) {
       if (!(await this.#bed.until(isOver, CALL_LIMIT))) {
         throw new TooLateError(
-          `the request to ${this.#bed.nameOf(copy)} did not end within ${duration(CALL_LIMIT)}`,
+          `the request to ${this.#bed.nameOf(instance)} did not end within ${duration(CALL_LIMIT)}`,
         );
       }
     }
@@ -366,8 +368,8 @@ export class Calls implements Disposable {
    * Lets the side of this instance make a call, and waits until it is over.
    * @throws TooLateError
    */
-  async make(step: string, copy: string): Promise<AppCall> {
-    const call = await this.begin(step, callOn(copy));
+  async make(step: string, instance: string): Promise<AppCall> {
+    const call = await this.begin(step, callOn(instance));
     await this.finish(call);
     return call;
   }
@@ -378,7 +380,7 @@ export class Calls implements Disposable {
     await this.#bed.testbed.proxy.catchUp();
     const { at: returnedAt = 0, reply = noReply('') } = call.returned() ?? {};
     const begin = this.#bed
-      .sentBy(call.copy, call.from)
+      .sentBy(call.instance, call.from)
       .find(
         ({ traits, at }) =>
           traits.transaction === 'begin' && traits.verb !== 'MULTI' && at < returnedAt,
@@ -389,13 +391,13 @@ export class Calls implements Disposable {
       reply,
       begin,
       sent: call.sent(),
-      requests: call.requests(),
+      queries: call.queries(),
     };
   }
 
   /** @throws TooLateError */
-  async observe(step: string, copy: string): Promise<FinishedCall> {
-    return this.summaryOf(await this.make(step, copy));
+  async observe(step: string, instance: string): Promise<FinishedCall> {
+    return this.summaryOf(await this.make(step, instance));
   }
 
   /** Abandons the calls that are under way. */

@@ -5,13 +5,13 @@
 
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { isWork } from '../../../history/call-requests.ts';
+import { isWork } from '../../../history/call-queries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { TOPICS } from '../../../model/conversation.ts';
 import type { Source } from '../../../model/custom-lock.ts';
 import { serviceOptionsOf } from '../../../model/custom-lock.ts';
-import type { CallRequest, DataLine } from '../../../model/data.ts';
+import type { CallQuery, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
 import { showWait } from '../../../model/long-wait.ts';
@@ -113,7 +113,7 @@ export class DataBed implements AsyncDisposable {
     this.comparedData = new ComparedData({
       options: this.options,
       stores: this.stores,
-      usedTables: () => new Set(this.requestsOf(this.instances, 0).flatMap(namesIn)),
+      usedTables: () => new Set(this.queriesOf(this.instances, 0).flatMap(namesIn)),
       shell,
       signal,
     });
@@ -163,13 +163,13 @@ export class DataBed implements AsyncDisposable {
   }
 
   /** A number that changes whenever the instance has ended, and so must start again. */
-  lifeOf(copy: string): number {
-    return this.#ends.get(copy)?.length ?? 0;
+  lifeOf(instance: string): number {
+    return this.#ends.get(instance)?.length ?? 0;
   }
 
   /** It is 0 until the instance has ended for the first time. */
-  endOfLastLife(copy: string): Nanos {
-    return this.#ends.get(copy)?.at(-1) ?? 0;
+  endOfLastLife(instance: string): Nanos {
+    return this.#ends.get(instance)?.at(-1) ?? 0;
   }
 
   /** The name of the instance's role, or undefined if it gets requests. */
@@ -183,13 +183,13 @@ export class DataBed implements AsyncDisposable {
   }
 
   /** The file that has everything that the instance prints. */
-  outputOf(copy: string): string {
-    return join(this.#logs, serviceOutputOf(copy));
+  outputOf(instance: string): string {
+    return join(this.#logs, serviceOutputOf(instance));
   }
 
   /** Tells the user that the test waits for this instance, until the result is disposed of. */
-  showStart(copy: string): Disposable {
-    return showStart(this.#progress, this.#logs, () => copy);
+  showStart(instance: string): Disposable {
+    return showStart(this.#progress, this.#logs, () => instance);
   }
 
   /** @param what completes "waiting for" */
@@ -207,9 +207,9 @@ export class DataBed implements AsyncDisposable {
     this.#history.watch.look();
   }
 
-  sentBy(copy: string, from: Nanos): Exchange[] {
+  sentBy(instance: string, from: Nanos): Exchange[] {
     this.#history.watch.look();
-    return this.run.traffic.sentBy(copy, from, this.now);
+    return this.run.traffic.sentBy(instance, from, this.now);
   }
 
   /**
@@ -217,10 +217,10 @@ export class DataBed implements AsyncDisposable {
    * order. A worker's wait for its next job, such as BRPOP, is left out: it begins before the call
    * that it serves, and may never end.
    */
-  requestsOf(copies: readonly string[], from: Nanos): Exchange[] {
-    const sent = copies.flatMap((copy) => this.sentBy(copy, from));
+  queriesOf(instances: readonly string[], from: Nanos): Exchange[] {
+    const sent = instances.flatMap((instance) => this.sentBy(instance, from));
     return sent
-      .filter((request) => isWork(request) && !(request.listens && this.workerOf(request.by)))
+      .filter((query) => isWork(query) && !(query.listens && this.workerOf(query.by)))
       .toSorted((one, other) => one.line - other.line);
   }
 
@@ -256,20 +256,20 @@ export class DataBed implements AsyncDisposable {
    * @throws CrashError if it keeps ending
    */
   async started(
-    copy: string,
+    instance: string,
     isReady: () => boolean | Promise<boolean>,
     limit: Millis,
   ): Promise<boolean> {
-    this.#failedStarts.delete(copy);
-    const keepsEnding = (): boolean => (this.#failedStarts.get(copy) ?? 0) >= MAX_FAILED_STARTS;
+    this.#failedStarts.delete(instance);
+    const keepsEnding = (): boolean => (this.#failedStarts.get(instance) ?? 0) >= MAX_FAILED_STARTS;
     const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
     if (!keepsEnding()) return isInTime;
     const tail = new OutputTail();
-    for (const line of readFileSync(this.outputOf(copy), 'utf8').split('\n')) {
+    for (const line of readFileSync(this.outputOf(instance), 'utf8').split('\n')) {
       tail.add(line);
     }
     throw new CrashError(
-      `${this.nameOf(copy)} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
+      `${this.nameOf(instance)} ended ${MAX_FAILED_STARTS} times during startup; ${tail.summary ?? 'it printed nothing'}`,
       tail.lines,
       tail.lines.some((line) => PORT_IN_USE.test(line)) ? OWN_PORT_HINT : undefined,
     );
@@ -280,12 +280,12 @@ export class DataBed implements AsyncDisposable {
    * what else waits with it, such as the rest of its connection.
    */
   setTrap(
-    copy: string,
-    { node, shape, count, followedBy, notOn }: CallRequest,
+    instance: string,
+    { node, shape, count, followedBy, notOn }: CallQuery,
     { holds, scope }: Pick<TrapSpec, 'holds' | 'scope'> = { holds: 'request', scope: 'connection' },
   ): Promise<Trap> {
     const spec = {
-      contender: copy,
+      contender: instance,
       nodes: [node],
       // Every kind of query counts, whether or not it is about a lock.
       topics: TOPICS,

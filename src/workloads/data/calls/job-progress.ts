@@ -8,16 +8,16 @@
 
 import { lastingWrites } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallRequest } from '../../../model/data.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
 
 const isByWeb = ({ by }: Exchange): boolean => WEB_INSTANCES.includes(by);
 
 /** The writes that this worker, or web, makes in every call. A commit has none of its own. */
 export const usualWritesOf = (
-  places: readonly CallRequest[],
+  places: readonly CallQuery[],
   worker: string | undefined,
-): CallRequest[] =>
+): CallQuery[] =>
   places.filter(
     (at) => at.worker === worker && at.writes && at.role !== 'commit' && !at.isFirstOnly,
   );
@@ -26,7 +26,7 @@ export const usualWritesOf = (
 const endsOf = (
   worker: string | undefined,
   sent: readonly Exchange[],
-  places: readonly CallRequest[],
+  places: readonly CallQuery[],
 ): Exchange[] => {
   const shapes = usualWritesOf(places, worker).map(({ shape, followedBy = shape }) => followedBy);
   const last = shapes.at(-1);
@@ -37,7 +37,7 @@ const endsOf = (
     .filter((_, index) => (index + 1) % perCall === 0);
 };
 
-const workersIn = (places: readonly CallRequest[]): string[] => [
+const workersIn = (places: readonly CallQuery[]): string[] => [
   ...new Set(places.flatMap(({ worker }) => worker ?? [])),
 ];
 
@@ -48,7 +48,7 @@ const workersIn = (places: readonly CallRequest[]): string[] => [
  */
 export type JobState = 'done' | 'awaited' | 'unknown';
 
-export const jobStateIn = (sent: readonly Exchange[], places: readonly CallRequest[]): JobState => {
+export const jobStateIn = (sent: readonly Exchange[], places: readonly CallQuery[]): JobState => {
   const workers = workersIn(places);
   const enqueued = endsOf(undefined, sent, places);
   const lastEnqueued = enqueued.at(-1);

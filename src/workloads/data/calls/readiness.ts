@@ -143,7 +143,7 @@ const endOfLoading = async (bed: DataBed, instance: string, limit: Millis): Prom
 /** @returns whether any instance was still loading */
 export const endOfLoadingAll = async (bed: DataBed): Promise<boolean> => {
   const limit = Math.min(startLimitOf(bed.options), LONGEST_LOADING);
-  return (await Promise.all(bed.instances.map((copy) => endOfLoading(bed, copy, limit)))).includes(
-    true,
-  );
+  return (
+    await Promise.all(bed.instances.map((instance) => endOfLoading(bed, instance, limit)))
+  ).includes(true);
 };

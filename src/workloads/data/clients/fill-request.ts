@@ -84,9 +84,9 @@ export const filledRequest = (
   const valueOfName = (key: string): string => {
     const value = own.get(key) ?? (Object.hasOwn(variables, key) ? variables[key] : undefined);
     if (value !== undefined) return value;
-    const given = own.size > 0 ? ` It has ${list([...own.keys()])}.` : '';
+    const knownNames = own.size > 0 ? ` It has ${list([...own.keys()])}.` : '';
     throw new PreparationError(`the request "${name}" uses \${${key}}, which has no value`, {
-      hint: `Let its preparation print a line such as ${key}=abc, or set that variable.${given}`,
+      hint: `Let its preparation print a line such as ${key}=abc, or set that variable.${knownNames}`,
     });
   };
   // The placeholders come first, so that braces within a value stay as they are.

@@ -6,7 +6,7 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Millis, Nanos } from '../../../model/time.ts';
-import { HttpRelay } from './http-relay.ts';
+import { HttpForwarder } from './http-forwarder.ts';
 import { framedBodyOf, headOf, withoutFields, withPort } from './raw-request.ts';
 import type { HttpStep } from './reply.ts';
 import { ASKS_FOR_UNREADABLE } from './send-http.ts';
@@ -39,18 +39,22 @@ export const openWitness = async ({
     using _ = await takeTurn?.();
     const from = now();
     // The instance sees the headers that it would get without the witness.
-    const head = withPort(withoutFields(headOf(incoming), ASKS_FOR_UNREADABLE), relay.port, port);
-    const answer = await relay.forward({ head, body: framedBodyOf(incoming), response });
+    const head = withPort(
+      withoutFields(headOf(incoming), ASKS_FOR_UNREADABLE),
+      forwarder.port,
+      port,
+    );
+    const answer = await forwarder.forward({ head, body: framedBodyOf(incoming), response });
     return { from, to: now(), answer };
   };
-  const relay = await HttpRelay.open({
+  const forwarder = await HttpForwarder.open({
     instancePort: port,
     silenceLimit: SILENT_CLIENT,
     onRequest: (incoming, response) => steps.push(step(incoming, response)),
   });
   return {
-    port: relay.port,
+    port: forwarder.port,
     steps: () => Promise.all(steps),
-    [Symbol.dispose]: () => relay[Symbol.dispose](),
+    [Symbol.dispose]: () => forwarder[Symbol.dispose](),
   };
 };

@@ -15,7 +15,7 @@ const CLIENT_OPTIONS: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-interface Seen {
+interface Symptoms {
   readonly stacks: readonly Stack[];
   /** The output or the reply has the message of the test's error. */
   readonly hasMessage: boolean;
@@ -23,7 +23,7 @@ interface Seen {
   readonly isSwallowed: boolean;
 }
 
-export const hintFor = ({ stacks, hasMessage, isSwallowed }: Seen): string => {
+export const hintFor = ({ stacks, hasMessage, isSwallowed }: Symptoms): string => {
   if (stacks.length > 0) {
     const [, remedy = 'log the original error with all its frames'] =
       CLIENT_OPTIONS.find(([client]) => stacks.some(([first]) => client.test(first?.path ?? ''))) ??

@@ -1,7 +1,7 @@
 /** Plans the experiments that give a race its line of code. */
 
 import type { Side } from '../../../model/app-request.ts';
-import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../model/data.ts';
+import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { chooseFrames, needsControl } from './choose-frames.ts';
@@ -22,10 +22,13 @@ interface Run {
  * A query on other data is least likely to come from the same line. And a read goes through the
  * same wrappers as another read.
  */
-const controlFor = (marked: CallRequest, { requests }: CallProfile): CallRequest | undefined => {
-  const isApart = ({ touches = [] }: CallRequest): boolean =>
+const controlFor = (
+  marked: CallQuery,
+  { requests: places }: CallProfile,
+): CallQuery | undefined => {
+  const isApart = ({ touches = [] }: CallQuery): boolean =>
     touches.length > 0 && !touches.some((name) => marked.touches?.includes(name));
-  const others = requests
+  const others = places
     .filter(({ node, worker }) => node === marked.node && worker === marked.worker)
     .filter(
       ({ role, isShared, isQueue, isFirstOnly }) =>
@@ -42,26 +45,26 @@ const controlFor = (marked: CallRequest, { requests }: CallProfile): CallRequest
 export const locateCode = async (
   { trial: { data } }: DataCase,
   { side, position }: QueryOfTrial,
-  { calls, signal }: { readonly calls: CallProfile; readonly signal: AbortSignal },
+  { profile, signal }: { readonly profile: CallProfile; readonly signal: AbortSignal },
   runFor: () => Promise<Run>,
 ): Promise<CodeLocation | undefined> => {
   const { pair } = data;
-  const profile = profilesOfTrial(calls, { ...data, heldSide: side }).held;
-  const marked = profile.requests[position];
+  const heldProfile = profilesOfTrial(profile, { ...data, heldSide: side }).held;
+  const marked = heldProfile.requests[position];
   if (!marked) return undefined;
-  const locate = async (at: CallRequest | undefined): Promise<CodeLocation> => {
+  const locate = async (at: CallQuery | undefined): Promise<CodeLocation> => {
     // A proved race must be reported, even if no further run can start.
     const failed =
       at && !signal.aborted
         ? await runFor()
-            .then((run) => run.failQuery({ at, profile, pair, side }))
+            .then((run) => run.failQuery({ at, profile: heldProfile, pair, side }))
             .catch(() => undefined)
         : undefined;
     return failed?.location ?? { frames: [], hint: NOT_TRIED };
   };
   const location = await locate(marked);
   const control = needsControl(location.frames)
-    ? await locate(controlFor(marked, profile))
+    ? await locate(controlFor(marked, heldProfile))
     : undefined;
   return { ...location, frames: chooseFrames(location.frames, control?.frames ?? []) };
 };

@@ -2,13 +2,13 @@
 
 import { createReadStream, statSync } from 'node:fs';
 import { text } from 'node:stream/consumers';
-import { doesWorkOf } from '../../../history/call-requests.ts';
+import { doesWorkOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import type { Millis } from '../../../model/time.ts';
-import type { Trap, TrappedRequest } from '../../../model/trap.ts';
+import type { Trap, TrappedQuery } from '../../../model/trap.ts';
 import { filesInFolder } from '../../../testbed/project-files.ts';
 import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -31,7 +31,7 @@ const MOST_LOG_BYTES = 2_000_000;
 const MOST_CALLS_TO_RECOVER = 8;
 
 export interface QueryToFail {
-  readonly at: CallRequest;
+  readonly at: CallQuery;
   /** The profile of the call that sends it. */
   readonly profile: CallProfile;
   readonly pair: Pair | undefined;
@@ -47,7 +47,7 @@ export interface FailedQuery {
 interface Caught {
   readonly instance: string;
   readonly trap: Trap;
-  readonly request: TrappedRequest;
+  readonly trapped: TrappedQuery;
 }
 
 const replyLimitOf = ({ duration = 0 }: CallProfile): Millis => LATE_REPLY + 2 * duration;
@@ -86,7 +86,7 @@ export class QueryFailer {
     const traps = await Promise.all(
       senders.map(async (instance) => {
         const trap = await bed.setTrap(instance, at);
-        void trap.sprung.then((request) => request && sprung.push({ instance, trap, request }));
+        void trap.sprung.then((trapped) => trapped && sprung.push({ instance, trap, trapped }));
         return trap;
       }),
     );
@@ -99,7 +99,7 @@ export class QueryFailer {
 
   /** Lets the query fail, and returns the function that reads the reaction so far. */
   async #reject(
-    { instance, trap, request }: Caught,
+    { instance, trap, trapped }: Caught,
     call: AppCall,
   ): Promise<() => Promise<Reaction>> {
     const bed = this.#bed;
@@ -117,9 +117,9 @@ export class QueryFailer {
       return {
         marker,
         texts: [printed, errorBody?.() ?? json],
-        comments: request.comments ?? [],
-        failed: errors.some(({ id }) => id === request.id) ? company : 'not',
-        isSwallowed: outcome === 'accepted' && instance === call.copy && !bed.isSelfDriven,
+        comments: trapped.comments ?? [],
+        failed: errors.some(({ id }) => id === trapped.id) ? company : 'not',
+        isSwallowed: outcome === 'accepted' && instance === call.instance && !bed.isSelfDriven,
       };
     };
   }
@@ -169,7 +169,7 @@ export class QueryFailer {
       return { location: unknown, hasRecovered: false };
     }
     const location = await this.#awaitLocation(caught.instance, react);
-    const failed = bed.run.traffic.exchange(caught.request.id);
+    const failed = bed.run.traffic.exchange(caught.trapped.id);
     const hasRecovered =
       failed !== undefined && (await this.#hasRecovered(query, call, failed).catch(() => false));
     return { location, hasRecovered };

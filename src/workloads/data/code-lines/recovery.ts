@@ -3,7 +3,7 @@
  * applications have tested their handling of such an error.
  */
 
-import { useOf } from '../../../history/call-requests.ts';
+import { useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { AppCall } from '../calls/calls.ts';
@@ -38,7 +38,10 @@ export const holdsAnything = (bed: DataBed, sent: readonly Exchange[]): boolean 
       .some((later) => later.connection === query.connection && endsIt(later));
   });
 
-/** A connection that is neither closed nor used again, not even for a rollback, may be lost to its pool. */
+/**
+ * A connection that is neither closed nor used again, not even for a rollback, may be lost to its
+ * pool.
+ */
 export const mayHaveLeaked = (bed: DataBed, failed: Exchange): boolean =>
   !bed.isConnectionClosed(failed) &&
   !bed

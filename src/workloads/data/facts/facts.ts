@@ -73,7 +73,8 @@ const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
   const factsOf = (row: Row) => described.get(row) as ReturnType<typeof factsOfRow>;
   const originOf = (field: Field) => rules.ruleOf(field).origin;
   const ofKind = (wanted: Row['kind']): Row[] => rows.filter(({ kind }) => kind === wanted);
-  // A row that was replaced by one with another id or time has not changed. A new token is a change.
+  // A row that was replaced by one with another id or time has not changed. A new token is a
+  // change.
   const contentOf = (row: Row): string => {
     const tokens = valuesIn(row.fields.filter((field) => originOf(field) === 'token'));
     return `${row.table} ${textOfRow(factsOf(row).values)} ${tokens}`;
@@ -127,7 +128,9 @@ export const within = <Some extends Facts>(
   relations: facts.relations.filter(({ table, target }) => includes(table) && includes(target)),
 });
 
-/** The row changes that only one of the two has, and the sample's relations that the trial lacks. */
+/**
+ * The row changes that only one of the two has, and the sample's relations that the trial lacks.
+ */
 export const differingFacts = (sample: Facts, trial: Facts): Facts => {
   const changes = differingChanges(trial.changes, sample.changes);
   return {

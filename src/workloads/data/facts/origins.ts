@@ -20,7 +20,9 @@ export const isCountedId = ({ row, column }: Field): boolean => row.change.idCol
 export const isRowId = (field: Field): boolean =>
   isCountedId(field) || (field.part === 'before' && field.column in field.row.change.id);
 
-/** The table that the schema names for a foreign key. A changed row's id refers to its own table. */
+/**
+ * The table that the schema names for a foreign key. A changed row's id refers to its own table.
+ */
 export const targetTableOf = ({ part, row, column }: Field): string | undefined =>
   part === 'id' ? row.table : row.change.references?.[column];
 

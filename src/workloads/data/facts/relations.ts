@@ -34,7 +34,7 @@ export interface Knowledge {
   describe(row: Row, parts: readonly Field['part'][]): string;
 }
 
-interface Finding {
+interface RelationItem {
   readonly kind: Relation['kind'];
   readonly field: Field;
   readonly target?: Field;
@@ -46,7 +46,7 @@ const isWritten = ({ part, row }: Field): boolean => part === 'values' && row.ki
 const entriesOf = (fields: readonly Field[]) =>
   fields.flatMap((field) => valuesIn([field]).map((value) => ({ field, value })));
 
-const twinsAmong = (generated: readonly Field[]): Finding[] => {
+const twinsAmong = (generated: readonly Field[]): RelationItem[] => {
   const counted = generated.filter(
     (field) => !isCountedId(field) && (isWritten(field) || field.row.kind === 'prepared'),
   );
@@ -73,7 +73,7 @@ const mayLink = (field: Field, target: Field, knowledge: Knowledge): boolean => 
 };
 
 /** @param equals the fields that have one value in common */
-const linksAmong = (equals: readonly Field[], knowledge: Knowledge): Finding[] =>
+const linksAmong = (equals: readonly Field[], knowledge: Knowledge): RelationItem[] =>
   [...grouped(equals, ({ place }) => place).values()].flatMap((targets) => {
     const target = targets.find(isRowId) ?? targets[0];
     const sources = equals.filter(
@@ -93,7 +93,7 @@ const linksAmong = (equals: readonly Field[], knowledge: Knowledge): Finding[] =
   });
 
 /** A number that looks like a reference to a new row may just as well be a constant. */
-const constantsAmong = (generated: readonly Field[], knowledge: Knowledge): Finding[] =>
+const constantsAmong = (generated: readonly Field[], knowledge: Knowledge): RelationItem[] =>
   entriesOf(generated)
     .filter(({ field }) => isWritten(field) && mayBeReference(field))
     .filter(({ field }) => knowledge.originOf(field) === 'counter')
@@ -106,7 +106,7 @@ const constantsAmong = (generated: readonly Field[], knowledge: Knowledge): Find
 export const relationsIn = ({ rows }: Pick<Repeat, 'rows'>, knowledge: Knowledge): Relation[] => {
   const fields = rows.flatMap((row) => row.fields);
   const generated = fields.filter((field) => knowledge.originOf(field) !== undefined);
-  const findings: Finding[] = [
+  const relationItems: RelationItem[] = [
     ...twinsAmong(generated),
     ...constantsAmong(generated, knowledge),
     ...[...grouped(entriesOf(generated), ({ value }) => value).values()].flatMap((entries) =>
@@ -121,9 +121,9 @@ export const relationsIn = ({ rows }: Pick<Repeat, 'rows'>, knowledge: Knowledge
       item: knowledge.describe(field.row, ['id']),
     })),
   ];
-  const nameOf = ({ kind, field, target }: Finding): string =>
+  const nameOf = ({ kind, field, target }: RelationItem): string =>
     [kind, field.place, target?.place].join();
-  return [...grouped(findings, nameOf)].map(([name, alike]) => {
+  return [...grouped(relationItems, nameOf)].map(([name, alike]) => {
     const [{ kind, field, target = field }] = alike;
     const items = alike.map(({ item }) => item).sort();
     return {

@@ -104,7 +104,7 @@ const afterAnother = async (
       bed.warn(
         `"${nameOf(request.index)}" has an effect only after "${nameOf(index)}", so it was not raced with itself. To test that, give it a preparation that both sides share (--prepare).`,
       );
-      return { ...request, isIdle: true, sent: [...request.sent, ...first.requests] };
+      return { ...request, isIdle: true, sent: [...request.sent, ...first.queries] };
     }
   }
   return undefined;

@@ -4,18 +4,18 @@
  */
 
 import { mayWrite } from '../../../history/call-effects.ts';
-import { isSqlWork, useOf } from '../../../history/call-requests.ts';
+import { isSqlWork, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { DataAccess } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 
 /** The tables of a query, or its keys with `*` in place of their ids. */
-export const namesIn = (request: Exchange): string[] => {
-  const { target = [], writes = [], reads = [] } = request.traits;
-  return isSqlWork(request)
+export const namesIn = (query: Exchange): string[] => {
+  const { target = [], writes = [], reads = [] } = query.traits;
+  return isSqlWork(query)
     ? [...new Set([target, writes, reads].flat())]
-    : (request.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }));
+    : (query.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }));
 };
 
 /** A plain INSERT, UPDATE or DELETE only reads the other tables that it names. */
@@ -24,23 +24,22 @@ const writtenBy = (write: Exchange): readonly string[] => {
   return use === 'write' && writes && !hasUnknownEffects ? writes : namesIn(write);
 };
 
-const readsAnyKey = (request: Exchange): boolean =>
-  useOf(request) === 'read' && !isSqlWork(request) && request.node !== WORK_NODE;
+const readsAnyKey = (query: Exchange): boolean =>
+  useOf(query) === 'read' && !isSqlWork(query) && query.node !== WORK_NODE;
 
 /** A script or a SCAN that names no key, or an unknown protocol, may use anything too. */
-const hidesItsTables = (request: Exchange): boolean =>
-  request.traits.hasUnknownEffects ??
-  (namesIn(request).length === 0 && (useOf(request) === 'unknown' || readsAnyKey(request)));
+const hidesItsTables = (query: Exchange): boolean =>
+  query.traits.hasUnknownEffects ??
+  (namesIn(query).length === 0 && (useOf(query) === 'unknown' || readsAnyKey(query)));
 
 /** @param indirectNames the views, and the tables whose changes cause further changes */
 export const accessOf = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   indirectNames: readonly string[],
 ): DataAccess => {
-  const names = [...new Set(requests.flatMap(namesIn))];
-  const writes = [...new Set(requests.filter(mayWrite).flatMap(writtenBy))];
-  const isOpen =
-    requests.some(hidesItsTables) || names.some((name) => indirectNames.includes(name));
+  const names = [...new Set(queries.flatMap(namesIn))];
+  const writes = [...new Set(queries.filter(mayWrite).flatMap(writtenBy))];
+  const isOpen = queries.some(hidesItsTables) || names.some((name) => indirectNames.includes(name));
   return {
     reads: names.filter((name) => !writes.includes(name)),
     writes,

@@ -1,7 +1,7 @@
 /** Learns the requests of a service one after the other, and joins the results into one profile. */
 
 import { withoutBackground } from '../../../history/background.ts';
-import { missingFrom } from '../../../history/call-requests.ts';
+import { missingFrom } from '../../../history/call-queries.ts';
 import { type CallProfile, SERIAL_CHECK } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -76,13 +76,13 @@ export const joinedProfiles = (profiles: readonly CallProfile[]): CallProfile =>
 
 /** Whether the instances have sent any query since `from` while no client was waiting for them. */
 const hasWorkBetweenCalls = ({ bed, calls }: Learning, from: Nanos): boolean =>
-  withoutBackground(bed.requestsOf(bed.instances, from), calls.rhythms[0]).some(
+  withoutBackground(bed.queriesOf(bed.instances, from), calls.rhythms[0]).some(
     ({ at }) => !calls.wasBusyAt(at),
   );
 
 /**
- * Sends each request once more. Late work of one may fall into the next, where only its queries give
- * it away.
+ * Sends each request once more. Late work of one may fall into the next, where only its queries
+ * give it away.
  * @returns whether any call has sent a query that it usually does not
  */
 const hasWorkWithinCalls = async (
@@ -142,7 +142,7 @@ export const withJobs = (
   profiles: readonly CallProfile[],
 ): CallProfile[] => {
   if (bed.workers.length === 0) return [...profiles];
-  const places = profiles.flatMap(({ requests }) => requests);
+  const places = profiles.flatMap(({ requests: places }) => places);
   const hasAllRequests = profiles.length >= appRequestsOf(bed.options).length;
   for (const role of hasAllRequests ? bed.roles.slice(1) : []) {
     if (places.some(({ worker }) => worker === role)) continue;

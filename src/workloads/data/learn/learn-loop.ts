@@ -7,10 +7,10 @@
  * such a loop, the user's invariants are only checked after each scenario.
  */
 
-import { useOf } from '../../../history/call-requests.ts';
+import { useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError, TooLateError, UsageError } from '../../../model/errors.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -50,10 +50,10 @@ const NO_LOOP: CallProfile = {
  * The queries with which a round may begin: the earliest ones that recur. The start of a
  * transaction is among them, so that the instance is not held inside a transaction.
  */
-const candidatesIn = (sent: readonly Exchange[]): CallRequest[] => {
+const candidatesIn = (sent: readonly Exchange[]): CallQuery[] => {
   // Chatter only sets up or tests a connection, and a burst is traffic that the proxy cannot read.
   const kinds = grouped(
-    sent.filter((request) => useOf(request) !== 'chatter' && request.topic !== 'burst'),
+    sent.filter((query) => useOf(query) !== 'chatter' && query.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
   );
   return [...kinds.values()]
@@ -101,7 +101,7 @@ const playRound = async (bed: DataBed, calls: Calls, step: string) => {
   if (failure) throw new NoLoopError(`an invariant failed between two rounds (${failure.output})`);
   return {
     answers,
-    requests: call.requests(),
+    requests: call.queries(),
     signatures: call.signatures(),
     took: Math.ceil(bed.since(began)),
     hasChangedData: before !== (await bed.stores.fingerprint()),
@@ -116,7 +116,7 @@ const playRound = async (bed: DataBed, calls: Calls, step: string) => {
 const tryLoop = async (
   bed: DataBed,
   step: string,
-  loop: CallRequest,
+  loop: CallQuery,
   saved: SavedData,
 ): Promise<Loop> => {
   await using caller = await loopCaller(bed, loop, ROUND_LIMIT);
@@ -125,7 +125,7 @@ const tryLoop = async (
   await caller.ready(VICTIM);
   const heldAt = bed.now;
   await pause(WATCH_TIME / 2, bed.signal);
-  if (bed.requestsOf([VICTIM], heldAt).length > 0) {
+  if (bed.queriesOf([VICTIM], heldAt).length > 0) {
     throw new NoLoopError('it sent other requests while one was held back');
   }
   await bed.stores.restore(saved);
@@ -140,14 +140,14 @@ const tryLoop = async (
   const profile = profileOfCall(first.requests);
   // The query that begins a round is already held back, so no fault is aimed at it later. An entry
   // with `followedBy` stands for the commit after that query, and stays.
-  const requests = profile.requests.filter(
+  const places = profile.requests.filter(
     ({ node, shape, followedBy }) => node !== loop.node || shape !== loop.shape || followedBy,
   );
   return {
     profile: {
       ...NO_LOOP,
       ...profile,
-      requests,
+      requests: places,
       second: second.signatures,
       repeats: second.hasChangedData,
       // No pause between two queries of a round is longer than the round.
@@ -185,7 +185,7 @@ const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {
   await bed.testbed.contenders.gate(VICTIM, 'acquire', 'open');
   const hasWorked = async (): Promise<boolean> => {
     await pause(SAMPLE_INTERVAL, bed.signal);
-    return bed.requestsOf([VICTIM], 0).length > 0 && (await hasChangedData()) !== false;
+    return bed.queriesOf([VICTIM], 0).length > 0 && (await hasChangedData()) !== false;
   };
   if (await bed.started(VICTIM, hasWorked, WORK_LIMIT)) return;
   throw new UsageError(

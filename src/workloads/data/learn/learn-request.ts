@@ -7,7 +7,7 @@
 
 import { isPollWithWork, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import { nanosToMillis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { RoleNames } from '../../../model/workers.ts';
@@ -22,7 +22,7 @@ import { refuseIfOnlyRequest } from './check-effects.ts';
 import { learnRestore, NoRestoreError, type WarmCalls } from './learn-restore.ts';
 import { learnRhythm, longestGap } from './learn-rhythm.ts';
 import type { LearnedRequest, Learning } from './learning.ts';
-import { beginOf, firstOnlyPlaces, profileOfCall, requestsOfEveryCall } from './places.ts';
+import { beginOf, firstOnlyPlaces, profileOfCall, queriesOfEveryCall } from './places.ts';
 import { checkDatabaseIsUsed } from './unused-database.ts';
 
 /** The instances that make the first calls on fresh data. The invariants are checked after each. */
@@ -40,8 +40,8 @@ interface FirstCall {
 }
 
 /** How long a call takes, and the longest time in it without a query. */
-const timesOf = ({ from, returnedAt, requests }: FinishedCall, rhythm: Rhythm) => {
-  const moments = [from, returnedAt, ...requests.map(({ at }) => at)];
+const timesOf = ({ from, returnedAt, queries }: FinishedCall, rhythm: Rhythm) => {
+  const moments = [from, returnedAt, ...queries.map(({ at }) => at)];
   return {
     gap: Math.max(rhythm.gap, longestGap(moments.toSorted((one, other) => one - other))),
     duration: Math.ceil(nanosToMillis(returnedAt - from)),
@@ -55,12 +55,11 @@ export const profileOfWarmCalls = (
   roles: RoleNames,
 ) => {
   const [earlier, latest] = warm.first;
-  const requests = requestsOfEveryCall(latest, earlier, rhythm, roles);
-  const usual = profileOfCall(requests, rhythm, roles);
+  const queries = queriesOfEveryCall(latest, earlier, rhythm, roles);
+  const usual = profileOfCall(queries, rhythm, roles);
   // What followed the first reply may have been the end of an instance's start.
-  const later = withoutBackground(requests, rhythm).filter(
-    (request) =>
-      request.at > latest.returnedAt || request.by !== VICTIM || isPollWithWork(request, rhythm),
+  const later = withoutBackground(queries, rhythm).filter(
+    (query) => query.at > latest.returnedAt || query.by !== VICTIM || isPollWithWork(query, rhythm),
   );
   const isAsync = later.length > 0;
   const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
@@ -71,11 +70,8 @@ export const profileOfWarmCalls = (
     ...usual,
     ...timesOf(latest, warmRhythm),
     ...(earlier.begin && beginOf(latest, rhythm)),
-    requests: [
-      ...usual.requests,
-      ...firstOnlyPlaces(first.requests, warm.firstOnly, rhythm, roles),
-    ],
-    second: warm.second.requests.map(signatureOf),
+    requests: [...usual.requests, ...firstOnlyPlaces(first.queries, warm.firstOnly, rhythm, roles)],
+    second: warm.second.queries.map(signatureOf),
     restores: true,
     ...(warm.needsPreparing && { needsPreparing: warm.needsPreparing }),
     ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
@@ -90,10 +86,10 @@ const profileOfColdCalls = (
   roles: RoleNames,
 ) => ({
   ...rhythm,
-  ...profileOfCall(requestsOfEveryCall(first, first, rhythm, roles), rhythm, roles),
+  ...profileOfCall(queriesOfEveryCall(first, first, rhythm, roles), rhythm, roles),
   ...timesOf(first, rhythm),
   ...beginOf(first, rhythm),
-  second: second.requests.map(signatureOf),
+  second: second.queries.map(signatureOf),
   restores: false,
 });
 
@@ -150,7 +146,7 @@ const learnAfter = async (
     ...(whyNoComparison && { whyNoComparison }),
     ...(steps > 1 && { steps }),
   };
-  const sent = fresh.flatMap((made) => requestsOfEveryCall(made, made, rhythm, bed.roles));
+  const sent = fresh.flatMap((made) => queriesOfEveryCall(made, made, rhythm, bed.roles));
   return { index, profile, first, hasChangedData, sent };
 };
 

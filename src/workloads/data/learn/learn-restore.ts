@@ -9,7 +9,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
-import { isSqlWork, missingFrom, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { type SavedData, StoreError } from '../../../testbed/stores.ts';
@@ -54,11 +54,14 @@ export interface WarmCalls {
   readonly needsPreparing?: true;
 }
 
-const errorsOf = ({ requests }: Pick<FinishedCall, 'requests'>): string[] =>
-  requests.filter(({ reply }) => reply?.error).map(signatureOf);
+const errorsOf = ({ queries }: Pick<FinishedCall, 'queries'>): string[] =>
+  queries.filter(({ reply }) => reply?.error).map(signatureOf);
 
 /** @throws NoRestoreError if the call goes wrong in a way that no call on fresh data did */
-const checkedCall = async (test: RestoreTest, instance: AppCall['copy']): Promise<FinishedCall> => {
+const checkedCall = async (
+  test: RestoreTest,
+  instance: AppCall['instance'],
+): Promise<FinishedCall> => {
   const call = await test.calls.observe(test.step, instance);
   const failure = failureAmong(await test.bed.invariants.settled());
   if (failure) {
@@ -103,7 +106,7 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
   // table back, the other instance would get the same block, and one of two racing calls would fail
   // with a duplicate key. That would hide the race.
   const repeated = earlier.sent.map(signatureOf);
-  const firstOnly = lastingWrites(fresh[0].requests).filter(
+  const firstOnly = lastingWrites(fresh[0].queries).filter(
     (write) => missingFrom(repeated, [signatureOf(write)]).length > 0,
   );
   const usualTargets = lastingWrites(earlier.sent).map(targetOf);
@@ -124,8 +127,8 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
 /** Whether the calls on a prepared state have gone as the call after a real preparation did. */
 const areAsPrepared = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): boolean => {
   // The very first call may overlap the jobs of its preparation, so only its own rows count.
-  const rowWritesOf = ({ requests }: FinishedCall): string[] =>
-    lastingWrites(requests.filter(({ by }) => by === VICTIM))
+  const rowWritesOf = ({ queries }: FinishedCall): string[] =>
+    lastingWrites(queries.filter(({ by }) => by === VICTIM))
       .filter(isSqlWork)
       .map(signatureOf);
   return first.every(

@@ -12,7 +12,7 @@ import {
   withoutBackground,
 } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -56,9 +56,9 @@ const writingRhythmOf = (
   since: Nanos,
   background: Background,
 ): Pick<Rhythm, 'writesEvery'> => {
-  const requests = bed.requestsOf(bed.instances, since);
-  const ofCalls = new Set(withoutBackground(requests, background));
-  const writes = lastingWrites(requests).filter(
+  const queries = bed.queriesOf(bed.instances, since);
+  const ofCalls = new Set(withoutBackground(queries, background));
+  const writes = lastingWrites(queries).filter(
     (write) => !ofCalls.has(write) && (isSqlWork(write) || bed.options.state !== undefined),
   );
   if (!bed.options.verifySerial || writes.length === 0) return {};
@@ -74,9 +74,9 @@ const writingRhythmOf = (
  */
 const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
   bed
-    .requestsOf(bed.workers, 0)
+    .queriesOf(bed.workers, 0)
     .filter(({ at, reply }) => at < calls.busySince && reply !== undefined)
-    .filter((request) => useOf(request) === 'unknown' && !isSqlWork(request));
+    .filter((query) => useOf(query) === 'unknown' && !isSqlWork(query));
 
 /** Call it right after `first` has returned. Its work may begin until `--settle` is over. */
 export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<Rhythm> => {
@@ -86,11 +86,11 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   await pause(bed.invariants.settle, bed.signal);
   const times = { from: first.from, returnedAt, settledAt: bed.now };
   // Earlier calls, and their work after the reply, say nothing about the background.
-  const idleRequests = (): Exchange[] =>
-    bed.requestsOf(bed.instances, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
+  const idleQueries = (): Exchange[] =>
+    bed.queriesOf(bed.instances, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
   const scripts = pollingScriptsOf(bed, calls);
   const backgroundSoFar = (): Background => {
-    const { background, idleKeys = [] } = backgroundOf(idleRequests(), times);
+    const { background, idleKeys = [] } = backgroundOf(idleQueries(), times);
     return {
       background: [...new Set([...known.background, ...background, ...scripts.map(signatureOf)])],
       idleKeys: [
@@ -102,9 +102,9 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   // the other instance, or from a worker that happened to be quicker than the reply.
   const unexplained = (): Exchange[] => {
     const background = backgroundSoFar();
-    return withoutBackground(bed.requestsOf(bed.instances, first.from), background).filter(
-      (request) =>
-        request.at > returnedAt || request.by !== first.copy || isPollWithWork(request, background),
+    return withoutBackground(bed.queriesOf(bed.instances, first.from), background).filter(
+      (query) =>
+        query.at > returnedAt || query.by !== first.instance || isPollWithWork(query, background),
     );
   };
   const isPrompt = ({ at }: Exchange): boolean => nanosToMillis(at - returnedAt) < PROMPT;
@@ -117,7 +117,7 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   // The first of those later queries may be a poll that found the work. This time it may have come
   // soon, but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed
-    .requestsOf([later[0]?.by ?? first.copy], returnedAt)
+    .queriesOf([later[0]?.by ?? first.instance], returnedAt)
     .filter(({ shape }) => shape === later[0]?.shape);
   const moments = [returnedAt, ...later.map(({ at }) => at).filter((at) => at > returnedAt)];
   const gap = Math.max(longestGap(moments), longestSleep(polls));

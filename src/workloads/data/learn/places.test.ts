@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Background } from '../../../history/background.ts';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import {
   commit,
   EMPTY,
@@ -14,7 +14,7 @@ import {
 } from '../../../history/exchanges.fixture.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { noReply } from '../clients/reply.ts';
-import { firstOnlyPlaces, profileOfCall, requestsOfEveryCall } from './places.ts';
+import { firstOnlyPlaces, profileOfCall, queriesOfEveryCall } from './places.ts';
 
 const READ = sql('SELECT stock');
 const WRITE = inTransaction('UPDATE stock');
@@ -53,8 +53,8 @@ it('expects that a function may write any table that the call has read', () => {
 
 it('finds a lock, its lease, and the requests under it', () => {
   const sale = redis('INCR', 'sold');
-  const requests = recorded(expiring('SET NX', 'lock', 3_000), sale, redis('DEL', 'lock'), sale);
-  const profile = profileOfCall(requests);
+  const queries = recorded(expiring('SET NX', 'lock', 3_000), sale, redis('DEL', 'lock'), sale);
+  const profile = profileOfCall(queries);
   expect(profile).toMatchObject({ locks: true, lease: 3_000 });
   expect(profile.requests.map(({ role, count, isLocked }) => ({ role, count, isLocked }))).toEqual([
     { role: 'lock', count: 1 },
@@ -97,10 +97,10 @@ describe('the requests of every call', () => {
   const callWith = (beforeReply: Sent[], afterReply: Sent[] = []): FinishedCall => {
     const sent = recorded(...beforeReply, ...afterReply);
     const returnedAt = sent[beforeReply.length]?.at ?? Number.POSITIVE_INFINITY;
-    return { from: 0, reply: noReply(''), begin: undefined, requests: sent, sent, returnedAt };
+    return { from: 0, reply: noReply(''), begin: undefined, queries: sent, sent, returnedAt };
   };
   const commonTo = (call: FinishedCall, earlier: FinishedCall, ...idle: Sent[]): string[] =>
-    textsOf(requestsOfEveryCall(call, earlier, backgroundWith(...idle)));
+    textsOf(queriesOfEveryCall(call, earlier, backgroundWith(...idle)));
 
   it('keep a write that a background job sends too, and drop its polls', () => {
     const write = { ...POINTS, connection: 3 };
@@ -131,8 +131,8 @@ it.each<[string, Sent[], string[]]>([
   ['checks a set first', [redis('SISMEMBER', 'seeded'), redis('SADD', 'seeded')], ['SADD']],
   ['adds to a set and seeds', [redis('SADD', 'seeded'), redis('SET', 'stock')], ['SADD', 'SET']],
 ])('finds the places to race in a first call that %s', (_, sent, shapes) => {
-  const requests = recorded(...sent, redis('LPUSH', 'jobs'));
-  const firstOnly = requests.filter(({ shape }) => ['SADD', 'SET'].includes(shape));
-  const places = firstOnlyPlaces(requests, firstOnly, { background: [] });
+  const queries = recorded(...sent, redis('LPUSH', 'jobs'));
+  const firstOnly = queries.filter(({ shape }) => ['SADD', 'SET'].includes(shape));
+  const places = firstOnlyPlaces(queries, firstOnly, { background: [] });
   expect(places.map(({ shape }) => shape)).toEqual(shapes);
 });

@@ -7,63 +7,63 @@ import { type Background, isPollWithWork, withoutBackground } from '../../../his
 import {
   commitAfter,
   followsRead,
-  lockRequestsIn,
+  lockQueriesIn,
   mayWrite,
   targetOf,
   touches,
   writesCache,
 } from '../../../history/call-effects.ts';
-import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-requests.ts';
+import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, CallRequest, RequestRole } from '../../../model/data.ts';
+import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { namesIn } from './data-access.ts';
 
-const roleOfWrite = (write: Exchange, requests: readonly Exchange[]): RequestRole => {
-  if (write.reply?.deferred || commitAfter(write, requests)) return 'write';
+const purposeOfWrite = (write: Exchange, queries: readonly Exchange[]): QueryPurpose => {
+  if (write.reply?.deferred || commitAfter(write, queries)) return 'write';
   if (isSqlWork(write)) return 'statement';
-  return writesCache(write, requests) ? 'cache' : 'command';
+  return writesCache(write, queries) ? 'cache' : 'command';
 };
 
 /** @param others the queries that the application's other roles send for the same call */
-const rolesIn = (
-  requests: readonly Exchange[],
+const purposesIn = (
+  queries: readonly Exchange[],
   others: readonly Exchange[],
-): ((request: Exchange) => RequestRole) => {
-  const acquires = locksIn(requests).map(({ acquire }) => acquire);
-  const lockRequests = lockRequestsIn(requests);
-  const writes = requests.filter((write) => mayWrite(write) && !lockRequests.includes(write));
-  const commits = writes.map((write) => commitAfter(write, requests));
+): ((query: Exchange) => QueryPurpose) => {
+  const acquires = locksIn(queries).map(({ acquire }) => acquire);
+  const lockQueries = lockQueriesIn(queries);
+  const writes = queries.filter((write) => mayWrite(write) && !lockQueries.includes(write));
+  const commits = writes.map((write) => commitAfter(write, queries));
   const written = [...writes, ...others.filter(mayWrite)].flatMap((write) => [
     targetOf(write),
     ...(write.traits.writes ?? []),
   ]);
   const mayWriteAnything = writes.some(({ traits }) => traits.hasUnknownEffects);
-  const roleOfRead = (read: Exchange): RequestRole => {
+  const purposeOfRead = (read: Exchange): QueryPurpose => {
     if (read.traits.rowLock || read.traits.takesLock) return 'lock';
     return mayWriteAnything || written.some((target) => touches(read, target)) ? 'read' : 'other';
   };
-  return (request) => {
-    if (acquires.includes(request)) return 'lock';
-    if (writes.includes(request)) return roleOfWrite(request, requests);
-    if (commits.includes(request)) return 'commit';
-    const isRead = useOf(request) === 'read' && !lockRequests.includes(request);
-    return isRead ? roleOfRead(request) : 'other';
+  return (query) => {
+    if (acquires.includes(query)) return 'lock';
+    if (writes.includes(query)) return purposeOfWrite(query, queries);
+    if (commits.includes(query)) return 'commit';
+    const isRead = useOf(query) === 'read' && !lockQueries.includes(query);
+    return isRead ? purposeOfRead(query) : 'other';
   };
 };
 
 /** Finds the query by its server, its shape, and its number among such queries of the call. */
 const countedPlaceOf = (
-  request: Exchange,
-  requests: readonly Exchange[],
+  query: Exchange,
+  queries: readonly Exchange[],
   idleKeys: readonly string[],
-): CallRequest => {
-  const { by, node, shape, line, keys = [] } = request;
+): CallQuery => {
+  const { by, node, shape, line, keys = [] } = query;
   // The proxy must not count what idle instances send on their own keys, such as heartbeats.
-  const notOn = keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(request)) : [];
-  const alike = requests.filter(
+  const notOn = keys.length > 0 ? idleKeys.filter((family) => family !== keyFamilyOf(query)) : [];
+  const alike = queries.filter(
     (candidate) =>
       candidate.by === by &&
       candidate.node === node &&
@@ -80,14 +80,14 @@ const countedPlaceOf = (
  * @param certain the queries that no background work sends
  */
 const anchorOf = (
-  request: Exchange,
+  query: Exchange,
   earlier: readonly Exchange[],
   certain: ReadonlySet<Exchange>,
 ): Exchange | undefined => {
-  const before = earlier.filter(({ connection }) => connection === request.connection);
+  const before = earlier.filter(({ connection }) => connection === query.connection);
   const transaction = before.slice(before.findLastIndex(({ commits }) => commits) + 1);
   const anchor = transaction.findLast((statement) => certain.has(statement));
-  return anchor ?? (request.commits ? transaction.at(-1) : undefined);
+  return anchor ?? (query.commits ? transaction.at(-1) : undefined);
 };
 
 /**
@@ -95,38 +95,38 @@ const anchorOf = (
  * @param queries may include queries that background work sends too
  */
 const placesOf = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   background: Background,
   { worker, others }: { readonly worker: string | undefined; readonly others: readonly Exchange[] },
-): CallRequest[] => {
+): CallQuery[] => {
   const { idleKeys = [] } = background;
-  const certain = new Set(withoutBackground(requests, background));
-  const locks = locksIn(requests);
-  const roleOf = rolesIn(requests, others);
+  const certain = new Set(withoutBackground(queries, background));
+  const locks = locksIn(queries);
+  const purposeOf = purposesIn(queries, others);
   // A trap cannot tell the poll that finds a job from the polls before it.
-  const fetchesJob = (request: Exchange): boolean =>
-    worker !== undefined && isPollWithWork(request, background);
+  const fetchesJob = (query: Exchange): boolean =>
+    worker !== undefined && isPollWithWork(query, background);
   const sender = worker && { worker };
-  return requests.flatMap((request, index) => {
-    const role = roleOf(request);
-    const isCommit = useOf(request) === 'commit';
+  return queries.flatMap((query, index) => {
+    const purpose = purposeOf(query);
+    const isCommit = useOf(query) === 'commit';
     const isLocked = locks.some(
       ({ acquire, release }) =>
-        acquire.line < request.line && request.line < (release?.line ?? Number.POSITIVE_INFINITY),
+        acquire.line < query.line && query.line < (release?.line ?? Number.POSITIVE_INFINITY),
     );
-    const names = namesIn(request);
+    const names = namesIn(query);
     const facts = {
-      role,
-      ...(!['lock', 'read', 'other'].includes(role) && { writes: true as const }),
-      ...(!certain.has(request) && { isShared: true as const }),
+      role: purpose,
+      ...(!['lock', 'read', 'other'].includes(purpose) && { writes: true as const }),
+      ...(!certain.has(query) && { isShared: true as const }),
       ...(isLocked && { isLocked: true as const }),
       ...(names.length > 0 && { touches: names }),
     };
-    const needsAnchor = isCommit || (role === 'write' && facts.isShared);
-    const anchor = needsAnchor ? anchorOf(request, requests.slice(0, index), certain) : undefined;
-    if ((isCommit && !anchor) || fetchesJob(anchor ?? request)) return [];
-    const place = countedPlaceOf(anchor ?? request, requests, idleKeys);
-    return { ...place, ...(anchor && { followedBy: request.shape }), ...facts, ...sender };
+    const needsAnchor = isCommit || (purpose === 'write' && facts.isShared);
+    const anchor = needsAnchor ? anchorOf(query, queries.slice(0, index), certain) : undefined;
+    if ((isCommit && !anchor) || fetchesJob(anchor ?? query)) return [];
+    const place = countedPlaceOf(anchor ?? query, queries, idleKeys);
+    return { ...place, ...(anchor && { followedBy: query.shape }), ...facts, ...sender };
   });
 };
 
@@ -135,14 +135,14 @@ const placesOf = (
  * web come first, and then those of each worker.
  */
 export const profileOfCall = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   background: Background = { background: [] },
   roles: RoleNames = [],
 ): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease'> => {
-  const certain = withoutBackground(requests, background);
+  const certain = withoutBackground(queries, background);
   const senders = [undefined, ...roles.slice(1)].map((worker) => ({
     worker,
-    own: requests.filter(({ by }) => workerOf(roles, by) === worker),
+    own: queries.filter(({ by }) => workerOf(roles, by) === worker),
     others: certain.filter(({ by }) => workerOf(roles, by) !== worker),
   }));
   const locks = senders.flatMap(({ own }) => locksIn(withoutBackground(own, background)));
@@ -163,16 +163,16 @@ export const profileOfCall = (
  * its queue. Such additions have the same result in any order.
  */
 export const firstOnlyPlaces = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   firstOnly: readonly Exchange[],
   background: Background,
   roles: RoleNames = [],
-): CallRequest[] => {
+): CallQuery[] => {
   const ofWeb = firstOnly.filter(({ by }) => !workerOf(roles, by));
   const onlyAdds = (write: Exchange): boolean =>
-    write.traits.verb === 'SADD' && !followsRead(write, requests);
+    write.traits.verb === 'SADD' && !followsRead(write, queries);
   if (ofWeb.every(onlyAdds)) return [];
-  return profileOfCall(requests, background, roles)
+  return profileOfCall(queries, background, roles)
     .requests.filter(
       ({ writes, shape, worker }) =>
         writes && !worker && ofWeb.some((write) => write.shape === shape),
@@ -205,7 +205,7 @@ export const beginOf = (
  * coincidence, it costs only a needless trial. A worker does not wait for the reply, so of its
  * queries only the certain ones belong to the call.
  */
-export const requestsOfEveryCall = (
+export const queriesOfEveryCall = (
   call: FinishedCall,
   earlier: FinishedCall,
   background: Background,
@@ -217,13 +217,13 @@ export const requestsOfEveryCall = (
   const beforeReturnEarlier = earlier.sent
     .filter(({ at }) => at < earlier.returnedAt)
     .map(signatureOf);
-  const belongs = (request: Exchange): boolean => {
-    if (certain.has(request)) return certainEarlier.includes(signatureOf(request));
+  const belongs = (query: Exchange): boolean => {
+    if (certain.has(query)) return certainEarlier.includes(signatureOf(query));
     return (
-      workerOf(roles, request.by) === undefined &&
-      request.at < call.returnedAt &&
-      beforeReturnEarlier.includes(signatureOf(request)) &&
-      (mayWrite(request) || useOf(request) === 'commit' || connections.has(request.connection))
+      workerOf(roles, query.by) === undefined &&
+      query.at < call.returnedAt &&
+      beforeReturnEarlier.includes(signatureOf(query)) &&
+      (mayWrite(query) || useOf(query) === 'commit' || connections.has(query.connection))
     );
   };
   // This drops the commits of transactions that have lost all their statements.

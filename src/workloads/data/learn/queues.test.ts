@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import {
   commit,
   EMPTY,
@@ -13,19 +13,19 @@ import { profileOf } from '../service.fixture.ts';
 import { profileOfCall } from './places.ts';
 import { withQueues } from './queues.ts';
 
-const byWorker = (...requests: Sent[]): Sent[] =>
-  requests.map((request) => ({ ...request, by: 'c3', connection: (request.connection ?? 1) + 20 }));
+const byWorker = (...queries: Sent[]): Sent[] =>
+  queries.map((query) => ({ ...query, by: 'c3', connection: (query.connection ?? 1) + 20 }));
 
 /** @param idle what the worker sends before the first request, and goes on sending */
 const learned = (idle: Sent[], ofWeb: Sent[], ofJob: Sent[]) => {
   const sent = recorded(...byWorker(...idle), ...ofWeb, ...byWorker(...ofJob));
   const call = sent.slice(idle.length);
   const background = { background: sent.slice(0, idle.length).map(signatureOf) };
-  const { queues, requests } = withQueues(
+  const { queues, requests: queries } = withQueues(
     profileOf([], { ...background, ...profileOfCall(call, background, ['web', 'worker']) }),
     { sent, isByWorker: ({ by }) => by === 'c3', busySince: call[0]?.at ?? 0 },
   );
-  const places = requests
+  const places = queries
     .filter(({ worker }) => worker)
     .map(
       ({ shape, followedBy = shape, isQueue }) =>

@@ -7,9 +7,9 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { lastingWrites, mayWrite, transactionOf } from '../../../history/call-effects.ts';
-import { isSqlWork, isWork, locksIn } from '../../../history/call-requests.ts';
+import { isSqlWork, isWork, locksIn } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { namesIn } from './data-access.ts';
@@ -21,7 +21,7 @@ const TAKES_ENTRY =
 export interface QueueEvidence {
   /** Everything that the instances have sent since they started. */
   readonly sent: readonly Exchange[];
-  readonly isByWorker: (request: Exchange) => boolean;
+  readonly isByWorker: (query: Exchange) => boolean;
   /** When the application got its first request. */
   readonly busySince: Nanos;
 }
@@ -30,7 +30,7 @@ export interface QueueEvidence {
 const REGISTERS = /^(?:[SZ]ADD|HM?SET|PUBLISH)/;
 
 const keyQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence): string[] => {
-  const commands = sent.filter((request) => isByWorker(request) && !isSqlWork(request));
+  const commands = sent.filter((query) => isByWorker(query) && !isSqlWork(query));
   const registries = commands
     .filter(({ at, traits }) => at < busySince && REGISTERS.test(traits.verb))
     .flatMap(namesIn);
@@ -80,15 +80,15 @@ export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallP
     (write) => write.at >= evidence.busySince && isSqlWork(write) && !isAboutQueue(write),
   );
   // The `shape` of a commit's place is that of a statement in its transaction.
-  const managesQueue = ({ worker, shape, touches }: CallRequest): boolean => {
+  const managesQueue = ({ worker, shape, touches }: CallQuery): boolean => {
     const query = ofJobs.findLast(
       (one) => one.shape === shape && (!touches || namesIn(one).join() === touches.join()),
     );
     if (!worker || !query || !isAboutQueue(query)) return false;
     return !isSqlWork(query) || (hasOtherData && writesWith(query, ofWorkers).every(isAboutQueue));
   };
-  const requests = profile.requests.map((place) =>
+  const places = profile.requests.map((place) =>
     managesQueue(place) ? { ...place, isQueue: true as const } : place,
   );
-  return { ...profile, requests, queues };
+  return { ...profile, requests: places, queues };
 };

@@ -7,7 +7,7 @@ const LOSES_DATA = 'the same server stores your data, and that would be lost in 
 const TARGETS: FaultTargets = {
   service: SERVICE,
   fewestServers: 'single',
-  calls: profileOf([place('statement', { node: 'db' })]),
+  profile: profileOf([place('statement', { node: 'db' })]),
   barriers: ['redis-1'],
 };
 
@@ -50,6 +50,6 @@ it.each([
 );
 
 it('moves the clock past the end of a long lease', () => {
-  const calls = { ...TARGETS.calls, lease: 90_000 };
-  expect(faultFor('clock-jump', { ...TARGETS, calls })).toMatchObject({ by: 180_000 });
+  const profile = { ...TARGETS.profile, lease: 90_000 };
+  expect(faultFor('clock-jump', { ...TARGETS, profile })).toMatchObject({ by: 180_000 });
 });

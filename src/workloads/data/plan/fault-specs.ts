@@ -24,7 +24,7 @@ export interface FaultTargets {
   readonly service: DataService;
   /** The servers on which every trial but a failover runs. */
   readonly fewestServers: TopologyKind;
-  readonly calls: CallProfile;
+  readonly profile: CallProfile;
   /** The servers at which the rival was kept out, and which therefore have the lock. */
   readonly barriers: readonly string[];
 }
@@ -62,18 +62,18 @@ const WOULD_LOSE_DATA = 'the same server stores your data, and that would be los
  * Whether the data survives the loss of the lock's server: the user has given `--data`, or a call
  * writes to another of the user's own servers (`other`).
  */
-const hasDataElsewhere = (lockServer: string, { service, calls }: FaultTargets): boolean =>
+const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets): boolean =>
   service.source.data !== undefined ||
   (service.on === 'other' &&
-    calls.requests.some(({ node, writes }) => writes && node !== lockServer));
+    profile.requests.some(({ node, writes }) => writes && node !== lockServer));
 
 /**
  * The jump must pass the end of the lease. `protocol` means that the test knows this kind of
  * server.
  */
-const clockJumpFor = ({ service: { on }, calls }: FaultTargets): FaultSpec | string =>
+const clockJumpFor = ({ service: { on }, profile }: FaultTargets): FaultSpec | string =>
   hasAbility(on, 'protocol') && on !== 'kubernetes'
-    ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (calls.lease ?? 0)) }
+    ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (profile.lease ?? 0)) }
     : 'the test cannot move the clock of these servers';
 
 const failoverFor = (lockServer: string, targets: FaultTargets): FaultSpec | string => {

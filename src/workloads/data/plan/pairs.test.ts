@@ -41,22 +41,22 @@ it('always races a single request', () => {
 
 describe('a trial', () => {
   const plain = caseOf({ fault: 'race', rounds: 2 }, WRITER);
-  const calls = { ...WRITER, others: [WRITER, { ...WRITER, restores: false }] };
+  const profile = { ...WRITER, others: [WRITER, { ...WRITER, restores: false }] };
 
   it('keeps its released name and fields with a single request', () => {
     expect(aimedAtPair(plain, WRITER, [0, 0])).toEqual(plain);
   });
 
   it('is named after the held request first', () => {
-    expect(aimedAtPair(plain, calls, [0, 1]).name).toBe('race-plain-of-1-with-2');
-    expect(aimedAtPair(plain, calls, [0, 1], 2)).toMatchObject({
+    expect(aimedAtPair(plain, profile, [0, 1]).name).toBe('race-plain-of-1-with-2');
+    expect(aimedAtPair(plain, profile, [0, 1], 2)).toMatchObject({
       name: 'race-plain-of-2-with-1',
       trial: { data: { pair: [0, 1], heldSide: 2 } },
     });
   });
 
   it('gets fresh servers if the data of the other request cannot be restored', () => {
-    expect(aimedAtPair(plain, calls, [0, 2])).toMatchObject({ isCold: true, isAlone: true });
-    expect(aimedAtPair(plain, calls, [0, 1]).isCold).toBeUndefined();
+    expect(aimedAtPair(plain, profile, [0, 2])).toMatchObject({ isCold: true, isAlone: true });
+    expect(aimedAtPair(plain, profile, [0, 1]).isCold).toBeUndefined();
   });
 });

@@ -16,8 +16,8 @@ const usedBy = ({ access }: CallProfile): string[] => [
   ...(access?.writes ?? []),
 ];
 
-const writesAnything = ({ access, requests }: CallProfile): boolean =>
-  !access || access.writes.length > 0 || requests.some(({ writes }) => writes);
+const writesAnything = ({ access, requests: places }: CallProfile): boolean =>
+  !access || access.writes.length > 0 || places.some(({ writes }) => writes);
 
 const affects = (writer: CallProfile, other: CallProfile): boolean =>
   writesAnything(writer) && (other.access?.isOpen === true || mayWriteAny(writer, usedBy(other)));

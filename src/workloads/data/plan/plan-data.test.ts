@@ -14,11 +14,11 @@ import {
 
 const UPDATE = place('write', { shape: 'UPDATE "Stock" 0b0b0b' });
 const COMMIT = place('commit', { shape: UPDATE.shape, followedBy: 'COMMIT' });
-const CALLS = profileOf([UPDATE, COMMIT]);
-const caseWith = (fault: DataFault, calls = CALLS) => caseOf({ fault, at: UPDATE }, calls);
+const PROFILE = profileOf([UPDATE, COMMIT]);
+const caseWith = (fault: DataFault, calls = PROFILE) => caseOf({ fault, at: UPDATE }, calls);
 
 it('names a trial after the request that it holds back', () => {
-  const cases = CALLS.requests.map((at) => caseOf({ fault: 'race', at }, CALLS));
+  const cases = PROFILE.requests.map((at) => caseOf({ fault: 'race', at }, PROFILE));
   expect(namesOf(cases)).toEqual(['race-at-1-update-stock', 'race-at-2-commit']);
 });
 
@@ -34,7 +34,7 @@ it.each([
 });
 
 it('gives a trial and its control a cold run each where the data cannot be restored', () => {
-  const planned = caseWith('race', { ...CALLS, restores: false });
+  const planned = caseWith('race', { ...PROFILE, restores: false });
   const cold = { isAlone: true, isCold: true };
   expect([planned, inTurnOf(planned, ['c1', 'c2'].map(callOn))]).toMatchObject([cold, cold]);
   expect(storyOfCases([planned], SERVICE).workload.cold).toBe(true);
@@ -42,7 +42,7 @@ it('gives a trial and its control a cold run each where the data cannot be resto
 });
 
 it('keeps the fault in the control between calls, and drops it from the one in turn', () => {
-  const planned = caseOf({ fault: 'kill', at: UPDATE, patience: 1 }, CALLS, KILL_HOLDER);
+  const planned = caseOf({ fault: 'kill', at: UPDATE, patience: 1 }, PROFILE, KILL_HOLDER);
   expect([
     faultControlOf(planned).trial,
     inTurnOf(planned, ['c2', 'c1'].map(callOn)).trial,

@@ -5,7 +5,7 @@
 
 import {
   type CallProfile,
-  type CallRequest,
+  type CallQuery,
   type DataTrial,
   interruptsCall,
 } from '../../../model/data.ts';
@@ -64,7 +64,7 @@ export const storyOfCases = (
 });
 
 /** Describes a query in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
-const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
+const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
   followedBy
     .replace(/ [\da-f]{6}$/, '')
     .toLowerCase()
@@ -75,11 +75,11 @@ const slugOf = ({ shape, followedBy = shape }: CallRequest): string =>
 /** A query's number in its call makes the name unique, as in `race-at-3-update-stock`. */
 const nameOf = (
   { fault, at, beforeCommit, beforeReply, oneInstance, jobDeadline }: DataTrial,
-  { requests }: CallProfile,
+  { requests: places }: CallProfile,
 ): string =>
   [
     fault,
-    at ? `at-${requests.indexOf(at) + 1}-${slugOf(at)}` : 'plain',
+    at ? `at-${places.indexOf(at) + 1}-${slugOf(at)}` : 'plain',
     at?.worker && `in-${at.worker}`,
     jobDeadline !== undefined && !interruptsCall(fault) && 'past-its-job-timeout',
     beforeCommit && 'before-its-commit',
@@ -92,13 +92,13 @@ const nameOf = (
 /** @param spec the fault that is injected while the query is held back */
 export const caseOf = (
   data: StoredTrial['data'],
-  calls: CallProfile,
+  profile: CallProfile,
   spec?: FaultSpec,
 ): DataCase => {
   // Without a restore, a warm-up would change the data before the trial.
-  const isCold = !calls.restores || data.at?.isFirstOnly;
+  const isCold = !profile.restores || data.at?.isFirstOnly;
   return {
-    name: nameOf(data, calls),
+    name: nameOf(data, profile),
     trial: { phase: 'working', data, ...(spec && { fault: spec }) },
     // `isAlone` gives a trial fresh servers, which a failover needs because it replaces the
     // primary.
@@ -141,15 +141,15 @@ export const inTurnOf = (
       data: { pair },
     },
   }: DataCase,
-  calls: readonly PlannedCall[],
+  profile: readonly PlannedCall[],
 ): DataCase => ({
   name: `${name}-in-turn`,
   trial: {
     phase: 'working',
     data: {
       fault: 'race',
-      inTurn: calls.map(({ instance }) => instance),
-      sides: calls.map(({ side }) => side),
+      inTurn: profile.map(({ instance }) => instance),
+      sides: profile.map(({ side }) => side),
       ...(pair && { pair }),
     },
   },
@@ -157,24 +157,24 @@ export const inTurnOf = (
 });
 
 /** The profile with only the places of this worker, or of web. */
-export const ofRole = (calls: CallProfile, worker: string | undefined): CallProfile => ({
-  ...calls,
-  requests: calls.requests.filter((at) => at.worker === worker),
+export const ofRole = (profile: CallProfile, worker: string | undefined): CallProfile => ({
+  ...profile,
+  requests: profile.requests.filter((at) => at.worker === worker),
 });
 
 /** A write to a cache does not count as an effect. */
-export const effectsIn = (places: readonly CallRequest[]): CallRequest[] =>
+export const effectsIn = (places: readonly CallQuery[]): CallQuery[] =>
   places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
 
 /**
  * The places at which a call does most harm if it has lost its lock: its effects, and each write
  * that follows a read. Of several writes in a row, the first stands for all.
  */
-export const stalePlacesIn = ({ requests }: CallProfile): CallRequest[] => {
-  const effects = effectsIn(requests);
-  return requests.filter(
+export const stalePlacesIn = ({ requests: places }: CallProfile): CallQuery[] => {
+  const effects = effectsIn(places);
+  return places.filter(
     (at, index) =>
-      effects.includes(at) || (at.role === 'write' && requests[index - 1]?.role !== 'write'),
+      effects.includes(at) || (at.role === 'write' && places[index - 1]?.role !== 'write'),
   );
 };
 
@@ -183,7 +183,7 @@ export const stalePlacesIn = ({ requests }: CallProfile): CallRequest[] => {
  * commit stands for them. A write to a cache gets a kill only if it is the first after an effect,
  * since it may mark that work as done.
  */
-export const killPlacesIn = ({ requests }: CallProfile): CallRequest[] => {
+export const killPlacesIn = ({ requests }: CallProfile): CallQuery[] => {
   const writes = requests.filter(({ writes, role }) => writes && role !== 'write');
   const places = writes.filter(
     ({ role }, index) => role !== 'cache' || (writes[index - 1]?.role ?? 'cache') !== 'cache',

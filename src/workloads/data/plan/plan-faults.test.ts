@@ -5,22 +5,22 @@ import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import { caseOf } from './plan-data.ts';
 import { type FaultPlanning, injectedFaultsOf, planFault, sharedAmong } from './plan-faults.ts';
 
-const CALLS = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
+const PROFILE = profileOf(['read', 'write', 'write', 'commit', 'cache', 'cache', 'command']);
 
 /** A lock in Redis has kept the rival out at every query, and lasts for 4 s. */
-const locked = (calls: CallProfile = CALLS): FaultPlanning => ({
+const locked = (profile: CallProfile = PROFILE): FaultPlanning => ({
   service: SERVICE,
   fewestServers: 'single',
-  calls,
+  profile,
   barriers: ['redis-1'],
-  sound: calls.requests.map((at) => ({ at, barrier: 'redis-1', keptOut: 'refused' })),
+  safePlaces: profile.requests.map((at) => ({ at, barrier: 'redis-1', keptOut: 'refused' })),
   hasRace: false,
   takeover: { kind: 'after', delay: 4_000 },
 });
 const UNLOCKED: FaultPlanning = {
   ...locked(),
   barriers: [],
-  sound: CALLS.requests.map((at) => ({ at })),
+  safePlaces: PROFILE.requests.map((at) => ({ at })),
   takeover: { kind: 'after', delay: 0 },
 };
 
@@ -109,13 +109,13 @@ describe('without a lock', () => {
 
   it('pauses nothing after a race, or where the race gave no answer', () => {
     expect(planFault('pause', { ...UNLOCKED, hasRace: true }).skipped).toBe(RACE_FIRST);
-    expect(planFault('pause', { ...UNLOCKED, sound: [] }).skipped).toContain('gave no result');
+    expect(planFault('pause', { ...UNLOCKED, safePlaces: [] }).skipped).toContain('gave no result');
   });
 });
 
 describe('the trials of a fault for several pairs of requests', () => {
   const planOf = (count: number, isLeased = false) => ({
-    cases: Array.from({ length: count }, () => caseOf({ fault: 'kill' }, CALLS)),
+    cases: Array.from({ length: count }, () => caseOf({ fault: 'kill' }, PROFILE)),
     isLeased,
   });
   const countsOf = (fault: DataFault, ...plans: Parameters<typeof sharedAmong>[1]) =>

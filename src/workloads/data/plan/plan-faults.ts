@@ -12,7 +12,7 @@
 
 import {
   type CallProfile,
-  type CallRequest,
+  type CallQuery,
   DATA_FAULT_NAMES,
   type DataFault,
   interruptsCall,
@@ -46,7 +46,7 @@ export const RIVAL_DELAY: Millis = 1_500;
  * How many places of a call get each fault, at most. Pauses and kills find most bugs. The remaining
  * faults rarely find more, so they get few places.
  */
-const MOST_REQUESTS: Readonly<Record<DataFault, number>> = {
+const MOST_PLACES: Readonly<Record<DataFault, number>> = {
   race: 0,
   pause: 24,
   kill: 24,
@@ -66,12 +66,12 @@ export const longestTakeoverOf = ({ ttl }: DataService): Millis =>
   Math.max(TAKEOVER_LIMIT, 2 * ttl);
 
 /** A place at which a race proved no bug, with what the rival met there. */
-export interface SoundRequest extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
-  readonly at: CallRequest;
+export interface SafePlace extends Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone'> {
+  readonly at: CallQuery;
 }
 
 /** A row lock of the database is no lease, and neither is a rival that finds the work done. */
-export const isLeased = ({ keptOut, foundDone }: SoundRequest): boolean =>
+export const isLeased = ({ keptOut, foundDone }: SafePlace): boolean =>
   keptOut !== undefined && keptOut !== 'blocked' && !foundDone;
 
 export type Takeover = (
@@ -95,7 +95,7 @@ export interface FaultPlan {
 }
 
 export interface FaultPlanning extends FaultTargets {
-  readonly sound: readonly SoundRequest[];
+  readonly safePlaces: readonly SafePlace[];
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
   /** Some races broke the data, or were dropped after that, so `safePlaces` is incomplete. */
@@ -121,8 +121,8 @@ const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
   Math.round(1.25 * time + RIVAL_DELAY + 2 * gap);
 
 /** How long a call is held to pass the application's own timeouts, which `--ttl` states. */
-export const timeoutsOf = (calls: CallProfile, { ttl }: DataService): Millis =>
-  wellPast(ttl, calls);
+export const timeoutsOf = (profile: CallProfile, { ttl }: DataService): Millis =>
+  wellPast(ttl, profile);
 
 /** A trial's place, and how long its query is held back. */
 type Aim = Pick<
@@ -130,26 +130,26 @@ type Aim = Pick<
   'at' | 'beforeReply' | 'patience' | 'repairTime' | 'holdsFor' | 'jobDeadline'
 >;
 
-const patienceOf = ({ calls, takeover }: FaultPlanning): Millis =>
-  wellPast(takeover.kind === 'after' ? takeover.delay : 0, calls);
+const patienceOf = ({ profile, takeover }: FaultPlanning): Millis =>
+  wellPast(takeover.kind === 'after' ? takeover.delay : 0, profile);
 
 /** The places of `stalePlacesIn` without the commands of a queue, which no lock guards. */
-const ownStalePlacesIn = (calls: CallProfile): CallRequest[] =>
-  stalePlacesIn(calls).filter(({ isQueue }) => !isQueue);
+const ownStalePlacesIn = (profile: CallProfile): CallQuery[] =>
+  stalePlacesIn(profile).filter(({ isQueue }) => !isQueue);
 
-const placesToInterrupt = (fault: DataFault, calls: CallProfile): CallRequest[] => {
-  if (fault === 'lost-reply') return effectsIn(calls.requests);
-  const usual = ownStalePlacesIn(calls).filter(({ isFirstOnly }) => !isFirstOnly);
-  const places = fault === 'deploy' && usual.length > 0 ? usual : killPlacesIn(calls);
+const placesToInterrupt = (fault: DataFault, profile: CallProfile): CallQuery[] => {
+  if (fault === 'lost-reply') return effectsIn(profile.requests);
+  const usual = ownStalePlacesIn(profile).filter(({ isFirstOnly }) => !isFirstOnly);
+  const places = fault === 'deploy' && usual.length > 0 ? usual : killPlacesIn(profile);
   return fault === 'kill' ? places : [...new Set([...places.slice(0, 1), ...places.slice(-1)])];
 };
 
 /** @param job what became of the job after a kill at the first of these places */
 const usefulPlacesAmong = (
-  places: readonly CallRequest[],
+  places: readonly CallQuery[],
   fault: DataFault,
   job: JobFate | undefined,
-): readonly CallRequest[] => {
+): readonly CallQuery[] => {
   if (!job || job.doneAfter !== undefined) return places;
   // Further kills would only wait as long for a job that stays stored. And a queue that does not
   // recover a job in the middle of its work cannot do worse at its own commands.
@@ -158,8 +158,8 @@ const usefulPlacesAmong = (
 };
 
 const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] => {
-  const { calls, service, worker, job, areRacesCutShort } = planning;
-  const inOrder = placesToInterrupt(fault, ofRole(calls, worker));
+  const { profile, service, worker, job, areRacesCutShort } = planning;
+  const inOrder = placesToInterrupt(fault, ofRole(profile, worker));
   const places = ownWorkFirst(inOrder);
   const useful = usefulPlacesAmong(places, fault, job);
   const aims: Aim[] = useful.map((at) => ({ at }));
@@ -180,24 +180,25 @@ const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] =>
 
 /**
  * A queue that takes a job away from a dead worker may take it from a slow one too, which then does
- * it a second time. Queues look for such jobs periodically, so that can take twice the measured time.
+ * it a second time. Queues look for such jobs periodically, so that can take twice the measured
+ * time.
  */
 const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
-  const { calls, service, worker, job } = planning;
+  const { profile, service, worker, job } = planning;
   if (job?.doneAfter === undefined || isServerFault(fault)) return [];
-  const jobDeadline = Math.min(jobDeadlineOf(service), wellPast(2 * job.doneAfter, calls));
-  return ownStalePlacesIn(ofRole(calls, worker))
+  const jobDeadline = Math.min(jobDeadlineOf(service), wellPast(2 * job.doneAfter, profile));
+  return ownStalePlacesIn(ofRole(profile, worker))
     .slice(0, fault === 'pause' ? 2 : 1)
     .map((at) => ({ at, jobDeadline }));
 };
 
 const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
-  const { service, sound, hasRace, worker } = planning;
-  const calls = ofRole(planning.calls, worker);
+  const { service, safePlaces, hasRace, worker } = planning;
+  const profile = ofRole(planning.profile, worker);
   const patience = patienceOf(planning);
-  const timeouts = timeoutsOf(calls, service);
-  const stalePlaces = ownStalePlacesIn(calls);
-  const guarded = sound
+  const timeouts = timeoutsOf(profile, service);
+  const stalePlaces = ownStalePlacesIn(profile);
+  const guarded = safePlaces
     .filter(({ at, keptOut }) => keptOut !== undefined && stalePlaces.includes(at))
     .map(({ at }) => ({
       at,
@@ -207,7 +208,7 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   // With a known race, a fault at an unguarded query could just show that race again.
   if (hasRace || isServerFault(fault)) return guarded;
   const unguarded = effectsIn(stalePlaces)
-    .filter((at) => sound.some((request) => request.at === at && request.keptOut === undefined))
+    .filter((at) => safePlaces.some((place) => place.at === at && place.keptOut === undefined))
     .map((at) => ({ at, holdsFor: timeouts }))
     .toReversed();
   // A pause and a cut add to a delay only that they stop the call's heartbeats too.
@@ -228,7 +229,7 @@ const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
 };
 
 export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
-  const { calls, hasRace, takeover } = planning;
+  const { profile, hasRace, takeover } = planning;
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
   if (hasRace && fault !== 'pause' && !interruptsCall(fault)) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
@@ -237,13 +238,13 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
 
   const cases = aims
-    .slice(0, MOST_REQUESTS[fault])
-    .map((aim) => caseOf({ fault, ...aim }, calls, spec));
+    .slice(0, MOST_PLACES[fault])
+    .map((aim) => caseOf({ fault, ...aim }, profile, spec));
   const plan = { cases, leftOut: aims.length - cases.length };
   // A fault of a server takes the lock away. The others show nothing unless they outlast the lock.
   const mustOutlastLock = !interruptsCall(fault) && !isServerFault(fault);
   if (!mustOutlastLock || takeover.kind === 'after') return plan;
-  if (takeover.kind === 'never') return skip(whyNoTakeover(calls));
+  if (takeover.kind === 'never') return skip(whyNoTakeover(profile));
   return { ...plan, skipped: failedMeasurementInWords(takeover.cause) };
 };
 
@@ -257,7 +258,7 @@ export const sharedAmong = (
   plans: readonly (FaultPlan & { readonly isLeased: boolean })[],
 ): FaultPlan[] => {
   const active = plans.filter(({ cases, skipped }) => cases.length > 0 && skipped === undefined);
-  const share = Math.ceil(MOST_REQUESTS[fault] / active.length);
+  const share = Math.ceil(MOST_PLACES[fault] / active.length);
   const isForLeases = !interruptsCall(fault) && fault !== 'delay';
   const firstWithoutLease = active.find((plan) => !plan.isLeased);
   return plans.map((plan) => {

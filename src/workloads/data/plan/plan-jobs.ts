@@ -5,7 +5,7 @@
  */
 
 import { WORK_LIMIT } from '../../../model/application.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
@@ -17,16 +17,16 @@ export const jobDeadlineOf = ({ source, ttl }: DataService): Millis =>
   timeIn('--job-deadline', source.service?.jobDeadline) ?? Math.max(WORK_LIMIT, 2 * ttl);
 
 /** The job's own writes give the clearest proof, so they come before the commands of its queue. */
-export const ownWorkFirst = (places: readonly CallRequest[]): CallRequest[] =>
+export const ownWorkFirst = (places: readonly CallQuery[]): CallQuery[] =>
   places.toSorted((one, other) => Number(one.isQueue ?? 0) - Number(other.isQueue ?? 0));
 
 /** It is also the first of this worker's ordinary kills. Undefined if the worker gets no job. */
 export const timingOfJob = (
   worker: string,
-  calls: CallProfile,
+  profile: CallProfile,
   service: DataService,
 ): DataCase | undefined => {
-  const [at] = ownWorkFirst(killPlacesIn(ofRole(calls, worker)));
+  const [at] = ownWorkFirst(killPlacesIn(ofRole(profile, worker)));
   const jobDeadline = jobDeadlineOf(service);
-  return at && caseOf({ fault: 'kill', at, jobDeadline }, calls, KILL_HOLDER);
+  return at && caseOf({ fault: 'kill', at, jobDeadline }, profile, KILL_HOLDER);
 };

@@ -3,7 +3,7 @@
  * instance, and the first calls of fresh instances. The folder `races/` chooses all others.
  */
 
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { quietTimeOf } from '../calls/calls.ts';
@@ -23,7 +23,7 @@ const PLAIN_ROUNDS_OF_PAIR = 2;
 
 /** Two calls begin at once and nothing is held back, as with two `curl` commands. */
 export const plainRaces = (
-  calls: CallProfile,
+  profile: CallProfile,
   rival: CallProfile,
   options: ServiceOptions,
   isSelf: boolean,
@@ -31,19 +31,19 @@ export const plainRaces = (
   // The serial check needs the data of `--setup` for each round. It must also try each order of
   // their HTTP requests, and commands that run side by side have many.
   const fitsSerialCheck =
-    calls.restores && rival.restores && (calls.steps ?? 1) * (rival.steps ?? 1) <= 4;
+    profile.restores && rival.restores && (profile.steps ?? 1) * (rival.steps ?? 1) <= 4;
   if (options.verifySerial && !fitsSerialCheck) return [];
-  const callTime = (calls.duration ?? 0) + (calls.isAsync ? quietTimeOf(calls) : 0);
+  const callTime = (profile.duration ?? 0) + (profile.isAsync ? quietTimeOf(profile) : 0);
   const fitting = Math.round(PLAIN_TIME / (callTime + ROUND_OVERHEAD));
   const rounds =
     appRequestsOf(options).length > 1
       ? PLAIN_ROUNDS_OF_PAIR
       : Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, fitting));
-  const twoInstances = caseOf({ fault: 'race', rounds }, calls);
+  const twoInstances = caseOf({ fault: 'race', rounds }, profile);
   // An instance that works in a loop makes one call at a time.
-  return calls.loop || !isSelf
+  return profile.loop || !isSelf
     ? [twoInstances]
-    : [twoInstances, caseOf({ fault: 'race', rounds, oneInstance: true }, calls)];
+    : [twoInstances, caseOf({ fault: 'race', rounds, oneInstance: true }, profile)];
 };
 
 /**
@@ -51,10 +51,7 @@ export const plainRaces = (
  * not depend on each single query, so a few places are enough. On a shared connection, a held
  * `begin` makes the two calls send their statements in turn.
  */
-const placesInOneInstance = (
-  places: readonly CallRequest[],
-  { begin }: CallProfile,
-): CallRequest[] => {
+const placesInOneInstance = (places: readonly CallQuery[], { begin }: CallProfile): CallQuery[] => {
   const firstRead = places.find(({ role }) => role === 'read' || role === 'lock');
   const firstWrite = places.find(({ writes, role }) => writes && role !== 'cache');
   const lastEffects = effectsIn(places).slice(-MOST_COMMITS_IN_ONE_INSTANCE).toReversed();
@@ -63,17 +60,19 @@ const placesInOneInstance = (
   );
 };
 
-export const racesInOneInstance = (calls: CallProfile, isSelf: boolean): DataCase[] => {
-  if (calls.loop) return [];
+export const racesInOneInstance = (profile: CallProfile, isSelf: boolean): DataCase[] => {
+  if (profile.loop) return [];
   // The test chooses the instance that gets a request, but not the one that gets a job.
-  const usual = ofRole(calls, undefined).requests.filter(({ isFirstOnly }) => !isFirstOnly);
-  const places = isSelf ? placesInOneInstance(usual, calls) : effectsIn(usual).slice(-1);
-  return places.map((at) => caseOf({ fault: 'race', at, oneInstance: true }, calls));
+  const usual = ofRole(profile, undefined).requests.filter(({ isFirstOnly }) => !isFirstOnly);
+  const places = isSelf ? placesInOneInstance(usual, profile) : effectsIn(usual).slice(-1);
+  return places.map((at) => caseOf({ fault: 'race', at, oneInstance: true }, profile));
 };
 
 /** The races at the writes that only the very first call of an instance makes. */
-export const racesOfFirstCall = (calls: CallProfile): { cases: DataCase[]; leftOut: number } => {
-  const places = calls.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();
-  const cases = places.slice(0, MOST_FRESH_RACES).map((at) => caseOf({ fault: 'race', at }, calls));
+export const racesOfFirstCall = (profile: CallProfile): { cases: DataCase[]; leftOut: number } => {
+  const places = profile.requests.filter(({ isFirstOnly }) => isFirstOnly).toReversed();
+  const cases = places
+    .slice(0, MOST_FRESH_RACES)
+    .map((at) => caseOf({ fault: 'race', at }, profile));
   return { cases, leftOut: places.length - cases.length };
 };

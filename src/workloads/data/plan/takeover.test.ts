@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { CallProfile, RaceLine } from '../../../model/data.ts';
 import { namesOf, profileOf, SERVICE } from '../service.fixture.ts';
-import type { SoundRequest } from './plan-faults.ts';
+import type { SafePlace } from './plan-faults.ts';
 import { planTakeover, type TimingOutcome } from './takeover.ts';
 
-type Met = Omit<SoundRequest, 'at'>;
+type Met = Omit<SafePlace, 'at'>;
 
 const LOCK: Met = { keptOut: 'refused' };
 const CLAIM: Met = { keptOut: 'refused', foundDone: true };
@@ -21,9 +21,11 @@ const entersAfter = (enteredAfter: number) => played({ keptOut: 'refused', enter
  * @param outcomes of the kills, in their order
  */
 const measure = (met: Met[], outcomes: TimingOutcome[], details?: Partial<CallProfile>) => {
-  const calls = profileOf(['command', 'command'], details);
-  const sound = calls.requests.slice(0, met.length).map((at, index) => ({ at, ...met[index] }));
-  const { cases, takeoverFrom } = planTakeover(sound, calls, SERVICE);
+  const profile = profileOf(['command', 'command'], details);
+  const safePlaces = profile.requests
+    .slice(0, met.length)
+    .map((at, index) => ({ at, ...met[index] }));
+  const { cases, takeoverFrom } = planTakeover(safePlaces, profile, SERVICE);
   const kills = namesOf(cases);
   return { ...takeoverFrom(({ name }) => outcomes[kills.indexOf(name)] ?? FAILED), kills };
 };

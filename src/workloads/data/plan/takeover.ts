@@ -7,7 +7,7 @@
  */
 
 import { WORK_LIMIT } from '../../../model/application.ts';
-import type { CallProfile, CallRequest, RaceLine } from '../../../model/data.ts';
+import type { CallProfile, CallQuery, RaceLine } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
@@ -15,7 +15,7 @@ import { caseOf, type DataCase, killPlacesIn } from './plan-data.ts';
 import {
   longestTakeoverOf,
   RIVAL_DELAY,
-  type SoundRequest,
+  type SafePlace,
   type Takeover,
   timeoutsOf,
 } from './plan-faults.ts';
@@ -33,24 +33,24 @@ export const isLeaseTooLong = ({ lease = 0 }: CallProfile, { ttl }: DataService)
 
 /** Where a lock and a claim are timed. Each is undefined if there is nothing to time. */
 const placesToTime = (
-  sound: readonly SoundRequest[],
-  calls: CallProfile,
-): { locked: CallRequest | undefined; claimed: CallRequest | undefined } => {
+  safePlaces: readonly SafePlace[],
+  profile: CallProfile,
+): { locked: CallQuery | undefined; claimed: CallQuery | undefined } => {
   // A lock that the database has reported ends with the connection of its holder.
-  const guarded = sound
+  const guarded = safePlaces
     .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
     // The next call may leave out a read or a shared query. A worker's kills are timed by
     // plan-jobs.ts.
     .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
   // A kill is tried at these places anyway.
-  const killPlaces = killPlacesIn(calls);
-  const placeOf = (fitting: readonly SoundRequest[]) =>
+  const killPlaces = killPlacesIn(profile);
+  const placeOf = (fitting: readonly SafePlace[]) =>
     (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
   return {
     // A rival that was kept out, and did not find the work done, faces a lock. That needs timing
     // only if no server shows its lease.
     locked:
-      calls.lease === undefined
+      profile.lease === undefined
         ? placeOf(guarded.filter(({ foundDone }) => !foundDone))
         : undefined,
     // A rival that finds the work done, although the victim has yet to write, faces a claim.
@@ -74,23 +74,23 @@ const laterOf = (ofLock: Takeover, ofClaim: Takeover, claimPatience: Millis): Ta
 
 /** The trials that time a takeover are ordinary kills, in which the rival keeps trying for long. */
 export const planTakeover = (
-  sound: readonly SoundRequest[],
-  calls: CallProfile,
+  safePlaces: readonly SafePlace[],
+  profile: CallProfile,
   service: DataService,
 ): TakeoverPlan => {
-  const { lease } = calls;
-  if (isLeaseTooLong(calls, service)) {
-    const hasKeptOut = sound.some(({ keptOut }) => keptOut !== undefined);
+  const { lease } = profile;
+  if (isLeaseTooLong(profile, service)) {
+    const hasKeptOut = safePlaces.some(({ keptOut }) => keptOut !== undefined);
     return { cases: [], takeoverFrom: () => (hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT)) };
   }
 
   const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
   // Most claims stay for good. So with several requests, which `access` shows, each claim is
   // watched only for `--ttl`.
-  const claimPatience = calls.access ? timeoutsOf(calls, service) : patience;
-  const { locked, claimed } = placesToTime(sound, calls);
-  const timing = (at: CallRequest | undefined, limit: Millis): DataCase | undefined =>
-    at && caseOf({ fault: 'kill', at, patience: limit }, calls, KILL_HOLDER);
+  const claimPatience = profile.access ? timeoutsOf(profile, service) : patience;
+  const { locked, claimed } = placesToTime(safePlaces, profile);
+  const timing = (at: CallQuery | undefined, limit: Millis): DataCase | undefined =>
+    at && caseOf({ fault: 'kill', at, patience: limit }, profile, KILL_HOLDER);
   const ofLock = timing(locked, patience);
   const ofClaim = claimed === locked ? undefined : timing(claimed, claimPatience);
   return {
@@ -118,10 +118,10 @@ const takeoverIn = (outcome: TimingOutcome): Takeover => {
 /** The takeover of a lock that a worker takes in its job, as far as a server shows its lease. */
 export const takeoverInWorker = (
   worker: string,
-  calls: CallProfile,
+  profile: CallProfile,
   service: DataService,
 ): Takeover => {
-  const hasLock = calls.requests.some((at) => at.worker === worker && at.isLocked && !at.isQueue);
+  const hasLock = profile.requests.some((at) => at.worker === worker && at.isLocked && !at.isQueue);
   if (!hasLock) return after(0);
-  return isLeaseTooLong(calls, service) ? { kind: 'never' } : after(calls.lease ?? 0);
+  return isLeaseTooLong(profile, service) ? { kind: 'never' } : after(profile.lease ?? 0);
 };

@@ -7,7 +7,7 @@ import {
   touches,
   transactionOf,
 } from '../../../history/call-effects.ts';
-import { hasSucceeded, signatureOf, useOf } from '../../../history/call-requests.ts';
+import { hasSucceeded, signatureOf, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { RaceCause } from '../../../model/data.ts';
 import { isPlainRead, mayFixSnapshot, meets, visibleWritesIn } from './dependence.ts';

@@ -5,9 +5,9 @@
  */
 
 import { commitAfter, mayWrite, transactionOf } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallRequest } from '../../../model/data.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { hasSameAnswer, type RaceTrace } from './trace.ts';
 
@@ -103,7 +103,7 @@ const ofWriteOrLock = (query: Exchange, trace: RaceTrace): Dependence => {
  * @param undisturbed a race that was held after it
  */
 export const dependenceAt = (
-  place: CallRequest,
+  place: CallQuery,
   position: number,
   trace: RaceTrace,
   undisturbed: RaceTrace | undefined,

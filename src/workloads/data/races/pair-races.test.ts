@@ -68,7 +68,7 @@ const outcomeOf = (script: Script, profile: CallProfile, position: number): Tria
 const searchOf = (script: Script) => {
   const calls = profileOf([], profileOfCall(recorded(...script.held)));
   const outcomes = new Map<string, TrialOutcome>();
-  const races = new PairRaces({ pair: [0, 0], service: SERVICE, calls, outcomes });
+  const races = new PairRaces({ pair: [0, 0], service: SERVICE, profile: calls, outcomes });
   const heldAt: number[] = [];
   for (let race = races.nextProbe; race; race = races.nextProbe) {
     const position = calls.requests.indexOf(race.trial.data.at as never);
@@ -214,7 +214,7 @@ describe('the cause', () => {
 describe('without any evidence', () => {
   const played = (calls: CallProfile): { races: PairRaces; cases: DataCase[] } => {
     const outcomes = new Map<string, TrialOutcome>();
-    const races = new PairRaces({ pair: [0, 0], service: SERVICE, calls, outcomes });
+    const races = new PairRaces({ pair: [0, 0], service: SERVICE, profile: calls, outcomes });
     for (let race = races.next; race; race = races.next) outcomes.set(race.name, HOLDS);
     return { races, cases: races.cases };
   };

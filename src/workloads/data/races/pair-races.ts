@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
+import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
 import { rolesOf } from '../../../model/roles.ts';
@@ -23,7 +23,7 @@ export interface PairRacesOptions {
   readonly pair: Pair;
   readonly service: DataService;
   /** The profile of all requests. */
-  readonly calls: CallProfile;
+  readonly profile: CallProfile;
   /** The latest outcome of each trial, by its name. It grows during the search. */
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
 }
@@ -81,11 +81,11 @@ export class PairRaces {
   }
 
   #profilesOf(heldSide: Side) {
-    return profilesOfTrial(this.#options.calls, { pair: this.#options.pair, heldSide });
+    return profilesOfTrial(this.#options.profile, { pair: this.#options.pair, heldSide });
   }
 
   #aimed(race: DataCase, side: Side): DataCase {
-    return aimedAtPair(race, this.#options.calls, this.#options.pair, side);
+    return aimedAtPair(race, this.#options.profile, this.#options.pair, side);
   }
 
   #walkOf(side: Side, worker: string | undefined): Walk {

@@ -1,20 +1,20 @@
 /** Lists the places of a call that its walks go along. */
 
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { effectsIn, ofRole } from '../plan/plan-data.ts';
 
-const isSameTrap = (one: CallRequest, other: CallRequest): boolean =>
+const isSameTrap = (one: CallQuery, other: CallQuery): boolean =>
   (['node', 'shape', 'count', 'followedBy'] as const).every((field) => one[field] === other[field]);
 
 /** The places of web, or of this worker, at which a trap can hold a usual call. */
 export const placesToWalk = (
-  calls: CallProfile,
+  profile: CallProfile,
   worker: string | undefined,
   isSelf: boolean,
-): CallRequest[] => {
+): CallQuery[] => {
   // A queue handles all jobs alike, so its own races show in the first job of a single request.
-  const repeatsQueue = ({ isQueue, count }: CallRequest) => isQueue && (!isSelf || count > 1);
-  const places = ofRole(calls, worker).requests.filter(
+  const repeatsQueue = ({ isQueue, count }: CallQuery) => isQueue && (!isSelf || count > 1);
+  const places = ofRole(profile, worker).requests.filter(
     (place) => !place.isFirstOnly && !repeatsQueue(place) && !place.shape.endsWith('UNSUBSCRIBE'),
   );
   // Each worker counts its own queries, so two jobs of a call may have the same place.
@@ -24,13 +24,13 @@ export const placesToWalk = (
 };
 
 /** The effects of web that may start the call's job, which then races with the rest of the call. */
-export const jobStartsIn = (calls: CallProfile): CallRequest[] => {
-  const { requests, isAsync, queues = [] } = ofRole(calls, undefined);
+export const jobStartsIn = (profile: CallProfile): CallQuery[] => {
+  const { requests: places, isAsync, queues = [] } = ofRole(profile, undefined);
   if (!isAsync) return [];
-  const effects = effectsIn(requests);
+  const effects = effectsIn(places);
   const enqueues = effects.filter((effect) => {
-    const earlier = requests
-      .slice(0, requests.indexOf(effect))
+    const earlier = places
+      .slice(0, places.indexOf(effect))
       .filter(({ node }) => node === effect.node);
     const transaction = earlier.slice(
       earlier.findLastIndex((place) => effects.includes(place)) + 1,

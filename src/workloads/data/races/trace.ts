@@ -6,7 +6,7 @@
 import { doneAt } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { bothCalls, type Interleaving } from '../../../judge/data/interleaving.ts';
-import type { CallRequest, RaceCause } from '../../../model/data.ts';
+import type { CallQuery, RaceCause } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { workerOf } from '../../../model/workers.ts';
@@ -32,7 +32,7 @@ export interface RaceTrace {
 }
 
 /** Finds a place among the queries of a call, in the same way as a trap does. */
-const queryAt = (place: CallRequest, own: readonly Exchange[]): Exchange | undefined => {
+const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | undefined => {
   const { node, shape, count, followedBy, notOn = [] } = place;
   const counted = own.filter(
     (query) => query.node === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),

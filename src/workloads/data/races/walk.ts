@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import type { CallRequest } from '../../../model/data.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { type Dependence, dependenceAt } from './dependence.ts';
@@ -12,7 +12,7 @@ import { type Dependence, dependenceAt } from './dependence.ts';
 const MOST_RACES = 200;
 
 export interface Stop {
-  readonly place: CallRequest;
+  readonly place: CallQuery;
   /** The position of the place in the profile. */
   readonly position: number;
   readonly race: DataCase;
@@ -23,11 +23,11 @@ interface WalkOptions {
   /** The latest outcome of each trial, by its name. It grows during the search. */
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
   /** The places after which the rival gets in, whatever the races show. */
-  readonly conflicts: readonly CallRequest[];
+  readonly conflicts: readonly CallQuery[];
 }
 
 /** A transaction of Redis holds no lock and no snapshot before its EXEC, unlike one of SQL. */
-const isSqlCommit = ({ role, followedBy }: CallRequest): boolean =>
+const isSqlCommit = ({ role, followedBy }: CallQuery): boolean =>
   role === 'commit' && followedBy !== 'EXEC';
 
 export class Walk {
@@ -144,7 +144,7 @@ export class Walk {
   }
 
   /** Each place, with the outcome of its own race or of the race that stands for it. */
-  get covered(): { stop: number; place: CallRequest; outcome: TrialOutcome }[] {
+  get covered(): { stop: number; place: CallQuery; outcome: TrialOutcome }[] {
     const { route, reach } = this.#route();
     return this.stops.slice(0, this.#lastWrite + 1).flatMap(({ place }, stop) => {
       const standIn = stop < reach ? route.findLast((earlier) => earlier <= stop) : undefined;
@@ -154,7 +154,7 @@ export class Walk {
   }
 
   /** The statements outside a transaction that may conflict with the rival. */
-  get conflictingStatements(): CallRequest[] {
+  get conflictingStatements(): CallQuery[] {
     return this.covered
       .filter(({ place }) => place.role === 'statement')
       .filter(({ stop, outcome }) => this.#dependenceAt(stop, outcome) === 'conflict')

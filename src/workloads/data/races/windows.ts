@@ -22,7 +22,7 @@ export interface HarmWindow {
   readonly harm: readonly string[];
 }
 
-interface Reading {
+interface HarmAtStop {
   readonly stop: number;
   readonly harm: readonly string[];
 }
@@ -45,21 +45,21 @@ const isPassed = (walk: Played, stop: number): boolean => {
 };
 
 /** Each two neighbours among the races with an answer. */
-const stepsOf = (walk: Played): { before: Reading; after: Reading }[] => {
-  const readings = walk.stops.flatMap((_, stop) => {
+const stepsOf = (walk: Played): { before: HarmAtStop; after: HarmAtStop }[] => {
+  const harms = walk.stops.flatMap((_, stop) => {
     const harm = harmIn(walk.outcomeAt(stop));
     return harm && !isPassed(walk, stop) ? { stop, harm } : [];
   });
   // A rival that comes after the last query makes a serial order.
   const serialOrder = { stop: walk.stops.length, harm: [] };
-  return readings.map((before, index) => ({ before, after: readings[index + 1] ?? serialOrder }));
+  return harms.map((before, index) => ({ before, after: harms[index + 1] ?? serialOrder }));
 };
 
 const missingIn = (harm: readonly string[], other: readonly string[]): string[] =>
   harm.filter((name) => !other.includes(name));
 
 /** The stops between two races, without the stops at which a race failed to hold the call. */
-const stopsBetween = (walk: Played, before: Reading, after: Reading): number[] =>
+const stopsBetween = (walk: Played, before: HarmAtStop, after: HarmAtStop): number[] =>
   [...walk.stops.keys()].slice(before.stop + 1, after.stop).filter((stop) => !isPassed(walk, stop));
 
 /**

@@ -7,7 +7,7 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-requests.ts';
+import { isSqlWork } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
@@ -23,22 +23,22 @@ import {
   type Expectation,
   type ReplayedGroup,
   type Replayer,
-  type Situation,
+  type RequestOnData,
   type Variant,
 } from './replayer.ts';
 import { essentialAmong, namesOfWrites, writtenIn } from './written-names.ts';
 
-interface Attempt extends Situation {
+interface Attempt extends RequestOnData {
   readonly replay: Replay;
 }
 
-const writesOfJob = ({ requests, returnedAt }: Replay): Exchange[] =>
-  lastingWrites(requests).filter((write) => isOfJob(write, returnedAt));
+const writesOfJob = ({ queries, returnedAt }: Replay): Exchange[] =>
+  lastingWrites(queries).filter((write) => isOfJob(write, returnedAt));
 
 /** A thread that a request starts may outrun its reply, so a single replay may not show it. */
 const hasLateWrite = (group: Group, replay: Replay): boolean => {
-  const shapes = lastingWrites(replay.requests).map(({ shape }) => shape);
-  return [...group, { sent: replay.requests, repliedAt: replay.returnedAt }].some(
+  const shapes = lastingWrites(replay.queries).map(({ shape }) => shape);
+  return [...group, { sent: replay.queries, repliedAt: replay.returnedAt }].some(
     ({ sent, repliedAt }) =>
       sent.some((query) => shapes.includes(query.shape) && doneAt(query) > repliedAt),
   );
@@ -55,11 +55,11 @@ export class ReplayCheck {
   }
 
   async #attempt(group: Group, request: RecordedRequest, isWatched: boolean): Promise<Attempt> {
-    const situation = asRecorded(request);
+    const sending = asRecorded(request);
     const result = isWatched
-      ? await this.#replayer.watch(situation)
-      : { replay: await this.#replayer.replay(situation) };
-    const attempt = { ...situation, ...result, writesLate: hasLateWrite(group, result.replay) };
+      ? await this.#replayer.watch(sending)
+      : { replay: await this.#replayer.replay(sending) };
+    const attempt = { ...sending, ...result, writesLate: hasLateWrite(group, result.replay) };
     this.#attempts.set(group, attempt);
     return attempt;
   }
@@ -84,7 +84,7 @@ export class ReplayCheck {
   /** The shapes of the writes that other requests may have made during this one's turn. */
   #writesOfOthers(request: RecordedRequest): string[] {
     const writes = [...this.#attempts].flatMap(([group, { replay }]) => {
-      if (group.some((other) => overlap(request, other))) return lastingWrites(replay.requests);
+      if (group.some((other) => overlap(request, other))) return lastingWrites(replay.queries);
       return group.some(({ repliedAt }) => repliedAt < request.from) ? writesOfJob(replay) : [];
     });
     return distinctShapesOf(writes);

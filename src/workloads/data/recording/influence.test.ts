@@ -6,7 +6,7 @@ const UPDATE = sql('UPDATE orders', { text: 'UPDATE orders SET state = ?', reply
 const read = (answer: number, from = 'orders') =>
   sql(`SELECT ${from}`, { text: `SELECT state FROM ${from}`, reply: { answer } });
 const effectsOf = (sent: readonly Sent[], row: string) => ({
-  requests: recorded(...sent),
+  queries: recorded(...sent),
   tables: ['orders'],
   oldRows: new Map([[row, 'orders']]),
 });

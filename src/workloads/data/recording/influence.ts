@@ -5,13 +5,13 @@
  */
 
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, locksRows, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, locksRows, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { onlyAdds } from '../races/dependence.ts';
 import type { Replay } from './replay.ts';
 
-type Effects = Pick<Replay, 'requests' | 'tables' | 'oldRows'>;
+type Effects = Pick<Replay, 'queries' | 'tables' | 'oldRows'>;
 
 export interface Replays {
   /** The request that may have an influence, and the other one, each alone on the same data. */
@@ -26,9 +26,8 @@ export interface Replays {
 }
 
 export const mayInfluence = ({ writer, alone, after, routine, views }: Replays): boolean => {
-  if (alone.requests.map(signatureOf).join() !== after.requests.map(signatureOf).join())
-    return true;
-  const allWrites = lastingWrites(writer.requests);
+  if (alone.queries.map(signatureOf).join() !== after.queries.map(signatureOf).join()) return true;
+  const allWrites = lastingWrites(writer.queries);
   const writes = allWrites.filter(({ shape }) => !routine.includes(shape));
   const unnamed = writer.tables.filter((table) => !allWrites.flatMap(namesIn).includes(table));
   const written = [...writes.flatMap(namesIn), ...unnamed];
@@ -40,9 +39,9 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
     new Set(
       writes
         .filter((write) => namesIn(write).includes(name))
-        .map((write) => effectOf(write, writer.requests)),
+        .map((write) => effectOf(write, writer.queries)),
     ).size > 1;
-  const locked = writer.requests.filter(locksRows).flatMap(namesIn);
+  const locked = writer.queries.filter(locksRows).flatMap(namesIn);
   const isAffected = (query: Exchange, position: number): boolean => {
     const names = namesIn(query);
     const isShared = names.some((name) => written.includes(name));
@@ -50,13 +49,13 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
     if (names.some((name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name))))
       return true;
     const answer = query.reply?.answer;
-    const isSame = answer !== undefined && answer === after.requests[position]?.reply?.answer;
+    const isSame = answer !== undefined && answer === after.queries[position]?.reply?.answer;
     const mayUseAnything =
       query.traits.hasUnknownEffects || names.some((name) => views.includes(name));
     return !isSame && (isShared || mayUseAnything === true);
   };
   return (
     hasCommonRow ||
-    alone.requests.some((query, position) => !onlyAdds(query) && isAffected(query, position))
+    alone.queries.some((query, position) => !onlyAdds(query) && isAffected(query, position))
   );
 };

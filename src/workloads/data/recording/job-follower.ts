@@ -5,7 +5,7 @@
 
 import { type Background, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
@@ -50,13 +50,13 @@ export class JobFollower {
       Math.max(IDLE_WATCH, bed.workers.length > 0 ? bed.invariants.settle : 0),
       bed.signal,
     );
-    return new JobFollower(bed, bed.requestsOf(bed.instances, from));
+    return new JobFollower(bed, bed.queriesOf(bed.instances, from));
   }
 
   #isQuiet(from: Nanos, repliedAt: Nanos): boolean {
     const bed = this.#bed;
     const sent = bed
-      .requestsOf(bed.instances, from)
+      .queriesOf(bed.instances, from)
       .filter(({ at, listens }) => at >= from && !listens);
     const own = withoutBackground(sent, this.background);
     if (own.some((query) => bed.isPending(query))) return false;

@@ -150,13 +150,13 @@ export const withMorePairs = async (
   const replayer = new Replayer({ bed, calls, step: 'search-for-pairs', recording });
   replayer.remembered = remembered;
   const { search } = recordings;
-  const isSound = await search.advance(replayer, (route, why) =>
+  const stillReplays = await search.advance(replayer, (route, why) =>
     recordings.noteBreak(bed, route, why),
   );
   const { variants, pairs } = search.plan;
   const added = profilesOf(variants.slice(known.length), replayer, calls);
   return {
     profile: { ...profile, others: [...others, ...added], recordedPairs: pairs },
-    spoilsRun: !isSound,
+    spoilsRun: !stillReplays,
   };
 };

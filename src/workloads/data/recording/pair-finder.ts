@@ -6,7 +6,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { missingFrom, signatureOf } from '../../../history/call-requests.ts';
+import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Candidate, Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
@@ -17,7 +17,7 @@ import {
   locatorOfState,
   type ReplayedGroup,
   type Replayer,
-  type Situation,
+  type RequestOnData,
   type State,
   type Variant,
 } from './replayer.ts';
@@ -26,7 +26,7 @@ import { essentialAmong } from './written-names.ts';
 const TRIES_FOR_LIMIT = 4;
 
 /** A request that has done its work on some data. */
-interface Working extends Situation, Member {
+interface Working extends RequestOnData, Member {
   readonly replay: Replay;
   readonly writes: readonly string[];
 }
@@ -71,7 +71,7 @@ export class PairFinder {
       .variantsOf(request)
       .find(
         ({ profile: { first, recorded } }) =>
-          areEqual(first, replay.requests.map(signatureOf)) &&
+          areEqual(first, replay.queries.map(signatureOf)) &&
           hasUsualAnswer(replay.reply, recorded) &&
           missingFrom(writes, recorded.writes).length === 0,
       );

@@ -1,6 +1,7 @@
 /**
- * Looks for the pairs of two different recorded requests. That takes several replays for each, so it
- * begins only when every request has been raced with itself, and hands over a few pairs at a time.
+ * Looks for the pairs of two different recorded requests. That takes several replays for each, so
+ * it begins only when every request has been raced with itself, and hands over a few pairs at a
+ * time.
  */
 
 import { pairOf } from '../../../model/occurrence.ts';
@@ -76,18 +77,18 @@ export class PairSearch {
     }
     // A request whose token has expired works on no data at all.
     const failed = choicesWith('without-data');
-    let isSound = true;
+    let stillReplays = true;
     for (const variant of new Set(failed.flatMap(variantsIn))) {
       const why = replayer.whyBroken(
         variant,
         await replayer.replay(variant),
         variant.profile.recorded,
       );
-      if (why !== undefined && onBreak(variant.request.route, why)) isSound = false;
+      if (why !== undefined && onBreak(variant.request.route, why)) stillReplays = false;
     }
-    for (const choice of isSound ? [] : failed) fates.delete(choice);
+    for (const choice of stillReplays ? [] : failed) fates.delete(choice);
     this.#fates.push(...fates.values());
     this.#waiting = this.#waiting.filter((choice) => !fates.has(choice));
-    return isSound;
+    return stillReplays;
   }
 }

@@ -1,6 +1,6 @@
 /** The variants of a recording, and the pairs of them that are raced. It grows during the test. */
 
-import { missingFrom } from '../../../history/call-requests.ts';
+import { missingFrom } from '../../../history/call-queries.ts';
 import type { Pair } from '../../../model/app-request.ts';
 import type { RecordedPair } from '../../../model/recording.ts';
 import { isPageView, routineWritesOf } from './candidate-pairs.ts';

@@ -11,7 +11,7 @@ import { VICTIM } from '../../../model/trial.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isIdle } from '../calls/readiness.ts';
-import { HttpRelay } from '../clients/http-relay.ts';
+import { HttpForwarder } from '../clients/http-forwarder.ts';
 import { fieldsOf, framedBodyOf, headOf, type RequestHead } from '../clients/raw-request.ts';
 import type { HttpAnswer } from '../clients/reply.ts';
 import type { JobFollower } from './job-follower.ts';
@@ -53,7 +53,7 @@ export class RecordingProxy implements AsyncDisposable {
   readonly #options: ProxyOptions;
   readonly #turns = new TurnQueue();
   readonly #underWay = new Set<Promise<void>>();
-  #relay!: HttpRelay;
+  #forwarder!: HttpForwarder;
   #saved: SavedData;
   #lastTurnEndedAt: Nanos;
 
@@ -73,7 +73,7 @@ export class RecordingProxy implements AsyncDisposable {
         .finally(() => proxy.#underWay.delete(handling));
       proxy.#underWay.add(handling);
     };
-    proxy.#relay = await HttpRelay.open({
+    proxy.#forwarder = await HttpForwarder.open({
       instancePort,
       port: bed.options.recordPort,
       onRequest,
@@ -83,7 +83,7 @@ export class RecordingProxy implements AsyncDisposable {
   }
 
   get port(): number {
-    return this.#relay.port;
+    return this.#forwarder.port;
   }
 
   async #save(): Promise<SavedData> {
@@ -93,7 +93,7 @@ export class RecordingProxy implements AsyncDisposable {
 
   #sentSince(from: Nanos): Exchange[] {
     const { bed } = this.#options;
-    return bed.requestsOf(bed.instances, from).filter(({ at }) => at >= from);
+    return bed.queriesOf(bed.instances, from).filter(({ at }) => at >= from);
   }
 
   /** An application that knows its own port would send the client past the proxy. */
@@ -107,7 +107,9 @@ export class RecordingProxy implements AsyncDisposable {
     ]);
   }
 
-  /** Resolves when the request is over, or keeps others waiting for something that may need them. */
+  /**
+   * Resolves when the request is over, or keeps others waiting for something that may need them.
+   */
   async #endOfTurn(from: Nanos, isOver: () => boolean): Promise<void> {
     const { bed } = this.#options;
     const isInTheWay = async (): Promise<boolean> =>
@@ -135,7 +137,7 @@ export class RecordingProxy implements AsyncDisposable {
     const from = bed.now;
     let isStream = false;
     let repliedAt: Nanos | undefined;
-    const answered = this.#relay
+    const answered = this.#forwarder
       .forward({
         head,
         body: framedBody,
@@ -195,7 +197,7 @@ export class RecordingProxy implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#relay[Symbol.dispose]();
+    this.#forwarder[Symbol.dispose]();
     await Promise.all(this.#underWay);
   }
 }

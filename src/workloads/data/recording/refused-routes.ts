@@ -8,24 +8,24 @@ import { lastingWrites } from '../../../history/call-effects.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { obstaclesOf } from './candidate-pairs.ts';
 import { distinctShapesOf, isSafeMethod, type RecordedRequest } from './recording.ts';
-import type { ReplayedGroup, Replayer, Situation, Variant } from './replayer.ts';
+import type { ReplayedGroup, Replayer, RequestOnData, Variant } from './replayer.ts';
 import { RouteNamer } from './routes.ts';
 import { essentialAmong } from './written-names.ts';
 
 const variantOn = async (
-  situation: Situation,
+  sending: RequestOnData,
   replayer: Replayer,
 ): Promise<Variant | undefined> => {
-  const { reply, requests } = await replayer.replay(situation);
-  const ofRefusal = distinctShapesOf(lastingWrites(situation.request.sent));
-  const hasNewWrite = lastingWrites(requests).some(({ shape }) => !ofRefusal.includes(shape));
+  const { reply, queries } = await replayer.replay(sending);
+  const ofRefusal = distinctShapesOf(lastingWrites(sending.request.sent));
+  const hasNewWrite = lastingWrites(queries).some(({ shape }) => !ofRefusal.includes(shape));
   if (!reply.looks || reply.outcome !== 'accepted' || !hasNewWrite) return undefined;
   const { status, location } = reply.looks;
-  const { replay, rhythm } = await replayer.watch(situation);
-  const writes = essentialAmong(replayer.writtenBy(situation, replay));
+  const { replay, rhythm } = await replayer.watch(sending);
+  const writes = essentialAmong(replayer.writtenBy(sending, replay));
   if (writes.length === 0) return undefined;
   const usual = { status, redirect: location && new RouteNamer().patternOf(location), writes };
-  const variant = await replayer.learn({ ...situation, rhythm }, replay, usual);
+  const variant = await replayer.learn({ ...sending, rhythm }, replay, usual);
   return typeof variant === 'string' ? undefined : variant;
 };
 

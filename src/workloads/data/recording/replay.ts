@@ -25,7 +25,7 @@ export interface Replay extends FinishedCall, Activity {
   readonly oldRows: ReadonlyMap<string, string>;
 }
 
-interface Sending extends PlannedCall {
+interface SendAloneOptions extends PlannedCall {
   readonly step: string;
   readonly request: RecordedRequest;
   /** A state that is nearly the same as the current data, which saves time. */
@@ -40,10 +40,14 @@ export const sessionsOf = (first: RecordedRequest, second = first): Sessions => 
 });
 
 /** Call it when the data is restored, and the request is assigned to its side. */
-export const sendAlone = async (bed: DataBed, calls: Calls, sending: Sending): Promise<Replay> => {
-  const { step, request, state, afterReply } = sending;
+export const sendAlone = async (
+  bed: DataBed,
+  calls: Calls,
+  options: SendAloneOptions,
+): Promise<Replay> => {
+  const { step, request, state, afterReply } = options;
   const before = await bed.stores.save(state);
-  const call = await calls.begin(step, sending);
+  const call = await calls.begin(step, options);
   const limit = request.hasWaited ? LIMIT_AFTER_WAIT : REPLY_LIMIT;
   if (await bed.until(() => call.returned() !== undefined, limit)) await afterReply?.(call);
   else call.abandon();

@@ -10,7 +10,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { accessOf } from '../learn/data-access.ts';
 import { profileOfWarmCalls } from '../learn/learn-request.ts';
 import { learnRhythm } from '../learn/learn-rhythm.ts';
-import { requestsOfEveryCall } from '../learn/places.ts';
+import { queriesOfEveryCall } from '../learn/places.ts';
 import {
   distinctShapesOf,
   isSafeMethod,
@@ -31,7 +31,7 @@ export interface State extends StateLocator {
 }
 
 /** A request, with the data on which it is sent. */
-export interface Situation {
+export interface RequestOnData {
   readonly request: RecordedRequest;
   readonly state: State;
   /** Absent if the request has not been watched after its reply. */
@@ -43,7 +43,7 @@ export interface Situation {
 /** What every replay of a request must repeat. */
 export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
 
-export interface Variant extends Situation {
+export interface Variant extends RequestOnData {
   readonly profile: CallProfile & { readonly recorded: RecordedCall };
   readonly writeShapes: readonly string[];
 }
@@ -53,7 +53,7 @@ export interface ReplayedGroup {
   readonly variant: Variant;
 }
 
-export const asRecorded = (request: RecordedRequest): Situation => ({
+export const asRecorded = (request: RecordedRequest): RequestOnData => ({
   request,
   state: { moment: 'before', request },
 });
@@ -87,7 +87,7 @@ export class Replayer {
     return located(this.#options.recording.requests, request) ?? request;
   }
 
-  #dataOf({ state }: Situation): SavedData {
+  #dataOf({ state }: RequestOnData): SavedData {
     return this.#current(state.request)[state.moment];
   }
 
@@ -96,7 +96,7 @@ export class Replayer {
     return this.#options.calls.rhythms[0] as Rhythm;
   }
 
-  #rhythmOf({ rhythm, writesLate }: Situation): Rhythm {
+  #rhythmOf({ rhythm, writesLate }: RequestOnData): Rhythm {
     return {
       ...this.background,
       gap: rhythm?.gap ?? 0,
@@ -105,46 +105,46 @@ export class Replayer {
   }
 
   async #send(
-    situation: Situation,
+    sending: RequestOnData,
     instance: string,
     afterReply?: (call: AppCall) => Promise<void>,
   ): Promise<Replay> {
     const { bed, calls, step, afterEach } = this.#options;
-    const request = this.#current(situation.request);
-    calls.rhythms[CURRENT] = this.#rhythmOf(situation);
+    const request = this.#current(sending.request);
+    calls.rhythms[CURRENT] = this.#rhythmOf(sending);
     calls.assign([CURRENT, CURRENT], sessionsOf(request));
-    const options = { step, request, state: this.#dataOf(situation), instance, afterReply };
+    const options = { step, request, state: this.#dataOf(sending), instance, afterReply };
     const replay = await sendAlone(bed, calls, { ...options, side: 1 });
     await afterEach?.();
     return replay;
   }
 
-  #restore(situation: Situation): Promise<void> {
+  #restore(sending: RequestOnData): Promise<void> {
     return this.bed.stores.restore(
-      this.#dataOf(situation),
+      this.#dataOf(sending),
       (name) => !this.remembered.includes(name),
     );
   }
 
   /** @throws StoreError */
-  async replay(situation: Situation, instance: string = VICTIM): Promise<Replay> {
-    await this.#restore(situation);
-    return this.#send(situation, instance);
+  async replay(sending: RequestOnData, instance: string = VICTIM): Promise<Replay> {
+    await this.#restore(sending);
+    return this.#send(sending, instance);
   }
 
   /** Sends a request on the data that the previous one has left. */
-  sendNext(situation: Situation): Promise<Replay> {
-    return this.#send(situation, VICTIM);
+  sendNext(sending: RequestOnData): Promise<Replay> {
+    return this.#send(sending, VICTIM);
   }
 
   /**
    * Replays a request, and then waits for `--settle` to see the background and any work after the
    * reply.
    */
-  async watch(situation: Situation): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
+  async watch(sending: RequestOnData): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
     const { rhythms } = this.#options.calls;
-    await this.#restore(situation);
-    const replay = await this.#send(situation, VICTIM, async (call) => {
+    await this.#restore(sending);
+    const replay = await this.#send(sending, VICTIM, async (call) => {
       const rhythm = await learnRhythm(this.bed, this.#options.calls, call);
       rhythms[0] = { ...this.background, ...rhythm, gap: 0, isAsync: false };
       rhythms[CURRENT] = rhythm;
@@ -153,29 +153,29 @@ export class Replayer {
   }
 
   /** A request's only write may be one that a background job makes too. */
-  writtenBy({ request }: Situation, replay: Replay): string[] {
+  writtenBy({ request }: RequestOnData, replay: Replay): string[] {
     const written = writtenIn(replay, this.background);
     if (written.length > 0 || isSafeMethod(request.message.head.method)) return written;
     const sent = replay.sent.filter(({ at }) => at < replay.returnedAt);
     return writtenIn({ ...replay, sent }, NO_BACKGROUND);
   }
 
-  whyBroken(situation: Situation, replay: Replay, usual: Expectation): string | undefined {
-    const written = this.writtenBy(situation, replay);
+  whyBroken(sending: RequestOnData, replay: Replay, usual: Expectation): string | undefined {
+    const written = this.writtenBy(sending, replay);
     const missing = usual.writes.filter((name) => !written.includes(name));
     return whyBroken({
       reply: replay.reply,
       usual,
       missing,
-      message: situation.request.message,
+      message: sending.request.message,
       now: this.bed.wallClock(),
     });
   }
 
   /** The second instance is cold, so it gets a second chance. */
-  async #worksOnOtherInstance(situation: Situation, usual: Expectation): Promise<boolean> {
+  async #worksOnOtherInstance(sending: RequestOnData, usual: Expectation): Promise<boolean> {
     const works = async (): Promise<boolean> =>
-      this.whyBroken(situation, await this.replay(situation, RIVAL), usual) === undefined;
+      this.whyBroken(sending, await this.replay(sending, RIVAL), usual) === undefined;
     return (await works()) || works();
   }
 
@@ -184,28 +184,28 @@ export class Replayer {
    * @returns the reason, if a further replay has not
    */
   async learn(
-    situation: Situation,
+    sending: RequestOnData,
     earlier: Replay,
     usual: Expectation,
   ): Promise<Variant | string> {
     const { bed } = this;
-    const isSticky = !(await this.#worksOnOtherInstance(situation, usual));
-    const latest = await this.replay(situation);
-    const why = this.whyBroken(situation, latest, usual);
+    const isSticky = !(await this.#worksOnOtherInstance(sending, usual));
+    const latest = await this.replay(sending);
+    const why = this.whyBroken(sending, latest, usual);
     if (why !== undefined) return why;
-    const second = await this.#send(situation, isSticky ? VICTIM : RIVAL);
-    const rhythm = this.#rhythmOf(situation);
+    const second = await this.#send(sending, isSticky ? VICTIM : RIVAL);
+    const rhythm = this.#rhythmOf(sending);
     const warm = { first: [earlier, latest] as const, second, firstOnly: [], remembered: [] };
     const sent = [latest, second].flatMap((call) =>
-      requestsOfEveryCall(call, call, rhythm, bed.roles),
+      queriesOfEveryCall(call, call, rhythm, bed.roles),
     );
     this.#indirectNames ??= await bed.stores.indirectNames();
-    const { request, state, writesLate } = situation;
+    const { request, state, writesLate } = sending;
     const { status, redirect, writes } = usual;
     const profile = {
       ...profileOfWarmCalls(earlier, warm, rhythm, bed.roles),
       ...(writesLate && { isAsync: true }),
-      repeats: hasUsualAnswer(second.reply, usual) && this.writtenBy(situation, second).length > 0,
+      repeats: hasUsualAnswer(second.reply, usual) && this.writtenBy(sending, second).length > 0,
       access: accessOf(sent, this.#indirectNames),
       recorded: {
         request: locatorOf(request),
@@ -217,7 +217,7 @@ export class Replayer {
       },
     };
     const writeShapes = distinctShapesOf(
-      lastingWrites(requestsOfEveryCall(latest, earlier, rhythm, bed.roles)),
+      lastingWrites(queriesOfEveryCall(latest, earlier, rhythm, bed.roles)),
     );
     return { request, state, rhythm, writesLate, profile, writeShapes };
   }

@@ -2,7 +2,7 @@
 
 import { type Background, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-requests.ts';
+import { isSqlWork } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { Activity } from './recording.ts';
@@ -34,7 +34,9 @@ export const writtenIn = ({ sent, tables }: Activity, background: Background): s
   return [...ownTables, ...ownNames.filter((name) => name.startsWith(KEYS))];
 };
 
-/** Beside a table, keys are mostly those of caches and queues, which a replay need not write again. */
+/**
+ * Beside a table, keys are mostly those of caches and queues, which a replay need not write again.
+ */
 export const essentialAmong = (names: readonly string[]): string[] => {
   const tables = names.filter((name) => !name.startsWith(KEYS));
   return tables.length > 0 ? tables : [...names];

@@ -86,8 +86,9 @@ export const mismatchOf = (
   if (fitting.length > 0 && candidates.some(({ differing }) => differing.length === 0)) {
     return undefined;
   }
-  // A failed call that has written is best compared with an order in which it takes part. And if the
-  // calls decide alike in some order, what differs from that order is what the race has spoiled.
+  // A failed call that has written is best compared with an order in which it takes part. And if
+  // the calls decide alike in some order, what differs from that order is what the race has
+  // spoiled.
   const [closest] = candidates.toSorted(
     (one, other) =>
       one.missingEffects - other.missingEffects ||

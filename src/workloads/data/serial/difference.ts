@@ -184,8 +184,8 @@ const mainLinesOf = (lines: readonly Line[]): Line[] => {
   const firsts = [...grouped(lines, ({ what }) => what.replace(/\.\w+$/, '')).values()].map(
     ([line]) => line,
   );
-  const kept = [...new Set([...firsts, ...lines])].slice(0, MOST_ROWS);
-  return lines.filter((line) => kept.includes(line));
+  const mainLines = [...new Set([...firsts, ...lines])].slice(0, MOST_ROWS);
+  return lines.filter((line) => mainLines.includes(line));
 };
 
 export const differenceOf = (

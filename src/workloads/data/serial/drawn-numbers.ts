@@ -70,7 +70,9 @@ const areConsecutive = (draws: readonly Draw[]): boolean =>
     numbers.every((number, at) => number === Number(draws[0]?.numbers[0]) + at),
   );
 
-/** The counters that have given the numbers every time, and have moved by one for each in a sample. */
+/**
+ * The counters that have given the numbers every time, and have moved by one for each in a sample.
+ */
 const sourcesOf = (atOnce: Draw, inTurn: readonly Draw[]): Column[] =>
   atOnce.counters
     .map(({ name }) => name)
@@ -93,7 +95,10 @@ const listsOf = (numbers: readonly number[], trial: Result): Column[] =>
       : [];
   });
 
-/** The keys from which a call has drawn a number, which it need not have stored, like a fencing token. */
+/**
+ * The keys from which a call has drawn a number, which it need not have stored, like a fencing
+ * token.
+ */
 const countersOf = ({ increments = [] }: ObservedCall, trial: Result): Column[] =>
   cellsOf(trial)
     .filter(isCounter)

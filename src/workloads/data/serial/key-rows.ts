@@ -1,7 +1,7 @@
 /** Turns the changed keys of Redis into row changes, without the keys of locks and queues. */
 
 import { mayWrite } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { KEY_PREFIX } from '../../../model/data-names.ts';
@@ -13,7 +13,9 @@ import { namesIn } from '../learn/data-access.ts';
 /** A script of a library such as BullMQ names at least this many keys with its queue's prefix. */
 const KEYS_OF_LIBRARY = 3;
 
-/** The key patterns of job queues, and of keys that an idle instance writes, such as a heartbeat. */
+/**
+ * The key patterns of job queues, and of keys that an idle instance writes, such as a heartbeat.
+ */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
   // A worker within the web process has no queues in the profile, but it waits at one.
   const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);

@@ -5,19 +5,22 @@
  */
 
 import type { Pair } from '../../../model/app-request.ts';
-import { type CallProfile, type CallRequest, profilesOfTrial } from '../../../model/data.ts';
+import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { SerialOrder } from './observation.ts';
 
 /** The first query of each worker's job, after the queries that have fetched it. */
-const startsOfJobs = ({ requests }: CallProfile): CallRequest[] => {
-  const work = requests.filter(({ worker, isQueue }) => worker && !isQueue);
+const startsOfJobs = ({ requests: places }: CallProfile): CallQuery[] => {
+  const work = places.filter(({ worker, isQueue }) => worker && !isQueue);
   return [...grouped(work, ({ worker }) => worker).values()].map(([first]) => first);
 };
 
 /** A poll of a table that requests change is itself a read of the data, so its job has begun. */
-const changesPolledRows = ({ requests }: CallProfile, { queues = [] }: CallProfile): boolean =>
-  requests.some(
+const changesPolledRows = (
+  { requests: places }: CallProfile,
+  { queues = [] }: CallProfile,
+): boolean =>
+  places.some(
     ({ worker, shape, touches = [] }) =>
       !worker && shape.startsWith('UPDATE') && touches.some((table) => queues.includes(table)),
   );

@@ -5,7 +5,7 @@
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';
-import type { CallRequest } from '../../../model/data.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import type { KeyChange, TableChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
@@ -65,7 +65,7 @@ export interface SerialOrder {
    */
   readonly turns?: readonly number[];
   /** The job of the first of two calls waits at this query, its first, until the second is over. */
-  readonly lateJob?: CallRequest;
+  readonly lateJob?: CallQuery;
   /**
    * The instances get no request for this long after the first call, or at all if there is none.
    */

@@ -77,7 +77,7 @@ const bugOf = (evidence: RepeatEvidence): SerialAnswer => {
   const { effects, inTurn } = evidence.repeat;
   const repeat: RepeatedCall = {
     route: effects[0].route,
-    effects: effects.map(({ copy, at }) => ({ copy, at })),
+    effects: effects.map(({ instance, at }) => ({ copy: instance, at })),
     ...(hasChangingKey(evidence.repeat) && { hasChangingKey: true }),
   };
   return {
@@ -89,7 +89,9 @@ const bugOf = (evidence: RepeatEvidence): SerialAnswer => {
   };
 };
 
-/** @param serial what the comparison of the rows has given. Undefined if the serial check is off. */
+/**
+ * @param serial what the comparison of the rows has given. Undefined if the serial check is off.
+ */
 export const withRepeat = (
   serial: SerialAnswer | undefined,
   evidence: RepeatEvidence,

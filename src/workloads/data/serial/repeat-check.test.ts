@@ -19,7 +19,7 @@ const observationOf = (count: number, route = CHARGE): Observation => ({
   workCalls: Array.from({ length: count }, (_, at) => ({
     route,
     isEffect: !route.startsWith('GET '),
-    copy: 'c1',
+    instance: 'c1',
     at,
     subject: route,
     idempotencyKey: undefined,

@@ -81,7 +81,7 @@ export class Sampler {
   async #playUntil(
     count: number,
     order: SerialOrder,
-    manner?: Partial<SerialOrder>,
+    variation?: Partial<SerialOrder>,
   ): Promise<void> {
     const { requests, samples, play } = this.#options;
     const maySwap = requests.every((request) => 'http' in request);
@@ -91,7 +91,7 @@ export class Sampler {
     }));
     for (let played = this.#countOf(order); played < count; played += 1) {
       const next = maySwap && played % 2 === 1 ? { ...order, calls } : order;
-      samples.add(next, await play({ ...next, ...manner }));
+      samples.add(next, await play({ ...next, ...variation }));
     }
   }
 
@@ -174,7 +174,8 @@ export class Sampler {
       await experiment;
       if (!remaining()) return;
     }
-    // An order with a late job may write a token that no other has, and one sample cannot show that.
+    // An order with a late job may write a token that no other has, and one sample cannot show
+    // that.
     const order = remaining()?.nearest.order;
     if (order && effort.repeats) await this.#playUntil(SAMPLES_OF_ORDER, order);
   }

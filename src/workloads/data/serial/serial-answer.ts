@@ -88,8 +88,8 @@ const mismatchInData = (evidence: Evidence, samples: readonly Result[]): Mismatc
 };
 
 /**
- * Undefined if a serial order explains the trial, also one of interleaved HTTP requests. A fault may
- * rightly change a cache or a reply, so only its data is compared.
+ * Undefined if a serial order explains the trial, also one of interleaved HTTP requests. A fault
+ * may rightly change a cache or a reply, so only its data is compared.
  */
 export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
   const { trial, reference, fault } = evidence;

@@ -203,7 +203,8 @@ export class SerialCheck {
     ].join(';');
     const earlier = this.#unexplained.get(kind);
     let last = first;
-    // There is no need to wait for a reply, or if the same mismatch has outlasted `--settle` before.
+    // There is no need to wait for a reply, or if the same mismatch has outlasted `--settle`
+    // before.
     if (!earlier && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
         last = await trial.observe();

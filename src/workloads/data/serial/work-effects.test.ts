@@ -5,7 +5,7 @@ import { effectsAmong, precautionIn, surplusIn } from './work-effects.ts';
 const call = (route: string, details: Partial<WorkCall> = {}): WorkCall => ({
   route,
   isEffect: !route.startsWith('GET '),
-  copy: 'c1',
+  instance: 'c1',
   at: 0,
   subject: route,
   idempotencyKey: undefined,
@@ -63,7 +63,7 @@ it.each<[string, WorkCall, WorkCall[], string | undefined]>([
   ['a search for the charge', call('GET /charges/search'), [charge()], 'lookup'],
   ['a refund', call('POST /refunds'), [charge()], 'undoing'],
   ['a read of something else', call('GET /rates'), [charge()], undefined],
-  ["another instance's read", call('GET /charges', { copy: 'c2' }), [charge()], undefined],
+  ["another instance's read", call('GET /charges', { instance: 'c2' }), [charge()], undefined],
   [
     'the usual check of a result',
     call('GET /charges/{id}'),

@@ -92,7 +92,9 @@ export const precautionIn = (
   if (undoing) return { kind: 'undoing', route: undoing.route };
   // A read that comes just before the repeat. A read that follows each effect only checks its
   // result.
-  const previous = later.slice(0, later.indexOf(last)).findLast(({ copy }) => copy === last.copy);
+  const previous = later
+    .slice(0, later.indexOf(last))
+    .findLast(({ instance }) => instance === last.instance);
   if (!previous || previous.isEffect) return undefined;
   const isLookup =
     `${pathOf(previous.route)}/`.startsWith(`${pathOf(first.route)}/`) &&

@@ -59,7 +59,7 @@ export class Confirmation {
     };
     return this.#options.sightings.add(findingOf(this.#suspicion), sighting, () => {
       this.#options.onSighting(sighting);
-      return this.#batch.runs[0].snapshot(blamed, { about: [step], isUnconfirmed: true });
+      return this.#batch.runs[0].saveExcerpt(blamed, { about: [step], isUnconfirmed: true });
     });
   }
 

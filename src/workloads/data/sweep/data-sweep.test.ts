@@ -16,11 +16,11 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { DataSweep, type DataSweepOptions } from './data-sweep.ts';
 import {
   breaking,
-  CALLS,
   FakeRuns,
   HOLDS,
   type Play,
   PREFLIGHT,
+  PROFILE,
   RUN_FAILS,
 } from './fake-runs.fixture.ts';
 import { LiveRuns } from './live-runs.ts';
@@ -34,7 +34,7 @@ const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) =>
   const finds: string[] = [];
   const sweep = new DataSweep({
     service: SERVICE,
-    calls: CALLS,
+    profile: PROFILE,
     runs,
     ignored: [],
     signal: new AbortController().signal,
@@ -49,10 +49,10 @@ const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) =>
     await sweep.injectFaults();
   }
   expect(fakes.mostUp).toBe(1);
-  const { played, snapshots } = fakes;
+  const { played, excerpts } = fakes;
   const trialsOf = (fault: string): string[] =>
     namesOf(played.filter(({ trial }) => trial.fault === fault && !trial.inTurn));
-  const kept = snapshots.filter(({ folder }) => existsSync(folder));
+  const kept = excerpts.filter(({ folder }) => existsSync(folder));
   return { sweep, facts: sweep.facts, finds, played, trialsOf, kept };
 };
 
@@ -189,7 +189,7 @@ describe('a failure', () => {
   });
 
   it('gets fresh servers without a restore, and no control that the first run has made', async () => {
-    const { played, finds } = await sweepWith(racy, { calls: { ...CALLS, restores: false } });
+    const { played, finds } = await sweepWith(racy, { profile: { ...PROFILE, restores: false } });
     const tries = played.filter(({ name }) => name.startsWith(SUSPECT));
     expect(tries.map(({ trial }) => trial.inTurn)).toEqual([undefined, undefined, ['c2', 'c1']]);
     expect([finds, new Set(tries.map(({ run }) => run)).size]).toEqual([[SUSPECT], 3]);
@@ -321,7 +321,7 @@ describe('a proved race', () => {
       if (trial.fault === 'pause') return breaking('data:stale-holder');
       return trial.at?.isLocked ? HOLDS : everyRace(trial, name);
     };
-    const { finds } = await sweepWith(play, { calls });
+    const { finds } = await sweepWith(play, { profile: calls });
     expect(finds).toEqual(['race-at-1-command', 'pause-at-2-command']);
   });
 });
@@ -352,8 +352,8 @@ describe('the timing of a takeover', () => {
 
   it('says that the lock outlasts the wait if the second call stays out', async () => {
     const race = { barrier: 'redis-1', keptOut: 'refused' } as RaceLine;
-    const calls = { ...CALLS, locks: true } as const;
-    const { facts } = await sweepWith(() => ({ result: 'holds', race }), { calls });
+    const calls = { ...PROFILE, locks: true } as const;
+    const { facts } = await sweepWith(() => ({ result: 'holds', race }), { profile: calls });
     expect(facts.faults['pause']?.skipped).toContain('lasted longer than the test waits');
     expect(verdictOf(facts).exitCode).toBe(0);
   });
@@ -501,7 +501,7 @@ describe('several requests', () => {
       fault === 'race' && !inTurn && pairs.includes(pairNameOf(pair)) ? RACE : HOLDS;
 
   it('are raced in both directions wherever they share a table', async () => {
-    const { facts, trialsOf } = await sweepWith(() => HOLDS, { calls });
+    const { facts, trialsOf } = await sweepWith(() => HOLDS, { profile: calls });
     expect(
       trialsOf('race')
         .filter((name) => /^race-at-1-\w+-of/.test(name))
@@ -520,7 +520,7 @@ describe('several requests', () => {
   it.each([true, false])(
     'are each raced with itself, then with the others, and then get faults (restores: %s)',
     async (restores) => {
-      const { played } = await sweepWith(() => HOLDS, { calls: { ...calls, restores } });
+      const { played } = await sweepWith(() => HOLDS, { profile: { ...calls, restores } });
       const stages = played.map(({ trial: { fault, pair } }) => {
         if (fault !== 'race') return 'faults';
         return pair?.[0] === pair?.[1] ? 'itself' : 'others';
@@ -535,7 +535,7 @@ describe('several requests', () => {
 
   it('are raced pair by pair, also if a failure interrupts one', async () => {
     const play = withOutcomes('race-at-1-orders-of-1-with-1', RACE);
-    const { played } = await sweepWith(play, { calls, isRacesOnly: true });
+    const { played } = await sweepWith(play, { profile: calls, isRacesOnly: true });
     const pairs = played.map(({ trial }) => pairNameOf(trial.pair));
     expect(pairs.filter((pair, index) => pair !== pairs[index - 1])).toEqual([
       '1-with-1',
@@ -547,7 +547,7 @@ describe('several requests', () => {
   });
 
   it('give one finding for each pair that races, although the bug has one name', async () => {
-    const { finds, kept } = await sweepWith(racingIn(...PAIRS), { calls });
+    const { finds, kept } = await sweepWith(racingIn(...PAIRS), { profile: calls });
     expect(finds.map((name) => name.split('-of-')[1]).sort()).toEqual(PAIRS);
     expect(kept).toHaveLength(PAIRS.length);
   });
@@ -555,7 +555,7 @@ describe('several requests', () => {
   it('keep all trials of the other pairs after a finding', async () => {
     const trialsWith = async (play: Play) =>
       namesOf(
-        (await sweepWith(play, { calls })).played.filter(
+        (await sweepWith(play, { profile: calls })).played.filter(
           ({ trial }) =>
             pairNameOf(trial.pair) === '3-with-3' &&
             ['race', 'kill', 'delay'].includes(trial.fault),
@@ -567,7 +567,7 @@ describe('several requests', () => {
   });
 
   it('confirm a finding with the same two requests in turn', async () => {
-    const { played } = await sweepWith(racingIn('1-with-2'), { calls });
+    const { played } = await sweepWith(racingIn('1-with-2'), { profile: calls });
     expect(played.flatMap(({ trial }) => (trial.inTurn ? trial : []))).toMatchObject([
       { pair: [0, 1], sides: [1, 2] },
       { pair: [0, 1], sides: [2, 1] },
@@ -580,15 +580,17 @@ describe('several requests', () => {
       if (name === 'race-plain-of-3-with-3') return RUN_FAILS;
       return trial.pair?.[1] === 0 ? seenOnce(trial, name) : racingIn('1-with-2')(trial, name);
     };
-    const { facts } = await sweepWith(play, { calls });
+    const { facts } = await sweepWith(play, { profile: calls });
     expect(facts.faults['race']).toMatchObject({ isBroken: true, left: 2 });
     expect(facts.seenOnce).toMatchObject([{ trial: 'race-plain-of-1-with-1' }]);
   });
 
   it('are divided by --shard, whose parts add up to the whole test', async () => {
     const play = racingIn('1-with-2', '3-with-3');
-    const whole = await sweepWith(play, { calls });
-    const parts = await Promise.all(PARTS.map((shard) => sweepWith(play, { calls, shard })));
+    const whole = await sweepWith(play, { profile: calls });
+    const parts = await Promise.all(
+      PARTS.map((shard) => sweepWith(play, { profile: calls, shard })),
+    );
     expect(parts.filter(({ played }) => played.length > 0).length).toBeGreaterThan(1);
     expect(parts.flatMap(({ played }) => namesOf(played)).sort()).toEqual(
       namesOf(whole.played).sort(),
@@ -611,7 +613,7 @@ describe('several requests', () => {
         : HOLDS;
     const parts = await Promise.all(
       [1, 2, 3, 4, 5].map((index) =>
-        sweepWith(play, { calls, service, shard: { index, total: 5 } }),
+        sweepWith(play, { profile: calls, service, shard: { index, total: 5 } }),
       ),
     );
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(exitCode);
@@ -630,7 +632,7 @@ describe('an application with a worker', () => {
     place('command', { shape: 'acknowledge', worker, isQueue: true }),
   ]);
   const sweepOfRoles = (play: Play, options = {}) =>
-    sweepWith(play, { service, calls, ...options });
+    sweepWith(play, { service, profile: calls, ...options });
   const killsWorker = ({ fault, at }: DataTrial): boolean =>
     fault === 'kill' && at?.worker === worker;
 

@@ -17,13 +17,13 @@ import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
-import { withCalls } from '../data-service.ts';
+import { withProfile } from '../data-service.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
   injectedFaultsOf,
-  type SoundRequest,
+  type SafePlace,
   sharedAmong,
   type Takeover,
 } from '../plan/plan-faults.ts';
@@ -36,8 +36,8 @@ import { factsOfSweep, roleFactsOf } from './sweep-facts.ts';
 import { type DataWork, progressOfSweep } from './sweep-progress.ts';
 import { timeOfTrial } from './trial-time.ts';
 
-export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentCalls'> {
-  readonly calls: CallProfile;
+export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfile'> {
+  readonly profile: CallProfile;
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
   readonly shard?: ShardPart | undefined;
@@ -65,18 +65,18 @@ export class DataSweep {
   #areDeploysPlanned = false;
 
   constructor(options: DataSweepOptions) {
-    const { service, calls, runs, signal, ignored, shard, onInternalError } = options;
+    const { service, profile, runs, signal, ignored, shard, onInternalError } = options;
     this.#options = options;
     this.#rules = new DataSearchRules(
-      { ...options, currentCalls: () => this.#options.calls },
+      { ...options, currentProfile: () => this.#options.profile },
       (dataCase) => this.#pairOf(dataCase).races,
     );
     this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
 
     // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
-    this.#pairs = pairsOf(calls)
+    this.#pairs = pairsOf(profile)
       .raced.map((pair) => this.#sweepOf(pair))
-      .filter(({ shardName }) => !calls.others || isInShard(shardName, shard));
+      .filter(({ shardName }) => !profile.others || isInShard(shardName, shard));
     this.#search = new Search<DataCase, DataSuspicion, PlayedBatch>(this.#rules, {
       admit: runs.admit,
       signal,
@@ -95,15 +95,15 @@ export class DataSweep {
   }
 
   #sweepOf(pair: Pair): PairSweep {
-    const { service, calls, shard } = this.#options;
+    const { service, profile, shard } = this.#options;
     const { outcomes } = this.#rules;
     return new PairSweep({
       pair,
       service,
-      calls,
+      profile,
       outcomes,
       faults: this.#faults,
-      shard: calls.others ? undefined : shard,
+      shard: profile.others ? undefined : shard,
     });
   }
 
@@ -114,9 +114,9 @@ export class DataSweep {
 
   /** What has been tried so far. It may be read at any time, also after an error. */
   get facts(): DataFacts {
-    const { calls, service, acceptance } = this.#options;
+    const { profile, service, acceptance } = this.#options;
     return factsOfSweep({
-      calls,
+      profile,
       service,
       pairs: this.#pairs,
       rules: this.#rules,
@@ -145,8 +145,8 @@ export class DataSweep {
 
   /** The lease of the service's lock, if it is longer than the test is willing to wait for. */
   get tooLongLease(): number | undefined {
-    const { calls, service } = this.#options;
-    return profilesIn(calls).find((profile) => isLeaseTooLong(profile, service))?.lease;
+    const { profile, service } = this.#options;
+    return profilesIn(profile).find((ofRequest) => isLeaseTooLong(ofRequest, service))?.lease;
   }
 
   /**
@@ -154,13 +154,13 @@ export class DataSweep {
    * ordinary transaction does not count, and neither does a second call that finds the work done.
    */
   get showsLock(): boolean {
-    const { calls } = this.#options;
-    const hasJobs = Boolean(calls.loop ?? calls.callsWork);
-    const isKeptOut = ({ keptOut }: SoundRequest): boolean => keptOut !== undefined;
+    const { profile } = this.#options;
+    const hasJobs = Boolean(profile.loop ?? profile.callsWork);
+    const isKeptOut = ({ keptOut }: SafePlace): boolean => keptOut !== undefined;
     return (
-      profilesIn(calls).some(({ locks }) => locks) ||
+      profilesIn(profile).some(({ locks }) => locks) ||
       this.#selfPairs.some(
-        (pair) => pair.showsLease || (hasJobs && pair.soundRequests().some(isKeptOut)),
+        (pair) => pair.showsLease || (hasJobs && pair.safePlaces().some(isKeptOut)),
       )
     );
   }
@@ -185,20 +185,24 @@ export class DataSweep {
     // Pairs of a similar size keep the user's order, and so do their findings.
     const sizeOf = ({ races }: PairSweep): number => Math.floor(races.headway.placesAhead / 10);
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
-      this.#options.calls.recordedPairs
+      this.#options.profile.recordedPairs
         ? pairs
         : pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
     );
     // The queue keeps the order only of trials that can share a run.
-    const areInOrder = profilesIn(this.#options.calls).every(({ restores }) => restores);
+    const areInOrder = profilesIn(this.#options.profile).every(({ restores }) => restores);
     for (const pairs of areInOrder ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
   /** Races the pairs by which the profile of a recording has been extended. */
-  async raceFurther(calls: CallProfile): Promise<void> {
-    const known = pairsOf(this.#options.calls).raced.map(pairNameOf);
-    this.#options = { ...this.#options, calls, service: withCalls(this.#options.service, calls) };
-    const pairs = pairsOf(calls)
+  async raceFurther(profile: CallProfile): Promise<void> {
+    const known = pairsOf(this.#options.profile).raced.map(pairNameOf);
+    this.#options = {
+      ...this.#options,
+      profile,
+      service: withProfile(this.#options.service, profile),
+    };
+    const pairs = pairsOf(profile)
       .raced.filter((pair) => !known.includes(pairNameOf(pair)))
       .map((pair) => this.#sweepOf(pair));
     this.#pairs.push(...pairs);
@@ -251,7 +255,7 @@ export class DataSweep {
   /** Why a deploy of this role could show nothing that a kill does not. */
   #whyNoDeploy(worker: string | undefined): string | undefined {
     const { name, faults } = roleFactsOf(worker, this.#pairs, this.#options.service);
-    const { deafRoles = {} } = this.#options.calls;
+    const { deafRoles = {} } = this.#options.profile;
     if (Object.hasOwn(deafRoles, name)) return `it ignores SIGTERM, because ${deafRoles[name]}`;
     return faults['kill']?.isBroken && 'a crash already breaks the data, so fix that first';
   }
@@ -261,7 +265,7 @@ export class DataSweep {
     const { fault, worker } = aim;
     const skipped = fault === 'deploy' ? this.#whyNoDeploy(worker) : undefined;
     const pairs = this.#pairs.filter(({ tallies }) => tallies.has(worker));
-    const profiles = profilesIn(this.#options.calls);
+    const profiles = profilesIn(this.#options.profile);
     // Another part of `--shard` may have measured it.
     const takeoverOf = (index: number): Takeover =>
       this.#takeovers.get(index) ?? { kind: 'after', delay: profiles[index]?.lease ?? 0 };
@@ -283,7 +287,7 @@ export class DataSweep {
       .filter(({ isSticky }) => !isSticky)
       .map((pair) => ({
         pair,
-        ...planTakeover(pair.soundRequests(), pair.profile, service),
+        ...planTakeover(pair.safePlaces(), pair.profile, service),
       }));
     const trials = timings.flatMap(({ pair, cases }) => [
       ...cases.map((one) => pair.aimed(one)),
@@ -331,9 +335,9 @@ export class DataSweep {
   }
 
   readonly #timeOf = ({ trial }: DataCase): Millis => {
-    const { calls, runs } = this.#options;
+    const { profile, runs } = this.#options;
     return timeOfTrial(trial.data, {
-      calls,
+      profile,
       startTime: runs.startTime,
       outcomes: this.#rules.outcomes,
     });

@@ -11,14 +11,14 @@ import { setImmediate } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
 import type { DataTrial, RaceLine } from '../../../model/data.ts';
 import { result } from '../../../report/result.fixture.ts';
-import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
+import type { ExcerptSubject } from '../../../run/conductor/run-excerpt.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { place, profileOf } from '../service.fixture.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { LiveRun } from './live-run.ts';
 
 /** A call with three writes. No server shows a lease. */
-export const CALLS = profileOf(
+export const PROFILE = profileOf(
   ['first', 'second', 'third'].map((shape) => place('command', { shape })),
 );
 
@@ -52,7 +52,7 @@ export class FakeRuns {
   readonly played: { readonly run: number; readonly name: string; readonly trial: DataTrial }[] =
     [];
   /** Each has a real folder, which the sweep may remove. */
-  readonly snapshots: (SnapshotSubject & { readonly folder: string })[] = [];
+  readonly excerpts: (ExcerptSubject & { readonly folder: string })[] = [];
   started = 0;
   up = 0;
   mostUp = 0;
@@ -101,17 +101,17 @@ export class FakeRuns {
         if ('spoilsRun' in outcome) await close();
         return { ...outcome, step: tries === 1 ? name : `${name}-try${tries}` };
       },
-      snapshot: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
+      saveExcerpt: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
       failQuery: async () => undefined,
       close,
       discard: close,
     };
   }
 
-  #save(subject: SnapshotSubject): string {
+  #save(subject: ExcerptSubject): string {
     const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
     onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
-    this.snapshots.push({ ...subject, folder });
+    this.excerpts.push({ ...subject, folder });
     return folder;
   }
 }

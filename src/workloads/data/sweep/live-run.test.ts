@@ -5,16 +5,16 @@ import type { StoryRun, StoryRunner } from '../../../search/story-runner.ts';
 import * as workloads from '../data-workload.ts';
 import { caseOf, type DataCase, LEARNING } from '../plan/plan-data.ts';
 import { SERVICE } from '../service.fixture.ts';
-import { CALLS, HOLDS, type Play, PREFLIGHT, RUN_FAILS } from './fake-runs.fixture.ts';
+import { HOLDS, type Play, PREFLIGHT, PROFILE, RUN_FAILS } from './fake-runs.fixture.ts';
 import { LiveRun } from './live-run.ts';
 
 afterEach(() => {
   vi.restoreAllMocks();
 });
 
-const PLAIN = caseOf({ fault: 'race' }, CALLS);
-const ALONE = caseOf({ fault: 'failover' }, CALLS);
-const SERIES = caseOf({ fault: 'clock-jump' }, CALLS);
+const PLAIN = caseOf({ fault: 'race' }, PROFILE);
+const ALONE = caseOf({ fault: 'failover' }, PROFILE);
+const SERIES = caseOf({ fault: 'clock-jump' }, PROFILE);
 
 /** Starts a real `LiveRun` on a runner without servers, which hands over to it at once. */
 const start = async (play: Play, dataCase?: DataCase) => {
@@ -22,7 +22,7 @@ const start = async (play: Play, dataCase?: DataCase) => {
   const dataWorkload = vi.spyOn(workloads, 'dataWorkload');
   const replays: RunPlan[] = [];
   const handle = {
-    async takeSnapshot(plan: RunPlan) {
+    async saveExcerpt(plan: RunPlan) {
       replays.push(plan);
       return PREFLIGHT;
     },
@@ -36,7 +36,7 @@ const start = async (play: Play, dataCase?: DataCase) => {
     const failure = await director
       ?.direct(
         {
-          profile: CALLS,
+          profile: PROFILE,
           startTime: 1,
           play: async (step, { data }) => play(data, step),
           findPairs: vi.fn(),
@@ -94,18 +94,21 @@ it('plays nothing after the time limit, but can still save its evidence', async 
   const { run, limit } = await start(() => HOLDS);
   limit.abort(new Error('the time ran out'));
   expect(await run.play(PLAIN)).toMatchObject({ result: 'open', why: 'the time ran out' });
-  expect(await run.snapshot(PLAIN, {})).toMatchObject({ folder: PREFLIGHT.folder });
+  expect(await run.saveExcerpt(PLAIN, {})).toMatchObject({ folder: PREFLIGHT.folder });
 });
 
 it('stores the calls for the replay of a trial, and lets that of the learning learn again', async () => {
   const { run, replays } = await start(() => HOLDS);
-  await run.snapshot(PLAIN, {});
-  await run.snapshotOfLearning();
+  await run.saveExcerpt(PLAIN, {});
+  await run.saveExcerptOfLearning();
   expect(replays).toMatchObject([
     { story: { steps: [{ name: PLAIN.name }] } },
     { story: { steps: [{ name: LEARNING.name }] } },
   ]);
-  expect(replays.map(({ workload }) => workload.program?.traits.calls)).toEqual([CALLS, undefined]);
+  expect(replays.map(({ workload }) => workload.program?.traits.calls)).toEqual([
+    PROFILE,
+    undefined,
+  ]);
 });
 
 it('takes no further trials long before its history is full, and trusts none after that', async () => {
@@ -125,5 +128,5 @@ it.each([
   await run[end]();
   expect(handle.skipJudging).toHaveBeenCalled();
   expect(handle.judge).toHaveBeenCalledTimes(judgements);
-  expect([run.profile, run.startTime]).toEqual([CALLS, 1]);
+  expect([run.profile, run.startTime]).toEqual([PROFILE, 1]);
 });

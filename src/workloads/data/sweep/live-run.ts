@@ -14,11 +14,11 @@ import { BlindProxyError } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import type { RunHandle } from '../../../run/conductor/execute.ts';
-import type { SnapshotSubject } from '../../../run/conductor/snapshot.ts';
+import type { ExcerptSubject } from '../../../run/conductor/run-excerpt.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import { planStory, type StoryRunner } from '../../../search/story-runner.ts';
 import type { FailedQuery, QueryToFail } from '../code-lines/query-failer.ts';
-import { type DataService, withCalls } from '../data-service.ts';
+import { type DataService, withProfile } from '../data-service.ts';
 import type { DirectedRun, Director } from '../data-stage.ts';
 import { dataWorkload } from '../data-workload.ts';
 import { type DataCase, LEARNING, storyOfCases, topologyOfCases } from '../plan/plan-data.ts';
@@ -142,7 +142,9 @@ export class LiveRun {
     return (this.#handle?.historyBytes() ?? 0) >= bytes;
   }
 
-  /** A run ends by itself when its proxy stops recording, but a trial may return just before that. */
+  /**
+   * A run ends by itself when its proxy stops recording, but a trial may return just before that.
+   */
   async #closeIfFull(): Promise<boolean> {
     const isFull = this.#hasRecorded(MOST_PROXY_BYTES_OF_DATA);
     if (isFull) {
@@ -195,19 +197,19 @@ export class LiveRun {
   }
 
   adopt(profile: CallProfile): void {
-    this.#service = withCalls(this.#service, profile);
+    this.#service = withProfile(this.#service, profile);
     if (this.#end) this.#directed?.adopt(profile);
   }
 
-  async #snapshot(
+  async #saveExcerpt(
     replayed: PlannedTrial,
     name: string,
-    subject: SnapshotSubject,
+    subject: ExcerptSubject,
   ): Promise<RunResult> {
     if (!this.#handle) throw new Error('the run has no history');
     // A replay of the learning must learn again.
-    const calls = replayed === LEARNING ? undefined : (this.#service.calls ?? this.profile);
-    const service = withCalls(this.#service, calls);
+    const profile = replayed === LEARNING ? undefined : (this.#service.profile ?? this.profile);
+    const service = withProfile(this.#service, profile);
     const story = storyOfCases([replayed], service);
     const topology = topologyOfCases([replayed], service);
     const plan = planStory(
@@ -217,16 +219,16 @@ export class LiveRun {
       name,
     );
     const asked = askedBy(story, topology);
-    return { ...(await this.#handle.takeSnapshot(plan, subject)), ...(asked && { asked }) };
+    return { ...(await this.#handle.saveExcerpt(plan, subject)), ...(asked && { asked }) };
   }
 
   /** Saves the evidence of a trial. It works until the run is discarded. */
-  snapshot(dataCase: DataCase, subject: SnapshotSubject): Promise<RunResult> {
-    return this.#snapshot(dataCase, SCENARIO, subject);
+  saveExcerpt(dataCase: DataCase, subject: ExcerptSubject): Promise<RunResult> {
+    return this.#saveExcerpt(dataCase, SCENARIO, subject);
   }
 
-  snapshotOfLearning(): Promise<RunResult> {
-    return this.#snapshot(LEARNING, CALLS_IN_TURN, { about: [LEARNING.name] });
+  saveExcerptOfLearning(): Promise<RunResult> {
+    return this.#saveExcerpt(LEARNING, CALLS_IN_TURN, { about: [LEARNING.name] });
   }
 
   /** Ends the run, and removes its servers. Its folder stays for excerpts. */

@@ -3,12 +3,12 @@ import { expect, it } from 'vitest';
 import { drawOne, randomFrom } from '../../../model/random.ts';
 import { Slots } from '../../../testbed/slots.ts';
 import { caseOf, type DataCase } from '../plan/plan-data.ts';
-import { CALLS, FakeRuns } from './fake-runs.fixture.ts';
+import { FakeRuns, PROFILE } from './fake-runs.fixture.ts';
 import { LiveRuns } from './live-runs.ts';
 
-const PLAIN = caseOf({ fault: 'race' }, CALLS);
-const ALONE = caseOf({ fault: 'failover' }, CALLS);
-const SERIES = caseOf({ fault: 'clock-jump' }, CALLS);
+const PLAIN = caseOf({ fault: 'race' }, PROFILE);
+const ALONE = caseOf({ fault: 'failover' }, PROFILE);
+const SERIES = caseOf({ fault: 'clock-jump' }, PROFILE);
 
 const open = async (places: number, fakes = new FakeRuns()) => {
   const slots = new Slots(places);

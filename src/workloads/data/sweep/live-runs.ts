@@ -31,9 +31,9 @@ export class LiveRuns implements AsyncDisposable {
   readonly #options: LiveRunsOptions;
   readonly #idle: LiveRun[];
   /** The slots that idle runs keep. */
-  readonly #keptPlaces: Disposable[] = [];
+  readonly #keptSlots: Disposable[] = [];
   /** The batches that wait for a slot. */
-  readonly #waiting: ((place: Disposable) => void)[] = [];
+  readonly #waiting: ((slot: Disposable) => void)[] = [];
   readonly #all: LiveRun[];
   readonly #wasFirstIdle: boolean;
   #extended: CallProfile | undefined;
@@ -57,31 +57,31 @@ export class LiveRuns implements AsyncDisposable {
 
   /** Waits for a slot for a batch: the slot of an idle run, or else a new one. */
   readonly admit: Admit = async () => {
-    const place =
-      this.#keptPlaces.pop() ??
+    const slot =
+      this.#keptSlots.pop() ??
       (await new Promise<Disposable>((resolve) => {
         this.#waiting.push(resolve);
         void this.#options.admit().then((granted) => this.#handOn(granted));
       }));
-    return { [Symbol.dispose]: () => this.#handOn(place) };
+    return { [Symbol.dispose]: () => this.#handOn(slot) };
   };
 
-  #handOn(place: Disposable): void {
-    const isNeededByIdleRun = this.#keptPlaces.length < this.#idle.length;
+  #handOn(slot: Disposable): void {
+    const isNeededByIdleRun = this.#keptSlots.length < this.#idle.length;
     const next = this.#waiting.shift();
-    if (next) next(place);
-    else if (isNeededByIdleRun) this.#keptPlaces.push(place);
-    else place[Symbol.dispose]();
+    if (next) next(slot);
+    else if (isNeededByIdleRun) this.#keptSlots.push(slot);
+    else slot[Symbol.dispose]();
   }
 
   /** A run for this trial. The caller must hold a slot, and have no other run up. */
   async take(dataCase: DataCase): Promise<LiveRun> {
     const index = this.#idle.findIndex((run) => run.canPlay(dataCase));
     const [idle] = index === -1 ? [] : this.#idle.splice(index, 1);
-    if (this.#keptPlaces.length > this.#idle.length) this.#keptPlaces.pop()?.[Symbol.dispose]();
+    if (this.#keptSlots.length > this.#idle.length) this.#keptSlots.pop()?.[Symbol.dispose]();
     if (idle) return idle;
     // The caller's slot may be that of an idle run, which must then make room.
-    if (this.#idle.length > this.#keptPlaces.length) await this.#idle.pop()?.discard();
+    if (this.#idle.length > this.#keptSlots.length) await this.#idle.pop()?.discard();
     // The first run may have filled its history before it could become idle.
     if (!this.#wasFirstIdle) await this.#options.first.close();
     const run = await this.#options.start(dataCase, this.#all.length, this.#extended);
@@ -117,6 +117,6 @@ export class LiveRuns implements AsyncDisposable {
     this.#idle.length = 0;
     // A run that has ended with an error has given that to its batch.
     await Promise.allSettled(this.#all.map((run) => run.discard()));
-    for (const place of this.#keptPlaces.splice(0)) place[Symbol.dispose]();
+    for (const slot of this.#keptSlots.splice(0)) slot[Symbol.dispose]();
   }
 }

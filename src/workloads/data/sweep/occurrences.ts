@@ -1,7 +1,9 @@
-/** Keeps the proved bugs and the warnings of a test, and says which of them the baseline accepts. */
+/**
+ * Keeps the proved bugs and the warnings of a test, and says which of them the baseline accepts.
+ */
 
 import { basename } from 'node:path';
-import { beyond, entriesOfPair } from '../../../judge/baseline/accepted-findings.ts';
+import { entriesOfPair, unknownColumns } from '../../../judge/baseline/accepted-findings.ts';
 import { idByRoutes } from '../../../judge/data/finding-id.ts';
 import type { RaceLine } from '../../../model/data.ts';
 import { type AcceptedFinding, type Occurrence, pairOf } from '../../../model/occurrence.ts';
@@ -51,7 +53,7 @@ export class Occurrences {
     const warnings = [...this.#warnings.values()].map((warning) => {
       const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
         ({ finding, columns }) =>
-          finding === warning.id && beyond(columns, warning.columns).length === 0,
+          finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
       );
       return this.#judged(warning, entry);
     });
@@ -65,7 +67,7 @@ export class Occurrences {
     const known = entries.find(({ finding }) => finding === found.id);
     if (!known || acceptsAll) return found;
     const isOfPair = entriesOfPair([known], found.pair).length > 0;
-    const what = isOfPair ? list(beyond(known.columns, found.columns)) : 'these requests';
+    const what = isOfPair ? list(unknownColumns(known.columns, found.columns)) : 'these requests';
     const [first = '', ...more] = found.notes;
     const note = `${first} The baseline has this finding, but not for ${what}.`.trim();
     return { ...found, notes: [note, ...more] };
@@ -87,7 +89,7 @@ export class Occurrences {
     const { id, race, harm } = failure;
     const entries = this.#entriesAbout(failure);
     if (
-      beyond(
+      unknownColumns(
         entries.flatMap(({ columns }) => columns),
         harm,
       ).length > 0
@@ -98,12 +100,14 @@ export class Occurrences {
       entries.find(({ finding }) => finding === id) ??
       entries.find(
         ({ finding, columns }) =>
-          [finding, id].includes(unmarked) && beyond(columns, harm).length < harm.length,
+          [finding, id].includes(unmarked) && unknownColumns(columns, harm).length < harm.length,
       )
     );
   }
 
-  /** The harm for which no bug of the same pair accounts, by itself or by its entry in the baseline. */
+  /**
+   * The harm for which no bug of the same pair accounts, by itself or by its entry in the baseline.
+   */
   newHarmIn(failure: SeenHarm): string[] {
     const { bug, race, harm, harmByOrder = [] } = failure;
     const proved = this.#bugs.filter(
@@ -115,9 +119,9 @@ export class Occurrences {
     const known = [...entries, ...proved].flatMap(({ columns }) => columns);
     // Within one instance the queries of two calls mix, and another order may seem the nearest.
     const isInOneInstance = race?.first === race?.rival;
-    if (isInOneInstance && harmByOrder.some((names) => beyond(known, names).length === 0))
+    if (isInOneInstance && harmByOrder.some((names) => unknownColumns(known, names).length === 0))
       return [];
-    if (race?.request !== undefined) return beyond(known, harm);
+    if (race?.request !== undefined) return unknownColumns(known, harm);
     // Plain requests at once interleave by chance, and give a known mistake many forms.
     const tableOf = (name: string): string => name.replace(/\.\w+$/, '');
     return harm.filter((name) => name !== REPLIES && !known.map(tableOf).includes(tableOf(name)));

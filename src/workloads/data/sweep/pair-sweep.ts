@@ -24,7 +24,7 @@ import {
   type FaultPlan,
   isLeased,
   planFault,
-  type SoundRequest,
+  type SafePlace,
   type Takeover,
 } from '../plan/plan-faults.ts';
 import { timingOfJob } from '../plan/plan-jobs.ts';
@@ -83,7 +83,7 @@ export class PairSweep {
   }
 
   get isSticky(): boolean {
-    return isStickyPair(this.#options.calls, this.pair);
+    return isStickyPair(this.#options.profile, this.pair);
   }
 
   /** Decides its part of `--shard`. Each part numbers the requests of its own recording. */
@@ -124,11 +124,11 @@ export class PairSweep {
   }
 
   #profilesOf(heldSide: Side) {
-    return profilesOfTrial(this.#options.calls, { pair: this.pair, heldSide });
+    return profilesOfTrial(this.#options.profile, { pair: this.pair, heldSide });
   }
 
   aimed(dataCase: DataCase, heldSide: Side = 1): DataCase {
-    return aimedAtPair(dataCase, this.#options.calls, this.pair, heldSide);
+    return aimedAtPair(dataCase, this.#options.profile, this.pair, heldSide);
   }
 
   /**
@@ -137,19 +137,19 @@ export class PairSweep {
    * A race that failed only once is among them. A busy machine may have held its query past a
    * timeout of the application, and only a fault that does so on purpose can prove that bug.
    */
-  soundRequests(heldSide: Side = 1): SoundRequest[] {
+  safePlaces(heldSide: Side = 1): SafePlace[] {
     const hasProvedBug = this.tally.faults['race']?.isBroken === true;
     return this.races.coveredOn(heldSide).flatMap(({ place: at, outcome: { result, race } }) => {
-      const isSound = result === 'holds' || (result === 'broken' && !hasProvedBug);
-      return isSound && race ? { ...race, at } : [];
+      const isSafe = result === 'holds' || (result === 'broken' && !hasProvedBug);
+      return isSafe && race ? { ...race, at } : [];
     });
   }
 
   /** Whether a lock other than the database's own keeps the two calls apart. */
   get showsLease(): boolean {
     // A held command of a queue keeps other jobs waiting without any lock.
-    const sound = this.soundRequests().filter(({ at }) => !at.isQueue);
-    return this.profile.locks === true || sound.some(isLeased);
+    const safePlaces = this.safePlaces().filter(({ at }) => !at.isQueue);
+    return this.profile.locks === true || safePlaces.some(isLeased);
   }
 
   /** The kill that times how soon the job of this worker is done again. */
@@ -168,23 +168,23 @@ export class PairSweep {
   #planFor(
     { fault, worker }: RoleFault,
     side: Side,
-    sound: SoundRequest[],
+    safePlaces: SafePlace[],
     takeover: Takeover,
   ): FaultPlan {
     const { service } = this.#options;
-    const calls = this.#profilesOf(side).held;
+    const profile = this.#profilesOf(side).held;
     const plan = planFault(fault, {
       service,
-      calls,
+      profile,
       worker,
       job: this.#jobOf(worker),
       // One server, where that can stand in for a cluster.
       fewestServers: topologyOfCases([], service),
-      barriers: sound.flatMap(({ barrier }) => barrier ?? []),
-      sound,
+      barriers: safePlaces.flatMap(({ barrier }) => barrier ?? []),
+      safePlaces,
       hasRace: this.tally.hasRace,
       areRacesCutShort: this.tally.faults['race']?.isBroken === true,
-      takeover: worker ? takeoverInWorker(worker, calls, service) : takeover,
+      takeover: worker ? takeoverInWorker(worker, profile, service) : takeover,
     });
     return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase, side)) };
   }
@@ -193,11 +193,11 @@ export class PairSweep {
   plan(aim: RoleFault, takeoverOf: (index: number) => Takeover): FaultPlan {
     const { fault, worker } = aim;
     if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
-    const soundOn = (side: Side): SoundRequest[] =>
-      this.soundRequests(side).filter(({ at }) => at.worker === worker);
-    if (this.isSelf) return this.#planFor(aim, 1, soundOn(1), takeoverOf(this.pair[0]));
+    const safePlacesOn = (side: Side): SafePlace[] =>
+      this.safePlaces(side).filter(({ at }) => at.worker === worker);
+    if (this.isSelf) return this.#planFor(aim, 1, safePlacesOn(1), takeoverOf(this.pair[0]));
     const cases = this.races.sides.flatMap((side) => {
-      const locked = soundOn(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
+      const locked = safePlacesOn(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
       const isUseful = fault === 'pause' && this.#profilesOf(side).rival.locks && locked.length > 0;
       if (!isUseful) return [];
       const plan = this.#planFor(aim, side, locked, takeoverOf(this.pair[side - 1] as number));

@@ -17,7 +17,7 @@ import { DetailFinder, type RaceDetails } from './race-details.ts';
 
 export interface ProverOptions {
   /** The profile of a recording grows during the test. */
-  readonly currentCalls: () => CallProfile;
+  readonly currentProfile: () => CallProfile;
   readonly signal: AbortSignal;
   /** Gives the races of a trial's pair. */
   readonly racesOf: (dataCase: DataCase) => PairRaces;
@@ -58,7 +58,10 @@ export class Prover {
       await this.occurrences.addWarning(warning, pairOf(outcome.race?.names), async () => {
         const { failed } = warning;
         const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
-        return batch.runs[0].snapshot(dataCase, { about: [outcome.step], ...(code && { code }) });
+        return batch.runs[0].saveExcerpt(dataCase, {
+          about: [outcome.step],
+          ...(code && { code }),
+        });
       });
     }
   }
@@ -127,7 +130,7 @@ export class Prover {
     const about = [...failures, ...controls]
       .filter((played) => played.run === run)
       .map(({ step }) => step);
-    const proof = await run.snapshot(dataCase, { about, ...(code && { code }) });
+    const proof = await run.saveExcerpt(dataCase, { about, ...(code && { code }) });
     const isAccepted = this.occurrences.entryFor(harm) !== undefined;
     this.occurrences.addBug(proof, harm, notes);
     this.#proofs.set(finding, [

@@ -41,7 +41,7 @@ const inOneInstance = ({ name, trial, ...servers }: DataCase): DataCase =>
   });
 
 interface DetailsOptions {
-  readonly currentCalls: () => CallProfile;
+  readonly currentProfile: () => CallProfile;
   readonly signal: AbortSignal;
 }
 
@@ -59,22 +59,24 @@ export class DetailFinder {
     query: QueryOfTrial,
     batch: PlayedBatch,
   ): Promise<CodeLocation | undefined> {
-    const { currentCalls, signal } = this.#options;
+    const { currentProfile, signal } = this.#options;
     const name = `${race.trial.data.pair?.[query.side - 1]} ${query.position}`;
     const code =
       this.#locations.get(name) ??
-      (await locateCode(race, query, { calls: currentCalls(), signal }, () => batch.runFor(race)));
+      (await locateCode(race, query, { profile: currentProfile(), signal }, () =>
+        batch.runFor(race),
+      ));
     this.#locations.set(name, code);
     return code;
   }
 
   async ofRace(race: DataCase, batch: PlayedBatch): Promise<RaceDetails> {
-    const { currentCalls, signal } = this.#options;
+    const { currentProfile, signal } = this.#options;
     const { cause, at, heldSide: side = 1 } = race.trial.data;
-    const notes = notesOnRecording(currentCalls(), race);
+    const notes = notesOnRecording(currentProfile(), race);
     if (!cause) return { notes };
     // The test cannot choose which instance gets a job.
-    const mayShareInstance = !at?.worker && !currentCalls().loop && !signal.aborted;
+    const mayShareInstance = !at?.worker && !currentProfile().loop && !signal.aborted;
     const passes =
       mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
     return {

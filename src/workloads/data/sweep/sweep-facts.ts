@@ -18,7 +18,7 @@ import type { DataSearchRules } from './data-search.ts';
 import { type PairSweep, talliesOf, workersAmong } from './pair-sweep.ts';
 
 interface SweepState {
-  readonly calls: CallProfile;
+  readonly profile: CallProfile;
   readonly service: DataService;
   readonly pairs: readonly PairSweep[];
   readonly rules: DataSearchRules;
@@ -40,21 +40,21 @@ export const roleFactsOf = (
   faults: pairs.map(({ tallies }) => tallies.get(worker)?.faults ?? {}).reduce(joinedFaults, {}),
 });
 
-const pairFactsOf = (pairs: readonly PairSweep[], calls: CallProfile): PairFacts => {
+const pairFactsOf = (pairs: readonly PairSweep[], profile: CallProfile): PairFacts => {
   const unfinished = pairs
     .toSorted((one, other) => Number(other.isSelf) - Number(one.isSelf))
     .filter(({ isRaced }) => !isRaced)
     .map(({ inWords }) => inWords);
   return {
-    requests: profilesIn(calls).length,
+    requests: profilesIn(profile).length,
     raced: pairs.length - unfinished.length,
-    skipped: pairsOf(calls).skipped,
+    skipped: pairsOf(profile).skipped,
     ...(unfinished.length > 0 && { unfinished }),
   };
 };
 
 export const factsOfSweep = (sweep: SweepState): DataFacts => {
-  const { calls, service, pairs, takeovers } = sweep;
+  const { profile, service, pairs, takeovers } = sweep;
   const unmeasured = takeovers.find((takeover) => takeover.kind === 'unmeasured');
   const doubt = unmeasured
     ? `Some faults were not tried, since ${failedMeasurementInWords(unmeasured.cause)}.`
@@ -68,17 +68,17 @@ export const factsOfSweep = (sweep: SweepState): DataFacts => {
     [...grouped(pairs, ({ route }) => route)].flatMap(([route, ofRoute]) =>
       ofRoute.every((pair) => pair.isSearchedFor(kind)) ? route : [],
     );
-  const profiles = profilesIn(calls);
+  const profiles = profilesIn(profile);
   return {
-    requests: profiles.reduce((sum, { requests }) => sum + requests.length, 0),
+    requests: profiles.reduce((sum, { requests: places }) => sum + places.length, 0),
     faults,
     ...(rolesOf(service.source).length > 1 && { roles }),
-    ...(calls.others && { pairs: pairFactsOf(pairs, calls) }),
+    ...(profile.others && { pairs: pairFactsOf(pairs, profile) }),
     ...(service.source.service?.verifySerial && { serial: serialFacts }),
     ...(hasInvariant(service.source.service ?? {}) && { hasInvariant: true }),
     ...(!sweep.showsLock && { showsNoLock: true }),
     ...(leftOut > 0 && { leftOut }),
-    ...(Number(faults['delay']?.held) > 0 && { heldFor: timeoutsOf(calls, service) }),
+    ...(Number(faults['delay']?.held) > 0 && { heldFor: timeoutsOf(profile, service) }),
     ...(seenOnce.length > 0 && { seenOnce }),
     ...(occurrences.length > 0 && { occurrences }),
     ...(sweep.hasBaseline && {

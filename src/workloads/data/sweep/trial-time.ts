@@ -12,7 +12,7 @@ import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 interface Experience {
-  readonly calls: CallProfile;
+  readonly profile: CallProfile;
   readonly startTime: Millis;
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
 }
@@ -29,7 +29,7 @@ const expectedJobTime = (
 
 /** After a kill, an instance starts again. */
 export const timeOfTrial = (data: DataTrial, experience: Experience): Millis => {
-  const { held, rival } = profilesOfTrial(experience.calls, data);
+  const { held, rival } = profilesOfTrial(experience.profile, data);
   const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
   return (
     (data.rounds ?? 1) * (roundTime + (held.isAsync ? 2 * quietTimeOf(held) : 0)) +

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { signatureOf } from '../../../history/call-requests.ts';
+import { signatureOf } from '../../../history/call-queries.ts';
 import { EMPTY, recorded, redis, type Sent, sql } from '../../../history/exchanges.fixture.ts';
 import { lastProgressIn } from './call-progress.ts';
 

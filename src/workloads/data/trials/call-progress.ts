@@ -10,7 +10,7 @@
  */
 
 import { doneAt } from '../../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, signatureOf } from '../../../history/call-requests.ts';
+import { hasSucceeded, isSqlWork, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, KeptOut } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -36,16 +36,16 @@ export interface Obstacle {
 
 /** Separates the queries that a usual call also sends from the queries that it does not. */
 export const compareWithUsual = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   { first }: Pick<CallProfile, 'first'>,
 ): { usual: Exchange[]; unusual: Exchange[] } => {
   const unmatched = [...first];
   const usual: Exchange[] = [];
   const unusual: Exchange[] = [];
-  for (const request of requests) {
-    const index = unmatched.indexOf(signatureOf(request));
-    if (index === -1) unusual.push(request);
-    else usual.push(request);
+  for (const query of queries) {
+    const index = unmatched.indexOf(signatureOf(query));
+    if (index === -1) unusual.push(query);
+    else usual.push(query);
     if (index !== -1) unmatched.splice(index, 1);
   }
   return { usual, unusual };
@@ -56,21 +56,21 @@ export const compareWithUsual = (
  * has not sent before. `repeats` are the queries since then.
  */
 export const lastProgressIn = (
-  requests: readonly Exchange[],
+  queries: readonly Exchange[],
   profile: Pick<CallProfile, 'first'>,
 ): { last: Exchange | undefined; repeats: Exchange[]; isUnusual: boolean } => {
-  const usual = new Set(compareWithUsual(requests, profile).usual);
+  const usual = new Set(compareWithUsual(queries, profile).usual);
   const seen = new Set<string>();
   let lastIndex = -1;
-  for (const [index, request] of requests.entries()) {
+  for (const [index, query] of queries.entries()) {
     // The reply is left out, since the latest attempt may still lack one.
-    const kind = `${request.node} ${request.shape} ${request.keys}`;
-    if (usual.has(request) || !seen.has(kind)) lastIndex = index;
+    const kind = `${query.node} ${query.shape} ${query.keys}`;
+    if (usual.has(query) || !seen.has(kind)) lastIndex = index;
     seen.add(kind);
   }
-  const last = requests[lastIndex];
+  const last = queries[lastIndex];
   const isUnusual = last?.reply !== undefined && !usual.has(last);
-  return { last, repeats: requests.slice(lastIndex + 1), isUnusual };
+  return { last, repeats: queries.slice(lastIndex + 1), isUnusual };
 };
 
 /** A long statement is recorded with `…` in its middle, and the database may cut its end. */
@@ -86,14 +86,14 @@ const askDatabase = async (
   call: AppCall,
 ): Promise<Obstacle | 'running' | undefined> => {
   const pending = call
-    .possibleRequests()
-    .filter((request) => !request.reply && (isSqlWork(request) || request.commits));
+    .possibleQueries()
+    .filter((query) => !query.reply && (isSqlWork(query) || query.commits));
   if (pending.length === 0) return undefined;
   if (pending.every(({ at }) => bed.since(at) < ASK_AFTER)) return 'running';
   const statements = await bed.stores.blockedStatements();
   if (!statements) return undefined;
-  const blocked = pending.find((request) =>
-    statements.some((statement) => isSameStatement(request, statement)),
+  const blocked = pending.find((query) =>
+    statements.some((statement) => isSameStatement(query, statement)),
   );
   return blocked ? { how: 'blocked', node: blocked.node } : 'running';
 };
@@ -110,10 +110,9 @@ export const obstacleOf = async (
   const answer = await askDatabase(bed, call);
   if (typeof answer === 'object') return answer;
 
-  const { last, repeats, isUnusual } = lastProgressIn(call.requests(), profile);
+  const { last, repeats, isUnusual } = lastProgressIn(call.queries(), profile);
   const stalledFor = bed.since(last ? doneAt(last) : call.from);
-  const node = (repeats.findLast((request) => !hasSucceeded(request)) ?? repeats.at(-1) ?? last)
-    ?.node;
+  const node = (repeats.findLast((query) => !hasSucceeded(query)) ?? repeats.at(-1) ?? last)?.node;
   const isWaiting = repeats.length >= 2 || (isUnusual && last?.listens);
   if (isWaiting && stalledFor > 2 * profile.gap + POLLING_MARGIN) return { how: 'refused', node };
 
@@ -121,8 +120,8 @@ export const obstacleOf = async (
   if (stalledFor < silence) return undefined;
   const isStuck =
     stalledFor > silence + BUSY_LIMIT ||
-    (answer !== 'running' && (await areIdle(bed, [call.copy, ...bed.workers])));
-  const hasMovedOn = call.isOver() || lastProgressIn(call.requests(), profile).last !== last;
+    (answer !== 'running' && (await areIdle(bed, [call.instance, ...bed.workers])));
+  const hasMovedOn = call.isOver() || lastProgressIn(call.queries(), profile).last !== last;
   if (!isStuck || hasMovedOn) return undefined;
   return { how: isUnusual || repeats.length > 0 ? 'refused' : 'silent', node };
 };

@@ -42,9 +42,9 @@ export class UnfinishedJobError extends Error {
 export const tracesOfJob = (
   before: StoredParts,
   now: StoredParts,
-  { queues = [], requests }: Pick<CallProfile, 'queues' | 'requests'>,
+  { queues = [], requests: places }: Pick<CallProfile, 'queues' | 'requests'>,
 ): string[] => {
-  const usualNames = requests.flatMap(({ touches = [], isFirstOnly }) =>
+  const usualNames = places.flatMap(({ touches = [], isFirstOnly }) =>
     isFirstOnly ? [] : touches,
   );
   const changed = [...now.checksums].flatMap(([part, checksum]) => {
@@ -65,11 +65,11 @@ export const tracesOfJob = (
  */
 export const acknowledgementIn = (
   sent: readonly Exchange[],
-  { requests, queues = [] }: CallProfile,
+  { requests: places, queues = [] }: CallProfile,
   worker: string,
   unanswered?: Exchange,
 ): Exchange | undefined => {
-  const writes = usualWritesOf(requests, worker);
+  const writes = usualWritesOf(places, worker);
   const last =
     writes.findLast(({ touches = [] }) => touches.some((name) => queues.includes(name))) ??
     writes.at(-1);
@@ -97,7 +97,7 @@ export const watchJob = async (bed: DataBed, job: WatchedJob, limit: Millis): Pr
   const isDecided = async (): Promise<boolean> => {
     // The data is read first, so a job that ends meanwhile is not taken for a lost one.
     const traces = tracesOfJob(before, await bed.stores.parts(), profile);
-    const sent = call.requests().filter(({ by }) => bed.workerOf(by) === worker);
+    const sent = call.queries().filter(({ by }) => bed.workerOf(by) === worker);
     const acknowledgement = acknowledgementIn(sent, profile, worker, unanswered);
     if (!acknowledgement) {
       fate = traces.length > 0 ? { storedIn: traces.slice(0, PLACES_NAMED) } : {};

@@ -15,19 +15,19 @@ import type { Round } from './round.ts';
 export const awaitLateCalls = async (
   bed: DataBed,
   round: Round,
-  { isAsync, requests }: CallProfile,
+  { isAsync, requests: places }: CallProfile,
 ): Promise<void> => {
   const { race, made } = round;
   const held = bed.run.traffic.exchange(race?.request);
   if (!race || !held || !isAsync || race.home || !interruptsCall(race.fault)) return;
-  const calls = () => round.workCalls.filter(({ isEffect }) => isEffect);
+  const effectCalls = () => round.workCalls.filter(({ isEffect }) => isEffect);
   const hasHeldAnswer = held.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
-  if (!hasHeldAnswer && calls().every(({ at }) => at > held.at)) return;
+  if (!hasHeldAnswer && effectCalls().every(({ at }) => at > held.at)) return;
 
-  const usualCount = requests.filter(({ node, writes }) => node === WORK_NODE && writes).length;
-  const most = Math.min(calls().length, made.length * usualCount);
+  const usualCount = places.filter(({ node, writes }) => node === WORK_NODE && writes).length;
+  const most = Math.min(effectCalls().length, made.length * usualCount);
   const hasComeAgain = (): boolean =>
-    calls().length > most || effectsAmong(calls()).length < calls().length;
+    effectCalls().length > most || effectsAmong(effectCalls()).length < effectCalls().length;
   const limit = timeIn('--job-deadline', bed.options.jobDeadline) ?? bed.invariants.settle;
   if (await bed.until(hasComeAgain, limit)) await round.finish();
 };

@@ -11,9 +11,9 @@ import {
   missingFrom,
   signatureOf,
   useOf,
-} from '../../../history/call-requests.ts';
+} from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, CallRequest } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
@@ -27,15 +27,15 @@ import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
  * A call's instance and the workers go on sending queries for later calls, and those are left out.
  * A call that has written nothing has no job either.
  */
-const ownRequestsOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
+const ownQueriesOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   const returnedAt = call.returned()?.at ?? Number.POSITIVE_INFINITY;
   const laterCalls = made.filter(({ from }) => from >= returnedAt);
-  const requests = call.possibleRequests();
-  const mayHaveJob = lastingWrites(requests.filter(({ by }) => by === call.copy)).length > 0;
-  return requests.filter(({ by, at }) => {
+  const queries = call.possibleQueries();
+  const mayHaveJob = lastingWrites(queries.filter(({ by }) => by === call.instance)).length > 0;
+  return queries.filter(({ by, at }) => {
     const begun = laterCalls.filter(({ from }) => from <= at);
     return WEB_INSTANCES.includes(by)
-      ? !begun.some(({ copy }) => copy === by)
+      ? !begun.some(({ instance }) => instance === by)
       : mayHaveJob && begun.length === 0;
   });
 };
@@ -46,7 +46,7 @@ const observedWriteOf = (write: Exchange, call: AppCall): ObservedWrite => {
   const namesItsTable =
     changesRows(write) && useOf(write) === 'write' && !write.traits.hasUnknownEffects;
   const { shape, by, at } = write;
-  const isOfJob = by !== call.copy || at > (call.returned()?.at ?? at);
+  const isOfJob = by !== call.instance || at > (call.returned()?.at ?? at);
   return { shape, table: namesItsTable ? targetOf(write) : undefined, by, isOfJob };
 };
 
@@ -55,8 +55,8 @@ const changesData = (write: Exchange, { options, comparedData }: DataBed): boole
   changesRows(write) || options.state !== undefined || comparedData.areKeysData;
 
 /** A script that takes a lock may have further keys, but those can also be the data. */
-const lockKeysOf = (requests: readonly Exchange[]): string[] =>
-  locksIn(requests).flatMap(({ key }) => (key === undefined ? [] : keyFamilyOf({ keys: [key] })));
+const lockKeysOf = (queries: readonly Exchange[]): string[] =>
+  locksIn(queries).flatMap(({ key }) => (key === undefined ? [] : keyFamilyOf({ keys: [key] })));
 
 export const observedCallsOf = (
   made: readonly AppCall[],
@@ -65,25 +65,25 @@ export const observedCallsOf = (
 ): ObservedCall[] =>
   made.map((call) => {
     const { inFull: _, ...reply } = call.returned()?.reply ?? noReply('');
-    const requests = ownRequestsOf(call, made);
-    const reads = requests.flatMap((request) =>
-      namesIn(request).slice(request.traits.verb === 'INSERT' && hasSucceeded(request) ? 1 : 0),
+    const queries = ownQueriesOf(call, made);
+    const reads = queries.flatMap((query) =>
+      namesIn(query).slice(query.traits.verb === 'INSERT' && hasSucceeded(query) ? 1 : 0),
     );
-    const writes = lastingWrites(requests, unanswered)
+    const writes = lastingWrites(queries, unanswered)
       .filter((write) => changesData(write, bed))
       .map((write) => observedWriteOf(write, call));
     return {
       side: call.side,
-      instance: call.copy,
+      instance: call.instance,
       ...reply,
       writes,
-      vainWrites: requests.flatMap((request) =>
-        mayWrite(request) && !hasSucceeded(request) ? request.shape : [],
+      vainWrites: queries.flatMap((query) =>
+        mayWrite(query) && !hasSucceeded(query) ? query.shape : [],
       ),
       reads,
-      lockKeys: lockKeysOf(requests),
-      skipped: requests.filter(({ traits }) => traits.skipsLocked).flatMap(namesIn),
-      increments: requests.flatMap(({ keys: [key] = [], traits: { verb } }) =>
+      lockKeys: lockKeysOf(queries),
+      skipped: queries.filter(({ traits }) => traits.skipsLocked).flatMap(namesIn),
+      increments: queries.flatMap(({ keys: [key] = [], traits: { verb } }) =>
         key !== undefined && /INCR|DECR/.test(verb) ? { key, verb } : [],
       ),
     };
@@ -95,7 +95,7 @@ export const hasOnlyUsualWrites = (
   made: readonly AppCall[],
   { held, rival }: Readonly<Record<'held' | 'rival', CallProfile>>,
 ): boolean => {
-  const writes = lastingWrites(bed.requestsOf(bed.instances, made[0]?.from ?? 0)).filter((write) =>
+  const writes = lastingWrites(bed.queriesOf(bed.instances, made[0]?.from ?? 0)).filter((write) =>
     changesData(write, bed),
   );
   return missingFrom([...held.first, ...rival.first], writes.map(signatureOf)).length === 0;
@@ -105,14 +105,11 @@ export const hasOnlyUsualWrites = (
  * Whether the call has sent this statement only in another form. Some drivers write a random flag
  * into its text, as `true` or `false`, so another try may meet the usual form.
  */
-export const hasSentVariant = (
-  [call]: readonly AppCall[],
-  at: CallRequest | undefined,
-): boolean => {
+export const hasSentVariant = ([call]: readonly AppCall[], at: CallQuery | undefined): boolean => {
   const withoutDigest = (shape = ''): string => shape.replace(/ [\da-f]{6}$/, '');
   const shapes =
     call
-      ?.requests()
+      ?.queries()
       .filter(mayWrite)
       .map(({ shape }) => shape) ?? [];
   return (
@@ -122,7 +119,7 @@ export const hasSentVariant = (
 };
 
 export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>
-  made.some((call) => lastingWrites(call.possibleRequests(), unanswered).length > 0);
+  made.some((call) => lastingWrites(call.possibleQueries(), unanswered).length > 0);
 
 /**
  * Why correct data would prove nothing after these calls. Undefined if a call has written, and the
@@ -138,8 +135,11 @@ export const whyVacuous = (
   if (!hasWritten(made, unanswered)) return 'no request has written any data';
   // One instance may refuse a second call by itself, without asking any server.
   const isLost =
-    needsRival && second && second.copy !== first?.copy && second.possibleRequests().length === 0;
+    needsRival &&
+    second &&
+    second.instance !== first?.instance &&
+    second.possibleQueries().length === 0;
   return isLost
-    ? `the request to ${second.copy} sent no query (${second.returned()?.reply.inShort})`
+    ? `the request to ${second.instance} sent no query (${second.returned()?.reply.inShort})`
     : undefined;
 };

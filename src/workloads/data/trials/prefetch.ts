@@ -5,7 +5,7 @@
  */
 
 import { isPollWithWork } from '../../../history/background.ts';
-import { hasSucceeded } from '../../../history/call-requests.ts';
+import { hasSucceeded } from '../../../history/call-queries.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -19,11 +19,11 @@ export const hasPrefetched = (
 ): boolean => {
   const work = profile.requests.filter(({ worker, isQueue }) => worker && !isQueue);
   const hasBegun = call
-    .requests()
+    .queries()
     .some(({ by, shape }) => bed.workerOf(by) && work.some((place) => place.shape === shape));
   const hasFetched = bed
     .sentBy(held, 0)
-    .filter((request) => hasSucceeded(request) && Number(request.reply?.at) > call.from)
-    .some((request) => request.listens || isPollWithWork(request, profile));
+    .filter((query) => hasSucceeded(query) && Number(query.reply?.at) > call.from)
+    .some((query) => query.listens || isPollWithWork(query, profile));
   return work.length > 0 && hasFetched && !hasBegun;
 };

@@ -8,7 +8,7 @@
  * then serve for 18 s. When one of them gets older, the first state is tried again.
  */
 
-import { doesWorkOf } from '../../../history/call-requests.ts';
+import { doesWorkOf } from '../../../history/call-queries.ts';
 import type { Pair } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -50,13 +50,13 @@ export class Preparations {
   constructor(
     restoring: Restoring,
     profile: CallProfile,
-    known: readonly PreparedState[],
+    knownStates: readonly PreparedState[],
     lifetimes: Lifetimes,
   ) {
     this.#lifetimes = lifetimes;
     this.#restoring = restoring;
     this.#profiles = profilesIn(profile);
-    for (const state of known) this.#oldest.set(state.commands, state);
+    for (const state of knownStates) this.#oldest.set(state.commands, state);
   }
 
   /** Makes the next round prepare. */
@@ -70,13 +70,13 @@ export class Preparations {
    */
   async #changesOfCall(step: string, index: number): Promise<RowChange[] | undefined> {
     const { bed, calls } = this.#restoring;
-    const { first, requests, background } = this.#profiles[index] as CallProfile;
+    const { first, requests: places, background } = this.#profiles[index] as CallProfile;
     const readChanges = await bed.comparedData.watchRows();
     const call = await calls.begin(step, { instance: HOMES[2], side: 1 });
     await calls.finish(call);
     if (!doesWorkOf(first, call.signatures())) return undefined;
     const isOfCall = ({ table }: RowChange): boolean =>
-      background.length === 0 || requests.some(({ touches }) => touches?.includes(table));
+      background.length === 0 || places.some(({ touches }) => touches?.includes(table));
     return rowChangesOf(await readChanges(), bed.options.ignoredData).filter(isOfCall);
   }
 

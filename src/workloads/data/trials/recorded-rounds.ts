@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../../history/call-requests.ts';
+import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
 import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { type CallProfile, isStickyPair, profilesIn } from '../../../model/data.ts';
 import type { RecordedCall, RequestLocator } from '../../../model/recording.ts';
@@ -43,7 +43,7 @@ type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
 
 /** A token is checked by web, so what a worker makes of the job does not count. */
 const hasWorked = (call: AppCall, { requests: places, recorded }: RecordedProfile): boolean => {
-  const written = lastingWrites(call.possibleRequests()).map(({ shape }) => shape);
+  const written = lastingWrites(call.possibleQueries()).map(({ shape }) => shape);
   const ofWeb = usualWritesOf(places, undefined);
   const ofData = ofWeb.filter(({ touches }) =>
     touches?.some((name) => recorded.writes.includes(name)),
@@ -125,7 +125,8 @@ export class RecordedRounds {
       instance: HOMES[side],
     });
     const written = writtenIn(replay, NO_BACKGROUND);
-    // A finding may be replayed after a fix, and then the new recording says what the request writes.
+    // A finding may be replayed after a fix, and then the new recording says what the request
+    // writes.
     const isLearned = this.#options.recordings.facts !== undefined;
     const expected = isLearned
       ? usual.writes
@@ -138,7 +139,7 @@ export class RecordedRounds {
       message: request.message,
       now: bed.wallClock(),
     });
-    if (why === undefined) return lastingWrites(replay.requests).filter(isSqlWork).map(signatureOf);
+    if (why === undefined) return lastingWrites(replay.queries).filter(isSqlWork).map(signatureOf);
     if (tries === 1) throw this.#broken(request.route, why);
     return this.#replay(step, pair, side, tries - 1);
   }

@@ -4,7 +4,7 @@
  * signatures of its queries with the signatures of a usual call.
  */
 
-import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-requests.ts';
+import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-queries.ts';
 import type { CallProfile, RaceLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
@@ -64,8 +64,8 @@ export class Rival {
    * Where a call that is over has given up: at a query that did not succeed, or else at its last.
    */
   #refusalOf(call: AppCall): Obstacle {
-    const { usual, unusual } = compareWithUsual(call.requests(), this.#profile);
-    const refused = unusual.findLast((request) => !hasSucceeded(request));
+    const { usual, unusual } = compareWithUsual(call.queries(), this.#profile);
+    const refused = unusual.findLast((query) => !hasSucceeded(query));
     return { how: 'refused', node: (refused ?? unusual.at(-1) ?? usual.at(-1))?.node };
   }
 
@@ -81,14 +81,14 @@ export class Rival {
     };
     if (!(await this.#bed.until(hasStopped, CALL_LIMIT, LOOK_INTERVAL))) {
       throw new TooLateError(
-        `the request to ${call.copy} did not end within ${duration(CALL_LIMIT)}`,
+        `the request to ${call.instance} did not end within ${duration(CALL_LIMIT)}`,
       );
     }
     if (!isFirstTry || this.#hasDoneWork(call)) return;
     const { how, node } = obstacle ?? this.#refusalOf(call);
     const foundDone =
       call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
-    this.#firstProgress = compareWithUsual(call.requests(), this.#profile).usual.length;
+    this.#firstProgress = compareWithUsual(call.queries(), this.#profile).usual.length;
     this.facts = {
       keptOut: how,
       ...(node !== undefined && { barrier: node }),
@@ -102,7 +102,7 @@ export class Rival {
    * or still be waiting inside a server.
    */
   async #hasHadItsChance(call: AppCall, since: Nanos): Promise<boolean> {
-    const hasAskedSince = (call.requests().at(-1)?.reply?.at ?? since) >= since;
+    const hasAskedSince = (call.queries().at(-1)?.reply?.at ?? since) >= since;
     return hasAskedSince && (await obstacleOf(this.#bed, call, this.#profile)) !== undefined;
   }
 
@@ -127,7 +127,7 @@ export class Rival {
         LOOK_INTERVAL,
       );
       // The first usual query beyond those of the first try shows that the rival has got in.
-      const entry = compareWithUsual(call.requests(), this.#profile).usual[this.#firstProgress];
+      const entry = compareWithUsual(call.queries(), this.#profile).usual[this.#firstProgress];
       const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
         // The spread comes last, so that the time of an earlier entry stays.
@@ -138,7 +138,7 @@ export class Rival {
       }
       // A rival that has got in may find the work done, and write nothing. It needs another call
       // only if a query of this one gave an error.
-      const hasGotThrough = entry && call.requests().every(({ reply }) => !reply?.error);
+      const hasGotThrough = entry && call.queries().every(({ reply }) => !reply?.error);
       if (this.#hasDoneWork(call) || hasGotThrough || left() <= 0) return;
       await pause(
         Math.min(left(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),

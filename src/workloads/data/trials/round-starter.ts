@@ -5,7 +5,7 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { targetOf } from '../../../history/call-effects.ts';
-import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-requests.ts';
+import { doesWorkOf, hasSucceeded, useOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { interleavingOf } from '../../../judge/data/interleaving.ts';
 import { ONLY_PAIR } from '../../../model/app-request.ts';
@@ -95,18 +95,21 @@ export class RoundStarter {
     // A recorded request works only on restored data.
     this.isCold =
       !recordings && (nemesis.settings.cold === true || !profiles.some(({ restores }) => restores));
-    for (const copy of saved && !profile.loop ? WEB_INSTANCES : []) {
-      this.#warm.set(copy, { life: this.#lifeOf(copy), requests: new Set(profiles.keys()) });
+    for (const instance of saved && !profile.loop ? WEB_INSTANCES : []) {
+      this.#warm.set(instance, {
+        life: this.#lifeOf(instance),
+        requests: new Set(profiles.keys()),
+      });
     }
   }
 
   /** Changes whenever this web instance or any worker has ended. Only jobs can warm a worker. */
-  #lifeOf(copy: string): number {
-    return [copy, ...this.#bed.workers].reduce((sum, one) => sum + this.#bed.lifeOf(one), 0);
+  #lifeOf(instance: string): number {
+    return [instance, ...this.#bed.workers].reduce((sum, one) => sum + this.#bed.lifeOf(one), 0);
   }
 
   async #ready(): Promise<void> {
-    await Promise.all(this.#bed.instances.map((copy) => this.calls.caller.ready(copy)));
+    await Promise.all(this.#bed.instances.map((instance) => this.calls.caller.ready(instance)));
   }
 
   async #restoring(): Promise<Restoring> {
@@ -142,15 +145,20 @@ export class RoundStarter {
     return this.#fingerprint;
   }
 
-  async #warmUp(step: string, copy: string, index: number): Promise<void> {
+  async #warmUp(step: string, instance: string, index: number): Promise<void> {
     const calls = this.calls;
-    const known = this.#warm.get(copy);
-    const requests = known?.life === this.#lifeOf(copy) ? known.requests : new Set<number>();
+    const known = this.#warm.get(instance);
+    const requests = known?.life === this.#lifeOf(instance) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
 
     const isWarm = async (): Promise<boolean> => {
-      await this.#prepare({ step, pair: [index, index], homes: { 1: copy, 2: copy }, waitsFor: 0 });
-      const call = await calls.make(step, copy);
+      await this.#prepare({
+        step,
+        pair: [index, index],
+        homes: { 1: instance, 2: instance },
+        waitsFor: 0,
+      });
+      const call = await calls.make(step, instance);
       return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
     };
     // The first call after a restart of a server may meet a dead connection.
@@ -159,7 +167,7 @@ export class RoundStarter {
       await isWarm();
     }
     // A program that ends after each round of its loop never stays warm.
-    this.#warm.set(copy, { life: this.#lifeOf(copy), requests: requests.add(index) });
+    this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(index) });
   }
 
   /**
@@ -170,14 +178,14 @@ export class RoundStarter {
     if (this.idleSince === undefined || this.#profile.loop) return;
     const idleUntil = this.calls.firstBusyAfter(this.idleSince);
     const queries = withoutBackground(
-      bed.requestsOf(bed.instances, this.idleSince).filter(({ at }) => at < idleUntil),
+      bed.queriesOf(bed.instances, this.idleSince).filter(({ at }) => at < idleUntil),
       this.#profile,
     );
     // Idle workers take a lock now and then, as Celery's do to look for overdue jobs.
     const isLockOfWorker = ({ by, traits }: Exchange): boolean =>
       bed.workers.includes(by) && traits.takesLock === 'key';
     const writes = queries.filter(
-      (request) => useOf(request) === 'write' && hasSucceeded(request) && !isLockOfWorker(request),
+      (query) => useOf(query) === 'write' && hasSucceeded(query) && !isLockOfWorker(query),
     );
     this.idleSince = undefined;
     for (const write of writes) {
@@ -208,8 +216,8 @@ export class RoundStarter {
       if (bed.options.verifySerial) this.#readSinceSetup = await bed.comparedData.watchRows();
       await this.calls.prepare(pair, homes);
     } else {
-      for (const copy of WEB_INSTANCES) {
-        for (const index of pair) await this.#warmUp(step, copy, index);
+      for (const instance of WEB_INSTANCES) {
+        for (const index of pair) await this.#warmUp(step, instance, index);
       }
       const waitsFor = script.reduce((sum, next) => sum + ('for' in next ? next.for : 0), 0);
       await this.#prepare({ step, pair, homes, waitsFor });

@@ -3,11 +3,11 @@
  * into the history. The first call is usually held back, and every later call belongs to the rival.
  */
 
-import { aimAtRequests, type SprungTrap } from '../../../faults/at-request.ts';
+import { aimAtQueries, type SprungTrap } from '../../../faults/at-query.ts';
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
-import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
+import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, DataFault, DataTrial, JobFate, RaceLine } from '../../../model/data.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
@@ -66,7 +66,7 @@ export type RoundTrial = Pick<
   readonly fault: DataFault;
 };
 
-type HeldRequest = SprungTrap & { readonly copy: string; readonly hold: Hold };
+type HeldQuery = SprungTrap & { readonly instance: string; readonly hold: Hold };
 
 export class Round implements Actions {
   /** The calls that have begun, in order. */
@@ -94,7 +94,7 @@ export class Round implements Actions {
   readonly #trial: RoundTrial;
   /** When the first call began. */
   #began: Nanos = 0;
-  #held: HeldRequest | undefined;
+  #held: HeldQuery | undefined;
   #rival: Rival | undefined;
   #releasedAt: Nanos | undefined;
   #isKilled = false;
@@ -118,12 +118,12 @@ export class Round implements Actions {
       this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, this.#writesSoFar());
     }
     // Another thread or child of a held worker may do the job of this call.
-    const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.copy;
+    const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
     this.made.push(await this.#context.calls.begin(this.#step, call, ignored));
   }
 
   #repeatLatest(): Promise<void> {
-    return this.start({ instance: this.#latest.copy, side: this.#latest.side });
+    return this.start({ instance: this.#latest.instance, side: this.#latest.side });
   }
 
   async startTogether(calls: readonly PlannedCall[], turns?: readonly number[]): Promise<void> {
@@ -140,11 +140,14 @@ export class Round implements Actions {
       ? [this.#context.calls.instanceFor(call.instance)]
       : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
     const traps = await Promise.all(
-      senders.map(async (copy) => ({ copy, trap: await bed.setTrap(copy, hold.at, hold) })),
+      senders.map(async (instance) => ({
+        instance,
+        trap: await bed.setTrap(instance, hold.at, hold),
+      })),
     );
-    const sprung: HeldRequest[] = [];
+    const sprung: HeldQuery[] = [];
     for (const one of traps) {
-      void one.trap.sprung.then((request) => request && sprung.push({ ...one, request, hold }));
+      void one.trap.sprung.then((query) => query && sprung.push({ ...one, query, hold }));
     }
     await this.start(call);
     await bed.until(() => sprung.length > 0 || this.#latest.isOver(), CALL_LIMIT);
@@ -157,16 +160,16 @@ export class Round implements Actions {
     this.#held = held;
     // The query is held already. Making a fault of it records that, and lets `heal` release it.
     const words =
-      held.request.hasRun && `hold back the commit of ${held.copy}'s ${held.request.text}`;
+      held.query.hasRun && `hold back the commit of ${held.instance}'s ${held.query.text}`;
     await this.#injectAtHeld(hold.holds === 'reply' ? 'late-reply' : 'late-request', '', { words });
 
     await this.#noticeBackground();
-    return held.copy;
+    return held.instance;
   }
 
   /** The signatures of the writes of the first call that have taken effect. */
   #writesSoFar(): string[] {
-    const sent = this.#latest.requests();
+    const sent = this.#latest.queries();
     const writes = lastingWrites(sent, this.#unanswered);
     const done = new Set([...writes, ...writes.map((write) => effectOf(write, sent))]);
     // The server has carried out the query whose reply the test has dropped.
@@ -186,7 +189,7 @@ export class Round implements Actions {
     const held = this.#held;
     const isJobHeld = held?.hold.at.worker && !held.hold.at.isQueue;
     if (isJobHeld && this.#trial.fault === 'race' && this.#rival?.facts.keptOut) {
-      this.hasPrefetched = hasPrefetched(bed, held.copy, this.#latest, rivalProfile);
+      this.hasPrefetched = hasPrefetched(bed, held.instance, this.#latest, rivalProfile);
     }
   }
 
@@ -207,7 +210,7 @@ export class Round implements Actions {
     const { bed, profile } = this.#context;
     const { keptOut, enteredAfter } = this.#rival?.facts ?? {};
     // A call only looks unfinished if the worker of the other instance has taken its job.
-    const hasHandedOver = profile.isAsync && lastingWrites(this.#latest.requests()).length > 0;
+    const hasHandedOver = profile.isAsync && lastingWrites(this.#latest.queries()).length > 0;
     if (keptOut === undefined || enteredAfter !== undefined || hasHandedOver) return;
     const isMended = async (): Promise<boolean> => {
       if (!failureAmong(await bed.invariants.ask())) return true;
@@ -220,11 +223,11 @@ export class Round implements Actions {
   /** @throws UnfinishedJobError */
   async awaitJob(limit: Millis, isNeeded: boolean): Promise<void> {
     const { bed, profile, storedBefore: before } = this.#context;
-    const { hold, request } = this.#held as HeldRequest;
+    const { hold, query } = this.#held as HeldQuery;
     const { worker } = hold.at;
     if (!worker || !before) throw new Error(`${this.#step} holds no worker back`);
     const call = this.#latest;
-    const heldAt = bed.run.traffic.exchange(request.id)?.at ?? this.#began;
+    const heldAt = bed.run.traffic.exchange(query.id)?.at ?? this.#began;
     const job = { call, profile, worker, before, heldAt, unanswered: this.#unanswered };
     this.#job = await watchJob(bed, job, limit);
     if (!isNeeded) return;
@@ -276,10 +279,10 @@ export class Round implements Actions {
       words,
     }: { readonly nodes?: readonly string[]; readonly words?: string | undefined } = {},
   ): Promise<void> {
-    const held = this.#held as HeldRequest;
+    const held = this.#held as HeldQuery;
     const { at, scope } = held.hold;
-    const aimed = aimAtRequests(kind, [held], {
-      contender: held.copy,
+    const aimed = aimAtQueries(kind, [held], {
+      contender: held.instance,
       scope,
       nodes: nodes ?? [at.node],
     });
@@ -303,28 +306,28 @@ export class Round implements Actions {
   async disconnect(): Promise<void> {
     const barrier = this.#rival?.facts.barrier;
     if (!this.#held || barrier === undefined) return;
-    const { copy } = this.#held;
-    const words = `close the other connections of ${copy}`;
+    const { instance } = this.#held;
+    const words = `close the other connections of ${instance}`;
     await this.#injectAtHeld('close-before', '-close', { nodes: [barrier], words });
-    this.#context.onDisturbed(copy);
+    this.#context.onDisturbed(instance);
   }
 
   async drop(): Promise<void> {
-    const { trap, copy } = this.#held as HeldRequest;
+    const { trap, instance } = this.#held as HeldQuery;
     if (this.#isKilled) {
       await trap.close();
-      await this.#context.calls.caller.forget(copy);
+      await this.#context.calls.caller.forget(instance);
     } else {
       await this.#injectAtHeld('close-after', '-close');
     }
-    this.#context.onDisturbed(copy);
+    this.#context.onDisturbed(instance);
   }
 
   async release(): Promise<void> {
     const { bed, profile } = this.#context;
     this.#releasedAt = bed.now;
     const [first, second] = this.made;
-    this.#hasRivalEnded = second?.copy === first?.copy && this.#latest.isOver();
+    this.#hasRivalEnded = second?.instance === first?.instance && this.#latest.isOver();
     const mayBeBackground = this.#held?.hold.at.isShared && !profile.isAsync;
     if (mayBeBackground && this.#trial.fault === 'race') {
       this.hasCaughtBackground ||= this.made[0]?.isOver() === true;
@@ -354,12 +357,12 @@ export class Round implements Actions {
       ...(pair && { pair }),
       ...(heldSide && { heldSide }),
       ...(name && rivalName && { names: [name, rivalName] }),
-      ...(held && { request: held.request.id }),
-      ...(held?.request.hasRun && { beforeCommit: true }),
+      ...(held && { request: held.query.id }),
+      ...(held?.query.hasRun && { beforeCommit: true }),
       ...(this.#isKilled && held?.hold.holds === 'reply' && { beforeReply: true }),
-      first: held?.copy ?? first.copy,
-      ...(held?.hold.at.worker && { home: first.copy }),
-      rival: second.copy,
+      first: held?.instance ?? first.instance,
+      ...(held?.hold.at.worker && { home: first.instance }),
+      rival: second.instance,
       ...(this.#job && { job: this.#job }),
       from: this.#began,
       releasedAt: this.#releasedAt ?? this.#began,
@@ -376,14 +379,14 @@ export class Round implements Actions {
     const { bed, calls, profile } = this.#context;
     const { invariants } = bed;
     // An instance that was killed may repair the data when it starts.
-    await Promise.all(bed.instances.map((copy) => calls.caller.ready(copy)));
+    await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
     this.endedAt = bed.now;
     if (after === 'trial') this.#recordRace();
     // An application that works in a loop stands still between calls. It can mend its data only if
     // we let it do more rounds.
     const settleTime = abortedAfter(invariants.settle);
     while (profile.loop && !settleTime.aborted && failureAmong(await invariants.ask())) {
-      for (const copy of WEB_INSTANCES) await calls.make(this.#step, copy);
+      for (const instance of WEB_INSTANCES) await calls.make(this.#step, instance);
     }
     const mayBeMended = !this.#trial.isProbe || profile.background.length > 0;
     const patience = mayBeMended && !profile.loop ? invariants.settle : 0;
@@ -415,17 +418,18 @@ export class Round implements Actions {
 
   /** The query whose reply the test has dropped, after the server had carried it out. */
   get #unanswered(): Exchange | undefined {
-    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.request.id : undefined;
+    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.query.id : undefined;
     return this.#context.bed.run.traffic.exchange(lostReply);
   }
 
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
-    // A released commit may take effect after its instance has ended, and only the retry shows that.
+    // A released commit may take effect after its instance has ended, and only the retry shows
+    // that.
     const carriedOut =
       this.#rival?.facts.foundDone && this.#trial.fault === 'deploy'
-        ? this.#held?.request.id
+        ? this.#held?.query.id
         : undefined;
     const unanswered = this.#unanswered ?? this.#context.bed.run.traffic.exchange(carriedOut);
     return whyVacuous(this.made, unanswered, needsRival);

@@ -13,7 +13,7 @@
 import { SIDES, type Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
-  type CallRequest,
+  type CallQuery,
   type DataFault,
   type DataTrial,
   isServerFault,
@@ -31,7 +31,7 @@ import type { PlannedCall, SerialOrder } from '../serial/observation.ts';
  * reply.
  */
 export interface Hold extends Pick<TrapSpec, 'holds' | 'scope'> {
-  readonly at: CallRequest;
+  readonly at: CallQuery;
 }
 
 /**
@@ -174,7 +174,7 @@ const recovery = (trial: DataTrial): Script =>
     : [{ do: 'await-job', for: trial.jobDeadline, isNeeded: true }];
 
 /** The instance dies before its query or its reply arrives, and is started again. */
-const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
+const kill = (trial: TrialWithSpec, at: CallQuery): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
     firstCall(trial, { at, holds: trial.beforeReply ? 'reply' : 'request', scope: 'connection' }),
@@ -188,7 +188,7 @@ const kill = (trial: TrialWithSpec, at: CallRequest): Script => {
 };
 
 /** The server carries the query out, and the connection breaks before the reply arrives. */
-const lostReply = (trial: DataTrial, at: CallRequest): Script => [
+const lostReply = (trial: DataTrial, at: CallQuery): Script => [
   firstCall(trial, { at, holds: 'reply', scope: 'connection' }),
   { do: 'drop' },
   RELEASE,
@@ -198,7 +198,7 @@ const lostReply = (trial: DataTrial, at: CallRequest): Script => [
 ];
 
 /** The instance gets SIGTERM in the middle of its work, and SIGKILL if it does not exit in time. */
-const deploy = (trial: TrialWithSpec, at: CallRequest): Script => {
+const deploy = (trial: TrialWithSpec, at: CallQuery): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
     firstCall(trial, { at, holds: 'request', scope: 'connection' }),
@@ -213,7 +213,7 @@ const deploy = (trial: TrialWithSpec, at: CallRequest): Script => {
 };
 
 /** A worker stands still until its queue has given the job to another one, and then goes on. */
-const stalledJob = (trial: TrialWithSpec, at: CallRequest, limit: Millis): Script => {
+const stalledJob = (trial: TrialWithSpec, at: CallQuery, limit: Millis): Script => {
   const { inject, heal } = faultSteps(trial);
   return [
     firstCall(trial, { at, holds: 'request', scope: scopeOf(trial) }),
@@ -230,7 +230,7 @@ const stalledJob = (trial: TrialWithSpec, at: CallRequest, limit: Millis): Scrip
  * A second call runs while the query is held back. Its first try shows whether anything keeps it
  * out, and the fault comes after that. A plain race has no fault.
  */
-const overlap = (trial: TrialWithSpec, at: CallRequest, { lease }: ScriptContext): Script => {
+const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext): Script => {
   const { fault, beforeCommit, oneInstance, holdsFor, heldSide } = trial;
   const { inject, heal } = faultSteps(trial);
   const secondCall: Script = [

@@ -11,7 +11,7 @@ import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import {
   type CallProfile,
-  type CallRequest,
+  type CallQuery,
   profilesOfTrial,
   type RaceLine,
   SERIAL_CHECK,
@@ -75,7 +75,7 @@ interface EndedRound {
 }
 
 /** The outcome if the query to hold back did not come. */
-const outcomeWithout = (at: CallRequest | undefined): TrialOutcome => {
+const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   // A cache may have saved a read, and the trial at the next write covers that place too.
   const mayBeMissing = at?.isShared || at?.isQueue || at?.role === 'read' || at?.role === 'other';
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
@@ -372,7 +372,7 @@ export class TrialPlayer {
     const { race, failure, made, hasCaughtBackground } = round;
     const calls = [
       ...this.#earlierCalls,
-      ...made.map(({ copy, side }) => ({ instance: copy, side })),
+      ...made.map(({ instance, side }) => ({ instance, side })),
     ];
     if (this.#starter.isCold) this.#earlierCalls = calls;
     const broken = (output: string, tables: readonly string[], isRepeatedCall = false) =>

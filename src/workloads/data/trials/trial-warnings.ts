@@ -1,9 +1,11 @@
-/** Finds the calls that fail only in a race, and writes the warnings of a trial into its history. */
+/**
+ * Finds the calls that fail only in a race, and writes the warnings of a trial into its history.
+ */
 
-import { doesWorkOf, signatureOf } from '../../../history/call-requests.ts';
+import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { idByRoutes } from '../../../judge/data/finding-id.ts';
-import { requestInWords } from '../../../judge/data/proof-lines.ts';
+import { queryInWords } from '../../../judge/data/proof-lines.ts';
 import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, type RaceLine, SERIAL_CHECK } from '../../../model/data.ts';
 import type { AppCall } from '../calls/calls.ts';
@@ -46,8 +48,8 @@ const failureInRace = (
   const { outcome, inShort, steps } = call.returned()?.reply ?? noReply('');
   const usual = [...profile.first, ...profile.second];
   const failed = call
-    .possibleRequests()
-    .find((request) => request.reply?.error && !usual.includes(signatureOf(request)));
+    .possibleQueries()
+    .find((query) => query.reply?.error && !usual.includes(signatureOf(query)));
   const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
   // `curl -s` exits with 0 on a 500. Without its status, a deadlock that undid its work must do.
   const hasGivenUp =
@@ -67,7 +69,7 @@ const failureInRace = (
     ? 'Lock rows in the same order everywhere, or retry the transaction.'
     : 'Let that error undo all writes of the request, and then retry or refuse it.';
   return {
-    text: `${start}: ${failed.node} answered "${error}" to ${requestInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
+    text: `${start}: ${failed.node} answered "${error}" to ${queryInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
     query: failed,
   };
 };
@@ -78,7 +80,10 @@ export interface TrialWarning extends Pick<Warning, 'text' | 'harm'> {
   readonly failed?: QueryOfTrial | undefined;
 }
 
-/** @param failsInTurn whether a side fails one after the other too. Undefined without the serial check. */
+/**
+ * @param failsInTurn whether a side fails one after the other too. Undefined without the serial
+ * check.
+ */
 export const failuresIn = (
   { race, made }: Round,
   profile: CallProfile,
@@ -94,7 +99,7 @@ export const failuresIn = (
     const replies = made.map((one) => one.returned()?.reply.inShort);
     const how = query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[at]} beside`;
     const row = { what: REPLIES, inTurn: 'no such failure', atOnce: replies.join(', ') };
-    const alike = call.possibleRequests().filter(({ shape }) => shape === query?.shape);
+    const alike = call.possibleQueries().filter(({ shape }) => shape === query?.shape);
     const count = query && alike.indexOf(query) + 1;
     const position = own.requests.findIndex(
       (place) => place.shape === query?.shape && place.count === count,

@@ -178,7 +178,7 @@ const referenceFor = (
   } = runner.subject;
   if (!lock) return undefined;
   const { lock: name } = referenceOf(story, topology, lock);
-  return SOUND_LOCKS.filter((sound) => sound.name === name && sound !== lock)
+  return SOUND_LOCKS.filter((builtIn) => builtIn.name === name && builtIn !== lock)
     .map(lockWorkload)
     .find((reference) => runner.canRun(story, reference));
 };
@@ -189,7 +189,7 @@ const referenceFor = (
  */
 const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['runner']) => {
   const { phases, seed } = failure.result;
-  const usual = phases.reduce((sum, { took }) => sum + took, 0);
+  const firstRunTime = phases.reduce((sum, { took }) => sum + took, 0);
   let started = 0;
   return async (
     story: Story,
@@ -197,7 +197,9 @@ const runsFor = (failure: Failure, name: string, runner: InvestigationOptions['r
     workload?: Workload,
   ): Promise<RunResult | undefined> => {
     using deadline =
-      story === failure.story || usual === 0 ? undefined : withDeadline(2 * usual + SLACK, signal);
+      story === failure.story || firstRunTime === 0
+        ? undefined
+        : withDeadline(2 * firstRunTime + SLACK, signal);
     started += 1;
     return await runner.run({
       story,

@@ -5,7 +5,7 @@
  * with the steps that open and close its gate.
  */
 
-import type { Role, Step, Story } from '../../../model/scenario.ts';
+import type { Behaviour, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasFault } from '../../../run/planning/story-steps.ts';
 
@@ -21,7 +21,7 @@ export const reductionsOf = (story: Story): Reduction[] => {
   return [
     ...fewerSteps(story),
     ...fewerContenders(story),
-    ...simplerRoles(story),
+    ...simplerBehaviours(story),
     ...simplerSteps(story),
   ].filter((reduction) => {
     const text = JSON.stringify(reduction.story);
@@ -37,7 +37,7 @@ const GRANTS_FOR_RACE = 60;
  * fault, only many tries.
  */
 export const contentionAlone = (story: Story): Story => {
-  const { workload, ...rest } = withRoles(withoutSteps(story, story.steps), {});
+  const { workload, ...rest } = withBehaviours(withoutSteps(story, story.steps), {});
   return {
     ...rest,
     workload: {
@@ -51,7 +51,7 @@ export const contentionAlone = (story: Story): Story => {
   };
 };
 
-const isGate = (step: Step): boolean => 'let' in step || 'keep' in step;
+const isGateStep = (step: Step): boolean => 'let' in step || 'keep' in step;
 
 function* fewerSteps(story: Story): Generator<Reduction> {
   const { steps } = story;
@@ -71,7 +71,7 @@ function* fewerSteps(story: Story): Generator<Reduction> {
       yield without(removed.map(({ name }) => name).join(', '), removed);
     }
   }
-  yield without('any gate', steps.filter(isGate));
+  yield without('any gate', steps.filter(isGateStep));
   for (const step of steps) {
     if (!('inject' in step)) yield without(step.name, [step]);
   }
@@ -139,12 +139,17 @@ const withoutUnusedDisk = (story: Story, before: Story): Story => {
 };
 
 /** Replaces all behaviours of the story. Empty behaviours are left out. */
-const withRoles = (story: Story, all: Readonly<Record<string, Role>>): Story => {
+const withBehaviours = (story: Story, all: Readonly<Record<string, Behaviour>>): Story => {
   const { roles: _, ...workload } = story.workload;
-  const roles = Object.entries(all).filter(([, role]) => Object.keys(role).length > 0);
+  const behaviours = Object.entries(all).filter(
+    ([, behaviour]) => Object.keys(behaviour).length > 0,
+  );
   return {
     ...story,
-    workload: { ...workload, ...(roles.length > 0 && { roles: Object.fromEntries(roles) }) },
+    workload: {
+      ...workload,
+      ...(behaviours.length > 0 && { roles: Object.fromEntries(behaviours) }),
+    },
   };
 };
 
@@ -164,12 +169,12 @@ function* fewerContenders(story: Story): Generator<Reduction> {
       { ...story, steps, workload: { ...workload, contenders } },
       needless,
     );
-    const roles = Object.entries(workload.roles ?? {}).filter(([name]) => remains(name));
+    const behaviours = Object.entries(workload.roles ?? {}).filter(([name]) => remains(name));
     // The shrinker never retries a name that it has rejected. But a contender may become needless
     // once a step has gone, so the name includes the number of steps.
     yield {
       name: `${contenders} instances for ${steps.length} steps`,
-      story: withRoles(fewer, Object.fromEntries(roles)),
+      story: withBehaviours(fewer, Object.fromEntries(behaviours)),
     };
   }
 }
@@ -181,18 +186,18 @@ const canHalve = (time: unknown): time is Millis =>
   typeof time === 'number' && time >= 2 * SHORTEST_TIME;
 const half = (time: Millis): Millis => Math.round(time / 2);
 
-function* simplerRoles(story: Story): Generator<Reduction> {
-  const { roles = {} } = story.workload;
-  for (const [name, role] of Object.entries(roles)) {
-    const reduction = (change: string, simpler: Role): Reduction => ({
+function* simplerBehaviours(story: Story): Generator<Reduction> {
+  const { roles: behaviours = {} } = story.workload;
+  for (const [name, behaviour] of Object.entries(behaviours)) {
+    const reduction = (change: string, simpler: Behaviour): Reduction => ({
       name: `${name} ${change}`,
-      story: withRoles(story, { ...roles, [name]: simpler }),
+      story: withBehaviours(story, { ...behaviours, [name]: simpler }),
     });
     yield reduction('like the others', {});
-    if (role.hold && role.hold[0] > story.workload.ttl / 2) {
+    if (behaviour.hold && behaviour.hold[0] > story.workload.ttl / 2) {
       yield reduction('holds half as long', {
-        ...role,
-        hold: [half(role.hold[0]), half(role.hold[1])],
+        ...behaviour,
+        hold: [half(behaviour.hold[0]), half(behaviour.hold[1])],
       });
     }
   }

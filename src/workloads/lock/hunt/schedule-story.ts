@@ -9,10 +9,10 @@
 import { type Expectation, holds, mayViolate } from '../../../model/expectation.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import {
+  type Behaviour,
   type ContenderSettings,
   contenderNames,
   type Range,
-  type Role,
   type Servers,
   type Step,
   type Story,
@@ -33,9 +33,9 @@ const FIRST_HOLDER = 'c3';
 /** The timeouts of a built-in lock's queries, in milliseconds. */
 const TIMEOUTS = { patient: '20000', impatient: '200' } as const;
 /** Long enough for a query to be on its way. */
-const SENT: Millis = nanosToMillis(ROUND_TRIP);
+const SEND_TIME: Millis = nanosToMillis(ROUND_TRIP);
 /** Longer than clients usually wait for a connection. */
-const CONNECTED: Millis = 2_500;
+const CONNECT_TIME: Millis = 2_500;
 /** The judge calls a lock stuck only if nobody gets it for one lease plus this time. */
 const STANDSTILL: Millis = nanosToMillis(BACKOFF);
 const LONG_LEASE: Millis = 15_000;
@@ -99,7 +99,10 @@ const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
 /** How long the victim holds the lock, at the moments that need more than a short hold. */
 const HOLD_IN_LEASES: Partial<Record<FaultMoment, number>> = { extending: 2, holding: 0.6 };
 
-const victimOf = ({ moment, retries, worksBriefly }: DrawnSchedule, profile: HuntProfile): Role => {
+const behaviourOfVictim = (
+  { moment, retries, worksBriefly }: DrawnSchedule,
+  profile: HuntProfile,
+): Behaviour => {
   const { ttl } = profile;
   const leases = HOLD_IN_LEASES[moment] ?? 0.25;
   return {
@@ -122,8 +125,8 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSet
   const { moment, faults, contenders, hasLongLease } = schedule;
   const { ttl } = profile;
   const starters = startersOf(schedule);
-  const roles: Record<string, Role> = {
-    [VICTIM]: victimOf(schedule, profile),
+  const behaviours: Record<string, Behaviour> = {
+    [VICTIM]: behaviourOfVictim(schedule, profile),
     // If a fault ends when the next holder exits, the victim's delayed query should find the lock
     // free, so that holder pauses (`think`) before it asks again. Otherwise the query should find
     // the lock taken, so that holder stays inside (`hold`).
@@ -142,7 +145,7 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSet
     retry: [10, 30],
     waiting: contenderNames(contenders).filter((name) => !starters.includes(name)),
     roles: Object.fromEntries(
-      Object.entries(roles).filter(([, role]) => Object.keys(role).length > 0),
+      Object.entries(behaviours).filter(([, behaviour]) => Object.keys(behaviour).length > 0),
     ),
   };
 };
@@ -151,7 +154,7 @@ const workloadOf = (schedule: DrawnSchedule, profile: HuntProfile): ContenderSet
 type Cue = Pick<Step, 'when' | 'detain' | 'atLatest'>;
 
 const AT_ONCE: Cue = { when: { on: 'previous' } };
-const ONCE_SENT: Cue = { when: { on: 'previous', plus: SENT } };
+const ONCE_SENT: Cue = { when: { on: 'previous', plus: SEND_TIME } };
 
 const onEnter = (by: string): Cue => ({ when: { on: 'event', type: 'enter', by } });
 
@@ -200,7 +203,7 @@ const openingOf = (
       return [
         ...injections,
         ask,
-        { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECTED },
+        { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECT_TIME },
       ];
     case 'acquiring': {
       // Faults of the network and the servers come before the victim asks. Those of its process and

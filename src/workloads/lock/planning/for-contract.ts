@@ -11,9 +11,9 @@ import type { LockDefinition } from '../../../model/lock.ts';
 import { profileOf, steeringOf } from '../../../model/lock-profile.ts';
 import { LONGEST_AWAITED_PERIOD, lateTimerOf, type Period } from '../../../model/period.ts';
 import {
+  type Behaviour,
   contenderNames,
   hasTrials,
-  type Role,
   type Step,
   type Story,
 } from '../../../model/scenario.ts';
@@ -36,19 +36,19 @@ import { holdsAwaited, withLongerLimits } from './limits.ts';
 export const contractOf = (
   lock: LockDefinition,
   requested: Contract | undefined,
-  ofStory?: Contract,
+  storyContract?: Contract,
 ): Contract => {
-  const { contract: own = MUTEX } = lock;
-  const asked = { ...ofStory, ...requested };
-  if (!lock.customLock && Object.keys(asked).some((promise) => !(promise in own))) {
+  const { contract: ownContract = MUTEX } = lock;
+  const asked = { ...storyContract, ...requested };
+  if (!lock.customLock && Object.keys(asked).some((promise) => !(promise in ownContract))) {
     throw new UsageError(
-      `the lock ${lock.name} is ${contractInWords(own)}, not ${contractInWords(asked)}`,
+      `the lock ${lock.name} is ${contractInWords(ownContract)}, not ${contractInWords(asked)}`,
       {
         hint: '`npx redlock-chaos list` shows a built-in lock for each promise.',
       },
     );
   }
-  return { ...own, ...asked };
+  return { ...ownContract, ...asked };
 };
 
 /**
@@ -113,16 +113,16 @@ const TAKEOVER_TIME: Millis = 3_000;
 const awaitsTakeover = ({ when }: Step): boolean => when.on === 'event' && when.held === true;
 
 /** Merges `change` into the behaviour of each of these contenders. */
-const withRoles = (
+const withBehaviours = (
   story: Story,
   names: readonly string[],
-  change: (index: number) => Role,
+  change: (index: number) => Behaviour,
 ): Story => {
-  const { roles = {} } = story.workload;
-  const changed = names.map((name, index) => [name, { ...roles[name], ...change(index) }]);
+  const { roles: behaviours = {} } = story.workload;
+  const changed = names.map((name, index) => [name, { ...behaviours[name], ...change(index) }]);
   return {
     ...story,
-    workload: { ...story.workload, roles: { ...roles, ...Object.fromEntries(changed) } },
+    workload: { ...story.workload, roles: { ...behaviours, ...Object.fromEntries(changed) } },
   };
 };
 
@@ -133,7 +133,7 @@ const withRoles = (
  * @param takesOrders only then can the test fill the semaphore
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
-  const { contenders, waiting = [], roles } = story.workload;
+  const { contenders, waiting = [], roles: behaviours } = story.workload;
   const all = contenderNames(contenders + permits - 1);
   const companions = all.slice(contenders);
   const workload = { ...story.workload, contenders: all.length };
@@ -147,9 +147,9 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
   if (!takesOrders || firstEntry?.when.on !== 'event') return { ...story, workload };
   // The companions copy two settings of the awaited holder. With `connects` they connect as late as
   // it does, and so reach the same server. With `extend` they keep their leases for as long.
-  const { extend, connects } = roles?.[firstEntry.when.by ?? ''] ?? {};
+  const { extend, connects } = behaviours?.[firstEntry.when.by ?? ''] ?? {};
   if (!extend && !connects) return accompanied;
-  return withRoles(accompanied, companions, () => ({
+  return withBehaviours(accompanied, companions, () => ({
     ...(extend && { extend }),
     ...(connects && { connects }),
   }));
@@ -163,9 +163,13 @@ const withReaders = (story: Story): Story => {
   const everyOther = contenderNames(story.workload.contenders).filter(
     (_, index) => index % 2 === 0,
   );
-  return withRoles(story, namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther, () => ({
-    shared: true,
-  }));
+  return withBehaviours(
+    story,
+    namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther,
+    () => ({
+      shared: true,
+    }),
+  );
 };
 
 /**
@@ -234,7 +238,7 @@ const withTimers = (story: Story, period: Period): Story => {
   const lateIndex = losesLockInFailover(story) ? names.length - 1 : undefined;
   // With an offset of 1, the timers fire at 0, 0, skew, 2 * skew, and so on.
   const twinOffset = Number(names.length > 2 && !namesContenders(story));
-  const timed = withRoles(anyKey, names, (index) => ({
+  const timed = withBehaviours(anyKey, names, (index) => ({
     timer: index === lateIndex ? lateTimerOf(period) : Math.max(0, index - twinOffset) * skew,
   }));
   if (length > LONGEST_AWAITED_PERIOD) {

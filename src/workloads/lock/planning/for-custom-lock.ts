@@ -10,11 +10,11 @@ import { holds } from '../../../model/expectation.ts';
 import { type LockProfile, profileOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import {
+  type Behaviour,
   DEFAULT_LIMIT,
   hasTrials,
   isLongWork,
   type Recovery,
-  type Role,
   type Step,
   type Story,
   type Trigger,
@@ -29,14 +29,14 @@ import {
   hasFault,
   injects,
   isExtended,
-  mapRoles,
+  mapBehaviours,
   mapSteps,
   waitsFor,
   withoutExtensions,
 } from '../../../run/planning/story-steps.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { scaleRoleToLease } from './hold-time.ts';
+import { scaleBehaviourToLease } from './hold-time.ts';
 import { withLongerLimits } from './limits.ts';
 
 /** Rewrites a story, which already has the lock's lease, for how the test can direct the lock. */
@@ -77,8 +77,10 @@ export const forCustomLock = (
  * lease from its next look at the key.
  */
 const withDoubleWork = (story: Story): Story =>
-  mapRoles(story, (role) =>
-    role.hold ? { ...role, hold: [2 * role.hold[0], 2 * role.hold[1]] } : role,
+  mapBehaviours(story, (behaviour) =>
+    behaviour.hold
+      ? { ...behaviour, hold: [2 * behaviour.hold[0], 2 * behaviour.hold[1]] }
+      : behaviour,
   );
 
 /** Applies `--ttl` to a replayed story, which was adapted to its lock in the first run. */
@@ -132,16 +134,16 @@ const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
   // A holder that is to outlast its lease also has to wait out the delay.
   const extraDetention = expectsOverrun(story) ? delay : 0;
   // A contender that works for longer than its lease must still do so afterwards.
-  const scaledRole = (role: Role): Role => {
-    if (isLongWork(story)) return scaleRoleToLease(role, originalTtl, ttl);
-    const { hold } = role;
+  const scaledBehaviour = (behaviour: Behaviour): Behaviour => {
+    if (isLongWork(story)) return scaleBehaviourToLease(behaviour, originalTtl, ttl);
+    const { hold } = behaviour;
     return hold && hold[0] > originalTtl
-      ? { ...role, hold: [scale(hold[0]), scale(hold[1])] }
-      : role;
+      ? { ...behaviour, hold: [scale(hold[0]), scale(hold[1])] }
+      : behaviour;
   };
-  const scaled = mapRoles(
+  const scaled = mapBehaviours(
     withLongerLimits({ ...story, workload: { ...story.workload, ttl } }, { scale }),
-    scaledRole,
+    scaledBehaviour,
   );
   return mapDetentions(scaled, (atMost) => Math.round(atMost * ratio) + extraDetention);
 };
@@ -178,15 +180,17 @@ const forRenewal = (
   // holds must not be shortened.
   if (!isUnrenewed || !hasLease || isLongWork(story) || expectsOverrun(story)) return unextended;
   const longestHold = shareOfLease(0.6);
-  return mapRoles(withShortDetentions(unextended), (role) =>
-    role.hold && role.hold[1] > longestHold ? { ...role, hold: [longestHold, longestHold] } : role,
+  return mapBehaviours(withShortDetentions(unextended), (behaviour) =>
+    behaviour.hold && behaviour.hold[1] > longestHold
+      ? { ...behaviour, hold: [longestHold, longestHold] }
+      : behaviour,
   );
 };
 
 /** After a lease has ended, the next contender enters within this time. */
 const TAKEOVER_LIMIT: Millis = 3_000;
 /** Queries that a lock may send before the one that writes its key. */
-const EARLIER_REQUESTS = 3;
+const EARLIER_QUERIES = 3;
 
 /**
  * Loosens the steps, so that they allow for what a correct custom lock may do. The changes are
@@ -198,7 +202,7 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
   // For a story that withholds replies: how long each is withheld, how long to wait for the lock's
   // key, and why the run is skipped if no key comes.
   const atMost = story.workload.ttl + TAKEOVER_LIMIT;
-  const limit = DEFAULT_LIMIT + EARLIER_REQUESTS * atMost;
+  const limit = DEFAULT_LIMIT + EARLIER_QUERIES * atMost;
   const leftOut = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
   return mapSteps(story, ({ landsWithin, losesKey, ...step }, index): Step => {
     const { when } = step;

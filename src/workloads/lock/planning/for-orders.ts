@@ -36,7 +36,7 @@ const withRepeatedLoss = (story: Story): Story => {
   // The connection that is closed must belong to the holder that the story waits for.
   if (holder === undefined || loss.inject['from'] !== holder) return story;
   // The holder must enter several times, so its limit on attempts is removed.
-  const { attempts: _, ...role } = workload.roles?.[holder] ?? {};
+  const { attempts: _, ...behaviour } = workload.roles?.[holder] ?? {};
   const repetitions = REPETITIONS.map(
     (number): Step => ({
       ...loss,
@@ -53,7 +53,7 @@ const withRepeatedLoss = (story: Story): Story => {
   };
   return {
     ...story,
-    workload: { ...workload, roles: { ...workload.roles, [holder]: role } },
+    workload: { ...workload, roles: { ...workload.roles, [holder]: behaviour } },
     steps: [...steps.slice(0, -1), ...repetitions, end],
     // Only the first loss has to hit a held lock for the run to count.
     coverage: { ...story.coverage, faultsMeetLiveLock: [loss.name] },

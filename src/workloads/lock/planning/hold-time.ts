@@ -8,15 +8,15 @@
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import {
   askerNames,
+  type Behaviour,
   type Extension,
   isLongWork,
   longestHold,
-  type Role,
   type Story,
 } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { OVERTIME } from '../../../model/tolerances.ts';
-import { mapRoles } from '../../../run/planning/story-steps.ts';
+import { mapBehaviours } from '../../../run/planning/story-steps.ts';
 import { withLongerLimits } from './limits.ts';
 
 /**
@@ -32,18 +32,18 @@ const LONGEST_PAST_LEASE: Millis = 15_000;
  * For example, a hold of 3 s with a lease of 1 s becomes 15 s with a lease of 5 s. Holds never get
  * shorter, and renewals never get rarer.
  */
-export const scaleRoleToLease = (
-  { hold, extend, ...role }: Role,
+export const scaleBehaviourToLease = (
+  { hold, extend, ...behaviour }: Behaviour,
   originalTtl: Millis,
   ttl: Millis,
-): Role => {
+): Behaviour => {
   const ratio = ttl / originalTtl;
   const longer = (time: Millis): Millis =>
     time > originalTtl
       ? Math.round(Math.max(time, Math.min(time * ratio, ttl + LONGEST_PAST_LEASE)))
       : time;
   return {
-    ...role,
+    ...behaviour,
     ...(hold && { hold: [longer(hold[0]), longer(hold[1])] }),
     ...(extend && { extend: { ...extend, every: Math.round(extend.every * Math.min(1, ratio)) } }),
   };
@@ -54,7 +54,9 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
   const leased = { ...story, workload: { ...story.workload, ttl } };
   // Only a story without faults, whose work outlasts the lease, needs more than the new value.
   if (!isLongWork(story)) return leased;
-  const scaled = mapRoles(leased, (role) => scaleRoleToLease(role, story.workload.ttl, ttl));
+  const scaled = mapBehaviours(leased, (behaviour) =>
+    scaleBehaviourToLease(behaviour, story.workload.ttl, ttl),
+  );
   return withLongerLimits(scaled, { forStep: () => 2 * ttl });
 };
 
@@ -67,10 +69,10 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
   const renewal: Extension | undefined = renewable
     ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' }
     : undefined;
-  const roles = askerNames(workload).map((name): [string, Role] => {
-    const role = workload.roles?.[name];
-    const extend = role?.extend ?? workload.extend ?? renewal;
-    return [name, { ...role, hold: [holdTime, holdTime], ...(extend && { extend }) }];
+  const behaviours = askerNames(workload).map((name): [string, Behaviour] => {
+    const behaviour = workload.roles?.[name];
+    const extend = behaviour?.extend ?? workload.extend ?? renewal;
+    return [name, { ...behaviour, hold: [holdTime, holdTime], ...(extend && { extend }) }];
   });
   // The recovery waits for some grants, and each now takes long. After faults, one grant shows that
   // the lock works again. A story without steps gets one for each contender.
@@ -81,7 +83,7 @@ export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean)
       forRecovery: (grants + 1) * holdTime,
       grants,
     }),
-    workload: { ...workload, roles: Object.fromEntries(roles) },
+    workload: { ...workload, roles: Object.fromEntries(behaviours) },
   };
 };
 

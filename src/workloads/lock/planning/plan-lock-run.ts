@@ -34,7 +34,7 @@ import { forServerCount } from './for-server-count.ts';
 import { withHoldTime, withLateRival, withTtl } from './hold-time.ts';
 import { forKeptLock } from './kept-lock.ts';
 
-export interface LockRunRequest {
+export interface LockRunOptions {
   readonly scenario: Scenario;
   readonly overrides: Overrides;
   readonly seed: string;
@@ -55,8 +55,8 @@ export const lockOn = (topology: TopologyKind, lock: LockDefinition): LockDefini
 export const isReplay = ({ reference }: Overrides): boolean => reference !== undefined;
 
 /** @throws UsageError if the scenario can never run with this lock */
-export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest): StoryPlan => {
-  const { scenario, overrides, seed } = request;
+export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions): StoryPlan => {
+  const { scenario, overrides, seed } = options;
   const { externalServers, holdTime, ttl, extraTopology } = overrides;
   const definition = extraTopology
     ? { ...namedLock, topologies: [...namedLock.topologies, extraTopology] }
@@ -87,7 +87,7 @@ export const planLockRun = (namedLock: LockDefinition, request: LockRunRequest):
 
   const lock = lockOn(topology, definition);
   const { customLock } = lock;
-  let story = forServersAndTraits(original, topology, lock, request);
+  let story = forServersAndTraits(original, topology, lock, options);
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
   story = withContenders(story, overrides.contenders);
@@ -114,7 +114,7 @@ const forServersAndTraits = (
   original: Story,
   topology: TopologyKind,
   { customLock }: LockDefinition,
-  { scenario, overrides, adaptSteps }: LockRunRequest,
+  { scenario, overrides, adaptSteps }: LockRunOptions,
 ): Story => {
   const servers = overrides.externalServers ?? customLock?.traits.servers;
   const story =

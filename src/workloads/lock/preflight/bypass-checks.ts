@@ -5,7 +5,7 @@
 
 import { BypassError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
-import { FIRST_COPY, type PreflightBed, type PreflightOptions } from './preflight-bed.ts';
+import { FIRST_INSTANCE, type PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 
 /**
  * Looks at the sockets that the first instance has open.
@@ -22,7 +22,7 @@ export const checkLinksAreUsed = async (
       'Without lsof, the test cannot check that your program connects only through the proxy that injects the faults.',
     );
   }
-  const directServer = servers.reachedDirectly(connections?.get(FIRST_COPY));
+  const directServer = servers.reachedDirectly(connections?.get(FIRST_INSTANCE));
   if (directServer === undefined) return;
   throw new BypassError(
     `${name} is connected to ${directServer}, but not by the address that it was given, so no fault would reach it`,

@@ -20,7 +20,7 @@ import {
   reportedTraits,
   type StatedTraits,
   UNGATED_HOLD,
-} from './first-copy.ts';
+} from './first-instance.ts';
 import { awaitEntry, handTo, keepsLockInWords } from './lease-experiments.ts';
 import {
   changedKeys,
@@ -35,12 +35,12 @@ import {
   UnseenLock,
 } from './observed-keys.ts';
 import {
-  FIRST_COPY,
+  FIRST_INSTANCE,
   type PreflightBed,
   type PreflightOptions,
-  SECOND_COPY,
+  SECOND_INSTANCE,
 } from './preflight-bed.ts';
-import { checkSecondCopyAsks } from './second-copy.ts';
+import { checkSecondInstanceAsks } from './second-instance.ts';
 import { shortLeaseOn } from './seen-lease.ts';
 import type { EventsByNode, Keys } from './server-inspector.ts';
 
@@ -85,25 +85,25 @@ export const inspectFirstHold = async (
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   let reported = await reportedTraits(contenders, name, stated);
-  const { word } = reported;
+  const { word: printedName } = reported;
   const heldKeys = await findCandidates(bed, name, reported, keysBefore, keysAtEntry);
   const { held, candidates } = heldKeys;
 
   if (candidates.length === 0) {
-    throw await whyNoKey(bed, name, on, { word, invokedAt, acquireTime, keyEventsAtEntry });
+    throw await whyNoKey(bed, name, on, { printedName, invokedAt, acquireTime, keyEventsAtEntry });
   }
-  bed.startSecondCopy(leaseOfSecondCopy(on, word, heldKeys, ttl));
-  await endHold(bed, name, word);
+  bed.startSecondInstance(leaseOfSecondInstance(on, printedName, heldKeys, ttl));
+  await endHold(bed, name, printedName);
 
-  let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, word, heldKeys);
+  let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, printedName, heldKeys);
   if (released.length === 0) {
     // The release has changed no key. On some kinds of server, locks are mostly leader elections,
     // whose winners never release.
     const hasElections = clientsOf(on)?.hasElections;
-    if (!hasElections && (await blocksSecondCopy(bed, name, word))) {
+    if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
       // The lock stays taken. That is a bug for a run to prove, so the preflight accepts the lock.
       say(keepsLockInWords(name));
-      const key = keyOfLock(word, held, candidates);
+      const key = keyOfLock(printedName, held, candidates);
       return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
     }
     // The second instance got the lock although the keys have stayed, so they are other data, such
@@ -114,12 +114,17 @@ export const inspectFirstHold = async (
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
     released = candidates;
   }
-  await checkWaitsForOrders(bed, name, word, acquireTime);
-  return { reported, key: keyOfLock(word, held, released), keysDuringHold: held, acquireTime };
+  await checkWaitsForOrders(bed, name, printedName, acquireTime);
+  return {
+    reported,
+    key: keyOfLock(printedName, held, released),
+    keysDuringHold: held,
+    acquireTime,
+  };
 };
 
 interface HoldWithoutKey {
-  readonly word: string;
+  readonly printedName: string;
   /** When the test ordered the first instance to acquire the lock. */
   readonly invokedAt: Nanos;
   readonly acquireTime: Millis;
@@ -135,30 +140,31 @@ const whyNoKey = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
-  { word, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
+  { printedName, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
 ): Promise<Error> => {
   const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
   const isElsewhere = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
-  const keyGone = keyGoneBeforeEnter(name, word, keyEventsAtEntry);
+  const keyGone = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
   // The key that is gone was not the lock if the lock still keeps others out.
-  const wasLockLost = keyGone && (await admitsSecondCopy(bed, name, word, acquireTime));
-  await endHold(bed, name, word);
+  const wasLockLost = keyGone && (await admitsSecondInstance(bed, name, printedName, acquireTime));
+  await endHold(bed, name, printedName);
   if (wasLockLost) return keyGone;
   return isElsewhere ? noKeyFound(name, on) : new UnseenLock();
 };
 
 /** Starts the second instance, and tells whether it enters while the first one is inside. */
-const admitsSecondCopy = async (
+const admitsSecondInstance = async (
   bed: PreflightBed,
   name: string,
-  word: string,
+  printedName: string,
   acquireTime: Millis,
 ): Promise<boolean> => {
-  bed.startSecondCopy();
-  await checkSecondCopyAsks(bed, name, word);
+  bed.startSecondInstance();
+  await checkSecondInstanceAsks(bed, name, printedName);
   const limit = FREE_GRANT + 2 * acquireTime;
   return (
-    (await awaitEntry(bed, 'a second instance to be kept out', SECOND_COPY, limit)) !== undefined
+    (await awaitEntry(bed, 'a second instance to be kept out', SECOND_INSTANCE, limit)) !==
+    undefined
   );
 };
 
@@ -166,14 +172,14 @@ const admitsSecondCopy = async (
  * A lock that takes its lease from LOCK_TTL_MS, and has no session, gets a short lease, so that it
  * renews sooner. Undefined means the same as for the first instance.
  */
-const leaseOfSecondCopy = (
+const leaseOfSecondInstance = (
   on: TopologyKind,
-  word: string,
+  printedName: string,
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
 ): Millis | undefined => {
   const readsTtl =
-    observedLeaseOf([held], keyOfLock(word, held, candidates)).ownTtl === undefined &&
+    observedLeaseOf([held], keyOfLock(printedName, held, candidates)).ownTtl === undefined &&
     !clientsOf(on)?.sessions;
   return readsTtl ? shortLeaseOn(on, requested) : undefined;
 };
@@ -200,16 +206,18 @@ const findCandidates = async (
   keysAtEntry: Keys,
 ): Promise<HeldKeys> => {
   const { servers } = bed;
-  const { word } = reported;
+  const { word: printedName } = reported;
   let held = keysAtEntry;
   let candidates = changedKeys(keysBefore, held);
   // Servers may report late that a lease has ended, so their events are read anew each time.
   for (
     let holds = 1;
-    holds < MOST_HOLDS && candidates.length === 0 && hasExpired(word, await servers.keyEvents());
+    holds < MOST_HOLDS &&
+    candidates.length === 0 &&
+    hasExpired(printedName, await servers.keyEvents());
     holds += 1
   ) {
-    await endHold(bed, name, word);
+    await endHold(bed, name, printedName);
     held = await holdAgain(bed);
     candidates = changedKeys(keysBefore, held);
   }
@@ -229,10 +237,10 @@ const findCandidates = async (
  */
 const awaitRelease = async (
   bed: PreflightBed,
-  word: string,
+  printedName: string,
   { held, candidates, areRecords }: HeldKeys,
 ): Promise<readonly string[]> => {
-  if (!areRecords) return keysOfRelease(bed, word, held, candidates);
+  if (!areRecords) return keysOfRelease(bed, printedName, held, candidates);
   const removed = await removedKeys(bed, candidates);
   if (removed.length !== 1) throw new UnseenLock();
   return removed;
@@ -251,14 +259,15 @@ const keyStays = (name: string, key: string | undefined): UsageError =>
 const checkWaitsForOrders = async (
   bed: PreflightBed,
   name: string,
-  word: string,
+  printedName: string,
   acquireTime: Millis,
 ): Promise<void> => {
   await bed.rest(
     UNGATED_HOLD + Math.min(acquireTime, HOLD_LIMIT),
     'a sign that it enters without permission',
   );
-  if ((await bed.contenders.traits(FIRST_COPY)).entersUnasked) throw didNotWait(name, word);
+  if ((await bed.contenders.traits(FIRST_INSTANCE)).entersUnasked)
+    throw didNotWait(name, printedName);
 };
 
 const hasReleased = ({ events }: PreflightBed): boolean =>
@@ -271,15 +280,15 @@ const FREE_GRANT: Millis = 1_000;
  * Whether the first instance has finished its release, and the second one stays out until the key
  * expires.
  */
-const blocksSecondCopy = async (
+const blocksSecondInstance = async (
   bed: PreflightBed,
   name: string,
-  word: string,
+  printedName: string,
 ): Promise<boolean> => {
   if (!hasReleased(bed)) return false;
-  await checkSecondCopyAsks(bed, name, word);
-  const secondEnteredAt = await handTo(bed, SECOND_COPY, FREE_GRANT);
-  return secondEnteredAt === undefined || hasExpired(word, await bed.servers.keyEvents());
+  await checkSecondInstanceAsks(bed, name, printedName);
+  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, FREE_GRANT);
+  return secondEnteredAt === undefined || hasExpired(printedName, await bed.servers.keyEvents());
 };
 
 /**
@@ -288,12 +297,14 @@ const blocksSecondCopy = async (
  */
 const keysOfRelease = async (
   bed: PreflightBed,
-  word: string,
+  printedName: string,
   held: Keys,
   candidates: readonly string[],
 ): Promise<readonly string[]> => {
-  const namedKeys = candidates.includes(word) ? await releasedKeys(bed, held, [word]) : [];
-  const otherKeys = candidates.filter((key) => key !== word);
+  const namedKeys = candidates.includes(printedName)
+    ? await releasedKeys(bed, held, [printedName])
+    : [];
+  const otherKeys = candidates.filter((key) => key !== printedName);
   return namedKeys.length > 0 || otherKeys.length === 0
     ? namedKeys
     : releasedKeys(bed, held, otherKeys);

@@ -23,10 +23,10 @@ import {
 import { isExtended } from '../../../run/planning/story-steps.ts';
 import { contentIn, RELEASE_LIMIT } from './observed-keys.ts';
 import {
-  FIRST_COPY,
+  FIRST_INSTANCE,
   type PreflightBed,
   type PreflightOptions,
-  SECOND_COPY,
+  SECOND_INSTANCE,
 } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
@@ -55,7 +55,8 @@ const LATE_EXPIRY: Millis = 5_000;
 const CONNECTION_CLOSE_TIME: Millis = 1_500;
 const LOOK_INTERVAL: Millis = 100;
 
-const otherCopy = (copy: string): string => (copy === FIRST_COPY ? SECOND_COPY : FIRST_COPY);
+const otherInstance = (instance: string): string =>
+  instance === FIRST_INSTANCE ? SECOND_INSTANCE : FIRST_INSTANCE;
 
 /**
  * Lets the instance ask for the lock, and keeps it in its critical section once it has it.
@@ -65,28 +66,28 @@ const otherCopy = (copy: string): string => (copy === FIRST_COPY ? SECOND_COPY :
 export const awaitEntry = async (
   bed: PreflightBed,
   what: string,
-  copy: string,
+  instance: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
   // Undefined unless the instance is in its critical section now.
   const enteredAt = () =>
-    bed.history.watch.run.turns.inside.find(({ asker }) => asker === copy)?.entered?.at;
-  await bed.contenders.gate(copy, 'exit', 'closed', HOLD_LIMIT);
+    bed.history.watch.run.turns.inside.find(({ asker }) => asker === instance)?.entered?.at;
+  await bed.contenders.gate(instance, 'exit', 'closed', HOLD_LIMIT);
   bed.mark();
-  await bed.contenders.gate(copy, 'acquire', 'open');
+  await bed.contenders.gate(instance, 'acquire', 'open');
   return (
     enteredAt() ??
-    (await bed.next(what, ({ writer, type }) => writer === copy && type === 'enter', limit))?.at
+    (await bed.next(what, ({ writer, type }) => writer === instance && type === 'enter', limit))?.at
   );
 };
 
 /** Lets the instance release the lock, if it has it, and keeps it from another attempt. */
-export const release = async (bed: PreflightBed, copy: string): Promise<void> => {
+export const release = async (bed: PreflightBed, instance: string): Promise<void> => {
   // A successful turn stays open until its release is over.
   const hasReleased = (): boolean =>
-    !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === copy && entered);
-  await bed.contenders.gate(copy, 'acquire', 'closed');
-  await bed.contenders.gate(copy, 'exit', 'open');
+    !bed.history.watch.run.turns.open.some(({ asker, entered }) => asker === instance && entered);
+  await bed.contenders.gate(instance, 'acquire', 'closed');
+  await bed.contenders.gate(instance, 'exit', 'open');
   bed.mark();
   if (!hasReleased()) {
     await bed.next('its holder to release the lock', hasReleased, 3 * RELEASE_LIMIT);
@@ -99,11 +100,11 @@ export const release = async (bed: PreflightBed, copy: string): Promise<void> =>
  */
 export const handTo = async (
   bed: PreflightBed,
-  copy: string,
+  instance: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
-  await release(bed, otherCopy(copy));
-  return awaitEntry(bed, 'an instance to get the released lock', copy, limit);
+  await release(bed, otherInstance(instance));
+  return awaitEntry(bed, 'an instance to get the released lock', instance, limit);
 };
 
 /** How a lock ends without its holder. */
@@ -164,7 +165,7 @@ const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> 
   const takenAt = await awaitEntry(
     bed,
     'the lock of a killed holder to end',
-    SECOND_COPY,
+    SECOND_INSTANCE,
     CONNECTION_CLOSE_TIME,
   );
   if (takenAt !== undefined) return false;
@@ -185,9 +186,9 @@ export const measureEnd = async (
   const { contenders } = bed;
   // A wait or a renewal may change a lease, so each experiment begins with a new hold of a free
   // lock.
-  const freshHold = async (copy: string): Promise<Nanos> => {
-    await release(bed, copy);
-    const at = await handTo(bed, copy, Math.max(limit, LONGEST_LEASE));
+  const freshHold = async (instance: string): Promise<Nanos> => {
+    await release(bed, instance);
+    const at = await handTo(bed, instance, Math.max(limit, LONGEST_LEASE));
     if (at === undefined) {
       throw new UsageError(`${name} did not get its lock again after a hold`, {
         hint: 'Does it release the lock?',
@@ -196,7 +197,7 @@ export const measureEnd = async (
     return at;
   };
   const askedAt = bed.now;
-  const enteredAt = await freshHold(FIRST_COPY);
+  const enteredAt = await freshHold(FIRST_INSTANCE);
   // The experiments mean something only if the lock keeps the second instance out.
   const intrusionLimit = Math.min(
     askedTtl / 2,
@@ -206,18 +207,23 @@ export const measureEnd = async (
   const intrudedAt = await awaitEntry(
     bed,
     'its second instance to be refused',
-    SECOND_COPY,
+    SECOND_INSTANCE,
     refusalWait,
   );
   if (intrudedAt !== undefined) return { by: 'unexclusive' };
 
   // First experiment: kill the holder.
   const killedAt = bed.now;
-  await contenders.kill(FIRST_COPY, 'the preflight killed it');
+  await contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
   const hasOutlived = isKeyVisible && (await outlivesHolder(bed, key));
-  const takenAt = await awaitEntry(bed, 'the lock of a killed holder to end', SECOND_COPY, limit);
+  const takenAt = await awaitEntry(
+    bed,
+    'the lock of a killed holder to end',
+    SECOND_INSTANCE,
+    limit,
+  );
   if (takenAt === undefined) return { by: 'nothing' };
-  const timedLease = leaseBetween(bed, SECOND_COPY, enteredAt, takenAt);
+  const timedLease = leaseBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   // If the key has outlived its holder, the lease is taken to be at least half of the time until
   // the rival entered (`leastRemaining`), even if no refusal shows that.
   const leaseAfterKill = hasOutlived
@@ -234,14 +240,14 @@ export const measureEnd = async (
   if (endsWithHolder && isKeyVisible) return { by: 'connection' };
 
   // Second experiment: let a holder work for longer than the lease.
-  await Promise.all([FIRST_COPY, SECOND_COPY].map((copy) => release(bed, copy)));
-  void contenders.restart(FIRST_COPY);
+  await Promise.all([FIRST_INSTANCE, SECOND_INSTANCE].map((instance) => release(bed, instance)));
+  void contenders.restart(FIRST_INSTANCE);
   await bed.nextWhileActive(
     'its first instance to start again',
-    FIRST_COPY,
-    ({ writer, type }) => writer === FIRST_COPY && type === 'gate',
+    FIRST_INSTANCE,
+    ({ writer, type }) => writer === FIRST_INSTANCE && type === 'gate',
   );
-  const workedFrom = await freshHold(SECOND_COPY);
+  const workedFrom = await freshHold(SECOND_INSTANCE);
   // The lease, the time for the rival to enter, and a margin for a server that ends leases late.
   const longWork =
     leaseAfterKill.maxLease +
@@ -250,7 +256,7 @@ export const measureEnd = async (
   const lostAt = await awaitEntry(
     bed,
     'the lock of a working holder to end, unless it is renewed',
-    FIRST_COPY,
+    FIRST_INSTANCE,
     longWork,
   );
   if (lostAt !== undefined) {
@@ -281,18 +287,20 @@ const measureWithStoppedHolder = async (
   // A holder that sent queries during its work has kept its lock alive, until it was stopped.
   const renews = bed.events.some(
     (event) =>
-      event.type === 'request' && event.by === SECOND_COPY && event.at > workedFrom + BUSY_DELAY,
+      event.type === 'request' &&
+      event.by === SECOND_INSTANCE &&
+      event.at > workedFrom + BUSY_DELAY,
   );
-  bed.contenders.stop(SECOND_COPY);
+  bed.contenders.stop(SECOND_INSTANCE);
   const closedAt = await awaitEntry(
     bed,
     'the lock of a stopped holder to end',
-    FIRST_COPY,
+    FIRST_INSTANCE,
     CONNECTION_LIMIT,
   );
-  bed.contenders.resume(SECOND_COPY);
+  bed.contenders.resume(SECOND_INSTANCE);
   if (closedAt === undefined) return { by: 'connection' };
-  const lease = leaseBetween(bed, FIRST_COPY, renews ? stoppedAt : workedFrom, closedAt);
+  const lease = leaseBetween(bed, FIRST_INSTANCE, renews ? stoppedAt : workedFrom, closedAt);
   // A very short lease ends as soon after a kill as after a stop, whatever the connection does.
   const endsWithConnection = lease.maxLease > Math.max(CONNECTION_CLOSE_TIME, 2 * afterKill);
   return { ...lease, renews, endsWithConnection };

@@ -27,11 +27,11 @@ it('takes the lease from the value only if the time to live is much longer', () 
 });
 
 it('finds a waiter that reads the value, but not by its release', () => {
-  const request = (at: number, shape: string) =>
+  const query = (at: number, shape: string) =>
     ({ type: 'request', by: 'c2', topic: 'lock', at, shape }) as HistoryEvent;
   const enter = { type: 'enter', writer: 'c2', at: 3 } as HistoryEvent;
-  expect(mayReadValue([request(1, 'SETNX'), request(2, 'GET'), enter], 'c2')).toBe(true);
-  expect(
-    mayReadValue([request(1, 'SETNX'), request(2, 'SET NX'), enter, request(4, 'GET')], 'c2'),
-  ).toBe(false);
+  expect(mayReadValue([query(1, 'SETNX'), query(2, 'GET'), enter], 'c2')).toBe(true);
+  expect(mayReadValue([query(1, 'SETNX'), query(2, 'SET NX'), enter, query(4, 'GET')], 'c2')).toBe(
+    false,
+  );
 });

@@ -41,14 +41,14 @@ export const leaseInValue = (
  * Whether this instance may have read the value while it waited. If not, a time in the value is
  * only information, and no lease.
  */
-export const mayReadValue = (events: readonly HistoryEvent[], copy: string): boolean => {
+export const mayReadValue = (events: readonly HistoryEvent[], instance: string): boolean => {
   const enteredAt =
-    events.find(({ type, writer }) => type === 'enter' && writer === copy)?.at ??
+    events.find(({ type, writer }) => type === 'enter' && writer === instance)?.at ??
     Number.POSITIVE_INFINITY;
   return events.some(
     (event) =>
       event.type === 'request' &&
-      event.by === copy &&
+      event.by === instance &&
       event.topic === 'lock' &&
       event.at < enteredAt &&
       !BLIND_ATTEMPT.test(event.shape),

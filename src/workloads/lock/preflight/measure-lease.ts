@@ -28,7 +28,7 @@ import {
   reportedTraits,
   SILENT_WAIT,
   UNGATED_HOLD,
-} from './first-copy.ts';
+} from './first-instance.ts';
 import {
   handTo,
   isLeaseNeeded,
@@ -36,8 +36,13 @@ import {
   LONGEST_LEASE,
   measureEnd,
 } from './lease-experiments.ts';
-import { FIRST_COPY, PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
-import { checkSecondCopyAsks, SEMAPHORE_QUESTION } from './second-copy.ts';
+import {
+  FIRST_INSTANCE,
+  PreflightBed,
+  type PreflightOptions,
+  SECOND_INSTANCE,
+} from './preflight-bed.ts';
+import { checkSecondInstanceAsks, SEMAPHORE_QUESTION } from './second-instance.ts';
 import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
 /**
@@ -97,7 +102,7 @@ const awaitReadiness = async (
   // An application prints no `enter`. It shows its hold by calling WORK_URL.
   const isEntered = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
   if (await bed.next(FIRST_GRANT, isEntered, SILENT_WAIT)) return;
-  const lastLine = bed.lastLineOf(FIRST_COPY);
+  const lastLine = bed.lastLineOf(FIRST_INSTANCE);
   say(
     `${name} has not got its lock yet. Its servers get ${duration(READINESS_LIMIT)} to become ready.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
   );
@@ -180,7 +185,7 @@ const findTraits = async (
   );
   await bed.prepare(source, on, workload);
   const { contenders } = bed;
-  await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
+  await contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
   const began = bed.now;
   contenders.go();
   const firstHold = async () => {
@@ -201,12 +206,12 @@ const findTraits = async (
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
-  const { word } = reported;
+  const { word: printedName } = reported;
   const fenced = bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined);
   const lease = await measureLease(bed, name, reported, { askedTtl, needsLease, say });
   // The printed name is stored as the key only if it is the name in LOCK_KEY, which changes with
   // each run.
-  const key = word === bed.lockName ? word : '';
+  const key = printedName === bed.lockName ? printedName : '';
   const servers = {
     serverNames: serverNamesOf(usersServers),
     ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
@@ -234,7 +239,7 @@ interface MeasureOptions {
 const measureLease = async (
   bed: PreflightBed,
   name: string,
-  { word, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
+  { word: printedName, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
   { askedTtl, needsLease, say }: MeasureOptions,
 ): Promise<LeaseBehaviour> => {
   const announce = (line: string, lease = NO_LEASE): LeaseBehaviour => {
@@ -248,12 +253,12 @@ const measureLease = async (
     );
   // A lock for periodic work is not granted again before the next period.
   if (contract.oncePer) return needsLease ? assumeAskedLease() : NO_LEASE;
-  await endHold(bed, name, word);
-  bed.startSecondCopy();
-  await checkSecondCopyAsks(bed, name, word);
+  await endHold(bed, name, printedName);
+  bed.startSecondInstance();
+  await checkSecondInstanceAsks(bed, name, printedName);
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
   // Only a leader may keep its lock after the release.
-  if (!contract.leader && (await handTo(bed, SECOND_COPY, limit)) === undefined) {
+  if (!contract.leader && (await handTo(bed, SECOND_INSTANCE, limit)) === undefined) {
     return announce(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;

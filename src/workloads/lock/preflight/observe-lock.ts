@@ -19,6 +19,7 @@ import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
+import { type FirstHold, inspectFirstHold } from './first-hold.ts';
 import {
   checkConfined,
   firstEnter,
@@ -26,12 +27,11 @@ import {
   isExit,
   reportedTraits,
   UNGATED_HOLD,
-} from './first-copy.ts';
-import { type FirstHold, inspectFirstHold } from './first-hold.ts';
+} from './first-instance.ts';
 import { changedKeys, observedLeaseOf, releasedBeforeEnter } from './observed-keys.ts';
-import { FIRST_COPY, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
-import { checkSecondCopyAsks } from './second-copy.ts';
+import { FIRST_INSTANCE, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
 import { inspectSecondHold } from './second-hold.ts';
+import { checkSecondInstanceAsks } from './second-instance.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
 /**
@@ -67,7 +67,7 @@ export const observeLock = async (
     await bed.prepare(source, on, CONTENDER_SETTINGS);
     const { contenders, servers } = bed;
     const keysBefore = await servers.keys();
-    await contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
+    await contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
     contenders.go();
     const enter = await firstEnter(bed, name, source, options);
     await checkLinksAreUsed(bed, name, options.say);
@@ -170,7 +170,7 @@ const inspectPeriodicHold = async (
   name: string,
   { reported, key, keysDuringHold }: FirstHold,
 ): Promise<LockTraits> => {
-  await checkSecondCopyAsks(bed, name, reported.word);
+  await checkSecondInstanceAsks(bed, name, reported.word);
   return {
     ...reported,
     key,

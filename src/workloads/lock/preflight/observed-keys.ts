@@ -57,9 +57,11 @@ export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
  * things too. It prefers the key with the printed name, then a key that expires, and then a key
  * that contains that name.
  */
-export const keyOfLock = (word: string, held: Keys, released: readonly string[]): string => {
+export const keyOfLock = (printedName: string, held: Keys, released: readonly string[]): string => {
   const score = (key: string): number =>
-    Number(key === word) * 4 + Number(expires(held, key)) * 2 + Number(key.includes(word));
+    Number(key === printedName) * 4 +
+    Number(expires(held, key)) * 2 +
+    Number(key.includes(printedName));
   // A database row may have several times: the earliest ends the lease.
   const compare = (a: string, b: string): number =>
     score(b) - score(a) ||
@@ -72,18 +74,18 @@ export const keyOfLock = (word: string, held: Keys, released: readonly string[])
 const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', expired: 'expired' };
 
 /** The latest removal of a key that contains the printed name, or else of any key. */
-const lastRemovalIn = (word: string, events: EventsByNode) => {
+const lastRemovalIn = (printedName: string, events: EventsByNode) => {
   const removals = [...events].flatMap(([node, all]) =>
     all.flatMap(({ key, what }) =>
       REMOVAL_WORDS[what] ? [{ node, key, how: REMOVAL_WORDS[what] }] : [],
     ),
   );
-  return removals.findLast(({ key }) => key.includes(word)) ?? removals.at(-1);
+  return removals.findLast(({ key }) => key.includes(printedName)) ?? removals.at(-1);
 };
 
 /** Whether the lock's key was last removed by its expiry, rather than by a deletion. */
-export const hasExpired = (word: string, events: EventsByNode): boolean =>
-  lastRemovalIn(word, events)?.how === REMOVAL_WORDS['expired'];
+export const hasExpired = (printedName: string, events: EventsByNode): boolean =>
+  lastRemovalIn(printedName, events)?.how === REMOVAL_WORDS['expired'];
 
 /**
  * The error for a key that was gone before the program reported its grant. Undefined where no
@@ -91,14 +93,14 @@ export const hasExpired = (word: string, events: EventsByNode): boolean =>
  */
 export const keyGoneBeforeEnter = (
   name: string,
-  word: string,
+  printedName: string,
   events: EventsByNode,
 ): UsageError | undefined => {
-  const removal = lastRemovalIn(word, events);
+  const removal = lastRemovalIn(printedName, events);
   return (
     removal &&
     new UsageError(
-      `${name} printed \`enter ${word}\` after its key ${removal.key} on ${removal.node} had ${removal.how}`,
+      `${name} printed \`enter ${printedName}\` after its key ${removal.key} on ${removal.node} had ${removal.how}`,
       {
         hint: 'Is its lease too short, or does an inner function release the lock? Test a lock that its holder takes twice with --reentrant.',
       },
@@ -111,19 +113,19 @@ export const keyGoneBeforeEnter = (
  * section. Undefined if the events show no such removal.
  */
 export const releasedBeforeEnter = (
-  word: string,
+  printedName: string,
   events: readonly HistoryEvent[],
   enter: EventOf<'enter'>,
 ): Pick<LockTraits, 'key' | 'ownTtl'> | undefined => {
   // A change of a key may be recorded late, so it is dated by the query that caused it.
-  const requestsBeforeEnter = new Set(
+  const queriesBeforeEnter = new Set(
     events.flatMap((event) => (event.type === 'request' && event.at <= enter.at ? event.id : [])),
   );
   const changes = events.flatMap((event) =>
-    event.type === 'change' && requestsBeforeEnter.has(event.request ?? -1) ? event : [],
+    event.type === 'change' && queriesBeforeEnter.has(event.request ?? -1) ? event : [],
   );
   const removed = changes.flatMap(({ key, what }) => (what === 'deleted' ? key : []));
-  const key = removed.findLast((name) => name.includes(word)) ?? removed.at(-1);
+  const key = removed.findLast((name) => name.includes(printedName)) ?? removed.at(-1);
   if (key === undefined) return undefined;
   const longestTtl = Math.max(
     ...changes.map((change) => (change.key === key ? (change.ttl ?? FOR_EVER) : FOR_EVER)),
@@ -184,12 +186,12 @@ export const roundedLease = (
  * only what is left of it (`pttl`).
  */
 export const observedLeaseOf = (
-  snapshots: readonly Keys[],
+  readings: readonly Keys[],
   key: string,
 ): Pick<LockTraits, 'ownTtl'> =>
   roundedLease(
     Math.max(
-      ...snapshots.flatMap((keys) =>
+      ...readings.flatMap((keys) =>
         (keys.get(key) ?? []).map(({ pttl = -1, lease = pttl }) => lease),
       ),
     ),

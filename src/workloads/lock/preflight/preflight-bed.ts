@@ -85,12 +85,12 @@ const WORKING_SHARE = 0.01;
 /** The thing that the lock guards. Its name ends the lock's name. */
 const RESOURCE = 'orders';
 
-export const FIRST_COPY = 'c1';
+export const FIRST_INSTANCE = 'c1';
 /**
  * Competes with the first instance for the lock. It starts later, and its acquire gate is closed at
  * first.
  */
-export const SECOND_COPY = 'c2';
+export const SECOND_INSTANCE = 'c2';
 
 export class PreflightBed implements AsyncDisposable {
   readonly #options: PreflightOptions;
@@ -110,7 +110,7 @@ export class PreflightBed implements AsyncDisposable {
   #on: TopologyKind = 'other';
   #restartsPrograms = false;
   #hasKeptLogs = false;
-  #ttlOfSecondCopy: Millis | undefined;
+  #ttlOfSecondInstance: Millis | undefined;
   #testbedFailure: RedlockChaosError | undefined;
   /** The links to these servers refuse connections. Must be set before `prepare`. */
   blocked: ReadonlySet<string> = new Set();
@@ -233,7 +233,7 @@ export class PreflightBed implements AsyncDisposable {
     source: Source,
     on: TopologyKind,
     workload: ContenderSettings,
-    beforeCopy?: () => Promise<void>,
+    beforeInstance?: () => Promise<void>,
   ): Promise<void> {
     const {
       compose,
@@ -260,9 +260,9 @@ export class PreflightBed implements AsyncDisposable {
     const testbed = await Testbed.open({
       runtime: this.#runtime,
       servers: withUsersServers(planCluster(compose, requirements), deployment, on),
-      contenders: [FIRST_COPY],
+      contenders: [FIRST_INSTANCE],
       proxy: {
-        contenders: [FIRST_COPY, SECOND_COPY],
+        contenders: [FIRST_INSTANCE, SECOND_INSTANCE],
         keys: { exact: [lockName], patterns: ['*'], isPreflight: true },
       },
       onFailure: (error) => {
@@ -301,7 +301,7 @@ export class PreflightBed implements AsyncDisposable {
         })),
       };
     };
-    await beforeCopy?.();
+    await beforeInstance?.();
     this.doing('waiting for its first instance to start');
     const assigned = testbed.assign({
       seed: 'preflight',
@@ -315,10 +315,10 @@ export class PreflightBed implements AsyncDisposable {
       workload: {
         ...workload,
         ...(contract && { contract }),
-        roles: { [FIRST_COPY]: { shared: true } },
+        roles: { [FIRST_INSTANCE]: { shared: true } },
       },
-      waiting: [SECOND_COPY],
-      ttlOf: (name) => (name === SECOND_COPY ? this.#ttlOfSecondCopy : undefined),
+      waiting: [SECOND_INSTANCE],
+      ttlOf: (name) => (name === SECOND_INSTANCE ? this.#ttlOfSecondInstance : undefined),
       customLock: assignCustomLock({ source, on }, cluster, {
         environment,
         workLog: this.#workLog,
@@ -349,16 +349,16 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /** @param ttl the lease that it asks for. Default: that of the first instance. */
-  startSecondCopy(ttl?: Millis): void {
-    this.#ttlOfSecondCopy = ttl;
+  startSecondInstance(ttl?: Millis): void {
+    this.#ttlOfSecondInstance = ttl;
     this.#wasAcquired = true;
-    void this.contenders.restart(SECOND_COPY);
+    void this.contenders.restart(SECOND_INSTANCE);
   }
 
   /** Starts an instance of a service, with its load. */
-  async startCopy(copy: string): Promise<void> {
-    await this.contenders.gate(copy, 'acquire', 'open');
-    if (!this.contenders.alive.includes(copy)) void this.contenders.restart(copy);
+  async startInstance(instance: string): Promise<void> {
+    await this.contenders.gate(instance, 'acquire', 'open');
+    if (!this.contenders.alive.includes(instance)) void this.contenders.restart(instance);
   }
 
   get origin(): Origin {
@@ -371,7 +371,7 @@ export class PreflightBed implements AsyncDisposable {
 
   /** The file with the output of the first instance, if it is a service. */
   get serviceOutput(): string {
-    return join(this.#folder, serviceOutputOf(FIRST_COPY));
+    return join(this.#folder, serviceOutputOf(FIRST_INSTANCE));
   }
 
   /** The current time on the clock that the events use. */
@@ -433,7 +433,7 @@ export class PreflightBed implements AsyncDisposable {
    */
   async nextWhileActive(
     what: string,
-    copy: string,
+    instance: string,
     matches: (event: HistoryEvent) => boolean,
     check = async () => {},
   ): Promise<HistoryEvent | undefined> {
@@ -442,13 +442,13 @@ export class PreflightBed implements AsyncDisposable {
     // long period is not awaited.
     const { length: period = 0 } = this.#options.contract?.oncePer ?? {};
     const idleLimit = IDLE_LIMIT + (period > LONGEST_AWAITED_PERIOD ? 0 : period);
-    let activity = this.#activityOf(copy);
+    let activity = this.#activityOf(instance);
     let idle = 0;
     for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
       const event = await this.next(what, matches, interval);
       if (event) return event;
       await check();
-      const activityNow = this.#activityOf(copy);
+      const activityNow = this.#activityOf(instance);
       idle = activityNow - activity > WORKING_SHARE * interval ? 0 : idle + interval;
       activity = activityNow;
     }
@@ -462,7 +462,9 @@ export class PreflightBed implements AsyncDisposable {
       const [failure] = this.contenders.failures;
       if (failure !== undefined) {
         throw new CrashError(
-          failure.replace(`${FIRST_COPY}: `, '').replace(`${SECOND_COPY}: `, 'second instance: '),
+          failure
+            .replace(`${FIRST_INSTANCE}: `, '')
+            .replace(`${SECOND_INSTANCE}: `, 'second instance: '),
           this.contenders.lastLines,
         );
       }
@@ -470,12 +472,12 @@ export class PreflightBed implements AsyncDisposable {
     }
   }
 
-  lastLineOf(copy: string): string | undefined {
-    return this.linesOf(copy).at(-1) || undefined;
+  lastLineOf(instance: string): string | undefined {
+    return this.linesOf(instance).at(-1) || undefined;
   }
 
-  linesOf(copy: string): string[] {
-    return readFileSync(this.#logOf(copy), 'utf8').trimEnd().split('\n');
+  linesOf(instance: string): string[] {
+    return readFileSync(this.#logOf(instance), 'utf8').trimEnd().split('\n');
   }
 
   /** A line of the events file that could not be parsed. */
@@ -484,12 +486,12 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /** A number that grows while the instance's program prints or uses processor time. */
-  #activityOf(copy: string): number {
-    return statSync(this.#logOf(copy)).size + this.contenders.cpu(copy);
+  #activityOf(instance: string): number {
+    return statSync(this.#logOf(instance)).size + this.contenders.cpu(instance);
   }
 
-  #logOf(copy: string): string {
-    return join(this.#folder, `${copy}.log`);
+  #logOf(instance: string): string {
+    return join(this.#folder, `${instance}.log`);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

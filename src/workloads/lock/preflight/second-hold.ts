@@ -9,8 +9,8 @@ import type { LockTraits } from '../../../model/custom-lock.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
-import { checkConfined, HOLD_LIMIT, holdAgain } from './first-copy.ts';
 import type { FirstHold } from './first-hold.ts';
+import { checkConfined, HOLD_LIMIT, holdAgain } from './first-instance.ts';
 import { isLeaseNeeded } from './lease-experiments.ts';
 import { leaseInValue, mayReadValue } from './lease-in-value.ts';
 import {
@@ -23,8 +23,8 @@ import {
   UnseenLock,
   valueIn,
 } from './observed-keys.ts';
-import { type PreflightBed, type PreflightOptions, SECOND_COPY } from './preflight-bed.ts';
-import { checkSecondCopyAsks, competeForLock } from './second-copy.ts';
+import { type PreflightBed, type PreflightOptions, SECOND_INSTANCE } from './preflight-bed.ts';
+import { checkSecondInstanceAsks, competeForLock } from './second-instance.ts';
 import { completeLease } from './seen-lease.ts';
 import type { Keys, ServerInspector } from './server-inspector.ts';
 
@@ -50,7 +50,7 @@ export const inspectSecondHold = async (
   const { servers } = bed;
   const { contract = MUTEX } = reported;
   const isConfined = confinedOn !== undefined;
-  await checkSecondCopyAsks(bed, name, reported.word);
+  await checkSecondInstanceAsks(bed, name, reported.word);
   const keysWhenFree = await servers.keys();
   // A leader may have to wait for its own lease.
   const keysInSecondHold = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
@@ -83,14 +83,14 @@ export const inspectSecondHold = async (
   }
   // A time in the key's value is a lease only if waiters read that value.
   const shownLease =
-    leaseOfValue && mayReadValue(bed.events, SECOND_COPY) ? leaseOfValue : leaseOfServer;
+    leaseOfValue && mayReadValue(bed.events, SECOND_INSTANCE) ? leaseOfValue : leaseOfServer;
   const lock = {
     name,
     on,
-    word: reported.word,
+    printedName: reported.word,
     key,
     contract,
-    free: keysWhenFree,
+    keysWhenFree,
     hasSession: session !== undefined,
   };
   // The slow experiments run only if a planned scenario depends on the lease, or if the lock has

@@ -18,7 +18,7 @@ import { clientsOf } from '../../../servers/kinds.ts';
 import { handTo, isLeaseRenewed, LONGEST_LEASE, measureEnd } from './lease-experiments.ts';
 import { mayReadValue } from './lease-in-value.ts';
 import { changedKeys, keyOfLock } from './observed-keys.ts';
-import { type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
+import { type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** `leaseInValue` marks a hidden lease. */
@@ -38,11 +38,11 @@ export const shortLeaseOn = (on: TopologyKind, requested: Millis = 0): Millis =>
 interface SeenLock {
   readonly name: string;
   readonly on: TopologyKind;
-  readonly word: string;
+  readonly printedName: string;
   readonly key: string;
   readonly contract: Contract;
   /** The keys on the servers while nobody has the lock. */
-  readonly free: Keys;
+  readonly keysWhenFree: Keys;
   readonly hasSession: boolean;
 }
 
@@ -51,10 +51,10 @@ interface SeenLock {
  * built on sessions may also keep its queue in another key.
  * @returns the key of the present holder, and all keys besides the one that is already known
  */
-const otherKeysOf = async (bed: PreflightBed, { word, key, free }: SeenLock) => {
+const otherKeysOf = async (bed: PreflightBed, { printedName, key, keysWhenFree }: SeenLock) => {
   const held = await bed.servers.keys();
-  const changed = changedKeys(free, held);
-  const holderKey = changed.includes(key) ? key : keyOfLock(word, held, changed) || key;
+  const changed = changedKeys(keysWhenFree, held);
+  const holderKey = changed.includes(key) ? key : keyOfLock(printedName, held, changed) || key;
   const sessionKeys = bed.events.flatMap((event) =>
     event.type === 'change' && event.ephemeral ? event.key : [],
   );
@@ -92,20 +92,20 @@ const hiddenLeaseOf = async (
 export const completeLease = async (
   bed: PreflightBed,
   lock: SeenLock,
-  shown: Lease,
+  shownLease: Lease,
 ): Promise<Lease & Pick<LockTraits, 'otherKeys'>> => {
   const { on, key, contract, hasSession } = lock;
-  const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shown;
+  const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shownLease;
   const isExclusive = hasOneHolder(contract);
   // A session has already shown its lease and its renewals. Only a lock with several holders goes
   // on, to show its other keys.
-  if (hasSession && isExclusive) return shown;
-  const secondEnteredAt = await handTo(bed, SECOND_COPY, LONGEST_LEASE);
-  if (secondEnteredAt === undefined) return shown;
+  if (hasSession && isExclusive) return shownLease;
+  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, LONGEST_LEASE);
+  if (secondEnteredAt === undefined) return shownLease;
   const { holderKey, otherKeys } = isExclusive
     ? { holderKey: key, otherKeys: [] }
     : await otherKeysOf(bed, lock);
-  const known = { ...shown, ...(otherKeys.length > 0 && { otherKeys }) };
+  const known = { ...shownLease, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return known;
   // The key never expires, or too late to wait for. Any real lease is then a hidden one.
   if (ownTtl === null || ownTtl > LONGEST_LEASE) {
@@ -125,7 +125,7 @@ export const completeLease = async (
     !leaseInValue &&
     ownTtl > limit &&
     hasAbility(on, 'redis') &&
-    mayReadValue(bed.events, SECOND_COPY);
+    mayReadValue(bed.events, SECOND_INSTANCE);
   const hidden = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.
   return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { type EntrySnapshots, entriesOfHolders, type LockEntries } from './shared-lock.ts';
+import { type EntryReadings, entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
-const snapshots = (
+const readings = (
   ...[first, both, second, nobody]: readonly Readonly<Record<string, string>>[]
-): EntrySnapshots => {
+): EntryReadings => {
   const of = (entries: Readonly<Record<string, string>> = {}): LockEntries =>
     new Map(Object.entries(entries));
   return { first: of(first), both: of(both), second: of(second), nobody: of(nobody) };
@@ -12,27 +12,27 @@ const snapshots = (
 it.each([
   [
     'members of a sorted set',
-    snapshots({ 'orders a': '' }, { 'orders a': '', 'orders b': '' }, { 'orders b': '' }, {}),
+    readings({ 'orders a': '' }, { 'orders a': '', 'orders b': '' }, { 'orders b': '' }, {}),
     ['orders a', 'orders b'],
   ],
   [
     'a key for each',
-    snapshots({ 'orders:1': 'a' }, { 'orders:1': 'a', 'orders:2': 'b' }, { 'orders:2': 'b' }, {}),
+    readings({ 'orders:1': 'a' }, { 'orders:1': 'a', 'orders:2': 'b' }, { 'orders:2': 'b' }, {}),
     ['orders:1', 'orders:2'],
   ],
   [
     'a count of readers',
-    snapshots({ readers: '1' }, { readers: '2' }, { readers: '1' }, {}),
+    readings({ readers: '1' }, { readers: '2' }, { readers: '1' }, {}),
     ['readers'],
   ],
   [
     'a count of permits left',
-    snapshots({ permits: '2' }, { permits: '1' }, { permits: '2' }, { permits: '3' }),
+    readings({ permits: '2' }, { permits: '1' }, { permits: '2' }, { permits: '3' }),
     ['permits'],
   ],
   [
     'the last permit, whose key is gone',
-    snapshots({ permits: '1' }, {}, { permits: '1' }, { permits: '2' }),
+    readings({ permits: '1' }, {}, { permits: '1' }, { permits: '2' }),
     ['permits'],
   ],
 ])('finds both holders in %s', (_, seen, entries) => {
@@ -40,12 +40,12 @@ it.each([
 });
 
 it.each([
-  ['whose value was overwritten', snapshots({ orders: 'a' }, { orders: 'b' }, { orders: 'b' }, {})],
-  ['that ignores a refusal', snapshots({ orders: 'a' }, { orders: 'a' }, {}, {})],
-  ['that has no key', snapshots({}, {}, {}, {})],
+  ['whose value was overwritten', readings({ orders: 'a' }, { orders: 'b' }, { orders: 'b' }, {})],
+  ['that ignores a refusal', readings({ orders: 'a' }, { orders: 'a' }, {}, {})],
+  ['that has no key', readings({}, {}, {}, {})],
   [
     'with a fencing counter',
-    snapshots(
+    readings(
       { orders: 'a', token: '7' },
       { orders: 'b', token: '8' },
       { orders: 'b', token: '8' },
@@ -54,7 +54,7 @@ it.each([
   ],
   [
     'whose holders also store that they are alive',
-    snapshots(
+    readings(
       { orders: 'a', 'seen a': '1' },
       { orders: 'a', 'seen a': '1', 'seen b': '2' },
       { 'seen a': '1', 'seen b': '2' },

@@ -14,7 +14,7 @@
 export type LockEntries = ReadonlyMap<string, string>;
 
 /** The entries of one server at four moments. */
-export interface EntrySnapshots {
+export interface EntryReadings {
   /** Only the first instance holds the lock. */
   readonly first: LockEntries;
   /** Both instances hold it. */
@@ -37,7 +37,7 @@ const countIn = (entries: LockEntries, entry: string): number => {
  * Whether the entry changes by the same amount with each holder, and changes back when the holder
  * leaves. For example, a count of free permits goes from 2 to 1 and 0, and then back to 1 and 2.
  */
-const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnapshots): boolean => {
+const countsHolders = (entry: string, { first, both, second, nobody }: EntryReadings): boolean => {
   const withNone = countIn(nobody, entry);
   const withOne = countIn(first, entry);
   return (
@@ -48,18 +48,19 @@ const countsHolders = (entry: string, { first, both, second, nobody }: EntrySnap
 };
 
 /** The entries that prove that this server knew of both holders. Empty for a mutex. */
-export const entriesOfHolders = (snapshots: EntrySnapshots): readonly string[] => {
-  const { first, both, second, nobody } = snapshots;
+export const entriesOfHolders = (readings: EntryReadings): readonly string[] => {
+  const { first, both, second, nobody } = readings;
   const entries = [...both.keys()];
   // A holder's own entry stays the same throughout its hold, and is missing at the other moments.
-  const ofFirst = entries.find(
+  const firstHoldersEntry = entries.find(
     (entry) => isUnchanged(entry, first, both) && !second.has(entry) && !nobody.has(entry),
   );
-  const ofSecond = entries.find(
+  const secondHoldersEntry = entries.find(
     (entry) => isUnchanged(entry, both, second) && !first.has(entry) && !nobody.has(entry),
   );
-  if (ofFirst !== undefined && ofSecond !== undefined) return [ofFirst, ofSecond];
+  if (firstHoldersEntry !== undefined && secondHoldersEntry !== undefined)
+    return [firstHoldersEntry, secondHoldersEntry];
   // A count of free permits may reach zero, where its key is missing while both hold the lock.
   const all = new Set([...entries, ...first.keys(), ...nobody.keys()]);
-  return [...all].filter((entry) => countsHolders(entry, snapshots)).slice(0, 1);
+  return [...all].filter((entry) => countsHolders(entry, readings)).slice(0, 1);
 };

@@ -80,13 +80,13 @@ const cancel = (operation: Cancellable): Pick<Trial, 'fault'> => ({
   fault: { kind: 'cancel', contender: VICTIM, operation },
 });
 
-export const CANCEL_AT_REQUESTS: readonly Variant[] = [
+export const CANCEL_AT_QUERIES: readonly Variant[] = [
   { ...cancel('acquire'), phases: ['acquiring', 'waiting', 'waking'] },
   { ...cancel('release'), phases: ['releasing'] },
 ];
 
 /** Cancels a call during the wait, at its end, and before the release has sent anything. */
-export const CANCEL_BETWEEN_REQUESTS: readonly Trial[] = [
+export const CANCEL_BETWEEN_QUERIES: readonly Trial[] = [
   { phase: 'waiting', ...cancel('acquire') },
   { phase: 'waking', ...cancel('acquire') },
   { phase: 'releasing', ...cancel('release') },

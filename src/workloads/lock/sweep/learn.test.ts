@@ -30,12 +30,12 @@ const learn = async (phase: LockPhase, conversation: string) => {
     history.line('tap', { type: 'reply', ...from, request: id, text: 'OK', ...reply });
   }
   mark('left-phase');
-  const { requests, leftOut } = await learnFrom(
+  const { queries, leftOut } = await learnFrom(
     bytesOf(history.finish()),
     [{ name: phase, trial: { phase } }],
     1_000,
   );
-  return { shapes: requests.map(({ shape }) => shape).join(' '), leftOut };
+  return { shapes: queries.map(({ shape }) => shape).join(' '), leftOut };
 };
 
 it("does not let a queue's transaction crowd out its renewal", async () => {

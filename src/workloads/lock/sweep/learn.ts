@@ -11,10 +11,10 @@ import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
-import { byPhase } from './request-phases.ts';
-import { type CopyRole, rolesByShape } from './request-roles.ts';
+import { byPhase } from './query-phases.ts';
+import { type Sender, sendersByShape } from './query-senders.ts';
 
-export interface LearnedRequest {
+export interface LearnedQuery {
   readonly phase: LockPhase;
   /** Set for the writer of a read-write lock. */
   readonly victim?: string;
@@ -37,11 +37,11 @@ export interface LearnedRequest {
    * For an application without phases: whether an instance sends it as the holder, as a waiter, or
    * both. Empty if it concerns neither the lock nor the job.
    */
-  readonly roles?: readonly CopyRole[];
+  readonly senders?: readonly Sender[];
 }
 
 export interface LearnedLock {
-  readonly requests: readonly LearnedRequest[];
+  readonly queries: readonly LearnedQuery[];
   /** How many further queries get no faults, because their phase has more than `MOST_IN_PHASE`. */
   readonly leftOut: number;
   /** A holder can keep it for longer than a lease. */
@@ -68,7 +68,7 @@ export interface LearnedLock {
 /** The most queries of one phase that get faults. A waiter that polls would have no last one. */
 const MOST_IN_PHASE = 8;
 
-type Request = EventOf<'request'>;
+type Query = EventOf<'request'>;
 
 /** One step of the learning run. */
 interface LearningStep {
@@ -88,22 +88,21 @@ const isApplication = (begin: Begin | undefined): boolean => begin?.witness === 
  */
 const restOfTransactions = (
   events: readonly HistoryEvent[],
-  sent: readonly Request[],
-): ReadonlySet<Request> => {
+  sent: readonly Query[],
+): ReadonlySet<Query> => {
   // The ids of queries that take effect only when their transaction commits.
   const deferred = new Set(
     events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])),
   );
-  const isQueued = (request?: Request): boolean =>
-    request !== undefined && deferred.has(request.id);
-  const isStart = ({ shape }: Request): boolean => shape === 'MULTI';
+  const isQueued = (query?: Query): boolean => query !== undefined && deferred.has(query.id);
+  const isStart = ({ shape }: Query): boolean => shape === 'MULTI';
   // A statement in a transaction of PostgreSQL is deferred too, but it reads and locks at once.
   const connections = [
     ...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values(),
   ].filter((all) => all.some(isStart));
   return new Set(
     connections.flatMap((all) =>
-      all.filter((request, at) => isStart(request) || (isQueued(request) && isQueued(all[at - 1]))),
+      all.filter((query, at) => isStart(query) || (isQueued(query) && isQueued(all[at - 1]))),
     ),
   );
 };
@@ -114,8 +113,8 @@ const restOfTransactions = (
  */
 const scriptLoads = (
   events: readonly HistoryEvent[],
-  sent: readonly Request[],
-): ReadonlySet<Request> => {
+  sent: readonly Query[],
+): ReadonlySet<Query> => {
   const failed = new Set(
     events.flatMap((event) =>
       event.type === 'reply' && event.errorKind === 'unknown-script' ? event.request : [],
@@ -134,11 +133,11 @@ const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['
   );
 
 /** The victim's queries in this step. */
-const requestsIn = (
+const queriesIn = (
   events: readonly HistoryEvent[],
   { name, trial }: LearningStep,
   begin: Begin | undefined,
-): Request[] => {
+): Query[] => {
   const { phase } = trial;
   const topics = [...sweptTopics(begin, phase), 'heartbeat'];
   const from = lineOf(events, name, 'entered-phase');
@@ -146,7 +145,7 @@ const requestsIn = (
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(
-      (event): event is Request =>
+      (event): event is Query =>
         event.type === 'request' &&
         (event.by === victimOf(trial) || phase === 'working') &&
         topics.includes(event.topic),
@@ -157,7 +156,7 @@ const requestsIn = (
     begin?.foundLock?.isQueue && isApplication(begin) ? begin.foundLock.acquires : [];
   for (const shape of queueAcquires) {
     const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
-    if (acquire?.type === 'request' && !sent.some((request) => request.shape === shape)) {
+    if (acquire?.type === 'request' && !sent.some((query) => query.shape === shape)) {
       sent.push({ ...acquire, topic: 'lock' });
     }
   }
@@ -166,13 +165,13 @@ const requestsIn = (
     phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
   );
   // A Redlock sends each query to all its servers, so those to one server are enough.
-  const isToFirstServer = ({ node }: Request): boolean =>
+  const isToFirstServer = ({ node }: Query): boolean =>
     begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
-  return sent.filter((request) => isToFirstServer(request) && !leftOut.has(request));
+  return sent.filter((query) => isToFirstServer(query) && !leftOut.has(query));
 };
 
-interface NumberedRequest {
-  readonly request: Request;
+interface NumberedQuery {
+  readonly query: Query;
   /** Its position in its phase, from 1. */
   readonly number: number;
 }
@@ -182,14 +181,14 @@ interface NumberedRequest {
  * again follows the same shape. In the other phases it is any shape that came before. Bursts all
  * look alike, so each of the first few is kept.
  */
-const distinct = (requests: readonly Request[], phase: LockPhase): NumberedRequest[] => {
+const distinct = (queries: readonly Query[], phase: LockPhase): NumberedQuery[] => {
   const seen = new Set<string>();
-  const numbered = requests.map((request, index) => ({ request, number: index + 1 }));
-  const isNew = ({ request: { shape, topic }, number }: NumberedRequest): boolean => {
+  const numbered = queries.map((query, index) => ({ query, number: index + 1 }));
+  const isNew = ({ query: { shape, topic }, number }: NumberedQuery): boolean => {
     const context =
       phase === 'working' || phase === 'holding' || phase === 'starting'
         ? shape
-        : `${requests[number - 2]?.shape} ${shape}`;
+        : `${queries[number - 2]?.shape} ${shape}`;
     if (topic === 'burst' && number <= MOST_IN_PHASE / 2) return true;
     if (seen.has(context)) return false;
     seen.add(context);
@@ -231,7 +230,7 @@ const learnVictim = (
     ),
   );
   const victim = steps[0]?.trial.victim;
-  const played = new Map(steps.map((step) => [step.trial.phase, requestsIn(events, step, begin)]));
+  const played = new Map(steps.map((step) => [step.trial.phase, queriesIn(events, step, begin)]));
   // An application is only watched while `working`. If it acquires and releases its lock for each
   // piece of work (`hasPhases`), its queries can be sorted into those phases afterwards.
   const sent =
@@ -244,10 +243,10 @@ const learnVictim = (
     lineOf(events, name, 'left-phase'),
   );
   const isLockKnown = begin?.foundLock !== undefined;
-  const roles = isApplication(begin)
-    ? rolesByShape(eventsOfFirstStep, sent.get('working') ?? [], isLockKnown)
+  const senders = isApplication(begin)
+    ? sendersByShape(eventsOfFirstStep, sent.get('working') ?? [], isLockKnown)
     : undefined;
-  const listens = sent.get('waiting')?.some((request) => request.listens) ?? false;
+  const listens = sent.get('waiting')?.some((query) => query.listens) ?? false;
   const acquireShapes = new Set(sent.get('acquiring')?.map(({ shape }) => shape));
   // A waiter that polls wakes up with an ordinary attempt, which `acquiring` already covers.
   if (!listens && sent.get('waking')?.every(({ shape }) => acquireShapes.has(shape))) {
@@ -255,16 +254,16 @@ const learnVictim = (
   }
   // If a phase has too many queries, the weightiest are kept. A query gets a point each for
   // changing the lock's key, for not being mere set-up, and for concerning the lock or the job.
-  const weightOf = ({ request: { shape, topic } }: NumberedRequest): number =>
+  const weightOf = ({ query: { shape, topic } }: NumberedQuery): number =>
     Number(effects.has(shape)) +
     Number(topic !== 'other') +
-    Number(roles?.get(shape)?.length !== 0);
-  const byWeight = (kinds: NumberedRequest[]) =>
-    kinds.length > MOST_IN_PHASE
-      ? kinds.toSorted((first, second) => weightOf(second) - weightOf(first))
-      : kinds;
+    Number(senders?.get(shape)?.length !== 0);
+  const byWeight = (distinctQueries: NumberedQuery[]) =>
+    distinctQueries.length > MOST_IN_PHASE
+      ? distinctQueries.toSorted((first, second) => weightOf(second) - weightOf(first))
+      : distinctQueries;
   let leftOut = 0;
-  const requests = [...sent].flatMap(([phase, all]) => {
+  const queries = [...sent].flatMap(([phase, all]) => {
     const isLong = phase === 'waiting' || phase === 'holding';
     // The long phases get one heartbeat. A waiter with a long session may have sent none while it
     // was watched, so a holder's stands in.
@@ -273,13 +272,15 @@ const learnVictim = (
       : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     // Each shape of a self-driven program counts only once in a phase.
-    const kinds = distinct(others, begin?.work ? 'working' : phase);
+    const distinctQueries = distinct(others, begin?.work ? 'working' : phase);
     // The lock's own queries come at the end of a start.
-    const kept =
-      phase === 'starting' ? kinds.slice(-MOST_IN_PHASE) : byWeight(kinds).slice(0, MOST_IN_PHASE);
-    leftOut += kinds.length - kept.length;
-    return [...kept, ...(heartbeat ? [{ request: heartbeat, number: 1 }] : [])].map(
-      ({ request: { topic, shape }, number }) => ({
+    const chosenQueries =
+      phase === 'starting'
+        ? distinctQueries.slice(-MOST_IN_PHASE)
+        : byWeight(distinctQueries).slice(0, MOST_IN_PHASE);
+    leftOut += distinctQueries.length - chosenQueries.length;
+    return [...chosenQueries, ...(heartbeat ? [{ query: heartbeat, number: 1 }] : [])].map(
+      ({ query: { topic, shape }, number }) => ({
         phase,
         ...(victim !== undefined && { victim }),
         ...(topic === 'other' && { isSetup: true as const }),
@@ -289,11 +290,11 @@ const learnVictim = (
         shape,
         effects: effects.get(shape) ?? new Set<ChangeKind>(),
         errors: errors.get(shape) ?? [],
-        ...(roles?.has(shape) && { roles: roles.get(shape) ?? [] }),
+        ...(senders?.has(shape) && { senders: senders.get(shape) ?? [] }),
       }),
     );
   });
-  return { requests, leftOut, listens };
+  return { queries, leftOut, listens };
 };
 
 /**
@@ -338,27 +339,26 @@ export const learnFrom = async (
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
   const warm = steps.filter(({ isCold }) => !isCold);
-  const victims = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((ofVictim) =>
-    learnVictim(events, ofVictim, begin),
+  const victims = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((victimsSteps) =>
+    learnVictim(events, victimsSteps, begin),
   );
-  const requests = victims.flatMap((victim) => victim.requests);
+  const queries = victims.flatMap((victim) => victim.queries);
   const firstAcquire = steps
-    .flatMap((step) => (step.isCold ? requestsIn(events, step, begin) : []))
+    .flatMap((step) => (step.isCold ? queriesIn(events, step, begin) : []))
     .filter(({ topic }) => topic === 'lock');
   const loads = scriptLoads(events, firstAcquire);
-  const isUsual = (request: Request): boolean =>
-    loads.has(request) ||
-    requests.some(({ phase, shape }) => phase === 'acquiring' && shape === request.shape);
+  const isUsual = (query: Query): boolean =>
+    loads.has(query) ||
+    queries.some(({ phase, shape }) => phase === 'acquiring' && shape === query.shape);
   // The key's time to live, the length of its session, or a lease that its value may store.
   const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
-    requests,
+    queries,
     leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
     // A holder that waits for the test's orders does nothing else, so its queries are taken for
     // renewals.
     renews:
-      begin?.renewed === true ||
-      (!begin?.work && requests.some(({ phase }) => phase === 'holding')),
+      begin?.renewed === true || (!begin?.work && queries.some(({ phase }) => phase === 'holding')),
     ...(!firstAcquire.every(isUsual) && { firstUse: Math.min(firstAcquire.length, MOST_IN_PHASE) }),
     expires: lease !== undefined,
     listens: victims.some(({ listens }) => listens),

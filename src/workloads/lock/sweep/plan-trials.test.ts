@@ -8,15 +8,15 @@ import { planStory } from '../../../search/story-runner.ts';
 import { TrialQueue } from '../../../search/trial-queue.ts';
 import { workloadOf } from '../../catalogue.ts';
 import { huntProfileOf } from '../hunt/profile.ts';
-import type { LearnedLock, LearnedRequest } from './learn.ts';
+import type { LearnedLock, LearnedQuery } from './learn.ts';
 import { furtherTrials, singleFaults } from './plan-trials.ts';
 import { storyOfTrials } from './trial-story.ts';
 
-const request = (
-  phase: LearnedRequest['phase'],
+const query = (
+  phase: LearnedQuery['phase'],
   shape: string,
   ...effects: ('created' | 'deleted')[]
-): LearnedRequest => ({
+): LearnedQuery => ({
   phase,
   number: 1,
   isHeartbeat: false,
@@ -25,10 +25,10 @@ const request = (
 });
 
 const LEARNED: LearnedLock = {
-  requests: [
-    request('acquiring', 'SET NX', 'created'),
-    request('waiting', 'GET'),
-    request('releasing', 'script 1', 'deleted'),
+  queries: [
+    query('acquiring', 'SET NX', 'created'),
+    query('waiting', 'GET'),
+    query('releasing', 'script 1', 'deleted'),
   ],
   leftOut: 0,
   renews: false,
@@ -66,7 +66,7 @@ describe('the trials of a sweep', () => {
     const learned = {
       ...LEARNED,
       renews: true,
-      requests: [{ ...request('releasing', 'DEL', 'deleted'), victim: 'c2' }],
+      requests: [{ ...query('releasing', 'DEL', 'deleted'), victim: 'c2' }],
     };
     const late = singleFaults(learned, profile).filter(
       ({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease',
@@ -92,10 +92,7 @@ describe('the trials of a sweep', () => {
       ownWork: 200,
       isApplication: true,
     };
-    const trials = singleFaults(
-      { ...LEARNED, requests: [request('working', 'script 1')] },
-      profile,
-    );
+    const trials = singleFaults({ ...LEARNED, queries: [query('working', 'script 1')] }, profile);
     const rivalsAt = (fault: string) =>
       trials.filter(({ trial }) => trial.fault === fault).map(({ trial }) => trial.rival);
     expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
@@ -107,12 +104,12 @@ describe('the trials of a sweep', () => {
       ownWork: 200,
       isApplication: true,
     };
-    const requests = [
-      { ...request('working', 'take'), roles: ['holder' as const] },
-      { ...request('working', 'add'), roles: [] },
+    const queries = [
+      { ...query('working', 'take'), roles: ['holder' as const] },
+      { ...query('working', 'add'), roles: [] },
     ];
     const namesIn = (plan: typeof singleFaults) =>
-      plan({ ...LEARNED, requests }, profile).flatMap(({ name, trial }) =>
+      plan({ ...LEARNED, queries }, profile).flatMap(({ name, trial }) =>
         trial.fault === 'LOADING' ? name : [],
       );
     expect(namesIn(singleFaults)).toEqual(['working-take-loading']);
@@ -140,12 +137,12 @@ describe('the trials of a sweep', () => {
       isApplication: true,
     };
     const bursts = [1, 2].map((number) => ({
-      ...request('working', 'burst'),
+      ...query('working', 'burst'),
       number,
       isBurst: true as const,
     }));
     const trials = singleFaults(
-      { ...LEARNED, requests: [...bursts, request('working', 'a_b'), request('working', 'a.b')] },
+      { ...LEARNED, queries: [...bursts, query('working', 'a_b'), query('working', 'a.b')] },
       profile,
     );
     expect(new Set(trials.flatMap(({ trial }) => trial.request ?? []))).toEqual(new Set([1, 2]));

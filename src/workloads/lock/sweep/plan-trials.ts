@@ -15,10 +15,10 @@ import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import {
   longerThan,
-  type RequestFault,
+  type QueryFault,
   RIVAL,
   type Trial,
-  thirdRoleOf,
+  thirdBehaviourOf,
   VICTIM,
   victimOf,
 } from '../../../model/trial.ts';
@@ -27,8 +27,8 @@ import { clientsOf } from '../../../servers/kinds.ts';
 import { type HuntProfile, takesOrders } from '../hunt/profile.ts';
 import {
   AT_START,
-  CANCEL_AT_REQUESTS,
-  CANCEL_BETWEEN_REQUESTS,
+  CANCEL_AT_QUERIES,
+  CANCEL_BETWEEN_QUERIES,
   FURTHER_FAULTS,
   KILL,
   LIKELIEST_FAULTS,
@@ -36,16 +36,16 @@ import {
   RACES,
   STOP,
 } from './fault-variants.ts';
-import type { LearnedLock, LearnedRequest } from './learn.ts';
-import { COPY_ROLES } from './request-roles.ts';
+import type { LearnedLock, LearnedQuery } from './learn.ts';
+import { SENDERS } from './query-senders.ts';
 import { nameOf, planned } from './trial-names.ts';
-import { atEachRequest, LISTENERS_TTL } from './trials-at-requests.ts';
+import { atEachQuery, LISTENERS_TTL } from './trials-at-queries.ts';
 
 /**
  * A trial that must be the first of its run. Only trials of the same `series` may precede a trial
  * in a run, so it gets a series of its own.
  */
-const opening = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
+const firstInRun = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
   planned(trial, { ...more, series: nameOf(trial, 0) });
 
 /**
@@ -72,7 +72,7 @@ const longHold = (
 ): PlannedTrial[] =>
   takesOrders(profile) && lock.renews
     ? [
-        opening({
+        firstInRun({
           phase: 'holding',
           ...links,
           lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD),
@@ -91,17 +91,17 @@ const longWait = (
   if (!profile.hasPhases) return [];
   const trial: Trial = { phase: 'waiting', ...links, lasts };
   const canHoldThatLong = lock.renews || lock.ttl > 1.2 * lasts;
-  if (canHoldThatLong) return [opening(trial)];
+  if (canHoldThatLong) return [firstInRun(trial)];
   const canLengthenLease = profile.mayChangeTtl && takesOrders(profile);
-  return canLengthenLease ? [opening(trial, { ttl: 2 * lasts })] : [];
+  return canLengthenLease ? [firstInRun(trial, { ttl: 2 * lasts })] : [];
 };
 
 const LONG_WAIT: Millis = 16_000;
 
 /** Trials that cancel an acquire or a release. They are few and short, so they come early. */
 const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => [
-  ...CANCEL_BETWEEN_REQUESTS.map((trial) => planned(trial)),
-  ...atEachRequest(CANCEL_AT_REQUESTS, lock, profile),
+  ...CANCEL_BETWEEN_QUERIES.map((trial) => planned(trial)),
+  ...atEachQuery(CANCEL_AT_QUERIES, lock, profile),
 ];
 
 /**
@@ -116,7 +116,7 @@ const NAMES_TTL: Millis = 5_000;
  * that gives a third contender a special behaviour, such as another lock name, runs alone.
  */
 const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
-  thirdRoleOf(trial)
+  thirdBehaviourOf(trial)
     ? { isAlone: true }
     : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
@@ -134,18 +134,18 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   if (!takesOrders(profile) || contract?.oncePer) return [];
   const plan = (trial: Trial, minTtl = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
     planned(trial, { ...companyOf(trial), ...(mayChangeTtl && minTtl > ttl && { ttl: minTtl }) });
-  const ofHolder: Trial[] = [
+  const holderProbes: Trial[] = [
     { phase: 'holding', probe: 'takeover' },
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
   ];
-  const ofRenewal: Trial[] = [
+  const renewalProbes: Trial[] = [
     { phase: 'waiting', probe: 'health' },
-    ...ofHolder,
+    ...holderProbes,
     { phase: 'waiting', probe: 'takeover' },
     { phase: 'releasing', request: 1, fault: 'close-after', probe: 'takeover' },
     // In a read-write lock the usual victim reads, and the rival writes. These test the writer too.
     ...(contract?.readWrite
-      ? [{ phase: 'holding', probe: 'health' } as const, ...ofHolder].map((trial) => ({
+      ? [{ phase: 'holding', probe: 'health' } as const, ...holderProbes].map((trial) => ({
           ...trial,
           victim: RIVAL,
         }))
@@ -155,7 +155,7 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
     plan({ phase: 'holding', probe: 'health' }),
     plan({ phase: 'holding', probe: 'names' }, lock.renews ? RENEWAL_TTL : NAMES_TTL),
     ...(contract?.readWrite && lock.renews ? [plan({ phase: 'holding', probe: 'readers' })] : []),
-    ...(lock.renews && lock.expires ? ofRenewal.map((trial) => plan(trial)) : []),
+    ...(lock.renews && lock.expires ? renewalProbes.map((trial) => plan(trial)) : []),
     ...(lock.expires ? [plan({ phase: 'acquiring', probe: 'takeover' })] : []),
   ];
 };
@@ -178,7 +178,7 @@ const outages = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
       fault: { kind, nodes: 'all' },
       lasts: longerThan(lock.ttl, 2),
     };
-    return kind === 'kill' ? planned(trial, { isAlone: true }) : opening(trial);
+    return kind === 'kill' ? planned(trial, { isAlone: true }) : firstInRun(trial);
   });
 };
 
@@ -221,18 +221,18 @@ const unreplicated = (profile: HuntProfile): PlannedTrial[] =>
  * a fault only if it is the very first.
  */
 const atProcessStart = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const requests = lock.requests
+  const queries = lock.queries
     .filter(({ phase }) => phase === 'starting')
     .filter(({ isSetup }, index) => !isSetup || index === 0);
-  return atEachRequest([AT_START], { ...lock, requests }, profile);
+  return atEachQuery([AT_START], { ...lock, queries }, profile);
 };
 
 /**
  * The first use of a lock may create a row, a node or its permits. A rival then does the same,
  * between two of these queries. `isCold` asks for servers that nothing has used yet.
  */
-const firstUse = ({ firstUse: requests = 0 }: LearnedLock, fault: RequestFault): PlannedTrial[] =>
-  Array.from({ length: requests }, (_, index) => ({
+const firstUse = ({ firstUse: queries = 0 }: LearnedLock, fault: QueryFault): PlannedTrial[] =>
+  Array.from({ length: queries }, (_, index) => ({
     name: `first-use-${index + 1}-${fault}`,
     trial: { phase: 'acquiring', request: index + 1, fault, lasts: 100 },
     isAlone: true,
@@ -254,8 +254,8 @@ const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
 
 /** The trials of the `test` command, and the first part of the `hunt` command. */
 export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
-  const likeliestAt = (isWanted: (request: LearnedRequest) => boolean): PlannedTrial[] =>
-    atEachRequest(LIKELIEST_FAULTS, { ...lock, requests: lock.requests.filter(isWanted) }, profile);
+  const likeliestAt = (isWanted: (query: LearnedQuery) => boolean): PlannedTrial[] =>
+    atEachQuery(LIKELIEST_FAULTS, { ...lock, queries: lock.queries.filter(isWanted) }, profile);
   // The holder is paused beyond its lease. When it resumes, the rival has the lock or has released
   // it again.
   const stops = (['inside', 'gone'] as const).map((rival) =>
@@ -272,9 +272,9 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     // Queries that change the lock's key come first.
     ...likeliestAt(({ effects }) => effects.size > 0),
     ...likeliestAt(({ effects }) => effects.size === 0),
-    ...atEachRequest(OTHER_FAULTS, lock, profile),
+    ...atEachQuery(OTHER_FAULTS, lock, profile),
     ...outages(lock, profile),
-    ...(lock.renews ? atEachRequest(RACES, lock, profile) : []),
+    ...(lock.renews ? atEachQuery(RACES, lock, profile) : []),
     ...atProcessStart(lock, profile),
     ...firstUse(lock, 'late-request'),
   ]);
@@ -296,10 +296,10 @@ const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSp
  * In an application without phases, the single faults hit a query only at the senders (holder or
  * waiter) at which it was seen. This gives each query the remaining senders instead.
  */
-const inOtherRoles = (lock: LearnedLock): LearnedLock => ({
+const withOtherSenders = (lock: LearnedLock): LearnedLock => ({
   ...lock,
-  requests: lock.requests.flatMap(({ roles, ...request }) =>
-    roles ? { ...request, roles: COPY_ROLES.filter((role) => !roles.includes(role)) } : [],
+  queries: lock.queries.flatMap(({ senders, ...query }) =>
+    senders ? { ...query, senders: SENDERS.filter((sender) => !senders.includes(sender)) } : [],
   ),
 });
 
@@ -316,10 +316,10 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
     ...onServers,
     ...firstUse(lock, 'close-after'),
-    ...atEachRequest(FURTHER_FAULTS, lock, profile),
-    ...atEachRequest(
+    ...atEachQuery(FURTHER_FAULTS, lock, profile),
+    ...atEachQuery(
       [...LIKELIEST_FAULTS, ...OTHER_FAULTS, ...FURTHER_FAULTS],
-      inOtherRoles(lock),
+      withOtherSenders(lock),
       profile,
     ),
   ]);

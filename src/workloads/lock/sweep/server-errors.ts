@@ -7,23 +7,23 @@
 import { hasAbility } from '../../../model/topology.ts';
 import type { RedisError, ServerError } from '../../../model/trap.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
-import type { LearnedRequest } from './learn.ts';
+import type { LearnedQuery } from './learn.ts';
 
 /**
  * Redis refuses a script only when that gets as far as a write. A waiter's script finds the lock
  * taken, and never does.
  */
-const reachesWrite = ({ shape, phase }: LearnedRequest): boolean =>
+const reachesWrite = ({ shape, phase }: LearnedQuery): boolean =>
   phase !== 'waiting' || !/^(?:script|function) /.test(shape);
 
 /**
  * The test cannot read what a script does, so it goes by a query's `effects`: the changes of the
  * lock's key that it was seen to make.
  */
-const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean>> = {
+const ON_REDIS: Readonly<Record<RedisError, (query: LearnedQuery) => boolean>> = {
   NOSCRIPT: ({ shape }) => shape.startsWith('script'),
-  READONLY: (request) => request.effects.size > 0 && reachesWrite(request),
-  OOM: (request) => request.effects.has('created') && reachesWrite(request),
+  READONLY: (query) => query.effects.size > 0 && reachesWrite(query),
+  OOM: (query) => query.effects.has('created') && reachesWrite(query),
   LOADING: ({ isHeartbeat, shape }) => !isHeartbeat && shape !== 'WATCH',
 };
 
@@ -32,10 +32,10 @@ const ON_REDIS: Readonly<Record<RedisError, (request: LearnedRequest) => boolean
  * query.
  */
 export const canFail = (
-  request: LearnedRequest,
+  query: LearnedQuery,
   error: ServerError,
   { topology }: HuntProfile,
 ): boolean =>
   error in ON_REDIS
-    ? hasAbility(topology, 'redis') && ON_REDIS[error as RedisError](request)
-    : request.errors?.includes(error) === true;
+    ? hasAbility(topology, 'redis') && ON_REDIS[error as RedisError](query)
+    : query.errors?.includes(error) === true;

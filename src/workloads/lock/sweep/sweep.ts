@@ -61,8 +61,10 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly mayUseOneRedis?: boolean;
   readonly clock: Clock;
   readonly onProgress?: (progress: SweepProgress) => void;
-  /** Is called in place of any trial if the lock works, but sends nothing that a fault could hit. */
-  readonly onNoRequests?: () => void;
+  /**
+   * Is called in place of any trial if the lock works, but sends nothing that a fault could hit.
+   */
+  readonly onNoQueries?: () => void;
   readonly onFind: (find: Find) => Promise<void>;
 }
 
@@ -172,11 +174,11 @@ export class Sweep {
     }));
     // Counts the queries that get faults. An application's query has an empty list of `senders` if
     // it concerns neither the lock nor the job, and then only the stage `further` aims at it.
-    const requests = lock.requests.filter(
-      ({ roles }) => roles?.length !== 0 || stages.includes('further'),
+    const queries = lock.queries.filter(
+      ({ senders }) => senders?.length !== 0 || stages.includes('further'),
     ).length;
-    const leftOut = lock.leftOut + lock.requests.length - requests;
-    this.#updateSweepTally({ requests, ...(leftOut > 0 && { leftOut }) });
+    const leftOut = lock.leftOut + lock.queries.length - queries;
+    this.#updateSweepTally({ requests: queries, ...(leftOut > 0 && { leftOut }) });
     // Each phase whose queries are not known counts as one more trial that was not tried.
     for (const { stage, trials } of plans) {
       this.#updateStage(stage, () => ({
@@ -194,7 +196,7 @@ export class Sweep {
    * @returns the lock unless nothing was learned, and the number of phases that did not finish
    */
   async #learn(): Promise<{ lock?: LearnedLock; phasesLeft: number }> {
-    const { profile, doing, runner, admit, onNoRequests } = this.#options;
+    const { profile, doing, runner, admit, onNoQueries } = this.#options;
     using _ = await admit();
     doing("learning the lock's requests");
     const trials = learningTrials(profile);
@@ -213,15 +215,15 @@ export class Sweep {
     const isQuiet =
       profile.isApplication &&
       phasesLeft === 0 &&
-      lock.requests.length === 0 &&
+      lock.queries.length === 0 &&
       (result.verdict === 'holds' || suspicions.length > 0 || hasRepeatedStall(result));
-    if (isQuiet && onNoRequests) {
-      onNoRequests();
-    } else if (phasesLeft > 0 || lock.requests.length === 0) {
+    if (isQuiet && onNoQueries) {
+      onNoQueries();
+    } else if (phasesLeft > 0 || lock.queries.length === 0) {
       this.#updateTally({ doubt: whyUnlearned(result, phasesLeft, this.#options.signal) });
     }
     return {
-      ...(lock.requests.length > 0 && !this.#options.signal.aborted && { lock }),
+      ...(lock.queries.length > 0 && !this.#options.signal.aborted && { lock }),
       phasesLeft,
     };
   }

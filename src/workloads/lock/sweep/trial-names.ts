@@ -12,7 +12,7 @@ import type { PlannedTrial } from '../../../search/planned-trial.ts';
 export const nameOf = (
   {
     phase,
-    request,
+    request: query,
     heartbeat,
     shape,
     nodes,
@@ -32,7 +32,7 @@ export const nameOf = (
     victim,
     phase,
     heartbeat && 'heartbeat',
-    shape ?? request,
+    shape ?? query,
     typeof fault === 'object' ? fault.kind : fault,
     lasts,
     sibling && 'sibling',

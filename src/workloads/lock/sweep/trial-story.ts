@@ -14,7 +14,7 @@ import {
   type LockPhase,
   RIVAL,
   THIRD,
-  thirdRoleOf,
+  thirdBehaviourOf,
   VICTIM,
 } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
@@ -77,14 +77,14 @@ const contendersFor = (trials: readonly PlannedTrial[], profile: HuntProfile) =>
   // to show that a holder has lost the lock.
   const needsThirdInstance = isApplication && (!isLockFound || hasAbility(topology, 'queues'));
   // In some trials the third contender is a reader, or uses another lock name.
-  const [thirdRole] = trials.flatMap(({ trial }) => thirdRoleOf(trial) ?? []);
-  const roles = {
+  const [thirdBehaviour] = trials.flatMap(({ trial }) => thirdBehaviourOf(trial) ?? []);
+  const behaviours = {
     ...(trials.some(({ trial }) => trial.sibling) && { [VICTIM]: { askers: 2 } }),
-    ...(thirdRole && { [THIRD]: { [thirdRole.field]: true } }),
+    ...(thirdBehaviour && { [THIRD]: { [thirdBehaviour.field]: true } }),
   };
   return {
     contenders: needsThirdInstance || trials.some(needsThird) ? 3 : 2,
-    ...(Object.keys(roles).length > 0 && { roles }),
+    ...(Object.keys(behaviours).length > 0 && { roles: behaviours }),
   };
 };
 
@@ -162,7 +162,7 @@ export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
   if (profile.keepsLock) return [RELEASE_TRIAL];
   const phases = phasesOn(profile);
   // In a read-write lock the usual victim reads. The rival writes, and so sends other queries.
-  const ofWriter = profile.contract?.readWrite
+  const writersPhases = profile.contract?.readWrite
     ? phases.filter((phase) => phase !== 'starting' && phase !== 'working')
     : [];
   return [
@@ -170,6 +170,9 @@ export const learningTrials = (profile: HuntProfile): PlannedTrial[] => {
       ? [{ name: 'first-use', trial: { phase: 'acquiring' }, isCold: true } as const]
       : []),
     ...phases.map((phase) => ({ name: phase, trial: { phase } })),
-    ...ofWriter.map((phase) => ({ name: `${RIVAL}-${phase}`, trial: { phase, victim: RIVAL } })),
+    ...writersPhases.map((phase) => ({
+      name: `${RIVAL}-${phase}`,
+      trial: { phase, victim: RIVAL },
+    })),
   ];
 };

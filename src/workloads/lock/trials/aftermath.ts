@@ -203,8 +203,8 @@ export class Aftermath {
     await cast.ask(rival);
     const isOver = (): boolean =>
       !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    const onlyListsRequests = (fault ?? lasts) === undefined;
-    if (this.renews && (phase === 'holding' || !onlyListsRequests)) {
+    const onlyListsQueries = (fault ?? lasts) === undefined;
+    if (this.renews && (phase === 'holding' || !onlyListsQueries)) {
       await cast.until(isOver, 1.2 * this.#ttl);
     }
     await pause(SEND_TIME, this.#signal);

@@ -43,7 +43,7 @@ export class Cast {
   readonly #activities = new Map<string, Activity>();
   /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
-  readonly #requestedAt = new Map<string, Nanos>();
+  readonly #lastQueryAt = new Map<string, Nanos>();
   /** By process: how many holds there had been in all when it last entered. */
   readonly #holdsAtLastEnter = new Map<string, number>();
   /** How often each thing has happened, by the name of the process. */
@@ -91,7 +91,7 @@ export class Cast {
         if (event.f === 'extend') this.#increment('renewals', processOf(writer));
         return;
       case 'request':
-        this.#seeRequest(event);
+        this.#seeQuery(event);
         return;
       case 'change':
         this.#seeChangeOfKey(event);
@@ -119,8 +119,8 @@ export class Cast {
     }
   }
 
-  #seeRequest({ by, at, topic }: EventOf<'request'>): void {
-    this.#requestedAt.set(by, at);
+  #seeQuery({ by, at, topic }: EventOf<'request'>): void {
+    this.#lastQueryAt.set(by, at);
     if (topic === 'lock') this.#increment('queries', by);
     if (topic !== 'heartbeat' || !this.#holdsBySession(by)) return;
     this.#increment('heartbeats', by);
@@ -186,8 +186,8 @@ export class Cast {
   }
 
   /** The time of this process's latest query, or 0 if it has sent none. */
-  lastRequestOf(name: string): Nanos {
-    return this.#requestedAt.get(name) ?? 0;
+  lastQueryOf(name: string): Nanos {
+    return this.#lastQueryAt.get(name) ?? 0;
   }
 
   /** Whether the thread is acquiring the lock, or has been allowed to. */

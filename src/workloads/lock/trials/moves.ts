@@ -40,7 +40,7 @@ const REACTION_LIMIT: Millis = nanosToMillis(REACTION_TIME + RECORDING_LAG + CLO
 /** A lock that renews does so before this share of its lease is over. */
 export const LAST_RENEWAL_SHARE = 0.85;
 /** A waiter has sent each kind of its queries within this time, apart from heartbeats. */
-const FIRST_REQUESTS_TIME: Millis = 2_000;
+const FIRST_QUERIES_TIME: Millis = 2_000;
 
 /**
  * The parts of a trial that depend on how the contenders can be directed, in the order in which
@@ -87,9 +87,9 @@ export const awaitTwoRenewals = async (
   const hasLeft = (): boolean => !cast.is(victim, 'inside');
   for (let round = 0; round < 2; round += 1) {
     await cast.until(hasLeft, 1.5 * SEND_TIME);
-    const requests = cast.count('queries', processOf(victim));
+    const queries = cast.count('queries', processOf(victim));
     const hasLeftOrRenewed = (): boolean =>
-      hasLeft() || cast.count('queries', processOf(victim)) > requests;
+      hasLeft() || cast.count('queries', processOf(victim)) > queries;
     if (!(await cast.until(hasLeftOrRenewed, ttl))) return;
   }
   await cast.until(hasLeft, REACTION_LIMIT);
@@ -183,7 +183,7 @@ class DirectedMoves implements Moves {
     if (phase === 'starting') await cast.until(() => !cast.is(this.#victim, 'busy'), START_LIMIT);
     // If the trial aims at a heartbeat, the victim must wait for most of a lease to send one.
     const usualWait = aftermath.safeHoldTime(
-      Math.min(LAST_RENEWAL_SHARE * ttl, heartbeat ? ttl : FIRST_REQUESTS_TIME),
+      Math.min(LAST_RENEWAL_SHARE * ttl, heartbeat ? ttl : FIRST_QUERIES_TIME),
     );
     await this.#awaitVictim(
       phase === 'waiting' ? (requestedLengthOf(trial) ?? usualWait) : aftermath.patience,
@@ -193,7 +193,7 @@ class DirectedMoves implements Moves {
   async duringFault(trial: Trial): Promise<void> {
     const { lasts = 'moment' } = trial;
     if (trial.race) {
-      await this.#raceOwnRequest(trial);
+      await this.#raceOwnQuery(trial);
     } else if (lasts === 'moment') {
       await Promise.all([this.#letRivalEnter(trial, MOMENT), pause(MOMENT, this.#stage.signal)]);
     } else {
@@ -236,9 +236,9 @@ class DirectedMoves implements Moves {
    * While a renewal or a release of the victim is held back, lets it send the other of the two. A
    * lock may also wait for the first one instead.
    */
-  async #raceOwnRequest(trial: Trial): Promise<void> {
+  async #raceOwnQuery(trial: Trial): Promise<void> {
     const { cast, ttl } = this.#stage;
-    const requests = cast.count('queries', this.#victim);
+    const queries = cast.count('queries', this.#victim);
     await cast.leave(this.#victim);
     if (trial.phase === 'holding') {
       // A renewal is held back, and the release overtakes it.
@@ -246,7 +246,7 @@ class DirectedMoves implements Moves {
     } else {
       // The release is held back, and the next renewal is due within half a lease.
       await cast.until(
-        () => cast.count('queries', this.#victim) > requests,
+        () => cast.count('queries', this.#victim) > queries,
         leastRemaining(ttl) + SEND_TIME,
       );
     }

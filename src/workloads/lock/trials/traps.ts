@@ -3,7 +3,7 @@
  * for each of several independent servers.
  */
 
-import { heldFor, type SprungTrap } from '../../../faults/at-request.ts';
+import { heldFor, type SprungTrap } from '../../../faults/at-query.ts';
 import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ProxyControl, Trap, TrapSpec } from '../../../model/trap.ts';
@@ -25,8 +25,8 @@ export class TrialTraps implements AsyncDisposable {
     const caught: SprungTrap[] = [];
     const waits = traps.map(async (trap) => {
       // Undefined if the trap is lifted before its query comes.
-      const request = await trap.sprung;
-      if (request) caught.push({ trap, request });
+      const query = await trap.sprung;
+      if (query) caught.push({ trap, query });
     });
     this.sprung = Promise.race(waits).then(async () => {
       // The other traps get a moment to spring too. It is no error if they do not.
@@ -56,17 +56,17 @@ export class TrialTraps implements AsyncDisposable {
   ): Promise<TrialTraps> {
     // A string names a fault of the query itself, such as `late-reply`. Any other fault, such as
     // killing a server, is injected while the reply is held back.
-    const isRequestFault = typeof fault === 'string';
+    const isQueryFault = typeof fault === 'string';
     // A brief fault of a query hits only that query's connection. A longer one cuts the contender
     // off on all its connections, including new ones.
     const isBrief = lasts === 'moment';
-    const scope = isRequestFault && !isBrief ? 'contender' : 'connection';
+    const scope = isQueryFault && !isBrief ? 'contender' : 'connection';
     const spec = {
       contender,
       topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
-      holds: isRequestFault ? heldFor(fault) : 'reply',
+      holds: isQueryFault ? heldFor(fault) : 'reply',
       scope,
     } as const satisfies TrapSpec;
     const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];

@@ -11,16 +11,16 @@
  */
 
 import {
-  aimAtRequests,
+  aimAtQueries,
   isServerError,
-  kindOfRequestFault,
+  kindOfQueryFault,
   type SprungTrap,
-} from '../../../faults/at-request.ts';
+} from '../../../faults/at-query.ts';
 import { checkFault } from '../../../faults/catalogue.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { askerNames, type FaultSpec } from '../../../model/scenario.ts';
-import { type RequestFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
+import { type QueryFault, sweptTopics, type Trial, VICTIM } from '../../../model/trial.ts';
 import type { TrialRunner, TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import { Aftermath, SEND_TIME, StuckError } from './aftermath.ts';
 import { Cast } from './cast.ts';
@@ -81,11 +81,11 @@ export class Trials implements TrialRunner {
       // When a stored trial is replayed, a lock that was fixed since may send fewer queries. Its
       // last one then takes the fault.
       for (
-        let request = (trial.request ?? 1) - 1;
-        outcome === 'absent' && request > 0 && !isServerError(trial.fault);
-        request -= 1
+        let query = (trial.request ?? 1) - 1;
+        outcome === 'absent' && query > 0 && !isServerError(trial.fault);
+        query -= 1
       ) {
-        outcome = await this.#play(step, { ...trial, request });
+        outcome = await this.#play(step, { ...trial, request: query });
       }
       if (outcome === 'unproved') return false;
       const whyUntested =
@@ -142,15 +142,15 @@ export class Trials implements TrialRunner {
   /** Plays the trial's phase once, with its fault if it has one. */
   async #play(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
-    const { phase, fault, request, shape } = trial;
+    const { phase, fault, request: query, shape } = trial;
     // Waits of the moves that are still pending end with this method.
     using _pendingWaits = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     // To play the phase `starting`, the victim is killed now, and restarted once the traps are set.
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
-    const aimsAtRequest = (request ?? shape) !== undefined;
+    const aimsAtQuery = (query ?? shape) !== undefined;
     await using traps =
-      fault !== undefined && aimsAtRequest ? await this.#setTraps(trial) : undefined;
+      fault !== undefined && aimsAtQuery ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
     // The restart is awaited only at the end, since it may be waiting for the query that a trap
     // holds back.
@@ -176,7 +176,7 @@ export class Trials implements TrialRunner {
   async #playUnderFault(
     step: string,
     trial: Trial,
-    fault: RequestFault | FaultSpec,
+    fault: QueryFault | FaultSpec,
     traps: TrialTraps | undefined,
   ): Promise<Outcome> {
     // The end of the trial may cut the phase short, which rejects its waits. That is no error.
@@ -203,7 +203,7 @@ export class Trials implements TrialRunner {
    */
   async #letFaultAct(
     trial: Trial,
-    fault: RequestFault | FaultSpec,
+    fault: QueryFault | FaultSpec,
     traps: TrialTraps | undefined,
   ): Promise<void> {
     // With a fault such as a killed server, the victim gets its reply as soon as the fault is in
@@ -251,7 +251,7 @@ export class Trials implements TrialRunner {
   async #playSecondFault(
     step: string,
     trial: Trial,
-    fault: RequestFault,
+    fault: QueryFault,
     traps: TrialTraps,
   ): Promise<void> {
     const { settings, heal } = this.#options;
@@ -271,7 +271,7 @@ export class Trials implements TrialRunner {
   #inject(
     step: string,
     { nodes }: Trial,
-    fault: RequestFault | FaultSpec,
+    fault: QueryFault | FaultSpec,
     sprung: readonly SprungTrap[],
     traps?: TrialTraps,
   ): Promise<boolean> {
@@ -288,19 +288,19 @@ export class Trials implements TrialRunner {
     // Traps that hold back all of the contender's traffic hit every server, unless the trial names
     // some. Otherwise only the servers of the caught queries are hit.
     const hitNodes =
-      scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ request }) => request.node);
+      scope === 'contender' && !nodes ? begin.nodes : sprung.map(({ query }) => query.node);
     return inject(step, {
-      kind: kindOfRequestFault(fault),
-      aim: async () => aimAtRequests(fault, sprung, { contender: victim, scope, nodes: hitNodes }),
+      kind: kindOfQueryFault(fault),
+      aim: async () => aimAtQueries(fault, sprung, { contender: victim, scope, nodes: hitNodes }),
     });
   }
 }
 
 /** Whether a query was caught, and, for a server error, whether it can get that error. */
-const canInject = (fault: RequestFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
+const canInject = (fault: QueryFault | FaultSpec, sprung: readonly SprungTrap[]): boolean =>
   sprung.length > 0 &&
-  (!isServerError(fault) || sprung.every(({ request }) => request.errors.includes(fault)));
+  (!isServerError(fault) || sprung.every(({ query }) => query.errors.includes(fault)));
 
 /** Whether the fault cancels the victim's acquire or release. */
-const cancelsCall = (fault: RequestFault | FaultSpec): boolean =>
+const cancelsCall = (fault: QueryFault | FaultSpec): boolean =>
   typeof fault !== 'string' && Boolean(effectsOf(fault.kind).cancels);

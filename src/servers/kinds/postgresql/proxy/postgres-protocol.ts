@@ -18,8 +18,8 @@ import type { PostgresError } from '../../../../model/trap.ts';
 import type {
   ConnectionContext,
   Protocol,
+  Query,
   Reply,
-  Request,
   SplitStatement,
 } from '../../../links/proxy/protocol.ts';
 import { RecentMap } from '../../../links/proxy/recent-map.ts';
@@ -118,9 +118,9 @@ export class PostgresProtocol implements Protocol {
   readonly #freshPortals = new RecentMap<string, true>(NAMES_REMEMBERED);
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
-  readonly #pendingOf = new WeakMap<Request, Pending>();
+  readonly #pendingOf = new WeakMap<Query, Pending>();
   /** The query that the client's waiting messages make up, if they have one. */
-  #request: Request | undefined;
+  #query: Query | undefined;
   /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
   /** True once the client has sent its startup message. Only later messages have a type. */
@@ -154,12 +154,14 @@ export class PostgresProtocol implements Protocol {
       message;
       message = input.peekMessage(this.#hasStarted)
     ) {
-      const mustSend = this.#hasStarted ? this.#readRequest(message) : this.#readStartup(message);
+      const mustSend = this.#hasStarted
+        ? this.#readClientMessage(message)
+        : this.#readStartup(message);
       input.skip(message);
       this.#output.client.push(message);
-      if (mustSend) this.#emitRequest();
+      if (mustSend) this.#emitQuery();
     }
-    if (this.#request) this.#emitRequest();
+    if (this.#query) this.#emitQuery();
   }
 
   /** Reads a message before the startup is over. The client waits for an answer to each. */
@@ -182,10 +184,10 @@ export class PostgresProtocol implements Protocol {
    * Reads one message of the client.
    * @returns whether the client may now wait for the server, so that its messages must be sent
    */
-  #readRequest(message: Buffer): boolean {
+  #readClientMessage(message: Buffer): boolean {
     const type = typeOf(message);
     // A Sync or Flush travels with its statement, which has no reply without it.
-    if (this.#request && !'SHC'.includes(type)) this.#emitRequest();
+    if (this.#query && !'SHC'.includes(type)) this.#emitQuery();
     // Parse has a statement's name and its SQL, and Bind a portal's name and a statement's name.
     // Execute has a portal's name, and Query has SQL.
     const [first = '', second = ''] = 'PBEQ'.includes(type) ? stringsOf(message, 2) : [];
@@ -242,7 +244,7 @@ export class PostgresProtocol implements Protocol {
     const offset = sizeOf(this.#output.client);
     const pending: Pending = {
       by: this.#context.by,
-      request: id,
+      queryId: id,
       statement,
       message,
       offset,
@@ -258,7 +260,7 @@ export class PostgresProtocol implements Protocol {
     const topic = mayAffectLock ? 'lock' : this.#options.topicOf(statement);
     const isFirstOfShape = message !== undefined && !this.#options.listed.has(shape);
     this.#options.listed.add(shape);
-    this.#request = {
+    this.#query = {
       id,
       topic,
       ...recordOf(statement),
@@ -266,14 +268,14 @@ export class PostgresProtocol implements Protocol {
       ...(unlocks && { unlocks }),
       ...(traits.verb === 'LISTEN' && { listens: true }),
     };
-    this.#pendingOf.set(this.#request, pending);
+    this.#pendingOf.set(this.#query, pending);
     return pending;
   }
 
-  #emitRequest(): void {
-    const request = this.#request;
-    this.#request = undefined;
-    this.#context.toServer(Buffer.concat(this.#output.client.splice(0)), request);
+  #emitQuery(): void {
+    const query = this.#query;
+    this.#query = undefined;
+    this.#context.toServer(Buffer.concat(this.#output.client.splice(0)), query);
   }
 
   fromServer(chunk: Buffer): void {
@@ -445,7 +447,7 @@ export class PostgresProtocol implements Protocol {
     this.#queue.shift();
     this.#options.sessions.replied(this.#session, pending, reply);
     this.#emitReply({
-      request: pending.request,
+      request: pending.queryId,
       ...reply,
       ...pending.content?.finish(pending.statement.shape, hasTransactionEnded),
     });
@@ -459,8 +461,8 @@ export class PostgresProtocol implements Protocol {
     return Buffer.concat([...this.#output[side].splice(0), ...this.#input[side].takeAll()]);
   }
 
-  onPassed(request: Request): void {
-    const pending = this.#pendingOf.get(request);
+  onPassed(query: Query): void {
+    const pending = this.#pendingOf.get(query);
     if (pending) this.#options.sessions.sent(this.#session, pending);
   }
 
@@ -472,14 +474,14 @@ export class PostgresProtocol implements Protocol {
     return this.#options.sessions.mustWait(this.#session);
   }
 
-  awaitsCommit(request: Request): boolean {
-    const pending = this.#pendingOf.get(request);
+  awaitsCommit(query: Query): boolean {
+    const pending = this.#pendingOf.get(query);
     if (!pending || pending.endsWhenReady) return false;
     return this.#uncommitted.has(pending) || this.#queue.includes(pending);
   }
 
-  split(request: Request, bytes: Buffer): SplitStatement | undefined {
-    const pending = this.#pendingOf.get(request);
+  split(query: Query, bytes: Buffer): SplitStatement | undefined {
+    const pending = this.#pendingOf.get(query);
     // While earlier queries are under way, the state in which this one will run is unknown.
     const runsAlone = pending === this.#current && this.#state === 'idle' && !this.#isSkipping;
     // The rest of a message that has come in part, such as a notification, must reach this parser.
@@ -495,26 +497,26 @@ export class PostgresProtocol implements Protocol {
     return pending.offset > 0 || mayHideStatement ? undefined : splitQuery(bytes);
   }
 
-  errorsFor(request: Request): readonly PostgresError[] {
-    const pending = this.#pendingOf.get(request);
+  errorsFor(query: Query): readonly PostgresError[] {
+    const pending = this.#pendingOf.get(query);
     return pending?.message ? errorsFor(pending.statement, this.#state, this.#hasUsedTable) : [];
   }
 
-  fail(request: Request, bytes: Buffer, error: PostgresError): Buffer {
-    return this.#substitute(request, bytes, error);
+  fail(query: Query, bytes: Buffer, error: PostgresError): Buffer {
+    return this.#substitute(query, bytes, error);
   }
 
-  commentsOf(request: Request): readonly string[] | undefined {
-    return this.#pendingOf.get(request)?.statement.comments;
+  commentsOf(query: Query): readonly string[] | undefined {
+    return this.#pendingOf.get(query)?.statement.comments;
   }
 
-  reject(request: Request, bytes: Buffer, message: string): Buffer {
-    return this.#substitute(request, bytes, { message });
+  reject(query: Query, bytes: Buffer, message: string): Buffer {
+    return this.#substitute(query, bytes, { message });
   }
 
   /** Returns the query's bytes with its statement replaced by one that ends in `error`. */
-  #substitute(request: Request, bytes: Buffer, error: PostgresError | OwnError): Buffer {
-    const pending = this.#pendingOf.get(request);
+  #substitute(query: Query, bytes: Buffer, error: PostgresError | OwnError): Buffer {
+    const pending = this.#pendingOf.get(query);
     if (!pending?.message) return bytes;
     const { statement, message, offset, endsWhenReady } = pending;
     pending.content = undefined;

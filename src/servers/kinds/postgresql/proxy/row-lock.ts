@@ -90,7 +90,7 @@ const authorOf = (
   // A search among all connections is only a last resort, for when the notice has not come.
   const isConclusive = marked || session || !mayWait;
   if (sent && otherCandidates.length === 0 && isConclusive) {
-    return { by: sent.by, request: sent.request, shape: sent.statement.shape };
+    return { by: sent.by, request: sent.queryId, shape: sent.statement.shape };
   }
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };

@@ -46,7 +46,7 @@ const grantTo = (session: ProxiedSession | undefined): LockChange => {
     what: 'created',
     ephemeral: true,
     ...(session && { by: session.by }),
-    ...(sent && { request: sent.request }),
+    ...(sent && { request: sent.queryId }),
   };
 };
 
@@ -61,7 +61,7 @@ const releaseBy = (session: ProxiedSession | undefined): LockChange => {
     : (session?.unsettled ?? []);
   // `mayRelease` is true for an unlock, a COMMIT, a ROLLBACK or a disconnect.
   const sent = statements.find(({ statement }) => statement.mayRelease);
-  if (sent) return { what: 'deleted', by: sent.by, request: sent.request };
+  if (sent) return { what: 'deleted', by: sent.by, request: sent.queryId };
   // Other statements can release the lock too: one may call a function of the user that unlocks,
   // and outside a transaction a row is unlocked when its statement ends.
   return {

@@ -10,7 +10,7 @@ import type { SqlStatement } from './statement.ts';
 /** A statement that was forwarded to the server. */
 export interface SentStatement {
   readonly by: string;
-  readonly request: number;
+  readonly queryId: number;
   readonly statement: SqlStatement;
   reply?: Reply;
 }

@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
-import type { Request } from '../../../links/proxy/protocol.ts';
+import type { Query } from '../../../links/proxy/protocol.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
   /** They may have values, and are never recorded. */
@@ -143,7 +143,7 @@ export const shortenedSql = (sql: string): string =>
 const MAX_TABLES = 12;
 
 /** What the history records of a statement, on PostgreSQL and MySQL alike. */
-export const recordOf = (statement: SqlStatement): Omit<Request, 'id' | 'topic'> => {
+export const recordOf = (statement: SqlStatement): Omit<Query, 'id' | 'topic'> => {
   const { sql, shape, traits, tables, commits } = statement;
   return {
     text: shortenedSql(sql) || shape,

@@ -5,7 +5,7 @@
 import { connect } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { Endpoint } from '../../../../model/topology.ts';
-import type { ServerConnection } from '../../../relay.ts';
+import type { ServerConnection } from '../../../forwarder.ts';
 
 const encodeCommand = (words: readonly string[]): string =>
   `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`;

@@ -12,8 +12,8 @@ import { UsageError } from '../../../../model/errors.ts';
 import type { Open } from '../../../../model/open-together.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { Address, Endpoint, LockServers } from '../../../../model/topology.ts';
+import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
-import { Relay, type ServerConnection } from '../../../relay.ts';
 import { RedisConnection } from '../connection.ts';
 import { majorityOf } from '../promotion.ts';
 import { connectAuthenticated, needsAuthentication } from './authenticated-connection.ts';
@@ -31,7 +31,7 @@ const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
  */
 const withoutCredentials = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address)
-    ? open(new Relay({ connect: async () => connectAuthenticated(address) })).listening()
+    ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
 const addresses = async (
@@ -49,13 +49,13 @@ const addresses = async (
   if (group === undefined || sentinels.length === 0) {
     return { nodes, url: first, sentinels: [], variables: nodeVariables };
   }
-  const sentinelRelays: Address[] = [];
+  const sentinelForwarders: Address[] = [];
   // Sentinels name a Redis by its host name, and `natMap` has the link for each of those. They name
   // each other by IP address and port, and such an address becomes that of the sentinel's
   // forwarder.
   const mapAddress = (host: string, port: string): Address | undefined =>
     servers.natMap[`${host}:${port}`] ??
-    (isIP(host) === 0 ? undefined : sentinelRelays[sentinelPorts.indexOf(Number(port))]);
+    (isIP(host) === 0 ? undefined : sentinelForwarders[sentinelPorts.indexOf(Number(port))]);
   const rewriteReplies = addressTranslator(mapAddress);
   let hasAskedSentinel = false;
   const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
@@ -64,30 +64,30 @@ const addresses = async (
     return connectAuthenticated(sentinel);
   };
   for (const sentinel of sentinels) {
-    sentinelRelays.push(
+    sentinelForwarders.push(
       await open(
-        new Relay({ connect: () => connectTo(sentinel), answers: rewriteReplies }),
+        new Forwarder({ connect: () => connectTo(sentinel), answers: rewriteReplies }),
       ).listening(),
     );
   }
   const connections = sentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
-  const primaryRelay = open(
-    new Relay({
+  const primaryForwarder = open(
+    new Forwarder({
       connect: async () =>
         connectAuthenticated(await primaryOf(connections, group, servers.natMap)),
     }),
   );
-  const url = urlOf(await primaryRelay.listening());
+  const url = urlOf(await primaryForwarder.listening());
   const sentinelVariables = {
-    REDIS_SENTINELS: sentinelRelays.map(({ host, port }) => `${host}:${port}`).join(),
+    REDIS_SENTINELS: sentinelForwarders.map(({ host, port }) => `${host}:${port}`).join(),
     REDIS_SENTINEL_NAME: group,
   };
   return {
     nodes,
     url,
-    sentinels: sentinelRelays,
+    sentinels: sentinelForwarders,
     group,
     variables: { ...nodeVariables, REDIS_URL: url, ...sentinelVariables },
   };

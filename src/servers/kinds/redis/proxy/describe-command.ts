@@ -9,7 +9,7 @@
 import { createHash } from 'node:crypto';
 import { MORE_READS_OF_ONE_KEY } from '../../../../history/queries/classify-command.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
-import type { Request } from '../../../links/proxy/protocol.ts';
+import type { Query } from '../../../links/proxy/protocol.ts';
 
 /**
  * What may be recorded of a reply.
@@ -20,7 +20,7 @@ import type { Request } from '../../../links/proxy/protocol.ts';
  */
 export type Disclosure = 'values' | 'numbers' | 'nothing';
 
-export interface Command extends Pick<Request, 'topic' | 'text' | 'shape'> {
+export interface Command extends Pick<Query, 'topic' | 'text' | 'shape'> {
   /** In upper case, with its subcommand: `SET`, `CLIENT REPLY`. */
   readonly name: string;
   readonly hasKeys: boolean;

@@ -28,7 +28,7 @@ describe.each([true, false])('where events come before their command: %s', (even
             text: '',
             shape: parseCommand(words).shape,
           } as const;
-          return { by, words, isRecorded: true, isAnswered: false, request };
+          return { by, words, isRecorded: true, isAnswered: false, query: request };
         },
         onChange: ({ by, what, entry, value, ttl }) =>
           seen.push([by, what, entry, value, ttl].filter((part) => part !== undefined).join(' ')),
@@ -38,7 +38,7 @@ describe.each([true, false])('where events come before their command: %s', (even
     lockKeys.onFollow((key) => changes.reveal(key));
     for (const [at, [client, command, events]] of steps.entries()) {
       const { shape, keys: named = [] } = parseCommand(command.split(' '));
-      lockKeys.requested(shape, named);
+      lockKeys.noteQuery(shape, named);
       const show = (): void =>
         void (client && changes.onCommand({ at, db: '0', client, words: command.split(' ') }));
       if (!eventsComeFirst) show();

@@ -12,9 +12,9 @@ import type { ChangeLine } from '../../../../model/conversation.ts';
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import { describeCommand } from './describe-command.ts';
+import type { KeyspaceReading } from './keyspace-reading.ts';
 import type { MonitorLine } from './monitor-line.ts';
 import type { SentCommand } from './senders.ts';
-import type { KeySnapshot } from './snapshot.ts';
 import { type EntryChange, scoreOf, TrackedKey } from './stored-key.ts';
 
 export interface KeyspaceEvent {
@@ -85,7 +85,7 @@ export class KeyChanges {
   #latestCommand: Cause | undefined;
   #now: Millis;
 
-  constructor({ at, keys }: KeySnapshot, options: KeyChangesOptions) {
+  constructor({ at, keys }: KeyspaceReading, options: KeyChangesOptions) {
     this.#options = options;
     this.#now = at;
     for (const { db, key, type, ttl, entries } of keys) {
@@ -155,7 +155,7 @@ export class KeyChanges {
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
     const { keys, onLost } = this.#options;
     // A query that creates a key may have locked it, so `keys` may begin to follow that key.
-    if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.request.shape, key);
+    if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.query.shape, key);
     const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
     // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
     if (changes) this.#report(db, key, changes, cause);
@@ -202,14 +202,14 @@ export class KeyChanges {
     if (entries.size === 0) this.#stored.get(db)?.delete(key);
     // The preflight records a sample of all queries under the topic `lock`, and needs their effects
     // on any key.
-    const isSampled = keys.isPreflight && cause?.sent?.request.topic === 'lock';
+    const isSampled = keys.isPreflight && cause?.sent?.query.topic === 'lock';
     const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
     if (!keys.follows(key) && !isSampled && !endsReportedKey) return;
     const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
     this.#reported.set(stored, isShown);
     const origin = {
       ...(cause?.sent && { by: cause.sent.by }),
-      ...(cause?.sent?.isRecorded && { request: cause.sent.request.id }),
+      ...(cause?.sent?.isRecorded && { request: cause.sent.query.id }),
       ...(cause?.line.client === 'lua' && {
         command: describeCommand(cause.line.words, keys).text,
       }),

@@ -12,13 +12,13 @@ import type { Endpoint } from '../../../../model/topology.ts';
 import type { KeyWatch, KindContext } from '../../../links/proxy/protocol.ts';
 import { AdminConnection } from './admin-connection.ts';
 import { KeyChanges } from './key-changes.ts';
+import { parseReading, readingCommand } from './keyspace-reading.ts';
 import { type MonitorLine, monitorLineOf } from './monitor-line.ts';
 import { encodeCommand, isError, type RespValue, textsOf } from './resp-reader.ts';
 import { Senders, type SentCommand } from './senders.ts';
-import { parseSnapshot, snapshotCommand } from './snapshot.ts';
 
 const RETRY_DELAY: Millis = 25;
-const ROLE_INTERVAL: Millis = 200;
+const REPLICATION_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
 /**
  * Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value
@@ -51,7 +51,7 @@ export class NodeWatch implements KeyWatch {
   #onAttempt = (): void => {};
   #connection: AdminConnection | undefined;
   /** A second connection for INFO, which a subscribed connection may not send. */
-  #roleConnection: AdminConnection | undefined;
+  #replicationConnection: AdminConnection | undefined;
   /** Present while the watch is on. */
   #changes: KeyChanges | undefined;
   /** The lines that MONITOR has sent before the subscription was confirmed. */
@@ -85,29 +85,29 @@ export class NodeWatch implements KeyWatch {
         // A replica in a cluster lets the script read only after this. Other servers answer with an
         // error.
         encodeCommand('READONLY'),
-        snapshotCommand(keys),
+        readingCommand(keys),
         // Add key events (E) of all classes (A) to the notifications that are on already.
         encodeCommand('CONFIG', 'SET', NOTIFICATIONS, `${textsOf(setting)[1] ?? ''}EA`),
         encodeCommand('CONFIG', 'SET', 'client-output-buffer-limit', OUTPUT_LIMIT),
         encodeCommand('MONITOR'),
         encodeCommand('PSUBSCRIBE', '__keyevent@*__:*'),
       ];
-      connection.send(commands, ([, snapshot, ...laterReplies]) => {
-        if (!snapshot || [snapshot, ...laterReplies].some(isError)) this.attachAgain();
-        else this.#begin(snapshot);
+      connection.send(commands, ([, reading, ...laterReplies]) => {
+        if (!reading || [reading, ...laterReplies].some(isError)) this.attachAgain();
+        else this.#begin(reading);
       });
     });
   }
 
   #begin(reply: RespValue): void {
     const { node, keys, write, mayReplicate, onEffect } = this.#options;
-    const snapshot = parseSnapshot(reply);
-    this.#isReplica = snapshot.replication.includes('role:slave');
+    const reading = parseReading(reply);
+    this.#isReplica = reading.replication.includes('role:slave');
     // This makes the clients' connections identify themselves to the new MONITOR, if need be.
     this.senders.attachments += 1;
     write({ type: 'watch', node, state: 'on' });
     const connection = this.#connection;
-    this.#changes = new KeyChanges(snapshot, {
+    this.#changes = new KeyChanges(reading, {
       keys,
       // Versions of Redis differ in whether MONITOR shows a command before or after its output,
       // which is its reply and its events. Our own PSUBSCRIBE tells which: if its line came before
@@ -124,7 +124,7 @@ export class NodeWatch implements KeyWatch {
       // `KeyChanges` has lost track of a key, and needs a new reading.
       onLost: () => this.attachAgain(),
     });
-    if (mayReplicate) this.#followRole(streamIn(snapshot.replication));
+    if (mayReplicate) this.#followReplication(streamIn(reading.replication));
     this.#onAttempt();
   }
 
@@ -150,8 +150,8 @@ export class NodeWatch implements KeyWatch {
    * replica that begins to follow a new stream may have replaced all its keys without any event, so
    * the watch then restarts.
    */
-  #followRole(stream: string | undefined): void {
-    this.#roleConnection ??= new AdminConnection(this.#options.address, {
+  #followReplication(stream: string | undefined): void {
+    this.#replicationConnection ??= new AdminConnection(this.#options.address, {
       onEnd: () => this.attachAgain(),
     });
     const onInfo = ([info]: readonly RespValue[]): void => {
@@ -161,12 +161,12 @@ export class NodeWatch implements KeyWatch {
         this.attachAgain();
       } else {
         this.#isReplica = replication.includes('role:slave');
-        this.#followRole(currentStream);
+        this.#followReplication(currentStream);
       }
     };
     this.#timer = setTimeout(
-      () => this.#roleConnection?.send([encodeCommand('INFO', 'replication')], onInfo),
-      ROLE_INTERVAL,
+      () => this.#replicationConnection?.send([encodeCommand('INFO', 'replication')], onInfo),
+      REPLICATION_INTERVAL,
     );
   }
 
@@ -183,9 +183,9 @@ export class NodeWatch implements KeyWatch {
   #detach(): void {
     clearTimeout(this.#timer);
     this.#connection?.close();
-    this.#roleConnection?.close();
+    this.#replicationConnection?.close();
     this.#connection = undefined;
-    this.#roleConnection = undefined;
+    this.#replicationConnection = undefined;
     this.#changes = undefined;
     this.#earlyLines = [];
   }

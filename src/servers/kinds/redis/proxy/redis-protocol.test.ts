@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { millisToNanos } from '../../../../model/time.ts';
 import { type LockKeySpec, LockKeys } from '../../../links/proxy/lock-keys.ts';
-import type { Reply, Request } from '../../../links/proxy/protocol.ts';
+import type { Query, Reply } from '../../../links/proxy/protocol.ts';
 import { RedisProtocol, type RedisProtocolOptions } from './redis-protocol.ts';
 import { encodeCommand } from './resp-reader.ts';
 import { Sampler } from './sampler.ts';
@@ -17,7 +17,7 @@ const open = (
   keys: LockKeySpec = { exact: ['orders'] },
 ) => {
   const seen = {
-    requests: [] as Request[],
+    requests: [] as Query[],
     replies: [] as Reply[],
     toServer: '',
     toClient: '',
@@ -30,9 +30,9 @@ const open = (
       node: 'redis-1',
       connection: 7,
       newId: () => ++lastId,
-      toServer(bytes, request) {
+      toServer(bytes, query) {
         seen.toServer += bytes;
-        if (request) seen.requests.push(request);
+        if (query) seen.requests.push(query);
       },
       toClient(bytes, reply) {
         seen.toClient += bytes;
@@ -56,7 +56,7 @@ const open = (
     seen,
     send,
     answer,
-    pairs: () => seen.replies.map(({ request, text }) => `${request ?? '-'} ${text}`),
+    pairs: () => seen.replies.map(({ request: query, text }) => `${query ?? '-'} ${text}`),
   };
 };
 
@@ -76,8 +76,8 @@ it.each([
   const { seen, send, answer } = open();
   send(command);
   answer(reply);
-  const [request] = seen.requests;
-  expect([request?.topic, request?.text, request?.shape, seen.replies[0]?.text].join(' | ')).toBe(
+  const [query] = seen.requests;
+  expect([query?.topic, query?.text, query?.shape, seen.replies[0]?.text].join(' | ')).toBe(
     expected,
   );
 });
@@ -97,13 +97,13 @@ it.each([
   ['DEL orders', '+QUEUED\r\n', { keys: ['orders'] }, { deferred: true }],
   ['EXEC', '*0\r\n', { keys: [], commits: true }, {}],
   ['WAIT 2 100', ':0\r\n', { keys: [], replicas: 2 }, { replicas: 0 }],
-])('states the facts of %s and %j', (command, answered, ofRequest, ofReply) => {
+])('states the facts of %s and %j', (command, answered, ofQuery, ofReply) => {
   const { seen, send, answer } = open();
   send('GET orders', command);
   answer(bulk('c1'), answered);
   const text = expect.any(String);
   const usual = { id: 2, topic: text, text, shape: text, traits: expect.any(Object) };
-  expect(seen.requests[1]).toEqual({ ...usual, ...ofRequest });
+  expect(seen.requests[1]).toEqual({ ...usual, ...ofQuery });
   expect(seen.replies[1]).toEqual({ request: 2, text, ...ofReply });
 });
 
@@ -288,18 +288,18 @@ it('inserts nothing into a long message', () => {
   const { protocol, seen, send, answer } = open({
     watched: { senders, onNotificationsSet: () => {} },
   });
-  const request = encodeCommand('SET', 'orders', 'x'.repeat(500_000));
+  const query = encodeCommand('SET', 'orders', 'x'.repeat(500_000));
   const push = list('>', 'message', 'news', 'x'.repeat(500_000));
-  protocol.fromClient(request.subarray(0, 400_000));
+  protocol.fromClient(query.subarray(0, 400_000));
   senders.attachments += 1;
-  protocol.fromClient(request.subarray(400_000));
-  expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${request}`).toBe(
+  protocol.fromClient(query.subarray(400_000));
+  expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${query}`).toBe(
     true,
   );
-  expect(protocol.errorsFor(seen.requests[0] as Request)).toEqual([]);
+  expect(protocol.errorsFor(seen.requests[0] as Query)).toEqual([]);
   send('GET orders');
   answer(bulk('marker'), '+OK\r\n', bulk('marker'), push.slice(0, 400_000));
-  protocol.fail(seen.requests[1] as Request, Buffer.alloc(0), 'LOADING');
+  protocol.fail(seen.requests[1] as Query, Buffer.alloc(0), 'LOADING');
   answer(push.slice(400_000));
   expect(seen.toClient.replace(push, '')).toMatch(/^\+OK\r\n-LOADING .*\r\n$/);
 });
@@ -333,7 +333,7 @@ it('gives an injected error in its turn', () => {
   const { protocol, seen, send, answer, pairs } = open();
   send('GET orders', 'DEL orders', 'GET orders');
   expect(
-    protocol.fail(seen.requests[1] as Request, encodeCommand('DEL', 'orders'), 'LOADING'),
+    protocol.fail(seen.requests[1] as Query, encodeCommand('DEL', 'orders'), 'LOADING'),
   ).toHaveLength(0);
   answer(bulk('a'), bulk('b'));
   expect(pairs()).toEqual(['1 "a"', '2 LOADING', '3 "b"']);
@@ -342,7 +342,7 @@ it('gives an injected error in its turn', () => {
 it('names the script in an error that Redis gives at a write', () => {
   const { protocol, seen, send } = open();
   send('EVALSHA abc 1 orders');
-  protocol.fail(seen.requests[0] as Request, Buffer.alloc(0), 'READONLY');
+  protocol.fail(seen.requests[0] as Query, Buffer.alloc(0), 'READONLY');
   expect(seen.toClient).toBe(
     "-READONLY You can't write against a read only replica. script: abc, on @user_script:1.\r\n",
   );
@@ -364,7 +364,7 @@ it('offers only errors that the request could get', () => {
     'MULTI',
     'DEL orders',
   );
-  expect(seen.requests.map((request) => protocol.errorsFor(request).join())).toEqual([
+  expect(seen.requests.map((query) => protocol.errorsFor(query).join())).toEqual([
     'READONLY,LOADING,OOM',
     'READONLY,LOADING',
     'LOADING',

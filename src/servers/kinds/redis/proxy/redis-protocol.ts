@@ -9,7 +9,7 @@ import { classifyCommand } from '../../../../history/queries/classify-command.ts
 import type { RedisError } from '../../../../model/trap.ts';
 import type { ReplyContent } from '../../../links/proxy/answers.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
-import type { ConnectionContext, Protocol, Reply, Request } from '../../../links/proxy/protocol.ts';
+import type { ConnectionContext, Protocol, Query, Reply } from '../../../links/proxy/protocol.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
 import {
   type Command,
@@ -70,7 +70,9 @@ export interface RedisProtocolOptions {
   readonly purposes: Map<string, Purpose>;
   /** A node of a cluster redirects a write, and never says READONLY. */
   readonly isInCluster: boolean;
-  /** Set only for a server that the test has started. On any other, the proxy inserts no command. */
+  /**
+   * Set only for a server that the test has started. On any other, the proxy inserts no command.
+   */
   readonly watched?: {
     readonly senders: Senders;
     /** Called when a contender has set `notify-keyspace-events`, on which the watch depends. */
@@ -104,7 +106,7 @@ const replyTo = (
 ): Reply => {
   const facts = replyFacts(value, command);
   return {
-    request: sent.request.id,
+    request: sent.query.id,
     text: textOfReply(value, command),
     ...facts,
     // The result of a queued command comes with the reply to EXEC.
@@ -154,7 +156,7 @@ export class RedisProtocol implements Protocol {
       if (!words?.length) {
         this.#connection.toServer(bytes);
       } else {
-        this.#request(
+        this.#forwardQuery(
           this.#state.place(commands[index] as Command, words, () => commands.slice(index + 1)),
           words,
           bytes,
@@ -170,7 +172,7 @@ export class RedisProtocol implements Protocol {
     const { keys, effects } = this.#options;
     const parsed = parseCommand(words);
     const { name, shape, keys: named = [] } = parsed;
-    keys.requested(shape, named); // begins to follow the keys that this query may lock
+    keys.noteQuery(shape, named); // begins to follow the keys that this query may lock
     const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may make up the keys of its locks itself. Then only its effects show
@@ -206,7 +208,7 @@ export class RedisProtocol implements Protocol {
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
   }
 
-  #request(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
+  #forwardQuery(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, keys, listens } = command;
     const { purposes, sampler } = this.#options;
@@ -216,7 +218,7 @@ export class RedisProtocol implements Protocol {
     // Undefined if this query is not recorded. Otherwise the number of skipped ones before it.
     const omitted = topic === 'lock' ? 0 : sampler.admit(`${by} ${shape}`);
     const replicas = name === 'WAIT' && Number(words[1]);
-    const request: Request = {
+    const query: Query = {
       id: newId(),
       topic,
       text,
@@ -230,7 +232,7 @@ export class RedisProtocol implements Protocol {
       ...(purpose === 'unlocks' && { unlocks: true }),
       ...(omitted && { omitted }),
     };
-    const sent = { by, request, words, isRecorded: omitted !== undefined, isAnswered: false };
+    const sent = { by, query, words, isRecorded: omitted !== undefined, isAnswered: false };
     // Even a script that is not recorded may change the lock's keys, so the watch must know it.
     if (sent.isRecorded || SCRIPTS.has(name)) this.#sender?.add(sent);
     if (command.getsReply) {
@@ -242,7 +244,7 @@ export class RedisProtocol implements Protocol {
       });
     }
     this.#isStream ||= STREAMS.includes(name);
-    toServer(bytes, sent.isRecorded ? request : undefined);
+    toServer(bytes, sent.isRecorded ? query : undefined);
   }
 
   fromServer(chunk: Buffer): void {
@@ -264,15 +266,18 @@ export class RedisProtocol implements Protocol {
     const awaited = typeof next === 'object' ? next : undefined;
     // A push is a pub/sub message or the confirmation of a subscription.
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
-      const request = this.#confirm(value, awaited);
+      const query = this.#confirm(value, awaited);
       const text = describePush(value, keys);
       // The text has a space if it names a channel or key that concerns the lock. In a preflight
       // all of them do, so pushes are sampled there.
       const isRecorded =
-        request !== undefined ||
+        query !== undefined ||
         (text.includes(' ') && !keys.isPreflight) ||
         sampler.admit(`${by} push`) !== undefined;
-      toClient(bytes, isRecorded ? { ...(request !== undefined && { request }), text } : undefined);
+      toClient(
+        bytes,
+        isRecorded ? { ...(query !== undefined && { request: query }), text } : undefined,
+      );
       return;
     }
     this.#awaited.shift();
@@ -298,7 +303,7 @@ export class RedisProtocol implements Protocol {
     if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) {
       this.#awaited.shift();
     }
-    return awaited.sent.isRecorded ? awaited.sent.request.id : undefined;
+    return awaited.sent.isRecorded ? awaited.sent.query.id : undefined;
   }
 
   #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
@@ -317,17 +322,17 @@ export class RedisProtocol implements Protocol {
     }
   }
 
-  #awaitedOf(request: Request): AwaitedReply | undefined {
+  #awaitedOf(query: Query): AwaitedReply | undefined {
     return this.#awaited.findLast(
-      (entry): entry is AwaitedReply => typeof entry === 'object' && entry.sent.request === request,
+      (entry): entry is AwaitedReply => typeof entry === 'object' && entry.sent.query === query,
     );
   }
 
   /**
    * The errors that a real Redis could give to this query, and that a fault may therefore inject.
    */
-  errorsFor(request: Request): readonly RedisError[] {
-    const { command, isUnderWay } = this.#awaitedOf(request) ?? {};
+  errorsFor(query: Query): readonly RedisError[] {
+    const { command, isUnderWay } = this.#awaitedOf(query) ?? {};
     // The server has the beginning of the query, and would wait for the rest.
     if (isUnderWay) return [];
     if (
@@ -339,7 +344,7 @@ export class RedisProtocol implements Protocol {
       return [];
     }
     const { effects, isInCluster, watched } = this.#options;
-    const effect = effects.get(request.shape);
+    const effect = effects.get(query.shape);
     const errors: RedisError[] = [];
     // NOSCRIPT is caused by flushing the scripts, which we do only on a server of our own.
     if (watched && command.name.startsWith('EVALSHA')) errors.push('NOSCRIPT');
@@ -349,8 +354,8 @@ export class RedisProtocol implements Protocol {
     return errors;
   }
 
-  fail(request: Request, bytes: Buffer, error: RedisError): Buffer {
-    const awaited = this.#awaitedOf(request);
+  fail(query: Query, bytes: Buffer, error: RedisError): Buffer {
+    const awaited = this.#awaitedOf(query);
     if (!awaited) return bytes;
     if (error === 'NOSCRIPT') {
       // This error is real: the server forgets its scripts just before it gets the query.
@@ -364,9 +369,9 @@ export class RedisProtocol implements Protocol {
     return this.#inject(awaited, error, `${ERROR_TEXTS[error]}${place}`);
   }
 
-  reject(request: Request, bytes: Buffer, message: string): Buffer {
-    const awaited = this.#awaitedOf(request);
-    const canFail = awaited && this.errorsFor(request).length > 0;
+  reject(query: Query, bytes: Buffer, message: string): Buffer {
+    const awaited = this.#awaitedOf(query);
+    const canFail = awaited && this.errorsFor(query).length > 0;
     return canFail ? this.#inject(awaited, 'ERR', message) : bytes;
   }
 
@@ -388,7 +393,7 @@ export class RedisProtocol implements Protocol {
       this.#awaited.shift();
       const { code, message } = next.injected;
       const reply = {
-        request: next.sent.request.id,
+        request: next.sent.query.id,
         text: code,
         ...errorFacts(code),
         injected: true,

@@ -1,6 +1,6 @@
 /**
- * The proxy between real clients and a real Redis: what it records, its traps, and the faults of the
- * link behind it.
+ * The proxy between real clients and a real Redis: what it records, its traps, and the faults of
+ * the link behind it.
  */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -92,9 +92,9 @@ const written = (): readonly HistoryEvent[] => {
 const changes = (): string[] =>
   written().flatMap((line) => {
     if (line.type !== 'change') return line.type === 'watch' ? [`watch ${line.state}`] : [];
-    const request = lines.find((other) => other.type === 'request' && other.id === line.request);
+    const query = lines.find((other) => other.type === 'request' && other.id === line.request);
     const shape =
-      request?.type === 'request' ? request.shape.replace(/^script .*/, 'script') : undefined;
+      query?.type === 'request' ? query.shape.replace(/^script .*/, 'script') : undefined;
     const ttl = line.ttl === undefined ? undefined : `${Math.round(line.ttl / 10_000) * 10}s`;
     return [
       [line.by, shape, line.what, line.entry, line.value, ttl]

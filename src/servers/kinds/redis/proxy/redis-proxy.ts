@@ -18,7 +18,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
   const purposes = new Map<string, Purpose>();
   // Called when a query is seen to change a key. The effects decide which errors a fault may
   // inject: READONLY if a shape writes, and OOM (out of memory) if it creates.
-  const onEffect: NodeWatchOptions['onEffect'] = ({ request: { shape }, firstWrite }, { what }) => {
+  const onEffect: NodeWatchOptions['onEffect'] = ({ query: { shape }, firstWrite }, { what }) => {
     if (effects.get(shape) === 'creates') return;
     // A full Redis still runs a script whose first write needs no memory, such as a deletion.
     const needsMemory = what === 'created' && firstWrite !== 'needs none';

@@ -6,10 +6,10 @@
  * it, we know the address of connection 7, and can match later lines from there to the queries that
  * the proxy has forwarded.
  */
-import type { Request } from '../../../links/proxy/protocol.ts';
+import type { Query } from '../../../links/proxy/protocol.ts';
 
 const MARKER = 'redlock-chaos:connection:';
-const MAX_UNSEEN_REQUESTS = 10_000;
+const MAX_UNSEEN_QUERIES = 10_000;
 /**
  * How many closed connections are remembered. Their queries may still be under way, for example
  * when a network fault delays them.
@@ -19,7 +19,7 @@ const MAX_CLOSED_CONNECTIONS = 1_000;
 export interface SentCommand {
   /** The contender's name. */
   readonly by: string;
-  readonly request: Request;
+  readonly query: Query;
   readonly words: readonly string[];
   /** Whether the query has a line in the run's history. */
   readonly isRecorded: boolean;
@@ -44,7 +44,7 @@ export class Sender {
   }
 
   add(sent: SentCommand): void {
-    if (this.#unseen.push(sent) > MAX_UNSEEN_REQUESTS) this.#unseen.shift();
+    if (this.#unseen.push(sent) > MAX_UNSEEN_QUERIES) this.#unseen.shift();
   }
 
   /**

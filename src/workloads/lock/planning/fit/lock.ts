@@ -13,7 +13,7 @@ import {
   SIBLING,
   THIRD,
   type Trial,
-  thirdRoleOf,
+  thirdBehaviourOf,
   VICTIM,
 } from '../../../../model/trial.ts';
 import { hasFault } from '../../../../run/planning/story-steps.ts';
@@ -86,13 +86,13 @@ const trialsHaveContenders: Rule = ({ story }) => {
     };
   }
   // Some trials need a setting in the third contender's behaviour, for example that it is a reader.
-  const role = trials
-    .flatMap((trial) => thirdRoleOf(trial) ?? [])
+  const behaviour = trials
+    .flatMap((trial) => thirdBehaviourOf(trial) ?? [])
     .find(({ field }) => !story.workload.roles?.[THIRD]?.[field]);
-  if (role) {
+  if (behaviour) {
     return {
-      why: `has a trial with ${role.purpose}`,
-      hint: `Give ${THIRD} a role with ${role.field}: true.`,
+      why: `has a trial with ${behaviour.purpose}`,
+      hint: `Give ${THIRD} a role with ${behaviour.field}: true.`,
     };
   }
   return undefined;
@@ -135,7 +135,7 @@ export const supportedByAskers: Rule = ({ story, lock }) => {
   const { askers = 1, cancels } = lock.customLock?.traits ?? {};
   const wanted = Math.max(
     1,
-    ...Object.values(story.workload.roles ?? {}).map((role) => role.askers ?? 1),
+    ...Object.values(story.workload.roles ?? {}).map((behaviour) => behaviour.askers ?? 1),
   );
   if (wanted > askers) {
     return {

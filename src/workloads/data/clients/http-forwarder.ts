@@ -1,6 +1,6 @@
 /**
- * A port of 127.0.0.1 that stands in for one instance. Its owner gets each HTTP request, and decides
- * when to forward it. WebSockets, and other protocols such as gRPC or TLS, pass unread.
+ * A port of 127.0.0.1 that stands in for one instance. Its owner gets each HTTP request, and
+ * decides when to forward it. WebSockets, and other protocols such as gRPC or TLS, pass unread.
  */
 
 import { once } from 'node:events';
@@ -21,7 +21,7 @@ import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 const HTTP_1 = new RegExp(`^(?:${METHODS.join('|')}) /`);
 const OFFERS_HTTP_2 = /^(?:upgrade|http2-settings)$/i;
 
-interface RelayOptions {
+interface ForwarderOptions {
   readonly instancePort: number;
   /** Default: a free port. */
   readonly port?: number | undefined;
@@ -42,8 +42,8 @@ interface Forwarding {
   readonly headersFor?: (reply: IncomingMessage) => string[];
 }
 
-export class HttpRelay implements Disposable {
-  readonly #options: RelayOptions;
+export class HttpForwarder implements Disposable {
+  readonly #options: ForwarderOptions;
   readonly #sockets = new Set<Socket>();
   readonly #listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) =>
     this.#accept(client),
@@ -56,17 +56,17 @@ export class HttpRelay implements Disposable {
   });
   port = 0;
 
-  private constructor(options: RelayOptions) {
+  private constructor(options: ForwarderOptions) {
     this.#options = options;
     this.#parser.on('request', options.onRequest);
     this.#parser.on('upgrade', (incoming, _, rest) => this.#upgrade(incoming, rest));
   }
 
-  static async open(options: RelayOptions): Promise<HttpRelay> {
-    const relay = new HttpRelay(options);
-    await once(relay.#listener.listen(options.port ?? 0, '127.0.0.1'), 'listening');
-    relay.port = (relay.#listener.address() as AddressInfo).port;
-    return relay;
+  static async open(options: ForwarderOptions): Promise<HttpForwarder> {
+    const forwarder = new HttpForwarder(options);
+    await once(forwarder.#listener.listen(options.port ?? 0, '127.0.0.1'), 'listening');
+    forwarder.port = (forwarder.#listener.address() as AddressInfo).port;
+    return forwarder;
   }
 
   #track(socket: Socket): Socket {
@@ -94,7 +94,9 @@ export class HttpRelay implements Disposable {
     client.resume();
   }
 
-  /** Java's client offers HTTP/2 with every request. Without the offer, its requests can be read. */
+  /**
+   * Java's client offers HTTP/2 with every request. Without the offer, its requests can be read.
+   */
   #upgrade(incoming: IncomingMessage, rest: Buffer): void {
     const client = incoming.socket.pause();
     const isOffer = /^(?:h2c|TLS)/i.test(incoming.headers.upgrade ?? '');

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ProxyLines } from '../witness/proxy-lines.fixture.ts';
+import { isHandedOver, keyUsesIn } from './key-uses.ts';
 import { commonPatternOf } from './lock-forms.ts';
-import { isHandedOver, keyUsesIn } from './request-holds.ts';
 import {
   chooseKeyFamily,
   otherLockFamiliesOf,

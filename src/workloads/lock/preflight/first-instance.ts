@@ -18,8 +18,8 @@ import {
   WAYS_TO_SHOW_WORK,
 } from './application-found.ts';
 import { RELEASE_LIMIT } from './observed-keys.ts';
-import { FIRST_COPY, type PreflightBed } from './preflight-bed.ts';
-import { isRefusedAcquire } from './second-copy.ts';
+import { FIRST_INSTANCE, type PreflightBed } from './preflight-bed.ts';
+import { isRefusedAcquire } from './second-instance.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** A gate that the preflight has closed keeps a holder inside for at most this long. */
@@ -53,21 +53,24 @@ export const reportedTraits = async (
   name: string,
   stated?: Contract,
 ): Promise<StatedTraits> => {
-  const { asks: printsTry, unreadable, ...reported } = await contenders.traits(FIRST_COPY);
-  const { word } = reported;
+  const { asks: printsTry, unreadable, ...reported } = await contenders.traits(FIRST_INSTANCE);
+  const { word: printedName } = reported;
   // `unreadable` is a malformed detail of the `enter` line, such as `fencing=none`.
   if (unreadable !== undefined) {
     throw new UsageError(
-      `${name} entered ${word} with ${unreadable}, and that is no whole number`,
+      `${name} entered ${printedName} with ${unreadable}, and that is no whole number`,
       {
         hint: 'A fencing token is a whole number, such as fencing=12, and a validity is in milliseconds, such as validity=5800.',
       },
     );
   }
   if (!printsTry) {
-    throw new UsageError(`${name} printed \`enter ${word}\` without \`try ${word}\` before it`, {
-      hint: 'Print `try` before each attempt, and then read a line from standard input.',
-    });
+    throw new UsageError(
+      `${name} printed \`enter ${printedName}\` without \`try ${printedName}\` before it`,
+      {
+        hint: 'Print `try` before each attempt, and then read a line from standard input.',
+      },
+    );
   }
   // The user's promises take precedence, and a plain mutex needs no contract.
   const contract = { ...reported.contract, ...stated };
@@ -97,12 +100,12 @@ export const firstEnter = async (
     const refusal = bed.events.find(isRefusedAcquire);
     if (hasWarned || !refusal || nanosToMillis(bed.now - refusal.at) < SILENT_WAIT) return;
     hasWarned = true;
-    const lastLine = bed.lastLineOf(FIRST_COPY);
+    const lastLine = bed.lastLineOf(FIRST_INSTANCE);
     say(
       `${name} is refused its lock, although no other instance has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
     );
   };
-  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_COPY, isEnter, check);
+  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_INSTANCE, isEnter, check);
   if (enter?.type === 'enter') return enter;
   throw noGrantError(bed, name, mayBeApplication);
 };
@@ -135,7 +138,7 @@ const noGrantError = (
       },
     );
   }
-  const lastLine = bed.lastLineOf(FIRST_COPY);
+  const lastLine = bed.lastLineOf(FIRST_INSTANCE);
   const output = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
   const printed = lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`;
   if (hasAskedForLock || !mayBeApplication) {
@@ -158,16 +161,20 @@ const noGrantError = (
  * show its key going away.
  * @throws UsageError if it has left its critical section without waiting for the order
  */
-export const endHold = async (bed: PreflightBed, name: string, word: string): Promise<void> => {
-  await bed.contenders.gate(FIRST_COPY, 'acquire', 'closed');
-  await bed.contenders.gate(FIRST_COPY, 'exit', 'open');
+export const endHold = async (
+  bed: PreflightBed,
+  name: string,
+  printedName: string,
+): Promise<void> => {
+  await bed.contenders.gate(FIRST_INSTANCE, 'acquire', 'closed');
+  await bed.contenders.gate(FIRST_INSTANCE, 'exit', 'open');
   await bed.next('its holder to leave', isExit, RELEASE_LIMIT);
   const hadLeftByItself = bed.events.some((event) => event.type === 'exit' && event.left);
-  if (hadLeftByItself) throw didNotWait(name, word);
+  if (hadLeftByItself) throw didNotWait(name, printedName);
 };
 
-export const didNotWait = (name: string, word: string): UsageError =>
-  new UsageError(`${name} did not wait after \`enter ${word}\``, {
+export const didNotWait = (name: string, printedName: string): UsageError =>
+  new UsageError(`${name} did not wait after \`enter ${printedName}\``, {
     hint: 'Read a line from standard input before the release: it ends the critical section.',
   });
 
@@ -188,10 +195,10 @@ export const checkConfined = async (bed: PreflightBed, name: string): Promise<vo
  * @returns the keys on the servers then
  */
 export const holdAgain = async (bed: PreflightBed, limit = RELEASE_LIMIT): Promise<Keys> => {
-  await bed.contenders.gate(FIRST_COPY, 'exit', 'closed', HOLD_LIMIT);
+  await bed.contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
   // The mark makes `next` ignore the `enter` of the earlier hold.
   bed.mark();
-  await bed.contenders.gate(FIRST_COPY, 'acquire', 'open');
+  await bed.contenders.gate(FIRST_INSTANCE, 'acquire', 'open');
   await bed.next('its first instance to get the lock again', isEnter, limit);
   return bed.servers.keys();
 };

@@ -12,7 +12,7 @@ import { countParts, matchesPattern, partsOf } from '../../../model/service.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { commonPatternOf, mayExclude } from './lock-forms.ts';
 
-type Request = EventOf<'request'>;
+type Query = EventOf<'request'>;
 
 /** The shapes of the queries that may remove a key. */
 const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
@@ -24,9 +24,9 @@ export interface KeyUse {
   readonly key: string;
   readonly from: Nanos;
   readonly to: Nanos;
-  readonly acquire: Request;
+  readonly acquire: Query;
   /** The queries of the release that name the key. */
-  readonly releases: readonly Request[];
+  readonly releases: readonly Query[];
   readonly lease: Millis | undefined;
   readonly isRenewed: boolean;
   /** Its whole value was replaced during the use, as that of a cache or a session is. */
@@ -38,31 +38,31 @@ export interface KeyUse {
 /** A use whose release has not come yet. */
 interface OpenUse {
   readonly created: EventOf<'change'>;
-  readonly acquire: Request;
+  readonly acquire: Query;
   readonly changes: EventOf<'change'>[];
   /** The queries that have named the key since it was created. */
-  readonly requests: Request[];
+  readonly queries: Query[];
   hasExpired: boolean;
 }
 
 /** @param last the query that removed the key, or tried to */
-const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Request): KeyUse => {
+const finishedUse = ({ created, acquire, changes, queries }: OpenUse, last: Query): KeyUse => {
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
   );
   const nonReleaseShapes = [
     acquire,
-    ...requests.filter(({ id }) => renewals.some(({ request }) => request === id)),
+    ...queries.filter(({ id }) => renewals.some(({ request: query }) => query === id)),
   ].map(({ shape }) => shape);
   // A release may take several queries, such as GET and then DEL. So it includes the queries just
   // before the last one, unless they belong to the grant or look like an acquire or a renewal.
-  const isOfRelease = ({ id, at, shape }: Request): boolean =>
+  const isOfRelease = ({ id, at, shape }: Query): boolean =>
     id === last.id ||
     (id < last.id &&
       last.at - at < ONE_OPERATION &&
       at - created.at > ONE_OPERATION &&
       !nonReleaseShapes.includes(shape));
-  const releases = requests.filter(isOfRelease);
+  const releases = queries.filter(isOfRelease);
   return {
     key: created.key,
     from: acquire.at,
@@ -81,15 +81,15 @@ const finishedUse = ({ created, acquire, changes, requests }: OpenUse, last: Req
  * Sorts each change of a key next to the query that caused it, since it may have been recorded
  * after later queries. The changes of one key stay in their server's order.
  */
-const withChangesAtRequests = (
+const withChangesAtQueries = (
   events: readonly HistoryEvent[],
-  requests: ReadonlyMap<number, Request>,
+  queries: ReadonlyMap<number, Query>,
 ): HistoryEvent[] => {
   const latest = new Map<string, Nanos>();
   const positioned = events.map((event) => {
     if (event.type !== 'change') return { event, at: event.at };
     const place = `${event.node} ${event.key}`;
-    const at = Math.max(requests.get(event.request ?? -1)?.at ?? event.at, latest.get(place) ?? 0);
+    const at = Math.max(queries.get(event.request ?? -1)?.at ?? event.at, latest.get(place) ?? 0);
     latest.set(place, at);
     return { event, at };
   });
@@ -109,40 +109,40 @@ class UseCollector {
     this.#pattern = pattern;
   }
 
-  seeRequest(request: Request): void {
-    for (const use of request.keys?.flatMap((key) => this.#open.get(key) ?? []) ?? []) {
-      if (request.node !== use.created.node) continue;
-      use.requests.push(request);
+  seeQuery(query: Query): void {
+    for (const use of query.keys?.flatMap((key) => this.#open.get(key) ?? []) ?? []) {
+      if (query.node !== use.created.node) continue;
+      use.queries.push(query);
       // The release of an expired key changes nothing, so it is recognised by its shape.
       const isLateRelease =
-        use.hasExpired && request.shape !== use.acquire.shape && MAY_REMOVE.test(request.shape);
-      if (isLateRelease) this.#finish(use, request);
+        use.hasExpired && query.shape !== use.acquire.shape && MAY_REMOVE.test(query.shape);
+      if (isLateRelease) this.#finish(use, query);
     }
   }
 
   /** @param query the query that caused the change, if that is known */
-  seeChange(change: EventOf<'change'>, request: Request | undefined): void {
+  seeChange(change: EventOf<'change'>, query: Query | undefined): void {
     const use = this.#open.get(change.key);
     if (use && change.node !== use.created.node) return;
-    if (change.what === 'created' && request && (!use || use.hasExpired)) {
-      this.#begin(change, request);
+    if (change.what === 'created' && query && (!use || use.hasExpired)) {
+      this.#begin(change, query);
       return;
     }
     if (!use) return;
-    if (change.what === 'deleted' && request) this.#finish(use, request);
+    if (change.what === 'deleted' && query) this.#finish(use, query);
     else if (change.what === 'expired') use.hasExpired = true;
     else use.changes.push(change);
   }
 
-  #begin(created: EventOf<'change'>, acquire: Request): void {
+  #begin(created: EventOf<'change'>, acquire: Query): void {
     const isNamed = this.#pattern !== undefined && matchesPattern(this.#pattern, created.key);
     // The lease may be set by a later change, so one is assumed here. `looksLikeLock` checks it.
     const mayGetLease = true;
     if (!isNamed && !mayExclude(acquire.shape, mayGetLease)) return;
-    this.#open.set(created.key, { created, acquire, changes: [], requests: [], hasExpired: false });
+    this.#open.set(created.key, { created, acquire, changes: [], queries: [], hasExpired: false });
   }
 
-  #finish(use: OpenUse, last: Request): void {
+  #finish(use: OpenUse, last: Query): void {
     this.#open.delete(use.created.key);
     this.uses.push(finishedUse(use, last));
   }
@@ -153,15 +153,15 @@ class UseCollector {
  * @param pattern keys that count even if their query has no condition
  */
 export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): KeyUse[] => {
-  const requests = new Map(
+  const queries = new Map(
     events.flatMap((event) => (event.type === 'request' ? [[event.id, event] as const] : [])),
   );
   const collector = new UseCollector(pattern);
-  for (const event of withChangesAtRequests(events, requests)) {
+  for (const event of withChangesAtQueries(events, queries)) {
     if (event.type === 'request') {
-      collector.seeRequest(event);
+      collector.seeQuery(event);
     } else if (event.type === 'change' && !event.replicated) {
-      collector.seeChange(event, requests.get(event.request ?? -1));
+      collector.seeChange(event, queries.get(event.request ?? -1));
     }
   }
   return collector.uses;

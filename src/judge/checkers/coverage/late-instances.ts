@@ -10,11 +10,11 @@ import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 
-export class LateCopies {
+export class LateInstances {
   readonly #periods: RunPeriods;
   readonly #isSelfDriven: boolean;
   /** By period: the instances that wanted its work, and whether one has begun it. */
-  readonly #byPeriod = new Map<number, { readonly copies: Set<string>; hasBegun: boolean }>();
+  readonly #byPeriod = new Map<number, { readonly instances: Set<string>; hasBegun: boolean }>();
 
   constructor(periods: RunPeriods, isSelfDriven: boolean) {
     this.#periods = periods;
@@ -25,8 +25,8 @@ export class LateCopies {
     const asker = this.#askerOf(event);
     if (asker === undefined) return;
     const number = this.#periods.numberAt(event.at);
-    const period = this.#byPeriod.get(number) ?? { copies: new Set(), hasBegun: false };
-    period.copies.add(processOf(asker));
+    const period = this.#byPeriod.get(number) ?? { instances: new Set(), hasBegun: false };
+    period.instances.add(processOf(asker));
     period.hasBegun ||= event.type === 'enter';
     this.#byPeriod.set(number, period);
   }
@@ -41,7 +41,7 @@ export class LateCopies {
 
   get contendedPeriods(): number {
     return [...this.#byPeriod.values()].filter(
-      ({ copies, hasBegun }) => hasBegun && copies.size > 1,
+      ({ instances, hasBegun }) => hasBegun && instances.size > 1,
     ).length;
   }
 }

@@ -4,31 +4,31 @@
  * numbers of servers, or if both holders and waiters send the query.
  */
 
-import { isServerError } from '../../../faults/at-request.ts';
+import { isServerError } from '../../../faults/at-query.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
 import { hasSecondWaiter, THIRD, type Trial } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 import type { HuntProfile } from '../hunt/profile.ts';
 import { KILL, type Variant } from './fault-variants.ts';
-import type { LearnedLock, LearnedRequest } from './learn.ts';
-import { COPY_ROLES } from './request-roles.ts';
+import type { LearnedLock, LearnedQuery } from './learn.ts';
+import { SENDERS } from './query-senders.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
 /** Whether the fault makes sense at this query. */
 const fits = (
   { fault, phases, sibling }: Variant,
-  request: LearnedRequest,
+  query: LearnedQuery,
   profile: HuntProfile,
 ): boolean => {
   // Another run has already shown that nobody takes over from a killed holder.
-  if (fault === KILL && profile.lacksTakeover && request.phase !== 'waiting') return false;
+  if (fault === KILL && profile.lacksTakeover && query.phase !== 'waiting') return false;
   // Not every lock has siblings, and the writer of a read-write lock (the only named `victim`)
   // never does.
-  if (sibling && (!profile.hasSiblings || request.victim !== undefined)) return false;
-  const isInPhase = phases?.includes(request.phase) ?? request.phase !== 'starting';
-  return isInPhase && (!isServerError(fault) || canFail(request, fault, profile));
+  if (sibling && (!profile.hasSiblings || query.victim !== undefined)) return false;
+  const isInPhase = phases?.includes(query.phase) ?? query.phase !== 'starting';
+  return isInPhase && (!isServerError(fault) || canFail(query, fault, profile));
 };
 
 /**
@@ -59,7 +59,7 @@ const SELF_DRIVEN_REPEATS = 4;
 
 /** How a trial finds its query again: by its shape, or by its number in the phase. */
 const locatorOf = (
-  { phase, number, isHeartbeat, isBurst, shape }: LearnedRequest,
+  { phase, number, isHeartbeat, isBurst, shape }: LearnedQuery,
   { ownWork }: HuntProfile,
 ): Pick<Trial, 'shape' | 'request' | 'heartbeat'> => {
   const isSelfDriven = ownWork !== undefined;
@@ -76,33 +76,33 @@ const locatorOf = (
  */
 const pairChoices = (
   { lasts }: Variant,
-  { victim }: LearnedRequest,
+  { victim }: LearnedQuery,
 ): readonly Pick<Trial, 'victim' | 'against'>[] => {
   if (victim === undefined) return [{}];
   return lasts === 'lease' ? [{ victim }, { victim, against: THIRD }] : [{ victim }];
 };
 
 const trialsAt = (
-  request: LearnedRequest,
+  query: LearnedQuery,
   variant: Variant,
   lock: LearnedLock,
   profile: HuntProfile,
 ): PlannedTrial[] => {
-  const { phase, roles = COPY_ROLES } = request;
+  const { phase, senders = SENDERS } = query;
   // `phases` only selects queries. All other fields of the variant go into the trial.
   const { phases: _, ...faultFields } = variant;
-  const locator = locatorOf(request, profile);
+  const locator = locatorOf(query, profile);
   // An application's query gets a trial for each of its senders: the holder, or a waiter while its
   // rival is inside the critical section.
   if (profile.isApplication && phase === 'working') {
     return nodeChoices(variant, profile).flatMap((nodes) =>
-      roles.map((role) =>
+      senders.map((sender) =>
         planned({
           phase,
           ...locator,
           ...nodes,
           ...faultFields,
-          ...(role === 'waiter' && { rival: 'inside' }),
+          ...(sender === 'waiter' && { rival: 'inside' }),
         }),
       ),
     );
@@ -119,7 +119,7 @@ const trialsAt = (
     hasAbility(profile.topology, 'redis');
   const repeats = isBriefDelay && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
   const aims = nodeChoices(variant, profile).flatMap((nodes) =>
-    pairChoices(variant, request).map((pair) => ({ ...nodes, ...pair })),
+    pairChoices(variant, query).map((pair) => ({ ...nodes, ...pair })),
   );
   // Trials in which a third contender queues behind the victim form a series, so that they share
   // runs.
@@ -138,13 +138,13 @@ const trialsAt = (
 /**
  * The trials of the first variant at all queries that it fits, then those of the second, and so on.
  */
-export const atEachRequest = (
+export const atEachQuery = (
   variants: readonly Variant[],
   lock: LearnedLock,
   profile: HuntProfile,
 ): PlannedTrial[] =>
   variants.flatMap((variant) =>
-    lock.requests
-      .filter((request) => fits(variant, request, profile))
-      .flatMap((request) => trialsAt(request, variant, lock, profile)),
+    lock.queries
+      .filter((query) => fits(variant, query, profile))
+      .flatMap((query) => trialsAt(query, variant, lock, profile)),
   );

@@ -11,29 +11,29 @@
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/life.ts';
 
-type Request = EventOf<'request'>;
+type Query = EventOf<'request'>;
 
 /**
  * A `holder` goes through a whole piece of work. A `waiter` is kept out by another instance's hold.
  */
-export const COPY_ROLES = ['holder', 'waiter'] as const;
-export type CopyRole = (typeof COPY_ROLES)[number];
+export const SENDERS = ['holder', 'waiter'] as const;
+export type Sender = (typeof SENDERS)[number];
 
 /**
  * The shapes that come directly before, or directly after, at least half of the pieces of work. An
  * instance takes a job right before its work, and settles it right afterwards. A query of a timer
  * stands there only by chance.
  */
-const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request[]): string[] =>
+const shapesOfJob = (events: readonly HistoryEvent[], queries: readonly Query[]): string[] =>
   (['enter', 'exit'] as const).flatMap((type) => {
     const neighbours = events
       .filter((event) => event.type === type)
       .flatMap(({ writer, at }) => {
-        const own = requests.filter(({ by }) => by === processOf(writer));
+        const ownQueries = queries.filter(({ by }) => by === processOf(writer));
         const neighbour =
           type === 'enter'
-            ? own.findLast((request) => request.at < at)
-            : own.find((request) => request.at > at);
+            ? ownQueries.findLast((query) => query.at < at)
+            : ownQueries.find((query) => query.at > at);
         return neighbour?.shape ?? [];
       });
     // A shape is listed once for each piece of work that it adjoins.
@@ -43,10 +43,7 @@ const shapesOfJob = (events: readonly HistoryEvent[], requests: readonly Request
   });
 
 /** The queries of instances that got no work while another one was kept inside. */
-const requestsOfWaiters = (
-  events: readonly HistoryEvent[],
-  requests: readonly Request[],
-): Request[] =>
+const queriesOfWaiters = (events: readonly HistoryEvent[], queries: readonly Query[]): Query[] =>
   events.flatMap((kept) => {
     if (kept.type !== 'kept') return [];
     // `op` identifies the piece of work.
@@ -57,7 +54,7 @@ const requestsOfWaiters = (
       kept,
       ...events.filter((event) => event.type === 'enter' && isMeanwhile(event)),
     ].map(({ writer }) => processOf(writer));
-    return requests.filter((request) => isMeanwhile(request) && !working.includes(request.by));
+    return queries.filter((query) => isMeanwhile(query) && !working.includes(query.by));
   });
 
 /**
@@ -67,22 +64,22 @@ const requestsOfWaiters = (
  * @param isLockKnown the test knows the lock's key, so the topic `other` marks the queries that do
  *   not concern it. Otherwise any query may be the lock's.
  */
-export const rolesByShape = (
+export const sendersByShape = (
   events: readonly HistoryEvent[],
-  requests: readonly Request[],
+  queries: readonly Query[],
   isLockKnown: boolean,
-): ReadonlyMap<string, readonly CopyRole[]> => {
-  const ofJob = new Set(shapesOfJob(events, requests));
-  const ofWaiters = new Set(requestsOfWaiters(events, requests));
-  const relevant = requests.filter(
-    ({ topic, shape }) => !isLockKnown || topic !== 'other' || ofJob.has(shape),
+): ReadonlyMap<string, readonly Sender[]> => {
+  const jobShapes = new Set(shapesOfJob(events, queries));
+  const waiterQueries = new Set(queriesOfWaiters(events, queries));
+  const relevant = queries.filter(
+    ({ topic, shape }) => !isLockKnown || topic !== 'other' || jobShapes.has(shape),
   );
-  const roleOf = (request: Request): CopyRole => (ofWaiters.has(request) ? 'waiter' : 'holder');
-  const rolesOf = (shape: string): CopyRole[] =>
-    COPY_ROLES.filter((role) =>
-      relevant.some((request) => request.shape === shape && roleOf(request) === role),
+  const senderOf = (query: Query): Sender => (waiterQueries.has(query) ? 'waiter' : 'holder');
+  const sendersOf = (shape: string): Sender[] =>
+    SENDERS.filter((sender) =>
+      relevant.some((query) => query.shape === shape && senderOf(query) === sender),
     );
   return new Map(
-    [...new Set(requests.map(({ shape }) => shape))].map((shape) => [shape, rolesOf(shape)]),
+    [...new Set(queries.map(({ shape }) => shape))].map((shape) => [shape, sendersOf(shape)]),
   );
 };

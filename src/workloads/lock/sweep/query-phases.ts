@@ -10,10 +10,10 @@ import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { LockPhase } from '../../../model/trial.ts';
 
-type Request = EventOf<'request'>;
+type Query = EventOf<'request'>;
 
 /** Undefined if the query belongs to no turn. */
-const phaseOf = ({ by, at }: Request, { turns, entries }: RunState): LockPhase | undefined => {
+const phaseOf = ({ by, at }: Query, { turns, entries }: RunState): LockPhase | undefined => {
   // The latest turn of the sender that was under way at the time of the query.
   const turn = turns.ofProcess(by, at, at).at(-1);
   if (!turn) return undefined;
@@ -27,20 +27,20 @@ const phaseOf = ({ by, at }: Request, { turns, entries }: RunState): LockPhase |
 };
 
 export const byPhase = (
-  requests: readonly Request[],
+  queries: readonly Query[],
   events: readonly HistoryEvent[],
   begin: Begin,
-): Map<LockPhase, Request[]> => {
+): Map<LockPhase, Query[]> => {
   // Replays the history to reconstruct its turns. Its lines are numbered from 1.
   const run = new RunState(begin);
   for (const [index, event] of events.entries()) run.observe(event, index + 1);
   run.finish(events.at(-1)?.at ?? 0);
-  const phases = grouped(requests, (request) =>
-    request.topic === 'other' ? undefined : phaseOf(request, run),
+  const phases = grouped(queries, (query) =>
+    query.topic === 'other' ? undefined : phaseOf(query, run),
   );
   // The queries that take the lock always count as acquiring too, since instances that queue may
   // never find the lock free.
-  const acquires = requests.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
+  const acquires = queries.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
   return new Map(
     (['holding', 'releasing', 'acquiring', 'waiting'] as const).map((phase) => [
       phase,

@@ -8,7 +8,7 @@ import type { LogRecord } from '../formats/log-record.ts';
 import type { LoggedChange } from '../wording/statement.ts';
 
 /** Plain data, so that another thread can read the rest of the log. */
-export interface Roles {
+export interface FieldMap {
   /** The field that says `acquired` or `released`. */
   readonly change: string;
   /**
@@ -38,7 +38,7 @@ export const NO_NAME = '?';
 /** The name of an entry's worker. The values of several fields are joined with slashes. */
 export const whoIn = (
   record: LogRecord,
-  { who, whoPrefix = '' }: Pick<Roles, 'who' | 'whoPrefix'>,
+  { who, whoPrefix = '' }: Pick<FieldMap, 'who' | 'whoPrefix'>,
 ): string => {
   const name =
     who.length === 1

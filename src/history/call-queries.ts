@@ -88,11 +88,8 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
     useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
   const key = lock === 'key' ? keys?.[0] : createdByScript?.key;
   const lastWrite = later.findLast(
-    (request) =>
-      request.node === node &&
-      key !== undefined &&
-      namesKey(request, key) &&
-      useOf(request) !== 'read',
+    (query) =>
+      query.node === node && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
   // The last write to a lock's key deletes it, or is a script that may do so. Such a script finds
@@ -107,5 +104,5 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
 };
 
 /** @param queries the queries of one instance, in order */
-export const locksIn = (requests: readonly Exchange[]): CallLock[] =>
-  requests.flatMap((request, index) => lockAt(request, requests.slice(index + 1)));
+export const locksIn = (queries: readonly Exchange[]): CallLock[] =>
+  queries.flatMap((query, index) => lockAt(query, queries.slice(index + 1)));

@@ -7,7 +7,7 @@ import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import { encodeCommand, type RespValue, textsOf } from './resp-reader.ts';
 import type { EntryName } from './stored-key.ts';
 
-interface SnapshotKey {
+interface KeyInReading {
   readonly db: string;
   readonly key: string;
   readonly type: string;
@@ -23,12 +23,12 @@ interface SnapshotKey {
   ])[];
 }
 
-export interface KeySnapshot {
+export interface KeyspaceReading {
   /** The server's wall clock. */
   readonly at: Millis;
   /** The section `replication` of INFO. */
   readonly replication: string;
-  readonly keys: readonly SnapshotKey[];
+  readonly keys: readonly KeyInReading[];
 }
 
 /**
@@ -65,7 +65,7 @@ return {redis.call('TIME'), redis.call('INFO', 'replication'), found}`;
  * such as `order:*`. The script passes both to KEYS, so their special characters are escaped,
  * except for the `*` of a pattern.
  */
-export const snapshotCommand = ({ exact, patterns }: LockKeys): Buffer =>
+export const readingCommand = ({ exact, patterns }: LockKeys): Buffer =>
   encodeCommand(
     ...['EVAL', SCRIPT, '0'],
     ...exact.map((key) => key.replace(/[\\[\]?*]/g, '\\$&')),
@@ -80,7 +80,7 @@ const entriesOf = (
   type: string,
   content: readonly string[],
   ttls: readonly string[],
-): SnapshotKey['entries'] => {
+): KeyInReading['entries'] => {
   if (type === 'set') return content.map((member) => [member, undefined]);
   if (type !== 'hash' && type !== 'zset') return [[undefined, content[0]]];
   return content.flatMap((name, index) =>
@@ -88,11 +88,11 @@ const entriesOf = (
   );
 };
 
-export const parseSnapshot = ({
+export const parseReading = ({
   items: [time, replication, found] = [],
-}: RespValue): KeySnapshot => {
+}: RespValue): KeyspaceReading => {
   const [seconds, micros] = textsOf(time);
-  const keys = (found?.items ?? []).map((item): SnapshotKey => {
+  const keys = (found?.items ?? []).map((item): KeyInReading => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);
     return {
       db,

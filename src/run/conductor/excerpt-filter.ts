@@ -53,7 +53,7 @@ const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): Par
 };
 
 /** The queries that await their replies when a part begins, such as a worker's wait for a job. */
-const waitingRequests = (
+const waitingQueries = (
   events: readonly HistoryEvent[],
   parts: readonly Part[],
 ): HistoryEvent[] => {
@@ -110,7 +110,7 @@ const relevantFaults = (
     .flat();
 };
 
-const requestIdOf = (event: HistoryEvent): number | undefined => {
+const queryIdOf = (event: HistoryEvent): number | undefined => {
   if (event.type === 'request') return event.id;
   return event.type === 'reply' || event.type === 'change' ? event.request : undefined;
 };
@@ -124,11 +124,11 @@ export const excerptFilter = (
   const lines = [
     ...parts.flatMap(({ first, last }) => events.slice(first, last + 1)),
     ...parts.flatMap((part) => previousChanges(events, part)),
-    ...waitingRequests(events, parts),
+    ...waitingQueries(events, parts),
     ...relevantFaults(events, parts),
   ];
   const chosen = new Set(lines);
-  const requests = new Set<number | undefined>(lines.flatMap((line) => requestIdOf(line) ?? []));
+  const queries = new Set<number | undefined>(lines.flatMap((line) => queryIdOf(line) ?? []));
   const connections = new Set(
     lines.flatMap((line) => ('connection' in line ? line.connection : [])),
   );
@@ -138,6 +138,6 @@ export const excerptFilter = (
     if (event.type === 'call-profile') return event === profile;
     if (event.type === 'connection') return connections.has(event.connection);
     if (event.type === 'call' && steps.includes(event.step)) return true;
-    return !BULKY.has(event.type) || chosen.has(event) || requests.has(requestIdOf(event));
+    return !BULKY.has(event.type) || chosen.has(event) || queries.has(queryIdOf(event));
   };
 };

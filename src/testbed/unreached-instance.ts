@@ -47,8 +47,8 @@ const containerClientsIn = (groups: readonly number[]): number[] => {
  * then asked to end, which a kill of their clients would not achieve.
  * @throws BypassError
  */
-export const checkNoContainer = async (copy: string, instances: Instances): Promise<void> => {
-  const group = instances.groups.get(copy);
+export const checkNoContainer = async (instance: string, instances: Instances): Promise<void> => {
+  const group = instances.groups.get(instance);
   if (group === undefined) return;
   const connections = (await connectionsOfGroups([group]))?.get(group);
   if (connections?.size !== 0 || containerClientsIn([group]).length === 0) return;
@@ -65,7 +65,7 @@ export const checkNoContainer = async (copy: string, instances: Instances): Prom
     () => false,
   );
   throw new BypassError(
-    `${copy} starts a container, which is a child of the Docker daemon, so no pause or kill would reach it`,
+    `${instance} starts a container, which is a child of the Docker daemon, so no pause or kill would reach it`,
     { hint: `${haveEnded ? '' : 'End the containers that still run. '}${START_DIRECTLY}` },
   );
 };
@@ -75,7 +75,7 @@ export const checkNoContainer = async (copy: string, instances: Instances): Prom
  * @throws BypassError if one stays open
  */
 export const checkDeath = async (
-  copy: string,
+  instance: string,
   isConnected: () => Promise<boolean>,
 ): Promise<void> => {
   for (let check = 0; check < MAX_CHECKS; check += 1) {
@@ -83,7 +83,7 @@ export const checkDeath = async (
     await pause(CHECK_INTERVAL);
   }
   throw new BypassError(
-    `${copy} was killed, but its connections stayed open: a daemon runs the program, as with \`docker run\`, so no pause or kill reaches it`,
+    `${instance} was killed, but its connections stayed open: a daemon runs the program, as with \`docker run\`, so no pause or kill reaches it`,
     { hint: `End the instances that still run. ${START_DIRECTLY}` },
   );
 };

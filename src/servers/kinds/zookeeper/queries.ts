@@ -89,7 +89,7 @@ export interface Operation {
   readonly isSequential?: boolean;
 }
 
-export interface ZookeeperRequest {
+export interface ZookeeperQuery {
   readonly name: string;
   /** Exactly one operation, except for `multi` and `setWatches`. */
   readonly operations: readonly Operation[];
@@ -147,7 +147,7 @@ const partsOf = <T>(fields: ZookeeperMessage, read: (type: number) => T): T[] =>
  * Reads what follows the query's xid.
  * @throws RangeError if it is malformed
  */
-export const requestIn = (fields: ZookeeperMessage): ZookeeperRequest => {
+export const queryIn = (fields: ZookeeperMessage): ZookeeperQuery => {
   const type = fields.int();
   const name = NAMES[type];
   if (name === 'multi') {
@@ -181,7 +181,7 @@ const STAT_NUMBERS = 17;
  * Reads what follows the reply's zxid.
  * @throws RangeError if it is malformed
  */
-export const resultIn = ({ name }: ZookeeperRequest, fields: ZookeeperMessage): ZookeeperResult => {
+export const resultIn = ({ name }: ZookeeperQuery, fields: ZookeeperMessage): ZookeeperResult => {
   let code = fields.int();
   if (code !== 0) return { code, created: [] };
   if (name === 'getChildren') return { code, created: [], children: fields.int() };

@@ -13,7 +13,7 @@ import type { Nanos } from '../model/time.ts';
 import type { RunState } from './run-state.ts';
 import type { Exchange } from './traffic.ts';
 
-export interface ResentRequest {
+export interface ResentQuery {
   /** Its connection ended before the reply. */
   readonly unanswered: Exchange;
   readonly repeat: Exchange;
@@ -28,11 +28,11 @@ const mayAddJob = ({ topic, listens }: Exchange): boolean => topic === 'other' &
  * Its connection must have ended since the latest fault began, so that one lost reply does not
  * explain all later jobs of a run with many faults.
  */
-export const resentRequestBefore = (
+export const resentQueryBefore = (
   firstAt: Nanos,
   secondAt: Nanos,
   { begin, faults, traffic }: RunState,
-): ResentRequest | undefined => {
+): ResentQuery | undefined => {
   const fault = faults.all.findLast(({ injectAt }) => injectAt <= secondAt);
   if (!begin.jobs || !fault) return undefined;
   const instances = [...new Set(begin.contenders.map(processOf))];
@@ -42,7 +42,7 @@ export const resentRequestBefore = (
   for (const { by, connection, at: closedAt } of closings) {
     const sent = traffic.sentBy(by, 0, secondAt).filter(mayAddJob);
     const withoutReply = sent.filter(
-      (request) => request.connection === connection && !request.reply && request.at < firstAt,
+      (query) => query.connection === connection && !query.reply && query.at < firstAt,
     );
     for (const unanswered of withoutReply) {
       const repeat = sent.find(({ shape, at }) => shape === unanswered.shape && at > closedAt);
@@ -53,5 +53,5 @@ export const resentRequestBefore = (
 };
 
 /** Continues a sentence. */
-export const resentInWords = ({ unanswered: { by, shape } }: ResentRequest): string =>
+export const resentInWords = ({ unanswered: { by, shape } }: ResentQuery): string =>
   `${by} sent its ${shape} again after it had lost the reply, so the job may have been in the queue twice`;

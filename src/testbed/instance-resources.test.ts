@@ -1,10 +1,10 @@
 import { existsSync, lstatSync, readdirSync, realpathSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, it } from 'vitest';
-import { CopyResources } from './copy-resources.ts';
+import { InstanceResources } from './instance-resources.ts';
 
 const resourcesOf = (...command: string[]) =>
-  new CopyResources(
+  new InstanceResources(
     {
       source: { kind: 'program', command, setup: 'ping {host}' },
       on: 'single',

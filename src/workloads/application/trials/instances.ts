@@ -33,7 +33,7 @@ const staysForGood = (entry: Entry): boolean => {
   return isStillOnServer && (expiryOf(entry) === NEVER || renewalsOf(entry).length > 1);
 };
 
-export class Copies {
+export class Instances {
   /** Within this time, each waiting instance asks for the lock again. */
   readonly attemptInterval: Millis;
   /**
@@ -119,11 +119,11 @@ export class Copies {
    * Lets this holder go, and keeps the lock free for `instance`: the next attempt of each other
    * instance waits in the proxy, until `admitRivals`.
    */
-  async freeFor(copy: string, hold: string): Promise<void> {
+  async freeFor(instance: string, hold: string): Promise<void> {
     const { proxy, names, watch, detainer, cast, ttl } = this.#stage;
     const { begin, lock } = watch.run;
     const specs = names
-      .filter((name) => name !== copy)
+      .filter((name) => name !== instance)
       .flatMap(
         (contender) => begin.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? [],
       );

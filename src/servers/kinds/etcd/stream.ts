@@ -5,9 +5,9 @@
  * finds the query behind each change of a key.
  */
 import type { Topic } from '../../../model/conversation.ts';
-import type { SentRequest } from '../../links/proxy/attribution.ts';
+import type { SentQuery } from '../../links/proxy/attribution.ts';
 import type { LockKeys } from '../../links/proxy/lock-keys.ts';
-import type { Reply, Request } from '../../links/proxy/protocol.ts';
+import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type EtcdCall, etcdCallOf, isInRange } from './calls.ts';
 import type { Fields } from './fields.ts';
 import type { CallOutcome, EtcdWrites } from './writes.ts';
@@ -35,7 +35,7 @@ const STATUS_NAMES = [
 
 interface Pending {
   readonly call: EtcdCall;
-  readonly request: Request;
+  readonly query: Query;
   /** Tells `EtcdWrites` how the call has ended. */
   readonly settle: (outcome: CallOutcome) => void;
 }
@@ -57,7 +57,7 @@ const isReplyTo = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   return name !== 'WatchCancel' || reply().integer('canceled', 4) !== 0n;
 };
 
-export class EtcdExchange {
+export class EtcdStream {
   readonly #path: string;
   readonly #keys: LockKeys;
   readonly #writes: EtcdWrites;
@@ -71,7 +71,7 @@ export class EtcdExchange {
   }
 
   /** `fields` parses the message. It is called only for calls that we interpret. */
-  request(fields: () => Fields, sent: SentRequest): Request {
+  query(fields: () => Fields, sent: SentQuery): Query {
     const call = etcdCallOf(this.#path, fields);
     const { name, detail, variant, listens } = call;
     const topic = topicOf(call, this.#keys);
@@ -81,7 +81,7 @@ export class EtcdExchange {
     const keys = [...new Set(call.ranges?.map(({ key }) => key))].filter(
       (key) => topic === 'lock' && this.#keys.concerns(key),
     );
-    const request: Request = {
+    const query: Query = {
       id: sent.id,
       topic,
       text,
@@ -91,10 +91,10 @@ export class EtcdExchange {
     };
     // A query for a watch's progress is not paired with a reply.
     if (name !== 'WatchProgress') {
-      this.#pending.push({ call, request, settle: this.#writes.follow(call, sent) });
+      this.#pending.push({ call, query, settle: this.#writes.follow(call, sent) });
     }
     this.#lastCall = call;
-    return request;
+    return query;
   }
 
   reply(fields: () => Fields): Reply {
@@ -108,15 +108,15 @@ export class EtcdExchange {
           : 'message',
       };
     }
-    const { call, request, settle } = pending;
+    const { call, query, settle } = pending;
     // Such a call changes no key or lease, so its reply need not be parsed.
     const namesNoKeyOrLease = call.ranges === undefined && call.lease === undefined;
     if (namesNoKeyOrLease) {
-      return { request: request.id, text: 'OK' };
+      return { request: query.id, text: 'OK' };
     }
     const reply = fields();
     settle(reply);
-    return { request: request.id, text: request.topic === 'other' ? 'OK' : call.replyText(reply) };
+    return { request: query.id, text: query.topic === 'other' ? 'OK' : call.replyText(reply) };
   }
 
   /**
@@ -128,7 +128,7 @@ export class EtcdExchange {
     this.#end(code);
     const text =
       /^etcdserver: ([\w ,-]+)$/.exec(message)?.[1] ?? STATUS_NAMES[code] ?? `status ${code}`;
-    return { ...(first && { request: first.request.id }), text, error: true };
+    return { ...(first && { request: first.query.id }), text, error: true };
   }
 
   /** Ends the stream without replies, because it was reset or its connection was closed. */

@@ -18,7 +18,7 @@ export interface ServerConnection {
   readonly answers?: (chunk: Buffer) => Buffer;
 }
 
-export interface RelayOptions {
+export interface ForwarderOptions {
   /** Connects a new client to a server. If this fails, the client's connection is closed. */
   readonly connect: () => Promise<ServerConnection>;
   /** Called for each connection. It returns a function that rewrites the server's data. */
@@ -27,11 +27,11 @@ export interface RelayOptions {
   readonly watch?: (client: Socket) => TlsWatch;
 }
 
-export class Relay implements AsyncDisposable {
+export class Forwarder implements AsyncDisposable {
   readonly #server: Server;
   readonly #openSockets = new Set<Socket>();
 
-  constructor({ connect, answers, watch }: RelayOptions) {
+  constructor({ connect, answers, watch }: ForwarderOptions) {
     this.#server = createServer(async (client) => {
       this.#track(client);
       const upstream = await connect().catch(() => undefined);

@@ -11,15 +11,15 @@ import type { End, HistoryEvent } from '../../model/event.ts';
 import { incarnationName } from '../../model/life.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
-import { excerptFilter } from './excerpt.ts';
+import { excerptFilter } from './excerpt-filter.ts';
 
-export type SnapshotSubject = Pick<End, 'about' | 'isUnconfirmed' | 'code'>;
+export type ExcerptSubject = Pick<End, 'about' | 'isUnconfirmed' | 'code'>;
 
 /**
  * Works during the run, and afterwards for as long as the run's folder exists.
  * @param replayPlan what `run --replay` is to play
  */
-export type TakeSnapshot = (replayPlan: RunPlan, subject: SnapshotSubject) => Promise<RunResult>;
+export type SaveExcerpt = (replayPlan: RunPlan, subject: ExcerptSubject) => Promise<RunResult>;
 
 const CONDUCTOR = 'conductor';
 
@@ -27,7 +27,7 @@ const CONDUCTOR = 'conductor';
  * The text of an excerpt's history. Each `seq` is lowered by the number of its writer's lines that
  * were left out before it, so a line that was really lost still leaves a gap.
  */
-export const endedHistory = (events: readonly HistoryEvent[], subject: SnapshotSubject): string => {
+export const endedHistory = (events: readonly HistoryEvent[], subject: ExcerptSubject): string => {
   const isKept = subject.about ? excerptFilter(events, subject.about) : () => true;
   const counts: Record<string, number> = {};
   const omitted: Record<string, number> = {};

@@ -9,62 +9,62 @@ import {
   SERVER_ERRORS,
   type ServerError,
   type Trap,
-  type TrappedRequest,
+  type TrappedQuery,
   type TrapSpec,
 } from '../model/trap.ts';
-import type { RequestFault } from '../model/trial.ts';
+import type { QueryFault } from '../model/trial.ts';
 import type { AimedFault } from './fault.ts';
 
 export interface SprungTrap {
   readonly trap: Trap;
-  readonly request: TrappedRequest;
+  readonly query: TrappedQuery;
 }
 
 export const isServerError = (fault: unknown): fault is ServerError =>
   SERVER_ERRORS.some((error) => error === fault);
 
-export const heldFor = (fault: RequestFault): TrapSpec['holds'] =>
+export const heldFor = (fault: QueryFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 
-export const kindOfRequestFault = (fault: RequestFault): FaultKind =>
+export const kindOfQueryFault = (fault: QueryFault): FaultKind =>
   isServerError(fault) ? 'server-error' : fault;
 
-const wordsOf = (fault: RequestFault, request: string, hitsAllTraffic: boolean): string => {
+const wordsOf = (fault: QueryFault, query: string, hitsAllTraffic: boolean): string => {
   const more = hitsAllTraffic ? ', and all that follows' : '';
   const connections = hitsAllTraffic ? 'all connections' : 'the connection';
-  if (fault === 'late-request') return `hold back ${request}${more}`;
-  if (fault === 'late-reply') return `hold back the reply to ${request}${more}`;
-  if (fault === 'close-before') return `close ${connections} before ${request} arrives`;
-  if (fault === 'close-after') return `close ${connections} before the reply to ${request}`;
+  if (fault === 'late-request') return `hold back ${query}${more}`;
+  if (fault === 'late-reply') return `hold back the reply to ${query}${more}`;
+  if (fault === 'close-before') return `close ${connections} before ${query} arrives`;
+  if (fault === 'close-after') return `close ${connections} before the reply to ${query}`;
   return fault === 'NOSCRIPT'
-    ? `empty the cache of scripts before ${request}`
-    : `answer ${request} with ${fault}`;
+    ? `empty the cache of scripts before ${query}`
+    : `answer ${query} with ${fault}`;
 };
 
 /**
  * With the scope `connection`, the fault hits only the caught query's own connection. Any other
  * scope hits all of the contender's traffic to `nodes`.
  */
-export const aimAtRequests = (
-  fault: RequestFault,
+export const aimAtQueries = (
+  fault: QueryFault,
   sprung: readonly SprungTrap[],
   { contender, scope, nodes }: Pick<Required<TrapSpec>, 'contender' | 'scope' | 'nodes'>,
 ): AimedFault => {
   const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> => {
     await Promise.all(sprung.map(({ trap }) => act(trap)));
   };
-  const requests = sprung.map(({ request }) => request.id).join(', ');
+  const queries = sprung.map(({ query }) => query.id).join(', ');
   return {
     // This is the name of a link, such as `c1>redis-2`.
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
-    words: wordsOf(fault, `${contender}'s ${sprung[0]?.request.text}`, scope !== 'connection'),
+    words: wordsOf(fault, `${contender}'s ${sprung[0]?.query.text}`, scope !== 'connection'),
     async inject() {
       // A delay needs no action here: the trap holds the traffic back until it is lifted.
       if (isServerError(fault)) await onEach((trap) => trap.fail(fault));
       else if (fault.startsWith('close')) await onEach((trap) => trap.close());
     },
-    prove: async () => ({ proved: true, detail: `the proxy has caught request ${requests}` }),
+    prove: async () => ({ proved: true, detail: `the proxy has caught request ${queries}` }),
     heal: () => onEach((trap) => trap.lift()),
     proveHealed: async () => ({ proved: true, detail: 'the proxy passes all traffic again' }),
   };

@@ -25,7 +25,7 @@ type Messages = string | readonly string[];
  * The options as they were typed. A kind of message for which no option is given is recognised as
  * usual.
  */
-export interface AskedRoles {
+export interface AskedOptions {
   /** `event=acquired`, a template, or a regular expression. */
   readonly enter?: Messages;
   readonly exit?: Messages;
@@ -42,7 +42,7 @@ export type AskedChange = (typeof ASKED_CHANGES)[number];
  */
 const GROUP_NAMES = ['who', 'key', 'time'] as const;
 
-export const namesMessages = (asked: AskedRoles): boolean =>
+export const namesMessages = (asked: AskedOptions): boolean =>
   ASKED_CHANGES.some((change) => asked[change] !== undefined);
 
 /** One value of `--enter`, `--exit` or `--holds`, ready to be matched. */
@@ -63,7 +63,7 @@ interface Match extends Span {
 }
 
 export class AskedLines {
-  readonly #asked: AskedRoles;
+  readonly #asked: AskedOptions;
   readonly #conditions: readonly Condition[];
   /** Whether the lock's name comes from a `{key}` in some message, and not from `--key`. */
   readonly #hasKeySlot: boolean;
@@ -74,7 +74,7 @@ export class AskedLines {
   ])[];
 
   /** @throws UsageError for a pattern that cannot be read */
-  constructor(asked: AskedRoles) {
+  constructor(asked: AskedOptions) {
     this.#asked = asked;
     // Text that was pasted from a log may have colour codes and invisible characters, which are
     // removed from the log's lines too.

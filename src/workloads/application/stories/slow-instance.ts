@@ -24,7 +24,7 @@ const COMMAND_LIMIT: Millis = 15_000;
  * One scenario for each query of the approach. They have no `stories`, since `slowInstanceStory`
  * builds the story from the name.
  */
-export const slowCopyScenarios = (application: Application | undefined): Scenario[] =>
+export const slowInstanceScenarios = (application: Application | undefined): Scenario[] =>
   (application?.approach ?? []).map((_, index) => ({
     name: `slow-copy-${index + 1}`,
     sentence: 'An instance is slow between its check and its lock.',
@@ -59,15 +59,18 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
  * The steps of such a scenario. `slow-copy-1` delays the last query before the work, `slow-copy-2`
  * the one before that. Undefined for any other scenario.
  */
-export const slowCopyStory = (scenario: string, application: Application): Story | undefined => {
+export const slowInstanceStory = (
+  scenario: string,
+  application: Application,
+): Story | undefined => {
   const number = Number(SCENARIO_NAME.exec(scenario)?.[1]);
-  const request = application.approach?.toReversed()[number - 1];
-  if (!request) return undefined;
+  const query = application.approach?.toReversed()[number - 1];
+  if (!query) return undefined;
   const slow: Step = {
     name: 'slow',
     when: NOW,
     limit: SLACK,
-    inject: { kind: 'hold-request', contender: 'c2', ...request },
+    inject: { kind: 'hold-request', contender: 'c2', ...query },
   };
   const outline = {
     // No fault has to hit while the lock is held, since the query comes before the lock.

@@ -10,7 +10,7 @@ import { SpanIndex } from './span-index.ts';
 import type { Moment, TimeSpan } from './time-span.ts';
 
 /** `from` is the time of its first query, and `to` that of its last answer. */
-export interface Snapshot extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, TimeSpan, Moment {}
+export interface KeyReading extends Pick<EventOf<'observed'>, 'key' | 'nodes'>, TimeSpan, Moment {}
 
 /** A key that the server had, as opposed to a missing key or an error. */
 export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
@@ -18,37 +18,37 @@ export type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 export const isStored = (key: ObservedKey | undefined): key is StoredKey =>
   key !== null && key !== undefined && 'value' in key;
 
-export const hasKey = ({ nodes }: Snapshot, node: string, token: string | undefined): boolean => {
+export const hasKey = ({ nodes }: KeyReading, node: string, token: string | undefined): boolean => {
   const key = nodes[node];
   return isStored(key) && key.value === token;
 };
 
 /** The keys with this value, one for each server that has it. */
-export const keysWith = ({ nodes }: Snapshot, token: string | undefined): StoredKey[] =>
+export const keysWith = ({ nodes }: KeyReading, token: string | undefined): StoredKey[] =>
   Object.values(nodes)
     .filter(isStored)
     .filter(({ value }) => value === token);
 
 /** Every server answered, and none has the key. */
-export const isEmpty = ({ nodes }: Snapshot): boolean =>
+export const isEmpty = ({ nodes }: KeyReading): boolean =>
   Object.values(nodes).every((key) => key === null);
 
-export class Snapshots {
-  readonly #byKey = new SpanIndex<Snapshot>();
+export class KeyReadings {
+  readonly #byKey = new SpanIndex<KeyReading>();
 
-  add({ key, nodes, from, at }: EventOf<'observed'>, line: number): Snapshot {
-    const snapshot = { key, nodes, from, to: at, at, line };
-    this.#byKey.add(key, snapshot);
-    return snapshot;
+  add({ key, nodes, from, at }: EventOf<'observed'>, line: number): KeyReading {
+    const reading = { key, nodes, from, to: at, at, line };
+    this.#byKey.add(key, reading);
+    return reading;
   }
 
   /**
    * The readings that began and ended in this time. A reading that began earlier may have read a
    * server before the key was set there.
    */
-  within(key: string, from: Nanos, to: Nanos): Snapshot[] {
+  within(key: string, from: Nanos, to: Nanos): KeyReading[] {
     return this.#byKey
       .touching(key, from, to)
-      .filter((snapshot) => snapshot.from >= from && snapshot.to <= to);
+      .filter((reading) => reading.from >= from && reading.to <= to);
   }
 }

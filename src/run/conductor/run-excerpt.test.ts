@@ -5,7 +5,7 @@ import { readEvents } from '../../history/read-history.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import type { VerifyLine } from '../../model/data.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import { endedHistory, type SnapshotSubject } from './snapshot.ts';
+import { type ExcerptSubject, endedHistory } from './run-excerpt.ts';
 
 const textOf = (events: readonly HistoryEvent[]): string =>
   events.map((event) => `${JSON.stringify(event)}\n`).join('');
@@ -54,7 +54,7 @@ describe('the judge of a snapshot', () => {
   race('fails-too', 'broken');
   verify('failed-control', 'control', 'broken');
 
-  const judge = async (subject: SnapshotSubject) => {
+  const judge = async (subject: ExcerptSubject) => {
     const ended = endedHistory(history.events, subject);
     const { verdict, checks } = await checkHistory(Readable.from([Buffer.from(ended)]));
     return { verdict, findings: checks.find(({ name }) => name === 'data')?.findings };

@@ -1,22 +1,25 @@
 import { expect, it } from 'vitest';
 import type { HistoryEvent } from '../../../model/event.ts';
-import { rolesByShape } from './request-roles.ts';
+import { sendersByShape } from './query-senders.ts';
 
 /** Each word is `instance:line`. A query in capitals concerns the lock. */
 const rolesIn = (story: string, isLockKnown = true) => {
   const events = story.split(' ').map((word, at) => {
     const [by = '', shape = ''] = word.split(':');
-    const request = { type: 'request', by, shape, topic: /[A-Z]/.test(shape) ? 'lock' : 'other' };
+    const query = { type: 'request', by, shape, topic: /[A-Z]/.test(shape) ? 'lock' : 'other' };
     return {
       at,
       ...(/^(enter|kept|exit)$/.test(shape)
         ? { type: shape, writer: `${by}/1`, op: Number(by[1]) }
-        : request),
+        : query),
     } as HistoryEvent;
   });
-  const requests = events.filter((event) => event.type === 'request');
+  const queries = events.filter((event) => event.type === 'request');
   return Object.fromEntries(
-    [...rolesByShape(events, requests, isLockKnown)].map(([shape, roles]) => [shape, roles.join()]),
+    [...sendersByShape(events, queries, isLockKnown)].map(([shape, roles]) => [
+      shape,
+      roles.join(),
+    ]),
   );
 };
 

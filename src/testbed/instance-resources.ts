@@ -9,7 +9,7 @@ import { once } from 'node:events';
 import { chmodSync, mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
-import type { CopyAssignment, CustomLock, Templates } from '../model/custom-lock.ts';
+import type { CustomLock, InstanceAssignment, Templates } from '../model/custom-lock.ts';
 import { DATA_NODE, DATABASES } from '../model/data.ts';
 import { InfrastructureError } from '../model/errors.ts';
 import { placeholderNamesIn } from '../model/placeholder.ts';
@@ -51,7 +51,7 @@ export interface UsersProgram extends Pick<CustomLock, 'source' | 'on'> {
   readonly lockName: string;
 }
 
-export class CopyResources implements Disposable {
+export class InstanceResources implements Disposable {
   /**
    * The program gets a server's port without its host, and so expects that server on 127.0.0.1. Our
    * local proxies usually listen on other loopback addresses.
@@ -113,17 +113,17 @@ export class CopyResources implements Disposable {
    * Makes the folders and reserves the ports of one instance, such as `c1`. `folder` is for the
    * instance to write in. `fileFolder` is for its filled-in `--env` files, which it only reads.
    */
-  async create(copy: string): Promise<CopyAssignment> {
-    const values: Record<string, string> = { folder: this.#makeFolder(copy, 0o1777) };
+  async create(instance: string): Promise<InstanceAssignment> {
+    const values: Record<string, string> = { folder: this.#makeFolder(instance, 0o1777) };
     for (const name of this.#placeholders.filter(isFreePort)) {
       values[name] = String(await this.#reservePort());
     }
-    return { ...this.#templates, values, fileFolder: this.#makeFolder(copy, 0o711) };
+    return { ...this.#templates, values, fileFolder: this.#makeFolder(instance, 0o711) };
   }
 
   /** The name is short, since the path of a Unix socket in it may have only 107 bytes. */
-  #makeFolder(copy: string, sharedMode: number): string {
-    const path = join(this.#shortPath, `${copy}-${randomUUID().slice(-8)}`);
+  #makeFolder(instance: string, sharedMode: number): string {
+    const path = join(this.#shortPath, `${instance}-${randomUUID().slice(-8)}`);
     mkdirSync(path);
     chmodSync(path, this.#isOpenToOtherUsers ? sharedMode : 0o700);
     return path;

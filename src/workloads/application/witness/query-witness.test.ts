@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { ProxyLines } from './proxy-lines.fixture.ts';
-import { RequestWitness } from './request-witness.ts';
+import { QueryWitness } from './query-witness.ts';
 import { ServiceHolds } from './service-holds.ts';
 
 const KEY = 'order:7';
@@ -11,7 +11,7 @@ const holdsIn = ({ events }: ProxyLines, quorum = 1): string[] => {
     note() {},
     record: ({ who, type }, { left } = {}) => written.push(`${who} ${left ? 'left' : type}`) > 0,
   });
-  const witness = new RequestWitness(
+  const witness = new QueryWitness(
     { pattern: 'order:*', releases: ['script abc123'] },
     quorum,
     holds,
@@ -70,7 +70,7 @@ it('does not add up the votes of failed attempts', () => {
 it('begins no hold with a write of another kind, or of a longer key', () => {
   const written: string[] = [];
   const holds = new ServiceHolds({ note() {}, record: ({ key }) => written.push(key) > 0 });
-  const witness = new RequestWitness(
+  const witness = new QueryWitness(
     { pattern: 'order:*', parts: [2], acquires: ['SET NX'], releases: ['script abc123'] },
     1,
     holds,

@@ -24,27 +24,27 @@ const CLEAN_UP_TIME: Nanos = millisToNanos(20);
 
 /** One server's grant of a key to an instance. A Redlock needs a quorum of votes. */
 interface Vote {
-  readonly copy: string;
+  readonly instance: string;
   readonly key: string;
   readonly node: string | undefined;
   readonly value: string | undefined;
   /** The ID of the query that created it. IDs grow with time. */
-  readonly request: number;
+  readonly query: number;
   /** When the key expires. */
   readonly end: Nanos;
 }
 
 export const isRelease = (
   { releases }: ServiceLocks,
-  request: EventOf<'request'>,
+  query: EventOf<'request'>,
   key: string,
-): boolean => releases.includes(request.shape) && namesKey(request, key);
+): boolean => releases.includes(query.shape) && namesKey(query, key);
 
 /** Without a list of `acquires`, as in runs of older versions, every query may acquire the lock. */
 const mayAcquire = ({ acquires }: ServiceLocks, shape: string): boolean =>
   acquires?.includes(shape) ?? true;
 
-export class RequestWitness {
+export class QueryWitness {
   readonly #locks: ServiceLocks;
   readonly #quorum: number;
   readonly #holds: ServiceHolds;
@@ -102,45 +102,55 @@ export class RequestWitness {
    * A change that grants the key becomes a vote. It may be recorded before or after the reply to
    * its query.
    */
-  #changed({ what, node, key, value, by, request, replicated, ttl, at }: EventOf<'change'>): void {
+  #changed({
+    what,
+    node,
+    key,
+    value,
+    by,
+    request: query,
+    replicated,
+    ttl,
+    at,
+  }: EventOf<'change'>): void {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') {
       this.#forgetVotes(key, (vote) => vote.node === node);
     }
-    if (by === undefined || request === undefined || replicated) return;
-    if (!this.#acquires.has(request) || !isLockKey(this.#locks, key)) return;
+    if (by === undefined || query === undefined || replicated) return;
+    if (!this.#acquires.has(query) || !isLockKey(this.#locks, key)) return;
     // Overwriting a key that the instance does not hold takes it from its previous owner.
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
-    const vote = this.#unanswered.get(request);
+    const vote = this.#unanswered.get(query);
     const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + millisToNanos(ttl);
     // A script may create the key, and then give it a lease.
-    if (what === 'renewed' && vote) this.#unanswered.set(request, { ...vote, end });
+    if (what === 'renewed' && vote) this.#unanswered.set(query, { ...vote, end });
     if (what !== 'created' && !isTakeover) return;
-    const answeredAt = this.#replies.get(request);
+    const answeredAt = this.#replies.get(query);
     if (answeredAt === undefined) {
-      this.#unanswered.set(request, { copy: by, key, node, value, request, end });
+      this.#unanswered.set(query, { instance: by, key, node, value, query, end });
     } else {
-      this.#delivered({ copy: by, key, node, value, request, end }, answeredAt);
+      this.#delivered({ instance: by, key, node, value, query, end }, answeredAt);
     }
   }
 
   /** The instance has received the reply that grants it the key. */
   #delivered(vote: Vote, at: Nanos): void {
-    const { copy, key, request, end } = vote;
-    this.#unanswered.delete(request);
+    const { instance, key, query, end } = vote;
+    this.#unanswered.delete(query);
     // A careful lock rejects a grant that comes after its lease. The queries do not show whether
     // this one does.
     if (at >= end || !this.#completesQuorum(vote, at)) return;
     // If the instance has this key already, the next release could belong to either hold.
-    for (const hold of this.#holds.of(copy)) {
+    for (const hold of this.#holds.of(instance)) {
       if (hold.key === key) this.#holds.abandon(hold);
     }
     // Queries do not show which thread owns the hold.
     const thread = undefined;
-    this.#holds.enter(copy, key, thread, at);
+    this.#holds.enter(instance, key, thread, at);
     // If the grant was recorded late, its release may have come already.
     const release = this.#earlyReleases.find(
-      (early) => early.by === copy && early.id > request && namesKey(early, key),
+      (early) => early.by === instance && early.id > query && namesKey(early, key),
     );
     if (release) this.#released(release);
   }
@@ -151,11 +161,11 @@ export class RequestWitness {
    */
   #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;
-    const { copy, key, node, value, request } = vote;
+    const { instance, key, node, value, query } = vote;
     const isReleased = (release: EventOf<'request'>): boolean =>
-      release.by === copy &&
+      release.by === instance &&
       release.node === node &&
-      release.id > request &&
+      release.id > query &&
       namesKey(release, key);
     if (this.#earlyReleases.some(isReleased)) return false;
     const others = (this.#votes.get(key) ?? []).filter(
@@ -163,7 +173,7 @@ export class RequestWitness {
     );
     this.#votes.set(key, [...others, vote]);
     return (
-      others.filter((other) => other.copy === copy && other.value === value).length + 1 ===
+      others.filter((other) => other.instance === instance && other.value === value).length + 1 ===
       this.#quorum
     );
   }
@@ -179,36 +189,36 @@ export class RequestWitness {
   }
 
   /** Handles every query that is no release. */
-  #asked(request: EventOf<'request'>): void {
-    const { id, by, shape, at } = request;
+  #asked(query: EventOf<'request'>): void {
+    const { id, by, shape, at } = query;
     if (mayAcquire(this.#locks, shape)) this.#acquires.add(id);
     for (const hold of this.#holds.of(by)) {
-      if (this.#interrupted.has(hold) && namesKey(request, hold.key)) {
+      if (this.#interrupted.has(hold) && namesKey(query, hold.key)) {
         this.#askedAgainAt.set(hold, at);
       }
     }
   }
 
-  #released(request: EventOf<'request'>): void {
-    for (const key of request.keys ?? []) {
-      this.#forgetVotes(key, ({ copy, node }) => copy === request.by && node === request.node);
+  #released(query: EventOf<'request'>): void {
+    for (const key of query.keys ?? []) {
+      this.#forgetVotes(key, ({ instance, node }) => instance === query.by && node === query.node);
     }
-    const hold = this.#holds.of(request.by).find(({ key }) => namesKey(request, key));
+    const hold = this.#holds.of(query.by).find(({ key }) => namesKey(query, key));
     if (!hold) {
       // One release without a hold may just be early. Several show that failed attempts send them.
       this.#releasesAfterFailure ||= this.#earlyReleases.length > 0;
-      if (this.#earlyReleases.push(request) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
+      if (this.#earlyReleases.push(query) > RELEASES_REMEMBERED) this.#earlyReleases.shift();
       return;
     }
     // If the instance has asked again after losing a connection, the hold's real release may have
     // been lost, and this one may belong to the new attempt.
     const askedAt = this.#askedAgainAt.get(hold);
     const mayBelongToNewAttempt =
-      askedAt !== undefined && (this.#releasesAfterFailure || request.at - askedAt < CLEAN_UP_TIME);
+      askedAt !== undefined && (this.#releasesAfterFailure || query.at - askedAt < CLEAN_UP_TIME);
     if (mayBelongToNewAttempt) {
       this.#holds.abandon(hold);
     } else {
-      this.#holds.exit(hold, request.at);
+      this.#holds.exit(hold, query.at);
     }
   }
 }

@@ -13,7 +13,7 @@ import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
 import { handTo, release } from './lease-experiments.ts';
 import { valueIn } from './observed-keys.ts';
-import { FIRST_COPY, type PreflightBed, SECOND_COPY } from './preflight-bed.ts';
+import { FIRST_INSTANCE, type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
 import { entriesOfHolders, type LockEntries } from './shared-lock.ts';
 
 /** The longest time for which the second instance is kept inside, or is awaited after a release. */
@@ -35,25 +35,27 @@ export const isRefusedAcquire = (event: HistoryEvent): boolean =>
  * Waits until the second instance prints `try`, and checks that it names the same lock as the
  * first. Its acquire gate is closed, so it makes no attempt yet.
  */
-export const checkSecondCopyAsks = async (
+export const checkSecondInstanceAsks = async (
   bed: PreflightBed,
   name: string,
-  word: string,
+  printedName: string,
 ): Promise<void> => {
   const isAtGate = (event: HistoryEvent): boolean =>
-    event.writer === SECOND_COPY && event.type === 'gate' && event.gate === 'acquire';
-  if (!(await bed.nextWhileActive('its second instance to print `try`', SECOND_COPY, isAtGate))) {
+    event.writer === SECOND_INSTANCE && event.type === 'gate' && event.gate === 'acquire';
+  if (
+    !(await bed.nextWhileActive('its second instance to print `try`', SECOND_INSTANCE, isAtGate))
+  ) {
     throw new InfrastructureError(
-      `${name}: the first instance printed \`try ${word}\`, but the second one did not`,
+      `${name}: the first instance printed \`try ${printedName}\`, but the second one did not`,
       {
-        hint: `Its last line: ${bed.lastLineOf(SECOND_COPY) ?? 'none'}. Can two instances run at the same time?`,
+        hint: `Its last line: ${bed.lastLineOf(SECOND_INSTANCE) ?? 'none'}. Can two instances run at the same time?`,
       },
     );
   }
-  const secondWord = (await bed.contenders.traits(SECOND_COPY)).word;
-  if (secondWord !== word) {
+  const secondPrintedName = (await bed.contenders.traits(SECOND_INSTANCE)).word;
+  if (secondPrintedName !== printedName) {
     throw new UsageError(
-      `${name}: ${FIRST_COPY} calls its lock ${word}, but ${SECOND_COPY} calls it ${secondWord}, so they never compete`,
+      `${name}: ${FIRST_INSTANCE} calls its lock ${printedName}, but ${SECOND_INSTANCE} calls it ${secondPrintedName}, so they never compete`,
       {
         hint: 'Let all instances ask for the lock that LOCK_KEY names.',
       },
@@ -76,12 +78,12 @@ const checkOneHolder = async (
   first: EntriesByNode,
 ): Promise<void> => {
   const both = await bed.servers.entries();
-  await release(bed, FIRST_COPY);
+  await release(bed, FIRST_INSTANCE);
   const second = await bed.servers.entries();
-  await release(bed, SECOND_COPY);
+  await release(bed, SECOND_INSTANCE);
   const nobody = await bed.servers.entries();
   for (const [node, entries] of both) {
-    const entriesIn = (snapshot: EntriesByNode): LockEntries => snapshot.get(node) ?? new Map();
+    const entriesIn = (reading: EntriesByNode): LockEntries => reading.get(node) ?? new Map();
     // A semaphore's server knows of both holders: one entry counts 1, 2, 1 and 0 in these four
     // readings, or each holder has an entry of its own. A mutex that has failed shows neither, and
     // its bug is left for the runs to prove.
@@ -120,7 +122,7 @@ interface Competition {
   readonly say: (line: string) => void;
 }
 
-export interface SecondCopyTraits extends Pick<LockTraits, 'givesUp' | 'queues'> {
+export interface SecondInstanceTraits extends Pick<LockTraits, 'givesUp' | 'queues'> {
   /** The key's value while the second instance held the lock, after a hand-over. */
   readonly value?: string | undefined;
 }
@@ -147,19 +149,19 @@ export const competeForLock = async (
   bed: PreflightBed,
   name: string,
   { acquireTime, key, handOver, patience, contract, say }: Competition,
-): Promise<SecondCopyTraits> => {
+): Promise<SecondInstanceTraits> => {
   const { contenders } = bed;
   const entriesOfFirstHolder = await bed.servers.entries();
   bed.mark();
-  await contenders.gate(SECOND_COPY, 'exit', 'closed', HOLD_LIMIT);
+  await contenders.gate(SECOND_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
   const answered = new AbortController();
   const queued = joinsQueue(bed, entriesOfFirstHolder, answered.signal);
-  await contenders.gate(SECOND_COPY, 'acquire', 'open');
+  await contenders.gate(SECOND_INSTANCE, 'acquire', 'open');
   const answer = await bed
     .next(
       'its second instance to be refused',
       (event) =>
-        event.writer === SECOND_COPY && (event.type === 'enter' || isRefusedAcquire(event)),
+        event.writer === SECOND_INSTANCE && (event.type === 'enter' || isRefusedAcquire(event)),
       Math.max(patience, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
     )
     .finally(() => answered.abort());
@@ -175,13 +177,13 @@ export const competeForLock = async (
   // An answer is now a refusal. Without one, the second instance is still waiting.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
-  const secondEnteredAt = await handTo(bed, SECOND_COPY, HOLD_LIMIT);
+  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HOLD_LIMIT);
   if (secondEnteredAt === undefined) {
     throw new InfrastructureError(
       `${name}: the second instance did not get the lock within ${HOLD_LIMIT / 1_000} s after the first released it`,
     );
   }
   const value = valueIn(await bed.servers.keys(), key);
-  await release(bed, SECOND_COPY);
+  await release(bed, SECOND_INSTANCE);
   return { ...traits, value };
 };
