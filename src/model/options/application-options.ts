@@ -54,7 +54,7 @@ export const APPLICATION_OPTIONS = {
   client: {
     flags: '--client <command>',
     description:
-      "Run this shell command, such as `'npx playwright test'`, record the HTTP requests that it sends, and race those that change data. The command finds the address of your application in the variable `BASE_URL`, or where you write `{url}`.",
+      "Run this shell command, such as `'npx playwright test'`, record the HTTP requests that it sends, and race each request that changes data. The command finds the address of your application in the variable `BASE_URL`, or where you write `{url}`.",
     groups: { test: 'requests' },
     api: COMMAND,
     inFile: 'code',
