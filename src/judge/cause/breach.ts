@@ -26,10 +26,10 @@ const endedLockOf = (
 ): boolean => {
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
-  // A lock that was given up at shutdown needs no comparison of times.
+  // This breach shows the signal and the end of the lock, and need not have a faulty query.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
-  // Otherwise the faulty query must lie between the holder's attempt and the next entry. The lines
-  // of the proof that name a server (`node`) are its queries.
+  // Otherwise the faulty query must lie between the holder's attempt and the start of the next
+  // hold. The lines of the proof that name a server (`node`) are its queries.
   const lastQueryAt = Math.max(
     ...breach.proof.filter(({ node }) => node !== undefined).map(({ at }) => at),
   );

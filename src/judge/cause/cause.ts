@@ -56,9 +56,9 @@ interface Overrun {
   readonly kind: 'overrun';
   /** The end of the earlier lease or session. */
   readonly lostAt: Nanos;
-  /** The pause that kept the holder from noticing it. */
+  /** The pause that kept the holder from noticing the end of its lease. */
   readonly holderPause: EventOf<'gap'> | undefined;
-  /** The fault that kept the holder from renewing it. */
+  /** The fault that kept the holder from renewing its lease. */
   readonly serverFreeze: FaultSpan | undefined;
 }
 
@@ -88,8 +88,8 @@ export type CauseWithGrants =
   | { readonly kind: 'key-removed'; readonly removals: readonly Removal[] }
   | { readonly kind: 'key-never-set'; readonly observedAt: Nanos }
   /**
-   * Servers with an unknown protocol show only these two: a kill between the grants, or two grants
-   * close together.
+   * If the lock is `unseen`, only these two causes can be found: a server was killed between the
+   * grants, or the grants came close together.
    */
   | { readonly kind: 'server-killed'; readonly kill: FaultSpan }
   | { readonly kind: 'race'; readonly apart: Nanos };
@@ -168,6 +168,8 @@ const causeWithoutGrants = (
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
+  // A holder without a grant had no running lease when it entered. In an overrun, that lease had
+  // ended.
   if (name === 'overrun') return { kind: 'late-entry' };
   const { contender, keylessSince, enterAt } =
     inside.keylessSince === undefined ? entering : inside;
@@ -185,8 +187,8 @@ const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | unde
   const sharedNodes = [...earlier.nodes.keys()].filter((node) => later.nodes.has(node));
   if (sharedNodes.length === 0) return failoverBetween(earlier, later, facts);
   const losses = sharedNodes.map((node) => keyLossOf(node, earlier, grantedOn(node, later), facts));
-  // `gone` means that no fault explains the loss. Then the key may never have been lost: a node may
-  // add a holder to a semaphore's key, or replace a leader's record, while the key stays.
+  // `gone` means that no fault explains the loss. The key may then still be there: a node may add a
+  // holder to a semaphore's key, or replace a leader's record, while the key stays.
   const { contract } = facts.run;
   const mayHaveKey =
     (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
@@ -301,7 +303,7 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   // explanation. Keys of the later holder may have been lost too, so their number proves nothing.
   const lostKeyOfMajority = keyFate !== undefined && earlier.nodes.size >= grantsNeeded;
   if (hasMinority(holders) && !lostKeyOfMajority) return { kind: 'minority' };
-  // The earlier holder had lost its own key, and extended another contender's.
+  // The earlier holder may have lost its own key, and then extended another contender's.
   const { contender, key, okAt } = earlier.grant;
   const theft = facts.keyThefts.find(
     ({ thief, extended, victim, at }) =>
@@ -326,8 +328,8 @@ const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): Caus
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
-  const observation = keyNowhere([earlier, later], facts);
-  return observation
-    ? { kind: 'key-never-set', observedAt: observation.at }
+  const emptyReading = keyNowhere([earlier, later], facts);
+  return emptyReading
+    ? { kind: 'key-never-set', observedAt: emptyReading.at }
     : { kind: 'unexplained' };
 };

@@ -19,8 +19,9 @@ const failureLineOf = (finding: Finding): number =>
   isDiagnosed(finding) ? finding.overlap.entering.enterLine : Math.max(...finding.lines);
 
 /**
- * Whether both holders of an overlap are in one process, so that no skew can explain it. In a queue
- * it still can: any instance may take a job for abandoned, and put it back for all workers.
+ * Whether both holders of an overlap are in one process, so that no skew can explain it. This is
+ * always false for a job queue, where a third instance with a wrong clock may take a job for
+ * abandoned, and put it back for all workers.
  */
 const sharesClock = (finding: Finding, { begin }: Facts['run']): boolean =>
   !begin.jobs &&

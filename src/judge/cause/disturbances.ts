@@ -51,7 +51,7 @@ export const disturbancesOf = (
   facts: Facts,
 ): FaultSpan[] => {
   // A replaced primary may go on granting long after its fault. So once a replica has been
-  // promoted, such faults count from the start of the run.
+  // promoted, the faults that change servers or clocks count from the start of the run.
   const since = facts.promotions.some(({ at }) => at <= to) ? 0 : from;
   const faultsNearby = contenders.flatMap((contender) =>
     facts.run.faults.disturbing(contender, 'servers', from, to),

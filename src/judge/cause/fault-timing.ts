@@ -9,19 +9,24 @@ import type { Finding } from '../../model/verdict.ts';
 import { isOverlap } from '../checkers/hold-findings.ts';
 import { attemptedAt } from './disturbances.ts';
 
-/** The line from which on the failure is a fact. An overlap is one as soon as it begins. */
+/**
+ * The line of the history that makes the failure certain. For an overlap, that is where the second
+ * holder enters.
+ */
 const decidingLineOf = (finding: Finding): number =>
   isOverlap(finding) ? finding.overlap.entering.enterLine : Math.max(0, ...finding.lines);
 
-/** Whether the failure was a fact before the test did anything to provoke one. */
+/** Whether the failure was certain before the test did anything to provoke one. */
 const cameFirst = (finding: Finding, { provokedLine }: RunState): boolean =>
   finding.withoutFault === true && decidingLineOf(finding) < provokedLine;
 
 /** Whether all faults were over before the failure began, and its proof needs none of them. */
 const cameApart = (finding: Finding, { begin, faults }: RunState): boolean => {
-  // An overlap begins when its first holder asks for the lock.
+  // The events that lead to an overlap begin when its first holder asks for the lock.
   const from = isOverlap(finding) ? attemptedAt(finding.overlap.inside) : finding.from;
-  if (begin.longWork || from === undefined) return false;
+  if (from === undefined) return false;
+  // A run with `longWork` provokes failures by work that outlasts the lease, not by a fault.
+  if (begin.longWork) return false;
   const earlier = faults.all.filter(({ injectLine }) => injectLine < decidingLineOf(finding));
   return (
     earlier.length > 0 &&

@@ -18,13 +18,13 @@ export interface Holder {
   readonly hold: Hold;
   readonly grant: Grant;
   /**
-   * The end of the lease, with the extensions that were confirmed when the second holder entered,
-   * or when the lock was lost.
+   * The end of the lease. It includes the extensions that had been confirmed by the time of the
+   * failure, which is an overlap or a lost lock.
    */
   readonly leaseEnd: Nanos;
   /**
-   * Nodes that had its key, with the time of their answer, or of an observation if the lock reports
-   * no answers.
+   * Nodes that had its key, with the time of their answer, or of a reading if the lock reports no
+   * answers.
    */
   readonly nodes: ReadonlyMap<string, Nanos>;
   /**
@@ -42,12 +42,13 @@ export const holderOf = (hold: Hold, grant: Grant, leaseEnd: Nanos, facts: Facts
   return { hold, grant, leaseEnd, nodes, votes: votesOf(grant, [...nodes.keys()], facts) };
 };
 
-/** `token` is empty if it is unknown. */
 const nodesOf = ({ key, token, okAt, answers }: Grant, { run }: Facts): Map<string, Nanos> => {
   const granted = answers.filter(({ said }) => said === 'granted');
   if (granted.length > 0) return new Map(granted.map(({ node, at }) => [node, at]));
   const seenSince = new Map<string, Nanos>();
-  for (const reading of token === '' ? [] : run.readings.within(key, okAt, NEVER)) {
+  const isTokenUnknown = token === '';
+  if (isTokenUnknown) return seenSince;
+  for (const reading of run.readings.within(key, okAt, NEVER)) {
     for (const node of Object.keys(reading.nodes)) {
       if (hasKey(reading, node, token) && !seenSince.has(node)) seenSince.set(node, reading.from);
     }
@@ -61,8 +62,8 @@ const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['
   if (!areIndependent || grant.answers.length === 0 || nodes.length >= grantsNeeded) {
     return 'enough';
   }
-  // A program's answers are read from the servers when it enters, so they lack any key that has
-  // gone since its server granted it.
+  // For a program, the test fills in `answers` by reading the servers when the program enters. A
+  // key that had gone by then is missing there, so count the recorded entries too.
   const granted = entriesSetByAcquire(grant, facts.run);
   if (storesOf(granted).size >= grantsNeeded) {
     const unexpired = granted.filter(
@@ -70,6 +71,8 @@ const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['
     );
     return storesOf(unexpired).size < grantsNeeded ? 'expired' : 'enough';
   }
+  // If only nodes that answered a lease too late have the key, the prompt grants had expired by
+  // then.
   return nodes.every((node) => wasSilentForLease(node, grant, facts)) ? 'expired' : 'too-few';
 };
 

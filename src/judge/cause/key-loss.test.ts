@@ -15,13 +15,13 @@ const afterRestart = async (happen: (talk: Talk) => Talk): Promise<string> => {
   return (await checkHistory(bytesOf(talk.finish()))).outcome.join(' ');
 };
 
-it('blames a restart for a row that was gone before any request', async () => {
+it('blames a restart for a row that was gone before any query', async () => {
   expect(await afterRestart((talk) => talk.observed({ 'postgres-1': null }))).toContain(
     "came back without c1's key",
   );
 });
 
-it('names no cause if a request may have deleted the row', async () => {
+it('names no cause if a query may have deleted the row', async () => {
   const why = await afterRestart((talk) =>
     talk
       .send('c2', 'burst', 'ok', undefined, { node: 'postgres-1' })

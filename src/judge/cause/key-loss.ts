@@ -35,7 +35,7 @@ export interface KeyLoss {
   readonly removal?: Removal | undefined;
 }
 
-/** Call it for a node that had the key once, and had lost it at `until`. */
+/** The node must have had the earlier holder's key, and have lost it by `until`. */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
   const removal = removalsOf(earlier.hold, until, facts.run).find(
     (candidate) => candidate.node === node,
@@ -139,7 +139,10 @@ const leaseEndOn = (
     : Number.POSITIVE_INFINITY;
 };
 
-/** When another server became the primary, if this one did so again before `until`. */
+/**
+ * When another server replaced this node as the primary. Undefined unless this node was promoted
+ * again by `until`.
+ */
 const replacedAt = (
   node: string,
   from: Nanos,

@@ -19,8 +19,8 @@ import type { DiagnosedOverlap } from './cause.ts';
 import type { Facts } from './facts.ts';
 
 /**
- * Undefined if the history shows no missing precaution: for example, the lock renews, and stopped
- * without a fault.
+ * Undefined if the history shows no missing precaution. For example, a lock that does renew may
+ * have stopped renewing without any fault.
  */
 export const precautionBehind = (
   finding: DiagnosedOverlap,
@@ -32,17 +32,18 @@ export const precautionBehind = (
   // A user's service records no grants, so a late entry shows only in the lease that the test saw
   // on the servers.
   const { application, witness } = facts.run.begin;
+  const isLeaseSeen = (hold: Hold): boolean =>
+    application ? hasWatchedLease(hold, facts.run) : witness !== undefined;
   const isLateEntry = (hold: Hold): boolean =>
-    (application ? hasWatchedLease(hold, facts.run) : witness !== undefined) &&
-    (leaseOf(hold, facts.run)?.end ?? NEVER) <= hold.enterAt;
+    isLeaseSeen(hold) && (leaseOf(hold, facts.run)?.end ?? NEVER) <= hold.enterAt;
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) {
     return 'no-validity-check';
   }
   if (application) {
     return finding.class === 'overrun' ? precautionOfApplication(finding, facts) : undefined;
   }
-  // These programs report only when they enter and leave, so the second entry stands for the end of
-  // the lease.
+  // Self-driven programs report only when they enter and leave, so the start of the later hold
+  // stands for the end of the lease.
   if (cause.kind === 'self-driven' && finding.class === 'overrun') {
     return precautionAfterLapse(finding, overlap.later.enterAt, facts);
   }
@@ -59,8 +60,9 @@ export const precautionBehind = (
 };
 
 /**
- * For an application, whose lease was measured before the run. A holder that was only cut off from
- * its servers was still running, and could have watched the time.
+ * The precaution that an application lacks. If a fault held a holder up, a precaution helps only
+ * where that fault was a cut of its links: the holder was then still running, and could have
+ * watched the time.
  */
 const precautionOfApplication = (
   { overlap: { earlier, later } }: DiagnosedOverlap,
@@ -106,8 +108,8 @@ const hasLostRenewal = (
 /**
  * For work that is due once in each period: whether each surplus job began while an instance was
  * still at work on an earlier one, and cut off from its servers. That instance could not renew its
- * claim, so the scheduler gave its job to another. The two are in different periods, and so are no
- * overlap, but they lack the same precaution: `no-lost-signal`.
+ * claim, so the scheduler gave its job to another. The two jobs are in different periods, and so
+ * are no overlap, but they lack the same precaution: `no-lost-signal`.
  */
 export const areRepeatsOfCutOffWork = (checks: readonly CheckResult[], { run }: Facts): boolean => {
   const repeats = checks.flatMap(({ name, findings }) =>
@@ -120,7 +122,8 @@ export const areRepeatsOfCutOffWork = (checks: readonly CheckResult[], { run }: 
   const cutOffHolds = repeats.map(({ key, contenders, from = 0 }) =>
     run.holds.all.find(
       (hold) =>
-        // A period without any job names no contender.
+        // The check also reports a period without any job. That finding names no contender, and is
+        // no repeat.
         contenders.length > 0 &&
         hold.key === key &&
         hold.enterAt < from &&

@@ -30,8 +30,8 @@ const OWN_MISTAKES: readonly Cause['kind'][] = [
 ];
 
 /**
- * Whether the history shows the lock's own mistake, whatever the faults did. `key-never-set` is one
- * only if no server is known to have had the key of one of the holders. It is also a mistake to
+ * Whether the history shows the lock's own mistake, whatever the faults did. `key-never-set` counts
+ * as a mistake only if one of the two holders was never seen with a key. It is also a mistake to
  * reconnect and work on, if the lock ended with the old connection.
  */
 const isOwnMistake = (cause: Cause): boolean =>
@@ -125,8 +125,8 @@ const mayBeHindered = (
   // (`begin.jobs`) must go on with its other jobs.
   if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !begin.jobs;
   if (begin.jobs && run.turns.deaths.length === 0 && hasIndependentJobs(run)) return false;
-  // A fault may have left a lock behind. If no server shows it and its lease is unknown, it may
-  // still be running. That doubt ends if the check `residue` has reported a leftover key.
+  // A fault may have left a lock behind. If no server shows it and its lease is unknown, that lease
+  // may still be running. That doubt ends if the check `residue` has reported a leftover key.
   const hasUnknownEnd =
     (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return (

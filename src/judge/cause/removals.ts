@@ -28,8 +28,6 @@ export const removalsOf = (hold: Hold, until: Nanos, run: RunState): Removal[] =
   const lastEntryByNode = new Map(grantedEntriesOf(hold, run).map((entry) => [entry.node, entry]));
   const removals: Removal[] = [];
   for (const { created, ended } of lastEntryByNode.values()) {
-    // A change happened between `earliestAt` and `at`, when it was recorded. It counts if it can
-    // have happened by `until`.
     if (!ended || ended.earliestAt > until) continue;
     removals.push({
       node: ended.node,

@@ -2,9 +2,9 @@
  * Finds contenders that entered the critical section although no server can have granted them the
  * lock. That proves that their program treats an error as a grant.
  *
- * It looks at each holder that had no key on the servers. A missing key alone proves nothing, since
- * a failover may have lost a real grant. So the class follows grants, promotions and demotions, to
- * rule that out.
+ * An "entry" here is an entry into the critical section. The class looks at each holder that had no
+ * key on the servers. A missing key alone proves nothing, since a failover may have lost a real
+ * grant. So the class follows grants, promotions and demotions, to rule that out.
  */
 
 import type { Grant, Hold } from '../../history/holds.ts';
@@ -98,7 +98,7 @@ export class UngrantedEntries {
         hold.keylessSince !== undefined &&
         enterAt - hold.keylessSince < lease,
     );
-    // That is a proof only while the latest grant is not the new primary's.
+    // Two holders without a key are a proof only until the new primary grants the lock.
     if (rival && !wasGrantedBy(primary, this.#latestGrant)) {
       return { proof: 'old-primary-taken', holder: rival.contender };
     }

@@ -55,14 +55,10 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   // Any earlier fault may be the cause if the programs report no grants (`self-driven`), or if
   // another contender had removed or extended a holder's key (`chained`).
   if (cause.kind === 'self-driven' || name === 'chained') return true;
-  if (
-    name === 'split-brain' &&
-    !hasOneHolder(facts.run.contract) &&
-    mayHaveLostAHolder(overlap, facts)
-  ) {
-    return true;
+  if (name === 'split-brain') {
+    if (!hasOneHolder(facts.run.contract) && mayHaveLostAHolder(overlap, facts)) return true;
+    return isSplitBrainByFault(finding, facts);
   }
-  if (name === 'split-brain') return isSplitBrainByFault(finding, facts);
   // A lease had ended. In `expired-grant` it was over when it was granted, which can be true of
   // either holder. Otherwise it is the lease of the holder with the earlier grant.
   const began = Math.max(...holds.map(({ enterAt }) => enterAt));
@@ -119,8 +115,8 @@ const isSplitBrainByFault = (
   if (wasKeyLostByFault(cause)) return true;
   const { earlier, later } = cause;
   const areNodesKnown = earlier.nodes.size > 0 && later.nodes.size > 0;
-  // If the granting servers are known, the test above was conclusive, except in a consensus cluster
-  // such as etcd.
+  // If the granting servers are known, `wasKeyLostByFault` was conclusive, except in a consensus
+  // cluster such as etcd.
   if (areNodesKnown && !facts.run.servers.isReplicatedQuorum) return false;
   // Otherwise any change of the servers between the grants will do, unless a reading during a lease
   // found the key on no server at all.

@@ -55,12 +55,12 @@ export const mayHideGrant = (
 export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
   const links = linksOf(by, [node]);
   const hasHeldQuery = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
-    // A cut begins at `injectAt`, but may still pass queries until a check shows its effect at
-    // `provedAt`. The direction `upstream` holds back queries, and lets replies pass.
+    // A cut may still pass queries until `provedAt`. The direction `upstream` holds back queries,
+    // and lets replies pass.
     const holdsQueries = direction === 'upstream' || direction === 'both';
     if (holdsQueries && provedAt <= at) return true;
-    // The query was sent before that check. Had it slipped through, its reply would have come long
-    // before the cut was undone.
+    // A query that was sent before `provedAt` may have slipped through. But its reply would then
+    // have come long before the cut was undone.
     return (
       direction === 'upstream' &&
       injectAt <= at &&
@@ -83,7 +83,8 @@ export const workedOnAfter = (
   moment: Nanos,
   { entries, pauses }: RunState,
 ): Nanos => {
-  // Such a holder is certain to have worked only until it was last seen inside, at `confirmedAt`.
+  // A holder that left at an unknown time has certainly worked only until it was last seen inside,
+  // at `confirmedAt`.
   const leftAtUnknownTime = exited?.how === 'left';
   if (leftAtUnknownTime && confirmedAt <= moment) return 0;
   // If the report of the exit was read late, `since` is the earliest time at which it was written.

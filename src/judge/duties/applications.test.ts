@@ -21,16 +21,16 @@ class Application extends Talk {
     });
   }
 
-  work(copy: string, during: (talk: this) => unknown = (talk) => talk.wait(200)): this {
+  work(instance: string, during: (talk: this) => unknown = (talk) => talk.wait(200)): this {
     const hold = { op: this.events.length, key: 'report' };
-    during(this.line(`${copy}/1`, { type: 'enter', ...hold }));
-    return this.line(`${copy}/1`, { type: 'exit', ...hold });
+    during(this.line(`${instance}/1`, { type: 'enter', ...hold }));
+    return this.line(`${instance}/1`, { type: 'exit', ...hold });
   }
 
-  job(copy: string): this {
-    return this.send(copy, 'SET', 'OK', CREATED)
-      .work(copy)
-      .send(copy, 'DEL', '1', DELETED)
+  job(instance: string): this {
+    return this.send(instance, 'SET', 'OK', CREATED)
+      .work(instance)
+      .send(instance, 'DEL', '1', DELETED)
       .wait(200);
   }
 
@@ -117,7 +117,7 @@ describe('a key that stays after the work', () => {
     expect(new Application({ tenure: 'period' }).repeat(times, job).breaches).toEqual(breaches);
   });
 
-  it('is a breach if it is renewed after a failed release, while its copy asks again', () => {
+  it('is a breach if it is renewed after a failed release, while its instance asks again', () => {
     const talk = new Application()
       .job('c1')
       .send('c1', 'SET', 'OK', CREATED)

@@ -20,8 +20,8 @@ const judge = (cases: readonly Case[]) =>
 const EXPIRED = { what: 'expired' } as const;
 const THREE = ['redis-1', 'redis-2', 'redis-3'];
 const redlock = () => new Talk({ topology: 'independent', nodes: THREE });
-const onEach = (talk: Talk, nodes: readonly string[], ...request: Parameters<Talk['send']>) => {
-  for (const node of nodes) talk.send(request[0], request[1], request[2], request[3], { node });
+const onEach = (talk: Talk, nodes: readonly string[], ...query: Parameters<Talk['send']>) => {
+  for (const node of nodes) talk.send(query[0], query[1], query[2], query[3], { node });
   return talk;
 };
 const heldOnThree = () =>
@@ -177,12 +177,12 @@ describe('enter only on a grant', () => {
       () => expiresAsFirst(leaveLine(inLine()).send('c1', 'read', '1 key')).enter('c1'),
     ],
     [
-      'a cut holds its request until its place has expired',
+      'a cut holds its query until its place has expired',
       () => readsAcrossCut('both'),
       'grant:lost-place',
     ],
     [
-      'a cut of requests alone is proved only afterwards',
+      'a cut of queries alone is proved only afterwards',
       () => readsAcrossCut('upstream', false),
       'grant:lost-place',
     ],
@@ -197,13 +197,13 @@ describe('advice', () => {
   it.each([
     ['put a', /its own identity/],
     ['put b', /Enter only on a reply/],
-  ])('on an entry without a grant fits the request "%s"', (request, advice) => {
+  ])('on an entry without a grant fits the query "%s"', (query, advice) => {
     const talk = queue()
       .ask('c2')
       .send('c2', 'put a', 'ok', place('a'))
       .enter('c2')
       .ask('c1')
-      .send('c1', request, 'failed')
+      .send('c1', query, 'failed')
       .enter('c1');
     expect(adviceOn(talk)).toEqual([expect.stringMatching(advice)]);
   });

@@ -56,8 +56,8 @@ const recordedDuties = (run: RunState): DutyResults[] => {
   if (!run.entries.wereWatched || isLockElsewhere) return [];
   const losses = lossesIn(run);
   const stalls = stallsIn(run);
-  // A connection that kept its lock stands for the whole duty "let go", whose other rules also look
-  // for locks that were left behind.
+  // If a connection has kept its lock, `letGo` is skipped, because its rules also look for locks
+  // that were left behind.
   const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),

@@ -19,7 +19,10 @@ import { type Accusation, changeLine, endLine, enterLine, exchangeLine } from '.
 
 const STATEMENTS_SHOWN = 3;
 
-/** Without a recorded attempt or release, the history has only the hold, and `to` is its end. */
+/**
+ * Whether `turn.to` is the end of the release. Without a recorded attempt or release, it is only
+ * the end of the hold.
+ */
 const hasKnownEndOfRelease = ({ asked, release }: Turn): boolean => Boolean(asked || release);
 
 /**

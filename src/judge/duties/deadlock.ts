@@ -17,7 +17,9 @@ interface Waiter {
   readonly turn: Turn;
   /** What its present attempt has put on the servers, and kept throughout the stall. */
   readonly entries: readonly Entry[];
-  /** Its last query to be notified of a change, such as a watch on the entry ahead of it. */
+  /**
+   * Its last query that asks to be notified of a change, such as a watch on the entry ahead of it.
+   */
   readonly watch: Exchange | undefined;
 }
 

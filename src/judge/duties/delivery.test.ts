@@ -12,15 +12,15 @@ class Queue extends Talk {
   }
 
   job(
-    copy: string,
+    instance: string,
     key: string,
     safeguards: Safeguards = {},
     end: Pick<Exit, 'left' | 'rejected' | 'unanswered'> = {},
   ): this {
     const hold = { op: this.events.length, key };
-    return this.line(`${copy}/1`, { type: 'enter', ...hold, ...safeguards })
+    return this.line(`${instance}/1`, { type: 'enter', ...hold, ...safeguards })
       .wait(200)
-      .line(`${copy}/1`, { type: 'exit', ...hold, ...end });
+      .line(`${instance}/1`, { type: 'exit', ...hold, ...end });
   }
 
   brokenOff(): this {
@@ -142,12 +142,12 @@ it.each<[string, (queue: Queue) => Queue, string[]]>([
 });
 
 it("names a token that comes again after a restart, and not a leader's own", () => {
-  const caveatsOf = (copy: string) => {
+  const caveatsOf = (instance: string) => {
     const { run } = new Queue()
       .job('c1', 'a', { fencing: '1' })
       .job('c2', 'a', { fencing: '2' })
       .restartServer()
-      .job(copy, 'a', { fencing: '1' });
+      .job(instance, 'a', { fencing: '1' });
     return callTokensCheck(run)
       .conclude(0, [])
       .findings.map(({ caveat }) => caveat);

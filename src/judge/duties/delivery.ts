@@ -27,7 +27,10 @@ interface DeliveryViolation extends Accusation {
   readonly harm: keyof typeof HARMS;
   /** A restart or failover in which the servers may have lost data. It excuses the violation. */
   readonly dataLoss?: FaultSpan | undefined;
-  /** Set if the job was repeated because its instance never got the answer to its call. */
+  /**
+   * Set if the job was repeated because its instance never got the answer to its call to the work
+   * address.
+   */
   readonly isUnanswered?: true;
 }
 
@@ -137,6 +140,8 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
   const isAfterCrash = first.isUnanswered && hasDied;
   const fate = isAfterCrash ? 'died before it could record that' : 'never got the answer';
   const aside = first.isUnanswered ? `, which ${fate}` : '';
+  // Unless a lost answer explains the repeat, look for a query that may have enqueued the job
+  // twice, because the client sent it again after a lost connection.
   const resent = first.isUnanswered
     ? undefined
     : resentQueryBefore(first.began.at, second.began.at, run);
@@ -192,7 +197,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   const { name, harm, dataLoss, isUnanswered } = violation;
   const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];
   const promise = run.begin.jobs?.promise;
-  const isAboutIdempotencyKey = name.endsWith('-key');
+  const isAboutIdempotencyKey = name === 'delivery:changing-key' || name === 'delivery:shared-key';
   const finding = findingOf(
     {
       ...violation,
@@ -251,6 +256,7 @@ const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Find
   ];
 };
 
+/** A pass needs a stated promise and no caveat. Otherwise the check only informs. */
 const verdictOf = (findings: readonly Finding[], doubts: readonly Finding[], run: RunState) => {
   if (findings.some(({ counts }) => counts)) return 'fail';
   if (doubts.length > 0) return 'inconclusive';

@@ -31,8 +31,8 @@ import {
 import { orphanLifetimeOf } from './stalls.ts';
 
 /**
- * Whether the entry can only be a grant to the process that wrote it. A release may write the next
- * holder's entry, so that is certain only if the writer had not yet left the critical section.
+ * Whether the entry can only be a grant to the process that wrote it. A release may write the entry
+ * of the next holder, so the writer must have sent its query before it left the critical section.
  */
 const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
   const sentAt = lastWrite(entry, at).earliestAt;
@@ -300,7 +300,9 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
   const wasLost =
     rival &&
     hasOneHolder(run.contract) &&
-    !run.entries.copiesOn(rival.node, key, sentAt, rival.from).some((copy) => copy.from >= sentAt);
+    !run.entries
+      .copiesOn(rival.node, key, sentAt, rival.from)
+      .some((replicated) => replicated.from >= sentAt);
   if (confirmed > 0 && !wasLost) return undefined;
   const replicas = confirmed === 0 ? 'no replica' : `only ${confirmed} of ${wanted} replicas`;
   return {

@@ -64,8 +64,8 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
     return hasQuorum && workedOnAfter(turn, retakenAt, run) > timeToReact;
   });
   if (!retaken) return undefined;
-  // Another thread of the process may have taken the free lock, which is legitimate. Only a
-  // reported attempt of the same asker is certain not to be another thread's.
+  // Another thread of the process may have taken the free lock, which is legitimate. That is ruled
+  // out only for a turn whose attempt the same asker has reported.
   const mayBeOtherThread = (other: Turn): boolean =>
     other !== turn && (other.asker !== asker || !other.asked || other.isInferred === true);
   const turnsAtRetake = run.turns.ofOwner(
@@ -89,9 +89,9 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
 };
 
 /**
- * Two of these renewals on one server that show that the holder ignored their replies: it sent the
- * second well after the first reply, and worked on after the second reply. Pauses of the holder or
- * of the proxy do not count, since the holder sees nothing during them.
+ * Among the renewals on one server, finds two that show that the holder ignored their replies: it
+ * sent the second well after the first reply, and worked on after the second reply. Pauses of the
+ * holder or of the proxy do not count, since the holder sees nothing during them.
  */
 const twoIgnoredRenewals = (
   exchanges: readonly Exchange[],

@@ -63,7 +63,8 @@ const unansweredSubscription = (
     .flatMap((traffic) => traffic.sentBy(instance, 0, to))
     .findLast(({ topic }) => topic !== 'heartbeat');
   if (!subscription || !last || subscription.at < workedAt) return undefined;
-  // Many clients subscribe to something at their start, whatever they wait for later.
+  // Many clients subscribe to something at their start, whatever they wait for later. So the
+  // subscription must be the last query, or have come just before a refused last query.
   const isPartOfAttempt =
     last === subscription || (last.reply?.refused && last.at - subscription.at < BUSY_DELAY);
   const isUndisturbed = records.every(
@@ -79,6 +80,9 @@ const unansweredSubscription = (
 export const hungInstance = (run: RunState): Accusation | undefined => {
   // Only this record includes the experiment. The rest of `run` ends before it.
   const record = run.rollCall;
+  // The test starts two fresh instances: first one of another name, and then the successor, which
+  // has the idle instance's name. Before each, the idle instance was alone, and had a chance to
+  // work.
   const [other, successor] = record.steps.filter(({ step }) => step === 'fresh');
   const [instance] = successor?.instances ?? [];
   if (!other || !successor || instance === undefined) return undefined;
@@ -92,6 +96,7 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const successorWork = workOf(successor);
   const [first] = successorWork;
   if (!firstChance || !secondChance || !otherWork || !first) return undefined;
+  // A log of elections shows nothing more while an instance leads, so one election is enough.
   const keepsWorking = showsOnlyElections(run) || record.outworks(instance, successorWork);
   const hadTimeEnough = other.at - firstChance.at > first.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;

@@ -72,8 +72,8 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
   const isUnprovoked =
     reportsItsAttempts(turn) &&
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
-  // The holder normally gets time to react to a signal. These two cases show that it got no signal,
-  // so only the inaccuracy of the record is allowed for.
+  // The holder normally gets time to react to a signal. But if it reported a further renewal, or
+  // finished its work, it got no signal. Then only the inaccuracy of the record is allowed for.
   const reportedRenewalAfterwards = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
   const finishedItsWork = isUnprovoked && turn.exited?.how === 'done';
   const timeToReact = finishedItsWork ? 0 : REACTION_TIME;
@@ -91,7 +91,6 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const { asker, process, key, entered, exited } = turn;
   const isOwnDeletion = change.what === 'deleted' && change.by === process;
   const mayPrecedeHold = change.earliestAt < entered.at;
-  // `left`: the holder left at an unknown time, so the deletion may be its ordinary release.
   const mayFollowHold = exited?.how === 'left';
   if (!isOwnDeletion || mayPrecedeHold || mayFollowHold) return undefined;
   const isSilent = workedOnUnaware(loss, run);
@@ -133,8 +132,9 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   ) {
     return undefined;
   }
-  // No other entry can have carried the hold, and no other turn of the process can have deleted
-  // this.
+  // The deletion must be what left this hold without a key, and must come from this turn. Another
+  // entry might have carried the hold, and another turn of the process might have sent the
+  // deletion.
   const deletedAllEntries = run.entries
     .ofTurn(turn, from, entered.at)
     .every(({ ended }) => ended?.what === 'deleted' && ended.by === process);

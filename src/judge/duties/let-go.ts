@@ -44,10 +44,9 @@ const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accus
     .lockQueriesOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
   // After finished work, only a query of the release is of interest.
+  const relevantSince = turn.exited?.how === 'done' ? turn.exited.at : 0;
   return [
-    ...(last && last.at >= (turn.exited?.how === 'done' ? turn.exited.at : 0)
-      ? [exchangeLine(last)]
-      : []),
+    ...(last && last.at >= relevantSince ? [exchangeLine(last)] : []),
     ...endLine(turn, before),
   ];
 };
@@ -81,8 +80,8 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
   });
   const turn =
     renewal && run.turns.ofOwner(entry, entry.created.earliestAt, renewal.at).findLast(mayUseEntry);
-  // A program that runs by itself does not report its attempts, so near the end of the record it
-  // may be about to enter.
+  // A self-driven program does not report its attempts, so near the end of the record it may be
+  // about to enter.
   if (!renewal || !turn || renewal.at + RECORDING_LAG > run.entries.end) return undefined;
   // After failed work, an application may be waiting to retry. failed-work.ts judges that case.
   if (turn.exited?.how === 'failed' || run.work.failures.length > 0) return undefined;
@@ -193,7 +192,8 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
   const neverExpires = isEndless(entry, stall, run);
   const [turn] = creatingTurnsOf(entry, run);
   const isKeptAlive = created.ephemeral && !turn?.died && !hasTimedOut(entry, stall, run);
-  if (!(neverExpires || (isKeptAlive && isAbandoned(entry, stall, run)))) return undefined;
+  const isLeftover = neverExpires || (isKeptAlive && isAbandoned(entry, stall, run));
+  if (!isLeftover) return undefined;
   const accused = {
     contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,
     key,

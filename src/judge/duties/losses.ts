@@ -11,7 +11,7 @@ import type { HeldTurn } from '../../history/turns.ts';
 /** A loss for which the watch recorded the change that removed the key. */
 export interface WatchedLoss {
   readonly turn: HeldTurn;
-  /** The holder's key on the server whose end decided the loss. */
+  /** The entry whose end cost the holder its lock. */
   readonly entry: Entry;
   /** The expiry, deletion or overwrite that ended the entry. */
   readonly change: Change;

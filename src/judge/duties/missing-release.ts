@@ -60,7 +60,8 @@ const wasHindered = (
   const lostConnection =
     run.traffic.disconnectsOf(process, heldSince, entry.to).length > 0 &&
     run.faults.disturbing(process, 'servers', heldSince - BUSY_DELAY, entry.to).length > 0;
-  // Any other fault excuses it, as does a lost connection or the death of the process.
+  // The release is excused by a hindering fault just after the holder left, by a lost connection,
+  // or by the death of the process.
   return (
     run.faults
       .disturbing(process, 'servers', leftAt, leftAt + REACTION_TIME)

@@ -56,7 +56,6 @@ const watchedEnd = (hold: Hold, run: RunState): LockEnd | undefined => {
   const { entry, how, at = NEVER } = lossOf(hold, run) ?? {};
   if (!entry?.ended) return undefined;
   const end = { at, line: changeLine(entry.ended, 'and the lock is free') };
-  // `ended.by` is the process whose query ended the entry, and is absent if no query did.
   if (entry.ended.by === turn.process && how === 'removed') {
     return { ...end, words: 'released its lock' };
   }
@@ -79,7 +78,8 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
     (other) => other !== hold && other.key === hold.key && other.endAt > hold.enterAt,
   );
   if (!rival) return undefined;
-  // Unless the lock would otherwise have lasted, the rival may have got in by an ordinary expiry.
+  // The rival proves something only if the lock should still have been valid. Otherwise it may have
+  // got in by an ordinary expiry.
   const wouldHaveLasted =
     lock.timeout === undefined ? lock.renews : wasLeaseSecure(turns.of(hold), rival.enterAt, run);
   if (!wouldHaveLasted) return undefined;

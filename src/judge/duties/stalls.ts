@@ -40,8 +40,8 @@ const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
 };
 
 /**
- * The parts of a wait that lie outside the busy times, if they last longer than a busy machine may
- * take for a step (`BUSY_DELAY`). The busy times must be sorted by their start.
+ * The parts of a wait that lie outside the excused times, if they last longer than `BUSY_DELAY`.
+ * The excused times must be sorted by their start.
  */
 const withoutBusyTimes = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
   const parts: Stall[] = [];

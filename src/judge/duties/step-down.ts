@@ -26,7 +26,8 @@ const startOf = ({ enterAt, enterLine }: Hold): Moment => ({ at: enterAt, line: 
 
 /**
  * When the instance last showed that it takes itself for the leader. Old work may take any time to
- * finish, so only its start counts. A log has a single hold for a whole term.
+ * finish, so only its start counts. But if a log shows only elections, one hold is a whole term,
+ * and the instance claims the lead until that hold ends.
  */
 const claimOf = (hold: Hold, run: RunState): Moment =>
   showsOnlyElections(run) ? { at: hold.certainAt, line: hold.certainLine } : startOf(hold);
@@ -83,7 +84,8 @@ const staleLeader = (deposed: DeposedLeader, run: RunState): Accusation | undefi
     const rightful = ofOthers.find((other) => areSideBySide(stale, other));
     if (!rightful || isElected(stale, claimOf(stale, run).at, run)) continue;
     const times = [stale, rightful].map((hold) => faultsEndedAt(claimOf(hold, run).at, run));
-    // A further fault between the two may have moved the lead again.
+    // Both claims must follow the same faults. A further fault between them may have moved the lead
+    // again.
     if (times[0] === times[1]) return accusationOf(deposed, [stale, rightful], run);
   }
   return undefined;

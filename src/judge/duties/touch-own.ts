@@ -4,7 +4,7 @@
  * deletes c2's key without comparing the token.
  *
  * `accuse` judges each recorded change of an entry. Most helpers rule out legitimate changes, such
- * as the takeover of an expired record. A change with `adds` adds to a count or a list.
+ * as the takeover of an expired record.
  */
 
 import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';

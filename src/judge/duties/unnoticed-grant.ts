@@ -20,13 +20,20 @@ import {
 import { type Accusation, asDecidingWrite, changeLine, exchangeLine } from './proof.ts';
 
 /**
- * Whether a fault may have made the attempt run out of time, or have kept its work from beginning.
+ * Whether a fault or a long pause may have made the attempt run out of time, or have kept its work
+ * from beginning.
  */
 const wasHindered = ({ owner = '', created, from }: Entry, to: Nanos, run: RunState): boolean =>
   run.faults.all.some(({ kind, injectAt, healAt }) => {
     const { atQuery, cutsLinks } = effectsOf(kind);
-    const isBriefDelay = atQuery && cutsLinks && healAt - injectAt < renewalInterval(to - from);
-    return injectAt < to && healAt > created.earliestAt - (isBriefDelay ? 0 : BUSY_DELAY);
+    // Only the faults `late-request` and `late-reply` have both effects.
+    const delaysOneQuery = atQuery && cutsLinks;
+    const keyLifetime = to - from;
+    const isBriefDelay = delaysOneQuery && healAt - injectAt < renewalInterval(keyLifetime);
+    // A fault that ended just before the key was set may still have used up the attempt's time,
+    // unless it was only a brief delay.
+    const aftermath = isBriefDelay ? 0 : BUSY_DELAY;
+    return injectAt < to && healAt > created.earliestAt - aftermath;
   }) || run.pauses.timePausedWithProxy(owner, from, to) > (to - from) / 2;
 
 export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefined => {
@@ -34,11 +41,13 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
   const { exchange } = created;
   const { begin, contract, servers, traffic, turns } = run;
   const to = Math.min(entry.to, run.entries.end) - RECORDING_LAG;
+  const locksEachPieceOfWork = !begin.work || hasPhases(begin.foundLock);
+  // Only with a plain lock does one new key mean that its owner should now enter.
   const isPlainLock =
     hasOneHolder(contract) &&
     servers.grantsNeeded === 1 &&
     !begin.staysWhenFree &&
-    (!begin.work || hasPhases(begin.foundLock));
+    locksEachPieceOfWork;
   if (!isPlainLock || owner === undefined || created.what !== 'created' || created.queued)
     return undefined;
   // An empty reply is what a lock takes for a refusal, as with the `nil` of GETSET.
@@ -48,6 +57,7 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
   const isUsed = turns.held.some(
     (turn) => turn.key === key && turn.entered.at < to && (turn.exited?.at ?? to) > from,
   );
+  // The owner asked again well after it had set the key, so it did not know that it had the lock.
   const refusal = traffic
     .lockQueriesOf(owner, from + BUSY_DELAY, to)
     .findLast(({ reply, unlocks }) => reply?.refused && !unlocks);

@@ -3,7 +3,8 @@
  * down, frozen or out of reach. Such a lock must go on with the others. It fails to do so if:
  *
  * - an attempt waits for the silent servers until the grants of the majority have expired;
- * - the others split their votes, and an attempt waits for the silent servers to decide;
+ * - the servers that are up split their votes, and an attempt waits for the silent servers to
+ *   decide;
  * - the error of one server ends the whole attempt.
  */
 
@@ -50,6 +51,7 @@ const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
   return isPrompt && ended?.what === 'expired';
 };
 
+/** A majority granted the lock at once, and the attempt waited until those grants had expired. */
 const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, to } = turn;
   const waitedUntil = entered?.at ?? to;
@@ -82,7 +84,10 @@ const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => 
   };
 };
 
-/** The outage in which nobody got the lock until the test gave up. */
+/**
+ * The outage in which nobody got the lock until the test gave up. It begins a moment after the last
+ * hold, or after the last start or end of a fault, and must be longer than a waiter may sleep.
+ */
 const stallOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | undefined => {
   const holds = run.turns.held.filter(({ entered }) => entered.at < gaveUpAt);
   const faultChanges = run.faults.all.flatMap(({ provedAt, healedAt }) => [provedAt, healedAt]);
@@ -98,6 +103,10 @@ const stallOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | unde
 const isAnsweredBy = (at: Nanos, { reply }: Exchange): boolean =>
   reply !== undefined && !reply.error && reply.at <= at;
 
+/**
+ * The lock had become free on the servers that were up, and the attempt still waited for the
+ * replies of the silent ones.
+ */
 const waitsForSilentServers = (
   { process, faults, silent, to }: Outage,
   run: RunState,
@@ -154,6 +163,7 @@ const failsAtSilentServer = (
   );
 };
 
+/** The attempts kept failing because of a silent server, although no other had refused them. */
 const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined => {
   const { process, faults, silent, from, to } = outage;
   const failed = run.turns
@@ -185,7 +195,9 @@ const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined
 };
 
 export function* useMajority(run: RunState): Generator<Accusation | undefined> {
-  if (run.servers.grantsNeeded === 1 || run.begin.overtime === undefined) return;
+  if (run.servers.grantsNeeded === 1) return;
+  // These rules need a wait that the test gave up, well past its deadline.
+  if (run.begin.overtime === undefined) return;
   const processes = [...new Set(run.begin.contenders.map(processOf))];
   const stalls = run.stallWaits.gaveUpAt.flatMap((at) =>
     processes.flatMap((process) => stallOf(process, at, run) ?? []),

@@ -54,8 +54,7 @@ const openingOf = (
     Math.max(...run.entries.stores.map((store) => run.entries.watchedSince(store, to))),
   );
   if (from >= to) return undefined;
-  // The holders of a semaphore's other permits are not in the waiter's way, nor is the grant that
-  // ends the stall.
+  // The holders of a semaphore's other permits are not in the waiter's way.
   const isOfOtherPermit = (entry: Entry): boolean =>
     run.contract.permits !== undefined &&
     run.turns
@@ -64,7 +63,8 @@ const openingOf = (
         ({ entered, exited }) =>
           entered && entered.at <= from && (exited?.at ?? NEVER) >= to - RECORDING_LAG,
       );
-  // The release may have come during a brief fault, at whose end the stall begins.
+  // Look back a little, because the release may have come during a brief fault, at whose end the
+  // stall begins. The last moment is left out, because it has the grant that ends the stall.
   const since = from - REACTION_TIME - RECORDING_LAG;
   const entries = run.entries
     .ofKey(key, since, to - RECORDING_LAG)
@@ -363,7 +363,9 @@ export function* wakeUp(
   if (stalls.length === 0 || run.contract.oncePer) return;
   const deadlocks = stalls.flatMap((stall) => deadlockIn(stall, run) ?? []);
   yield* deadlocks;
-  if (deadlocks.length > 0 || !(hasOneHolder(run.contract) || hasEntryForEachHolder(run))) return;
+  if (deadlocks.length > 0) return;
+  const entriesShowRoom = hasOneHolder(run.contract) || hasEntryForEachHolder(run);
+  if (!entriesShowRoom) return;
   const handovers = handoversIn(run);
   for (const stall of stalls) {
     const opening = openingOf(stall, run);

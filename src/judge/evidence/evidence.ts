@@ -30,7 +30,10 @@ const CHECKS_OF_WORK: readonly CheckName[] = ['delivery', 'mutual-exclusion', 'o
 const MOST_FINDINGS = 10;
 const INSTANCES_SHOWN = 3;
 
-/** The data has proofs of its own, and a missed threshold has no single moment. */
+/**
+ * Two checks are left out: `data` has proofs of its own, and a missed threshold has no single
+ * moment.
+ */
 const isFailureOfLock = ({ counts, check }: Finding): boolean =>
   counts && CHECKS[check].harm !== undefined && check !== 'data' && check !== 'thresholds';
 
@@ -53,7 +56,10 @@ export class Evidence {
   readonly on: Handlers;
   readonly #run: RunState;
   readonly #errors: RepeatedErrors;
-  /** The time of each milestone by its line. A missed recovery has no other mark of its end. */
+  /**
+   * The time of each `milestone` event, by its line. If the lock did not recover in time, only such
+   * an event marks the end of the finding.
+   */
   readonly #milestones = new Map<number, Nanos>();
   readonly #printedErrors: ProofLine[] = [];
 
@@ -84,7 +90,8 @@ export class Evidence {
     const { breach, check } = finding;
     const isAboutWork = run.begin.work === true && CHECKS_OF_WORK.includes(check);
     const needsLastSteps = !isExplained && !breach && isFailureOfLock(finding);
-    if (!isAboutWork && check !== 'liveness' && !needsLastSteps) return finding;
+    const getsEvidence = isAboutWork || check === 'liveness' || needsLastSteps;
+    if (!getsEvidence) return finding;
     const attempts = isAboutWork
       ? finding.lines.flatMap((enterLine) => run.work.of({ enterLine }) ?? [])
       : [];
@@ -102,7 +109,7 @@ export class Evidence {
       ...repeatedErrors.map(errorLine),
       ...(breach?.proof ?? []),
       ...claims,
-      ...(breach ? [] : attempts.flatMap((one) => attemptLines(one, noun))),
+      ...(breach ? [] : attempts.flatMap((attempt) => attemptLines(attempt, noun))),
       ...circumstances,
     ]);
     return {
@@ -119,8 +126,9 @@ export class Evidence {
 
   #lastSteps(finding: Finding, time: TimeSpan): ProofLine[] {
     const run = this.#run;
-    // An overlap is decided when it begins. A stall may end with the healing, and the commands that
-    // succeed from then on say nothing about it.
+    // Show the steps only up to the start of an overlap, or until the test gave up on a stall. The
+    // stall may end with the healing, and the commands that succeed from then on say nothing about
+    // it.
     const isOverlap = finding.check === 'mutual-exclusion';
     const gaveUpAt = run.stallWaits.gaveUpAt.find((at) => time.from <= at && at <= time.to);
     const to = (isOverlap ? finding.from : gaveUpAt) ?? time.to;

@@ -30,11 +30,10 @@ export const lastCommands = (
   const ofLock = sent.filter(({ topic }) => topic === 'lock');
   const relevant = ofLock.length > 0 ? ofLock : sent;
   const meanwhile = relevant.filter(({ at }) => at >= from);
+  // If the instance sent only a few commands during the failure, earlier ones fill the list.
+  const candidates = meanwhile.length > COMMANDS_SHOWN ? meanwhile : relevant;
   const lastOfEachKind = new Map(
-    (meanwhile.length > COMMANDS_SHOWN ? meanwhile : relevant).map((one) => [
-      `${one.node} ${one.shape}`,
-      one,
-    ]),
+    candidates.map((query) => [`${query.node} ${query.shape}`, query]),
   );
   // One attempt of a Redlock is a command to each of its servers.
   const count = servers.areIndependent ? servers.nodes.length : COMMANDS_SHOWN;
@@ -44,7 +43,6 @@ export const lastCommands = (
     .map((exchange) => exchangeLine(exchange));
 };
 
-/** The entries into the critical section that a finding names by their lines. */
 export const entriesAt = (lines: readonly number[], { holds }: RunState): ProofLine[] =>
   holds.all
     .filter(({ enterLine }) => lines.includes(enterLine))

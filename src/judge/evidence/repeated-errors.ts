@@ -34,12 +34,16 @@ interface Streak {
   endedAt?: Nanos;
 }
 
-/** A short streak that a success has ended did no harm, such as a burst of pipelined queries. */
+/**
+ * Whether a success ended the streak only after a long time. A short streak, such as a burst of
+ * pipelined queries, did no harm.
+ */
 const wasLong = ({ from, endedAt = from }: Streak): boolean => endedAt - from > BUSY_DELAY;
 
 const kindOf = ({ text }: EventOf<'reply'>, query: Exchange | undefined): string =>
   `${query?.shape} ${text}`;
 
+/** Sums up errors with the same text. The example is of the shape that got the error most often. */
 const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedError => {
   const [{ reply: first }] = errors;
   const byShape = [...grouped(errors, ({ query }) => query?.shape).values()];
@@ -78,9 +82,13 @@ export class RepeatedErrors {
   #see(reply: EventOf<'reply'>, line: number): void {
     // With some errors a server only says that the lock is taken (`refused`).
     const isError = reply.error && !reply.refused;
-    if (reply.injected || (!isError && this.#streaks.size === 0)) return;
+    // An injected error comes from the proxy, and says nothing about the server.
+    if (reply.injected) return;
+    const mayEndStreak = this.#streaks.size > 0;
+    if (!isError && !mayEndStreak) return;
     const { traffic, rollCall } = this.#run;
-    const query = traffic.exchange(reply.request) ?? rollCall.traffic.exchange(reply.request);
+    const queryId = reply.request;
+    const query = traffic.exchange(queryId) ?? rollCall.traffic.exchange(queryId);
     const streakName = `${reply.by} ${reply.node} ${query?.shape}`;
     const streak = this.#streaks.get(streakName) ?? { from: reply.at };
     if (isError) {

@@ -86,8 +86,8 @@ const isIntendedFailure = ({ asExpected, accepted }: Judged, { run }: Facts): bo
   if (accepted !== undefined) return false;
   // A failure that the scenario allows, but does not require, is the lock's mistake too.
   const { expectation } = run.begin;
-  const requiresNoFailure = expectation.kind === 'violations' && expectation.required.length === 0;
-  return !requiresNoFailure;
+  const isOnlyAllowed = expectation.kind === 'violations' && expectation.required.length === 0;
+  return !isOnlyAllowed;
 };
 
 /**

@@ -14,10 +14,10 @@ import type { Narrator } from './narrator.ts';
  */
 export const grantClause = (
   { grant, nodes: grantingNodes }: Holder,
-  { nodes, at }: Narrator,
+  { nodes: nodesInWords, at }: Narrator,
   lock = grant.key,
 ): string => {
-  const where = grantingNodes.size === 0 ? '' : ` on ${nodes([...grantingNodes.keys()])}`;
+  const where = grantingNodes.size === 0 ? '' : ` on ${nodesInWords([...grantingNodes.keys()])}`;
   return `${grant.contender} got ${lock}${where} ${at(grant.okAt)}`;
 };
 
@@ -38,8 +38,9 @@ export const describeLateGrant = (holder: Holder, narrator: Narrator): string =>
 };
 
 /**
- * The test can keep a holder from leaving the critical section, to simulate long work. If it began
- * to do so before `until`, this says so, so that the user does not take the long stay for the bug.
+ * The test can keep a holder from leaving the critical section, to simulate long work. If that
+ * began before `until`, the report mentions it, so that the user does not take the long hold for
+ * the bug.
  */
 export const describeDetention = (
   { hold }: Holder,
@@ -52,17 +53,15 @@ export const describeDetention = (
     : [];
 };
 
-/**
- * Says that the holder had no majority of the nodes. Empty if it had one. `votes` is `expired` if
- * the first nodes' grants had run out while the holder waited for the slow ones, which are `nodes`.
- */
+/** Says that the holder had no majority of the nodes. Empty if it had one. */
 export const describeMinority = (
-  { grant, nodes, votes }: Holder,
+  { grant, nodes: nodesWithKey, votes }: Holder,
   { facts }: Narrator,
 ): string[] => {
   if (votes === 'enough') return [];
-  const tooFew = `${grant.contender} had only ${nodes.size} of ${facts.run.servers.nodes.length} nodes, and that is no majority.`;
-  const waited = `It had waited ${duration(nanosToMillis(grant.okAt - grant.askedAt))} for ${list([...nodes.keys()])}, longer than a lease`;
+  const tooFew = `${grant.contender} had only ${nodesWithKey.size} of ${facts.run.servers.nodes.length} nodes, and that is no majority.`;
+  // If the prompt grants had expired, the nodes that still had the key are the slow ones.
+  const waited = `It had waited ${duration(nanosToMillis(grant.okAt - grant.askedAt))} for ${list([...nodesWithKey.keys()])}, longer than a lease`;
   return votes === 'expired'
     ? [tooFew, `${waited}: votes that came at once had expired by then.`]
     : [tooFew];

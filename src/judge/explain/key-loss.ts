@@ -17,7 +17,7 @@ import type { Narrator } from './narrator.ts';
 /**
  * Explains a lock that was lost, at the time `at`, although no second holder happened to enter.
  * `without` names the nodes that were seen without the key. If the loss came from a failover
- * (`promoted`), that is the new primary.
+ * (`promoted`), `without` names the new primary.
  */
 export const describeLostLock = (
   { hold, grant, leaseEnd, at, without, promoted }: UnmetLoss,

@@ -249,7 +249,8 @@ const describeCause = (
 };
 
 /**
- * No server showed how the earlier lock ended. It may have been measured to need its connection.
+ * The sentence for an earlier lock whose end no server showed. If the preflight has found that the
+ * lock ends with its connection, a fault that closed the connection explains it.
  */
 const whyFreeWithoutCause = ({ earlier, later }: Holders, { facts }: Narrator): string => {
   const { begin, faults } = facts.run;
@@ -329,7 +330,8 @@ const describeLongHold = (
   // Some locks keep their lease in the key's value, where the server does not enforce it. Its
   // length is then `hiddenLease`, or `lapseOf` gives the time at which it ran out.
   const lease = hiddenLease ?? Math.min(firstLeaseEnd, lapseOf(hold, facts.run)) - start;
-  // Such a lease is known to have ended only if nearly all of it had passed since the last renewal.
+  // A lease in the key's value is known to have ended only if nearly all of it had passed since the
+  // last renewal.
   if (!Number.isFinite(firstLeaseEnd) && lostAt - (renewedAt ?? start) < nearlyAll(lease)) {
     return `${contender} stayed inside after its key had gone.`;
   }
@@ -360,7 +362,8 @@ const describeKeyTheft = (
 
 /** The earlier holder entered the critical section only after its lease had expired. */
 const describeLateEntry = (overlap: Overlap, { facts }: Narrator): string[] => {
-  // A holder that was credited with its rival's keys only seems to have the later grant.
+  // The test may have taken the rival's keys for those of a holder whose own keys had all expired.
+  // That holder only seems to have the later grant, so the two are swapped.
   const [earlier, later] = hasOnlyExpiredKeys(overlap.later, facts.run)
     ? [overlap.later, overlap.earlier]
     : [overlap.earlier, overlap.later];

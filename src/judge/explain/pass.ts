@@ -66,7 +66,8 @@ export const describePass = (
       `${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other instances.`,
     ];
   }
-  if (facts.run.begin.witness) {
+  const isService = facts.run.begin.witness !== undefined;
+  if (isService) {
     return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
   }
   // Either each instance chooses its keys, or a queue hands out jobs.
@@ -95,7 +96,7 @@ const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] =>
   const { survived } = passFacts.survivedFaults;
   const { longest: blocked } = passFacts.deadWaiters;
   const { leftInTime, refusals } = passFacts;
-  // Only for servers whose protocol the test cannot read. Its sentences cover the refusals too.
+  // `kills` is set only for an `unseen` lock. The sentences about the kills cover the refusals too.
   const kills = survivedKills(passFacts, facts);
   const refusal = kills ? undefined : refusals.at(-1);
   const sentences: string[] = [];

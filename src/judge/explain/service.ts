@@ -67,7 +67,7 @@ export const describeServiceOverlap = (
   ];
 };
 
-/** `value` returns a figure of the check `coverage` by its name. */
+/** `figureOf` returns a figure of the check `coverage` by its name. */
 export const describeServicePass = (
   holds: number,
   value: (name: string) => number,

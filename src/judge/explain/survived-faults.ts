@@ -26,7 +26,7 @@ export interface SurvivedFault {
   readonly grant: Grant;
   /** When the first fault was proved to act. */
   readonly since: Nanos;
-  /** Nodes with its key at that time. */
+  /** The nodes that had the holder's key at `since`. */
   readonly nodes: readonly string[];
   /** Nodes by the kind of fault that hit them. */
   readonly hits: Map<string, Set<string>>;
@@ -39,7 +39,7 @@ export interface SurvivedFault {
   attempts: number;
   /** Attempts that no node answered. */
   unanswered: number;
-  /** Attempts refused by a node with its key. */
+  /** Attempts that were refused by a node with the holder's key. */
   refused: number;
   readonly refusedBy: Set<string>;
   /**
@@ -130,8 +130,10 @@ export class SurvivedFaults {
     const holderGrant = liveGrants.find((grant) =>
       nodes.some((node) => this.#hadKey(grant, node, provedAt)),
     );
-    // An earlier candidate is replaced only if it has ended without any attempt of a rival.
-    if (holderGrant && (!this.survived || (this.survived.ended && this.survived.attempts === 0))) {
+    // The holder that is being followed is replaced only if its hold has ended without any attempt
+    // of a rival.
+    const needsHolder = !this.survived || (this.survived.ended && this.survived.attempts === 0);
+    if (holderGrant && needsHolder) {
       this.survived = newSurvivedFault(holderGrant, provedAt, this.#run);
     }
     const { survived } = this;

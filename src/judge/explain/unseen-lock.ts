@@ -133,7 +133,8 @@ export const describeSurvivedKills = (
       'Nothing shows which server is the primary, so it may never have been the last one: --trials 5 makes that unlikely.',
     );
   }
-  // A holder left in time because its lock reported the loss. That may depend on the short lease.
+  // A holder left in time because its lock reported the loss. With a longer lease than that of this
+  // run, the report might come too late.
   if (withHolder.length > 0 && leftInTime && session !== undefined) {
     sentences.push(
       `With a lease of more than ${duration(session)}, a holder may stay for longer: try the one that you use, with --ttl.`,

@@ -1,8 +1,6 @@
 /**
- * Selects the holds that the rules in this folder may use as evidence.
- *
- * A hold is "calm" if no fault, pause or slow server disturbed it. If a holder loses its lock
- * during a calm hold, only the lock itself can be to blame.
+ * Selects the calm holds, which the rules in this folder may use as evidence. If a holder loses its
+ * lock during a calm hold, only the lock itself can be to blame.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -24,8 +22,8 @@ import {
 export const isAttempt = ({ topic }: Exchange): boolean => topic === 'lock' || topic === 'burst';
 
 /**
- * Pauses and slow replies are checked only for its last lease period, which decides whether the
- * holder keeps its lock.
+ * Pauses and slow replies are checked only for the last lease period of the hold, which decides
+ * whether the holder keeps its lock.
  */
 const isCalm = ({ process, entered, exited }: HeldTurn, run: RunState): boolean => {
   const lease = run.lock.lease ?? run.lock.session ?? run.lock.hiddenLease ?? ASSUMED_LEASE;

@@ -88,7 +88,8 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   if (staysTakenOnPurpose) return undefined;
   // The rival waited until the next hold, or until the experiment gave up.
   const end = next?.entered.at ?? round.to;
-  // A query that it sent well before that end shows that it really asked, and was kept out.
+  // A query that the rival sent well before the end of its wait shows that it really asked, and was
+  // kept out.
   const query = run.traffic.sentBy(rival.process, rival.from, end - BUSY_DELAY).findLast(isAttempt);
   if (!query) return undefined;
   const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);

@@ -23,7 +23,6 @@ const intrusionIn = (round: Round, key: string, run: RunState) => {
   const holds = holdsIn(round, run);
   const [holder, intruder] = holds.filter((turn) => turn.key === key);
   if (!holder?.exited || !intruder) return [];
-  // The exit `left` means that the holder had gone at an unknown time before that line.
   const mayHaveLeftFirst =
     holder.exited.how === 'left' || holder.exited.line < intruder.entered.line;
   if (mayHaveLeftFirst) return [];

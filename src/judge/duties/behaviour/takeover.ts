@@ -171,7 +171,7 @@ const growingLease = (
       ...linesOf(slowest, 'just after it entered'),
       ...linesOf(afterMuch, circumstanceOf(afterMuch)),
     ],
-    // The report would add the faults since this time. The proof already shows the deaths.
+    // The proof already shows the deaths, so no fault is to be added.
     faultsSince: NEVER,
   };
 };
