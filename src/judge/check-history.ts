@@ -109,7 +109,8 @@ export const checkHistory = async (
     }
     if (event.type === 'call-profile') profile = event.profile;
     // The experiment of the roll call kills instances, which is no part of the scenario. So its
-    // lines are evidence for the roll call alone.
+    // lines are evidence for the roll call alone. Replies and output are also kept for the report,
+    // where they change no verdict.
     const { rollCall } = readers.facts.run;
     if (!rollCall.isExperimenting) {
       readers.dispatcher.dispatch(event, line);
@@ -127,11 +128,11 @@ export const checkHistory = async (
   // line (`torn`).
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
-  const observed: CheckResult[] = [];
-  for (const checker of checkers) observed.push(checker.conclude(dispatcher.lastAt, observed));
+  const rawResults: CheckResult[] = [];
+  for (const checker of checkers) rawResults.push(checker.conclude(dispatcher.lastAt, rawResults));
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
-  const checks = observed.map((result) => {
+  const checks = rawResults.map((result) => {
     // Discount the findings that a missing line or an unrecorded query could refute.
     const reliable = blindSpot.limit(withoutRefutableFindings(result, reader.holes));
     const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
@@ -162,10 +163,8 @@ export const checkHistory = async (
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
     : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
-  const isExplained =
-    breaches.length > 0 ||
-    judged.precaution !== undefined ||
-    !(judged.causeUnknown || judged.mistakes?.length);
+  const needsExplanation = judged.causeUnknown || Boolean(judged.mistakes?.length);
+  const isExplained = breaches.length > 0 || judged.precaution !== undefined || !needsExplanation;
   const publish = (findings: readonly Finding[]): Finding[] =>
     evidence
       .addTo(findings, narrator.start, isExplained)

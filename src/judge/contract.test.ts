@@ -107,7 +107,7 @@ describe('a self-driven semaphore of two permits that does not fill again', () =
     ],
     ['inconclusive', 'only reads the key', 'ZCARD', 10],
     ['inconclusive', 'may be polling for work', 'script take', 400],
-  ])('is %s if an idle copy %s', async (verdict, _, idleShape, betweenJobs) => {
+  ])('is %s if an idle instance %s', async (verdict, _, idleShape, betweenJobs) => {
     const story = newStory();
     let id = 0;
     const send = (by: string, shape: string): HistoryBuilder =>
@@ -192,7 +192,7 @@ describe('work that is due once a second', () => {
     ).toBe('holds');
   });
 
-  it('is violated by a period in which every copy was refused', async () => {
+  it('is violated by a period in which every instance was refused', async () => {
     const story = until(until(firstPeriod(), 1_300).refused('c1'), 2_300).turn('c1');
     expect((await judged(EACH_SECOND, story)).outcome[0]).toContain('No instance did the work');
   });
@@ -236,7 +236,7 @@ describe('work that is due once a second', () => {
     ).toBe(verdict);
   });
 
-  it('proves nothing if the copy that was to die in its job had finished it', async () => {
+  it('proves nothing if the instance that was to die in its job had finished it', async () => {
     const kill = { fault: 'kill-contender', targets: ['c1'], nodes: [] };
     const story = firstPeriod()
       .fault('dead', 'inject', kill)
@@ -249,7 +249,7 @@ describe('work that is due once a second', () => {
     expect(doubts).toEqual([expect.stringContaining('came while no instance was working')]);
   });
 
-  it('is unavailable if no copy gets an answer after the first job', async () => {
+  it('is unavailable if no instance gets an answer after the first job', async () => {
     const story = until(until(newStory(), 300).turn('c1'), 9_000);
     story.line('nemesis', {
       type: 'milestone',
@@ -260,7 +260,7 @@ describe('work that is due once a second', () => {
     expect((await judged(EACH_SECOND, story)).verdict).toBe('unavailable');
   });
 
-  it('proves nothing if only one copy asks', async () => {
+  it('proves nothing if only one instance asks', async () => {
     expect(
       (await judged(EACH_SECOND, until(until(newStory(), 300).turn('c1'), 1_300).turn('c1')))
         .verdict,

@@ -10,7 +10,7 @@ const NODE = 'redis-1';
 
 /** A service with a lease of 1 s. */
 class ServiceHistory extends HistoryBuilder {
-  #requests = 0;
+  #queries = 0;
 
   constructor(witness: Witness, faultsMeetLiveLock = false) {
     super({
@@ -48,17 +48,17 @@ class ServiceHistory extends HistoryBuilder {
   }
 
   asks(by: string, key = KEY): this {
-    this.#requests += 1;
+    this.#queries += 1;
     const on = { by, node: NODE, connection: 1 };
     this.line('tap', {
       type: 'request',
       ...on,
-      id: this.#requests,
+      id: this.#queries,
       topic: 'lock',
       shape: 'SET NX',
       text: `SET ${key} token NX`,
     });
-    return this.line('tap', { type: 'reply', ...on, request: this.#requests, text: 'nil' });
+    return this.line('tap', { type: 'reply', ...on, request: this.#queries, text: 'nil' });
   }
 
   judged() {
@@ -67,7 +67,7 @@ class ServiceHistory extends HistoryBuilder {
 }
 
 describe('a service', () => {
-  it('passes if another copy asked for a held key, and the outcome has its keys and its longest hold', async () => {
+  it('passes if another instance asked for a held key, and the outcome has its keys and its longest hold', async () => {
     const history = new ServiceHistory('log').takes('c1').asks('c2').wait(700).releases('c1');
     const { verdict, outcome } = await history
       .takes('c2', 'order:8')

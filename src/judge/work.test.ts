@@ -34,7 +34,7 @@ describe('programs with work of their own', () => {
     });
   });
 
-  it('prove nothing by new work where each copy chooses its own keys', async () => {
+  it('prove nothing by new work where each instance chooses its own keys', async () => {
     const story = new HistoryBuilder({ work: true, lockPer: 'key' });
     leaves(leaves(enters(enters(story, 'c1/1', 'a'), 'c2/2', 'b'), 'c1/1', 'a'), 'c2/2', 'b');
     expect((await judged(story)).doubts).toEqual([
@@ -88,7 +88,7 @@ describe('programs with work of their own', () => {
     ['during', 'holds'],
     ['after', 'inconclusive'],
   ])(
-    'are tested by a fault on the link of a copy only if that has started: %s it',
+    'are tested by a fault on the link of an instance only if that has started: %s it',
     async (start, verdict) => {
       const cut = { fault: 'cut', targets: ['c3>redis-1'] };
       const story = enters(
@@ -146,7 +146,7 @@ describe('programs with work of their own', () => {
     [true, 'inconclusive'],
     [false, 'holds'],
   ])(
-    'are tested by a clock step only if another copy comes before the clock is set right: set right first: %s',
+    'are tested by a clock step only if another instance comes before the clock is set right: set right first: %s',
     async (isFirst, verdict) => {
       const fault = { fault: 'step-clock' };
       const story = enters(working(true), 'c1/1', 'a')
@@ -167,16 +167,19 @@ describe('programs with work of their own', () => {
   it.each([
     ['c1', 'holds'],
     ['c3', 'inconclusive'],
-  ])('are tested by the stop of a copy only if that is at work: %s', async (stopped, verdict) => {
-    const stop = { fault: 'stop-contender', nodes: [], targets: [stopped] };
-    const story = enters(working(true), 'c1/1', 'a')
-      .fault('stop', 'inject', stop)
-      .fault('stop', 'proved', stop);
-    enters(story, 'c2/2', 'b').fault('stop', 'healed', stop);
-    expect(await judged(leaves(leaves(story, 'c1/1', 'a'), 'c2/2', 'b'))).toMatchObject({
-      verdict,
-    });
-  });
+  ])(
+    'are tested by the stop of an instance only if that is at work: %s',
+    async (stopped, verdict) => {
+      const stop = { fault: 'stop-contender', nodes: [], targets: [stopped] };
+      const story = enters(working(true), 'c1/1', 'a')
+        .fault('stop', 'inject', stop)
+        .fault('stop', 'proved', stop);
+      enters(story, 'c2/2', 'b').fault('stop', 'healed', stop);
+      expect(await judged(leaves(leaves(story, 'c1/1', 'a'), 'c2/2', 'b'))).toMatchObject({
+        verdict,
+      });
+    },
+  );
 
   it('prove nothing by work that comes back: who took that may not have got to what another still has', async () => {
     const had = leaves(

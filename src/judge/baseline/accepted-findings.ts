@@ -1,4 +1,7 @@
-/** The logic of the baseline of `test`, in which each entry accepts one finding about the data. */
+/**
+ * The logic of the baseline of `test`, in which each entry accepts one finding about the data. An
+ * entry's `routes` name the pairs of requests in which its finding may occur.
+ */
 
 import { grouped } from '../../model/grouped.ts';
 import { type AcceptedFinding, isSamePair, type Occurrence } from '../../model/occurrence.ts';
@@ -17,7 +20,10 @@ export const entriesOfPair = (
 ): AcceptedFinding[] =>
   entries.filter(({ routes }) => routes.some((route) => isSamePair(route, pair)));
 
-/** The entries whose pairs have all been searched, without a sign of their finding. */
+/**
+ * The entries whose pairs have all been searched, without a sign of their finding. The id of the
+ * finding tells which search could have found it: that for races, or that with faults.
+ */
 export const obsoleteFindings = (
   entries: readonly AcceptedFinding[],
   { occurrences = [], searched }: Pick<DataFacts, 'occurrences' | 'searched'> = {},
@@ -33,7 +39,8 @@ export const obsoleteFindings = (
 /** A failure that was seen once may be anything, so no baseline accepts it. */
 export const isAcceptable = ({ level }: Occurrence): boolean => level !== 'seen-once';
 
-const widened = (
+/** Adds the pairs and columns that the entry lacks. Its date changes only if it lacked any. */
+const withOccurrences = (
   entry: AcceptedFinding,
   found: readonly Occurrence[],
   date: string,
@@ -41,7 +48,7 @@ const widened = (
   const pairs = [...new Set(found.map(({ pair }) => pair))];
   const routes = pairs.filter((pair) => entriesOfPair([entry], pair).length === 0).sort();
   const columns = unknownColumns(entry.columns, [
-    ...new Set(found.flatMap((one) => one.columns)),
+    ...new Set(found.flatMap((occurrence) => occurrence.columns)),
   ]).sort();
   if (routes.length + columns.length === 0) return entry;
   return {
@@ -62,19 +69,19 @@ export const findingChanges = (
   const obsolete = obsoleteFindings(entries, data);
   const added = [...found]
     .filter(([id]) => !entries.some(({ finding }) => finding === id))
-    .map(([finding, alike]) => {
-      const title = alike[0].breach.label?.title ?? '';
-      return widened(
+    .map(([finding, occurrences]) => {
+      const title = occurrences[0].breach.label?.title ?? '';
+      return withOccurrences(
         {
           finding,
           title,
-          ...(alike[0].level === 'warning' && { level: 'warning' }),
+          ...(occurrences[0].level === 'warning' && { level: 'warning' }),
           routes: [],
           columns: [],
           reason,
           date,
         },
-        alike,
+        occurrences,
         date,
       );
     });
@@ -82,7 +89,7 @@ export const findingChanges = (
     ...entries.map((before) =>
       obsolete.includes(before)
         ? { before }
-        : { before, after: widened(before, found.get(before.finding) ?? [], date) },
+        : { before, after: withOccurrences(before, found.get(before.finding) ?? [], date) },
     ),
     ...added.map((after) => ({ after })),
   ];

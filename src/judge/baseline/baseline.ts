@@ -77,12 +77,7 @@ const UNAVAILABLE: ViolationsExpectation = {
   orUnavailable: true,
 };
 
-/**
- * The expectation with these failures accepted as well, for the reason `why`. An expectation lists
- * violations in three ways: `required` ones must appear, `allowed` ones may appear, and `accepted`
- * ones may appear if a fault caused them. Its kind can also be `unavailable` (the lock must stop
- * granting) or `any`.
- */
+/** The expectation with these failures accepted as well, for the reason `why`. */
 const widenExpectation = (original: Expectation, addition: Addition, why: string): Expectation => {
   if (original.kind === 'any') return original;
   // Required violations become optional, since the accepted result may replace them.
@@ -218,13 +213,13 @@ export const acceptableFailuresOf = ({ verdict, checks }: CheckedRun): string[] 
   if (verdict !== 'violated') return [];
   // A run with a violation may have been unavailable too: it missed one of the user's thresholds,
   // or a proved bug (`breach`) failed a check of availability.
-  const isOutage = ({ name, verdict, findings }: CheckResult): boolean =>
+  const showsUnavailability = ({ name, verdict, findings }: CheckResult): boolean =>
     verdict === 'fail' &&
     (name === 'thresholds' || (!isSafetyCheck(name) && findings.some(({ breach }) => breach)));
   const byFault = violationsIn(checks).filter(({ withoutFault }) => !withoutFault);
   return [
     ...new Set(byFault.map((violation) => `violated:${violationInWords(violation)}`)),
-    ...(checks.some(isOutage) ? ['unavailable'] : []),
+    ...(checks.some(showsUnavailability) ? ['unavailable'] : []),
   ];
 };
 

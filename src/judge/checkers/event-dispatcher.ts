@@ -53,7 +53,8 @@ export class EventDispatcher {
     this.lastAt = event.at;
     const change = this.#run.observe(event, line);
     if (change) this.#dispatchChange(change, line);
-    this.#call('f' in event ? `${event.type} ${event.f}` : event.type, event, line);
+    const isOperation = 'f' in event;
+    this.#call(isOperation ? `${event.type} ${event.f}` : event.type, event, line);
   }
 
   #dispatchChange({ closed = [], opened, granted, waited }: StateChange, line: number): void {

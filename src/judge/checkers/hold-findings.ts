@@ -60,9 +60,8 @@ export const isLasting = ({ lasts }: StallFinding): boolean => lasts === true;
 export const isOverlap = (finding: Finding): finding is OverlapFinding => 'overlap' in finding;
 
 /**
- * Whether the earlier checks (`before`) found an overlap that counts against the lock. An
- * `absorbed` overlap is included: it was real, but an idempotency key or a fencing token prevented
- * any harm.
+ * Whether the earlier checks found an overlap that counts against the lock. An `absorbed` overlap
+ * is included: it was real, but an idempotency key or a fencing token prevented any harm.
  */
 export const hasCountingOverlap = (before: readonly CheckResult[]): boolean =>
   before.some(

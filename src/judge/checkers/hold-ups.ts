@@ -28,7 +28,8 @@ export const metFault = (
   { contender, grant, keylessSince, enterAt, certainAt }: Hold,
   { faults }: RunState,
 ): boolean => {
-  // A fault of a link may have delayed the grant's reply until the lease was over.
+  // The holder entered without a running lease. A fault of a link may have delayed the grant's
+  // reply until the lease was over.
   if (keylessSince !== undefined) {
     return faults.disturbing(contender, 'links', keylessSince, enterAt).length > 0;
   }

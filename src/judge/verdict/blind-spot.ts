@@ -43,7 +43,8 @@ export class BlindSpot {
   }
 
   /**
-   * The findings that were complete before the proxy went blind. Notes for `limit` if it drops any.
+   * The findings that were complete before the proxy went blind. If any is dropped,
+   * `reliablePartOf` makes the run inconclusive.
    */
   before<F extends Finding>(findings: readonly F[]): readonly F[] {
     if (!this.#start) return findings;
@@ -55,8 +56,9 @@ export class BlindSpot {
   }
 
   /**
-   * The check's result without what the blind spot makes unreliable. Call it after `before` has
-   * seen the breaches. If the holds come from the queries, so does everything that the checks find.
+   * The check's result without what the blind spot makes unreliable. Call it after `keepReliable`
+   * has seen the breaches. If the holds come from the queries, so does everything that the checks
+   * find.
    */
   limit<C extends CheckResult>(check: C): C {
     // The check `coverage` says whether the run tested anything, so it is the one that makes the

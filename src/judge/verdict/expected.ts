@@ -42,10 +42,10 @@ export const isExpected = (
   // A lock that is required to fail may have any breach on the way. Otherwise a breach is covered
   // only by its full name, with its class.
   if (finding.breach) {
-    const named = [...allowed, ...acceptedFor(finding)];
+    const namedViolations = [...allowed, ...acceptedFor(finding)];
     return (
       requiresViolation(expectation) ||
-      named.some((expected) => expected.class !== undefined && covers(expected, finding))
+      namedViolations.some((expected) => expected.class !== undefined && covers(expected, finding))
     );
   }
 
@@ -87,10 +87,12 @@ const concernsHolderOf = (
 export const failuresOfEveryLock = (reference: Expectation): AcceptedByFault => {
   if (reference.kind === 'any') return { violations: SAFETY_VIOLATIONS, unavailable: true };
   if (reference.kind === 'unavailable') return { violations: [], unavailable: true };
-  const named = [...reference.required, ...reference.allowed];
-  const hasLateGrant = named.some((violation) => violation.class === 'expired-grant');
+  const namedViolations = [...reference.required, ...reference.allowed];
+  const hasLateGrant = namedViolations.some((violation) => violation.class === 'expired-grant');
   return {
-    violations: hasLateGrant ? [...named, { check: 'mutual-exclusion', class: 'overrun' }] : named,
+    violations: hasLateGrant
+      ? [...namedViolations, { check: 'mutual-exclusion', class: 'overrun' }]
+      : namedViolations,
     ...(reference.orUnavailable && { unavailable: true }),
   };
 };

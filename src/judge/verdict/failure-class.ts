@@ -61,8 +61,8 @@ export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   const avoidableFailures = result.mistakes;
   const [mainMistake] = mistakesOf(result);
 
-  // Many scenarios make every lock unavailable, so an expected outage is a failure only in these
-  // cases.
+  // Many scenarios make every lock unavailable. So an expected outage is a failure only if the user
+  // had to accept it, or if a breach or a missing precaution is behind it.
   const isNotableOutage =
     verdict === 'unavailable' &&
     (isAcceptedByUser || mainMistake?.breach !== undefined || mainMistake?.kind === 'precaution');
@@ -72,7 +72,8 @@ export const failureClassOf = (result: RunResult): FailureClass | undefined => {
   if (isTooSlow(result)) return 'too-slow';
   if (avoidableFailures?.length === 0 && !causeUnknown) return 'limit';
   if (mainMistake) return mainMistake.kind;
-  // If the scenario itself expects the failure, only a comparison could show that it is a bug.
+  // Without a reference lock to compare with, a failure that the scenario itself expects cannot be
+  // called a bug.
   const isExpectedByScenario = asExpected && !isAcceptedByUser;
   return isExpectedByScenario && !avoidableFailures ? 'cause-unknown' : 'bug';
 };

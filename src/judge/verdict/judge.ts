@@ -315,7 +315,8 @@ const violationsOf = ({ name, findings }: CheckResult): readonly Finding[] => {
  * caused, and no breach.
  */
 const allowsOutages = (expectation: Expectation, outages: readonly Finding[]): boolean =>
-  expectation.kind !== 'violations' ||
+  expectation.kind === 'any' ||
+  expectation.kind === 'unavailable' ||
   expectation.orUnavailable === true ||
   (expectation.accepted?.unavailable === true &&
     outages.every(({ withoutFault, breach }) => !withoutFault && !breach));

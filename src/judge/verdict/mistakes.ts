@@ -64,10 +64,10 @@ const isLimit = (
   reference: Expectation,
 ): boolean => {
   if (finding.breach) return false;
-  // Our own lock fails in this scenario too, but a better lock of its kind would not.
+  // The reference lock fails in this scenario too, but a better lock of its kind would not.
   if (reference.kind === 'violations' && reference.avoidable) return false;
   const sharedFailures = failuresOfEveryLock(reference);
-  // An outage is a limit if a fault caused it, and our own lock may be unavailable too.
+  // An outage is a limit if a fault caused it, and the reference lock may be unavailable too.
   if (!isSafetyCheck(finding.check)) {
     return sharedFailures.unavailable === true && !finding.withoutFault;
   }
@@ -99,8 +99,8 @@ const correctedByCause = (
   findings: readonly Finding[],
   facts: Facts,
 ): readonly string[] => {
-  // The holder could have stopped in time. After a reconnection, it worked on although its lock had
-  // ended with the old connection.
+  // It is a mistake if the holder could have stopped in time: it worked on after a reconnection,
+  // although its lock had ended with the old connection, or while its servers were frozen.
   if (reconnectionIn(overlap.cause) || couldHaveLeft(overlap.cause)) {
     return [violationInWords(overlap), ...mistakes];
   }
@@ -220,7 +220,9 @@ const evidenceAmong = (
   return { ...(evidence && { evidence }), ...(repeatedErrors && { hasRepeatedError: true }) };
 };
 
-/** Overlaps and standstills are worded for what was tested. Undefined if it is no bug. */
+/**
+ * Overlaps and standstills are worded for what was tested. Undefined if the violation is no bug.
+ */
 const titleOfViolation = (name: string, result: RunResult): string | undefined => {
   const { overlap, standstill, hasLock } = wordsOfRuns([result]);
   if (name === 'liveness') return standstill.title;
@@ -250,8 +252,8 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
       },
     ];
   }
-  // If the cause is unknown, no mistake may be listed. The entry is then named after the first
-  // finding, and its title states only the harm.
+  // If the cause is unknown, the list of mistakes may be empty. The mistake is then named after the
+  // first finding, and its title states only the harm.
   const name =
     leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
   const title = causeUnknown
@@ -261,7 +263,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   if (title === undefined) return [];
   const overlap = decisiveOverlap(checks);
   const isExplainedAsOverlap = overlap && violationInWords(overlap) === name;
-  const found = isExplainedAsOverlap
+  const findingOfMistake = isExplainedAsOverlap
     ? undefined
     : counting.find((finding) => violationInWords(finding) === name);
   return [
@@ -270,7 +272,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
       name,
       title,
       ...remedy,
-      ...(found && { text: found.text }),
+      ...(findingOfMistake && { text: findingOfMistake.text }),
       ...evidenceAmong(counting.filter((finding) => violationInWords(finding) === name)),
     },
   ];

@@ -61,17 +61,15 @@ export class BlockingKeys {
   #fault({ fault, phase, nodes, at }: EventOf<'fault'>): void {
     const { losesKeys, movesNodeClock } = effectsOf(fault);
     this.faultAt = at;
-    // `losesKeys` means that a server was killed, and the phases `heal` and `healed` are its
-    // restart. If enough other servers were running before (`enoughSince`), the clients use those,
-    // and the restart cuts none off.
-    const isHarmlessRestart =
-      losesKeys && phase.startsWith('heal') && (this.#run.servers.enoughSince ?? at) < at;
+    const isServerRestart = losesKeys && phase.startsWith('heal');
+    // If enough other servers were already running, the clients use those, and the restart cuts no
+    // client off.
+    const isHarmlessRestart = isServerRestart && (this.#run.servers.enoughSince ?? at) < at;
     if (!isHarmlessRestart) this.#orphanedAt = at;
     const { lock, servers } = this.#run;
-    // A server that restarts with its sessions counts them anew, as a new leader does. `grants`
-    // means that the session was read from the servers, and is no estimate.
-    const restartsSessions =
-      losesKeys === true && lock.session !== undefined && lock.evidence === 'grants';
+    const isSessionReadFromServers = lock.session !== undefined && lock.evidence === 'grants';
+    // A server that restarts with its sessions counts them anew, as a new leader does.
+    const restartsSessions = losesKeys === true && isSessionReadFromServers;
     const hitsServer = nodes.length > 0;
     if (hitsServer && (servers.isReplicatedQuorum || restartsSessions)) {
       this.#leaseRestarts.push(at);
@@ -83,12 +81,12 @@ export class BlockingKeys {
     }
   }
 
-  /** The key of a session has no time to live (`pttl`). */
   #observed({ nodes, from, at }: EventOf<'observed'>): void {
     const keys = Object.values(nodes);
     // Servers that do not answer show no change.
     if (keys.every((key) => key !== null && 'error' in key)) return;
     const timesLeft = keys.flatMap((key) => (key !== null && 'value' in key ? [key.pttl] : []));
+    // The key of a session has no time to live of its own.
     const isSession = this.#run.lock.lease === undefined && timesLeft.includes(undefined);
     if (timesLeft.includes(FOR_EVER)) this.#observedKey = 'endless';
     else this.#observedKey = isSession ? 'session' : undefined;

@@ -19,7 +19,10 @@ export class DeadWaiters {
   readonly #run: RunState;
   /** The dead contenders' entries at the last reading of the servers. */
   #entries: readonly QueueEntry[] = [];
-  /** Since when the lock has been seen free beside such entries. A grant resets it. */
+  /**
+   * Since when the lock has been seen free while dead contenders were in its queue. A grant resets
+   * it.
+   */
   #freeAt: Nanos | undefined;
   #longest: BlockedQueue | undefined;
 
@@ -32,12 +35,12 @@ export class DeadWaiters {
     // nothing.
     if (this.#run.killedAtEnd.size > 0) return;
     this.#entries = deadInQueue;
-    if (deadInQueue.length > 0 && Object.values(nodes).every((key) => key === null)) {
+    const isLockFree = Object.values(nodes).every((key) => key === null);
+    if (deadInQueue.length > 0 && isLockFree) {
       this.#freeAt ??= from;
     }
   }
 
-  /** A grant ends a blockade. */
   granted(to: Nanos): void {
     const from = this.#freeAt;
     this.#freeAt = undefined;
@@ -48,7 +51,7 @@ export class DeadWaiters {
     }
   }
 
-  /** The longest blockade that ended with a grant. */
+  /** The longest time in which the queue was blocked, among those that a grant has ended. */
   get longest(): BlockedQueue | undefined {
     return this.#longest;
   }

@@ -49,15 +49,17 @@ export class Distribution {
     if (this.#count === 0) return undefined;
     const buckets = [...this.#buckets].sort(([one], [other]) => one - other);
     const exactCount = buckets.reduce((sum, [, bucket]) => sum + bucket.exact, 0);
-    // The exact durations up to the present bucket, and the lower bounds beyond it.
-    let shorter = 0;
-    let longer = this.#count - exactCount;
+    let exactUpToBucket = 0;
+    let lowerBoundsBeyondBucket = this.#count - exactCount;
     for (const [index, bucket] of buckets) {
-      shorter += bucket.exact;
-      longer -= bucket.atLeast;
+      exactUpToBucket += bucket.exact;
+      lowerBoundsBeyondBucket -= bucket.atLeast;
       // This bucket is the answer once the share is reached among the durations that can be
       // compared with it. Its upper edge is returned.
-      if (shorter > 0 && shorter >= Math.ceil(share * (exactCount + longer))) {
+      if (
+        exactUpToBucket > 0 &&
+        exactUpToBucket >= Math.ceil(share * (exactCount + lowerBoundsBeyondBucket))
+      ) {
         return Math.min(this.#max, Math.exp((index + 0.5) * LOG_BUCKET_WIDTH));
       }
     }

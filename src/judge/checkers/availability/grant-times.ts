@@ -106,7 +106,7 @@ export class GrantTimes {
   #milestone({ what, node, at }: EventOf<'milestone'>): void {
     if (what !== 'promoted') return;
     // If the new primary granted a lock before this line, the promotion was noticed late, and its
-    // time is unknown.
+    // time is unknown. In a consensus cluster every node grants, so an earlier grant shows nothing.
     const hasGranted = this.#lastGrant?.answers.some(
       (answer) => answer.node === node && answer.said === 'granted',
     );

@@ -16,7 +16,7 @@ import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../mod
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 
-/** After such an answer, the query may still have been applied, or be applied later. */
+/** The answers after which a query may have been applied all the same, or may be applied later. */
 const UNANSWERED: ReadonlySet<string> = new Set(['timeout', 'error', 'unsent']);
 
 interface OwnershipEvent extends Stamp {

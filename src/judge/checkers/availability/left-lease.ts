@@ -38,7 +38,10 @@ export const entryUnder = (
 ): Entry | undefined =>
   entries.ofProcess(instance, at).find((entry) => turns.ofOwner(entry, at).length > 0);
 
-/** For a lock that the test can see on the servers. `nextWorkAt`: when that work was next begun. */
+/**
+ * When the lease of the entry that the failed work left on the servers ends. Undefined if the entry
+ * was not left to expire, or delayed no work. `nextWorkAt`: when the same work was next begun.
+ */
 const endOfLeftEntry = (
   failure: WorkFailure,
   nextWorkAt: Nanos,
@@ -71,14 +74,15 @@ const endOfLeftEntry = (
  */
 const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => {
   const { begin, work, lock } = run;
-  const nextWorkAt =
-    work.attempts.find(({ key, began }) => began.at > failure.at && key === (failure.key ?? key))
-      ?.began.at ?? NEVER;
+  // If the failure names no key, any later work counts.
+  const nextWork = work.attempts.find(
+    ({ key, began }) => began.at > failure.at && key === (failure.key ?? key),
+  );
+  const nextWorkAt = nextWork?.began.at ?? NEVER;
   if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
   // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.
   // The lease must be too long to be mistaken for the application's usual pause between attempts.
-  // `session` is the measured lease, and `earliestExpiry` is the least that it can really be. In a
-  // job queue, a break is not taken as evidence.
+  // In a job queue, a break is not taken as evidence.
   const { interval = 0, backOff = interval } = begin.application ?? {};
   const isLeaseLong =
     lock.session !== undefined && lock.earliestExpiry > 2 * millisToNanos(backOff) + CLEANUP_TIME;

@@ -56,8 +56,9 @@ const mayHaveDrained = ({
   faults,
 }: RunState): boolean => {
   if (!application) return false;
-  // A lock that is taken and released around each piece of work is not a job queue.
-  if (hasPhases(foundLock)) return false;
+  // An application that takes and releases a lock around each piece of work is no job queue.
+  const locksEachPieceOfWork = hasPhases(foundLock);
+  if (locksEachPieceOfWork) return false;
   const pausesBetweenJobs = millisToNanos(application.interval) > ROUND_TRIP;
   if (faults.all.length > 0 && pausesBetweenJobs) return false;
   const jobs = [...grouped(holds.all, ({ key }) => key).values()];
@@ -173,7 +174,8 @@ export class Liveness implements Checker {
     isExcused: boolean,
   ): string {
     const period = within > 0 ? ` in ${duration(within)}` : '';
-    if (!SUBJECT_WORDS[subjectOfHistory(this.#run.begin, undefined)].hasLock) {
+    const { hasLock } = SUBJECT_WORDS[subjectOfHistory(this.#run.begin, undefined)];
+    if (!hasLock) {
       const when = this.#hadFaults ? 'after the faults' : 'without any fault';
       return `The work ${isExcused ? 'was not seen to go on' : 'stopped'} ${when}. The test waited for it to begin ${plural(wanted, 'more time')}, and saw ${seen || 'none'}${period}.`;
     }
@@ -224,17 +226,18 @@ export class Liveness implements Checker {
     const { hanging, standstills, slow } = this.#stalls.conclude(lastAt);
     const { measured, values, by } = this.#grantTimes.conclude(lastAt);
     const leftLease = waitedOutLease(this.#run);
-    const schedule = this.#missedRecovery && lostSchedule(this.#run);
+    // A lost schedule explains the missed recovery, and is reported in its place.
+    const scheduleLoss = this.#missedRecovery && lostSchedule(this.#run);
     const findings = [
       leftLease,
-      schedule ? undefined : this.#missedRecovery,
+      scheduleLoss ? undefined : this.#missedRecovery,
       ...hanging.slice(0, MOST_FINDINGS),
       ...standstills.slice(0, MOST_FINDINGS),
       this.#lostPermits.finding,
     ].filter((finding) => finding !== undefined);
     // A stall that ended is not worth reporting beside a stall that lasted.
     const hasFailed = findings.some(({ counts }) => counts);
-    const caveat = hasFailed ? undefined : (schedule ?? this.#slowRecovery.conclude(slow));
+    const caveat = hasFailed ? undefined : (scheduleLoss ?? this.#slowRecovery.conclude(slow));
     const standstillLengths = standstills
       .filter(({ counts }) => counts)
       .map(({ from, to }) => to - from);
@@ -242,7 +245,10 @@ export class Liveness implements Checker {
       name: this.name,
       verdict: this.#verdictOf(findings),
       measured:
-        (schedule && { what: 'working again after the faults', value: 'only after a new start' }) ??
+        (scheduleLoss && {
+          what: 'working again after the faults',
+          value: 'only after a new start',
+        }) ??
         this.#failureSummary(standstillLengths, hanging.length) ??
         (leftLease ? { what: 'the lock after failed work', value: 'left to expire' } : measured),
       values: { hanging: hanging.length, standstills: standstillLengths.length, ...values },

@@ -26,8 +26,8 @@ export class LostPermits {
   /** The latest attempt that failed although a permit was free. */
   #refusal: { readonly key: string; readonly at: Nanos; readonly line: number } | undefined;
   /**
-   * Undefined if no permit was lost, or if the run does not prove it. In the latter case, the
-   * failed step makes the run inconclusive.
+   * Undefined if no permit was lost, or if the run does not prove it. Without a proof, the step
+   * that could not fill the semaphore makes the run inconclusive.
    */
   finding: StallFinding | undefined;
 

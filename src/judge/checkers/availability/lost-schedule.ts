@@ -17,27 +17,36 @@ import type { Finding } from '../../../model/verdict.ts';
 export const lostSchedule = (run: RunState): Finding | undefined => {
   const { holds, rollCall } = run;
   const loss = dataLossIn(holds.all.at(-1)?.enterAt ?? 0, NEVER, run);
-  const alone = rollCall.step('alone');
-  const fresh = rollCall.step('fresh');
-  if (!holds.periods || !loss || !alone || !fresh) return undefined;
+  const othersKilled = rollCall.step('alone');
+  const freshStarted = rollCall.step('fresh');
+  const isScheduler = holds.periods !== undefined;
+  if (!isScheduler || !loss || !othersKilled || !freshStarted) return undefined;
 
-  const answer = rollCall.work.find(({ instance }) => alone.instances.includes(instance));
-  if (!answer || answer.line < fresh.line || rollCall.killedIdle.has(answer.instance)) {
+  const survivorWork = rollCall.work.find(({ instance }) =>
+    othersKilled.instances.includes(instance),
+  );
+  // The survivor must have worked only after the fresh instance was started, and without having
+  // been killed itself.
+  if (
+    !survivorWork ||
+    survivorWork.line < freshStarted.line ||
+    rollCall.killedIdle.has(survivorWork.instance)
+  ) {
     return undefined;
   }
   // A fresh instance also restores what the survivor should have restored by itself, such as a
   // script. The server says so with an error, and then the stall remains a failure.
   const hadErrors = rollCall.traffic
-    .sentBy(answer.instance, alone.at, fresh.at)
+    .sentBy(survivorWork.instance, othersKilled.at, freshStarted.at)
     .some(({ reply }) => reply?.error && !reply.refused);
   if (hadErrors) return undefined;
   return {
     check: 'liveness',
-    text: `After the fault "${loss.words}", no job ran for ${span(loss.healedAt, answer.at)}. ${answer.instance} worked again only when another instance had been started, so the server had lost something that an instance stores at its start, such as the schedule. Store the schedule again after each reconnect, or let the server keep its data on disk.`,
-    contenders: [answer.instance],
+    text: `After the fault "${loss.words}", no job ran for ${span(loss.healedAt, survivorWork.at)}. ${survivorWork.instance} worked again only when another instance had been started, so the server had lost something that an instance stores at its start, such as the schedule. Store the schedule again after each reconnect, or let the server keep its data on disk.`,
+    contenders: [survivorWork.instance],
     from: loss.healedAt,
-    to: answer.at,
-    lines: [loss.injectLine, fresh.line, answer.line],
+    to: survivorWork.at,
+    lines: [loss.injectLine, freshStarted.line, survivorWork.line],
     counts: false,
     why: 'the servers have lost their data',
     caveat: 'limit',

@@ -21,7 +21,7 @@ import { FirstFindings } from '../first-findings.ts';
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
-  /** For each open hold: when an extension was refused. A later success deletes the entry. */
+  /** For each open hold: when an extension was refused. */
   readonly #toldAt = new Map<Hold, Nanos>();
   readonly #run: RunState;
   readonly #findings = new FirstFindings();

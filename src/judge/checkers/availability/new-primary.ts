@@ -44,7 +44,8 @@ export class NewPrimary {
       if (this.#run.servers.primary === undefined) this.unused = undefined;
       this.#serversChanged(at);
     },
-    // A node that did not answer has no `value`.
+    // A node's reading is null if it lacks the key, and has a `value` if it has the key. Otherwise
+    // the node did not answer, which shows nothing.
     observed: ({ nodes, from }) => {
       const reading = this.unused && nodes[this.unused.node];
       if (this.unused && reading === null) this.unused.freeAt = from;

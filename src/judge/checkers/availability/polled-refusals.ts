@@ -27,7 +27,7 @@ export class PolledRefusals {
   /** By instance: the shape of its latest query. */
   readonly #latestShapes = new Map<string, string>();
   /** By shape: how often it came last before an `enter`. */
-  readonly #entriesAfterShape = new Map<string, number>();
+  readonly #holdsAfterShape = new Map<string, number>();
   #acquireShape: string | undefined;
   /** By instance: its acquires since it last entered. */
   readonly #attempts = new Map<string, number>();
@@ -48,11 +48,11 @@ export class PolledRefusals {
     if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
     const shape = this.#latestShapes.get(instance);
     if (shape === undefined) return;
-    const entries = (this.#entriesAfterShape.get(shape) ?? 0) + 1;
-    if (entries > (this.#entriesAfterShape.get(this.#acquireShape ?? '') ?? 0)) {
+    const holdsAfterShape = (this.#holdsAfterShape.get(shape) ?? 0) + 1;
+    if (holdsAfterShape > (this.#holdsAfterShape.get(this.#acquireShape ?? '') ?? 0)) {
       this.#acquireShape = shape;
     }
-    this.#entriesAfterShape.set(shape, entries);
+    this.#holdsAfterShape.set(shape, holdsAfterShape);
   }
 
   /** "Right after" a regular exit means within a quarter of that hold's length. */
@@ -75,8 +75,8 @@ export class PolledRefusals {
     }
     const attempts = (this.#attempts.get(instance) ?? 0) + 1;
     this.#attempts.set(instance, attempts);
-    // A few acquires without an entry need not have been refused. The test reads a program's
-    // reports late, and meanwhile the threads of one instance may release and take every permit.
+    // A few acquires without a hold need not have been refused. The test reads a program's reports
+    // late, and meanwhile the threads of one instance may release and take every permit.
     const isWaiting = attempts > 2 * (contract.permits ?? 1);
     const waitsAreForPermits = this.#promptHoldCount > PROMPT_SHARE_OF_WAITERS * this.#holdCount;
     return isWaiting && waitsAreForPermits ? key : undefined;

@@ -442,7 +442,7 @@ describe('residue', () => {
     expect(left(299_000, 100).verdict).toBe('pass');
   });
 
-  describe('where a fault may have held up a request', () => {
+  describe('where a fault may have held up a query', () => {
     const TTL = 10_000;
     const judged = (story: HistoryBuilder) =>
       runChecker(Residue, story.finish(), { topology: 'single', ttl: TTL });

@@ -163,8 +163,8 @@ export class Residue implements Checker {
     if (this.#run.pauses.starvedProxy(done.since, from) || this.#lackedLeader(done.at)) {
       return undefined;
     }
-    // A release whose outcome is unknown. A key that outlives a whole lease after that must have
-    // been renewed.
+    // The release may have an unknown outcome. If the key is still there a whole lease later,
+    // something must have renewed it.
     const unconfirmed = this.#keyOwners.unconfirmedReleaseOf(key, value);
     if (unconfirmed) {
       const isRenewed =
@@ -265,7 +265,8 @@ export class Residue implements Checker {
    * that reading is left out, since it may be gone by now.
    */
   #neverFreedFindings(): Finding[] {
-    // The judged part of such a run ends while its contenders are at work, without a last reading.
+    // If the run ends with the roll call's experiment, its judged part ends while the contenders
+    // are at work, so there is no last reading.
     if (this.#run.rollCall.isExperimenting) return [];
     // Some waiters take over a key that has not changed for a while, so that it needs no TTL.
     const hasNoTtl = (entry: Entry): boolean => lastWrite(entry, entry.to).ttl === undefined;

@@ -83,7 +83,10 @@ export class SilentServers {
     });
   }
 
-  /** A query got its reply, or was abandoned. If a fault explains the latter, it is left out. */
+  /**
+   * A query got its reply, or was abandoned because its connection closed. An abandoned query is no
+   * sample if a fault of its server explains it.
+   */
   #settled(event: EventOf<'reply' | 'connection'>): void {
     const { faults, servers } = this.#run;
     const sentAt = this.#pending.get(event.connection);

@@ -1,7 +1,7 @@
 /**
- * Finds the slowest recovery of a run with overtime: a lock or an instance that missed its deadline,
- * and came back while the test went on waiting. That fails nothing. It is reported as a caveat with
- * its time, so that the user can decide whether it is fast enough.
+ * Finds the slowest recovery of a run. When a lock or an instance misses its deadline, the test may
+ * go on waiting, which is called overtime. A recovery in that time fails nothing. It is reported as
+ * a caveat with its duration, so that the user can decide whether it is fast enough.
  */
 
 import { takeoverTimeOf } from '../../../history/roll-call.ts';
@@ -22,19 +22,22 @@ export interface SlowWait extends Pick<Finding, 'text' | 'why' | 'contenders' | 
   readonly to: Nanos;
 }
 
-/** The survivors that answered the roll call only after they had been alone for too long. */
+/**
+ * The instances that took too long to work again, after the roll call had killed all others (its
+ * step `alone`).
+ */
 const slowInstances = (run: RunState): SlowWait[] => {
   const { steps, work, killedIdle } = run.rollCall;
   return steps.flatMap(({ step, instances, at: from, line }) => {
-    const answer = work.find((seen) => seen.line > line && instances.includes(seen.instance));
-    if (step !== 'alone' || !answer || killedIdle.has(answer.instance)) return [];
-    if (answer.at - from <= millisToNanos(takeoverTimeOf(run))) return [];
-    const neededHelp = steps.some((other) => other.step === 'fresh' && other.line < answer.line);
+    const firstWork = work.find((seen) => seen.line > line && instances.includes(seen.instance));
+    if (step !== 'alone' || !firstWork || killedIdle.has(firstWork.instance)) return [];
+    if (firstWork.at - from <= millisToNanos(takeoverTimeOf(run))) return [];
+    const neededHelp = steps.some((other) => other.step === 'fresh' && other.line < firstWork.line);
     const help = neededHelp ? ', when a fresh instance had been started' : '';
     const why = neededHelp ? 'it may have needed what that instance set up at its start' : RECOVERS;
-    const text = `${answer.instance} worked again only ${span(from, answer.at)} after the other instances were killed${help}.`;
-    const lines = [line, answer.line];
-    return { text, why, contenders: [answer.instance], from, to: answer.at, lines };
+    const text = `${firstWork.instance} worked again only ${span(from, firstWork.at)} after the other instances were killed${help}.`;
+    const lines = [line, firstWork.line];
+    return { text, why, contenders: [firstWork.instance], from, to: firstWork.at, lines };
   });
 };
 
@@ -63,13 +66,15 @@ export class SlowRecovery {
       this.#lastExitAt = at;
     },
     milestone: ({ what }) => {
+      // The test has given up waiting, so there is no recovery to report.
       if (what === 'missed' || what === 'stuck') this.#overdue = undefined;
     },
     enter: ({ writer, at: to }, line) => {
       if (!this.#overdue) return;
       const { at: from, line: firstLine } = this.#overdue;
       const text = `nobody worked for ${span(from, to)}, until ${writer} took the lock.`;
-      // A step also misses its deadline if the lock is in use, and just never goes to the right one.
+      // A short wait is no slow recovery. A step also misses its deadline if the lock is in use,
+      // but never goes to the contender that the step waits for.
       if (to - from > BACKOFF) {
         this.#lateGrants.push({ text, contenders: [writer], from, to, lines: [firstLine, line] });
       }
@@ -79,7 +84,8 @@ export class SlowRecovery {
 
   /**
    * Call it after the last line.
-   * @param stalls the stalls that the lock's own attempts show, which are the more exact
+   * @param stalls the slow waits that the lock's own attempts show. They are more exact than the
+   * late grants, and replace them
    */
   conclude(stalls: readonly SlowWait[]): Finding | undefined {
     const waits = [...(stalls.length > 0 ? stalls : this.#lateGrants), ...slowInstances(this.#run)];

@@ -229,8 +229,9 @@ export class Stalls {
   }
 
   /**
-   * Until when a lease of this time may keep others out. Work that is due once in each period keeps
-   * the lock for the rest of that period, and timers fire only in the course of the next.
+   * Until when a lease that began at `leasedAt` may keep others out. Work that is due once in each
+   * period keeps the lock for the rest of that period, and timers fire only in the course of the
+   * next.
    */
   #blockedAfter(leasedAt: Nanos): Nanos {
     const { periods } = this.#run.holds;
@@ -251,6 +252,8 @@ export class Stalls {
     ];
     const why = this.#silentServers.excuse(stall.from, stall.to);
     const { from, to, contenders, firstLine, lastLine } = stall;
+    // The test may wait beyond its deadlines. If it gave up on none of these waiters, they were at
+    // worst slow, which fails nothing.
     if ([...contenders].every((waiter) => this.#run.stallWaits.mayBeSlow(waiter, from))) {
       const text = `${waitersIn(stall)} left the free lock alone for ${span(from, to)}.`;
       const lines = [firstLine, lastLine];
@@ -324,6 +327,7 @@ export class Stalls {
     );
     if (!isTooLong(freeSince)) return;
     const text = `${writer}'s attempt on ${key} took ${span(at, until)}, ${span(freeSince, until)} of it while nobody else held it.`;
+    // An attempt on which the test never gave up was at worst slow.
     if (this.#run.stallWaits.mayBeSlow(writer, freeSince)) {
       // An attempt that is still pending at the end is left to the roll call.
       const wasAnswered = lastLine !== line;

@@ -259,7 +259,7 @@ describe('a standstill', () => {
     ['all', 8, 'inconclusive'],
     ['only its first', 1, 'fail'],
   ])(
-    'is judged by the proxy where a program gives up %s requests before their reply',
+    'is judged by the proxy where a program gives up %s queries before their reply',
     (_, timeouts, verdict) => {
       const story = new HistoryBuilder().turn('c1');
       for (let id = 1; id <= 8; id += 1) {

@@ -135,10 +135,10 @@ const limitsInWords = ({
 }: Readonly<Record<'limits' | 'met' | 'missed', number>>): string => {
   if (limits === 0) return 'no threshold set';
   const unmeasured = limits - met - missed;
-  const rest = unmeasured > 0 ? `, ${unmeasured} with nothing to measure` : '';
-  if (missed > 0) return `${missed} of ${limits} missed${rest}`;
+  const unmeasuredNote = unmeasured > 0 ? `, ${unmeasured} with nothing to measure` : '';
+  if (missed > 0) return `${missed} of ${limits} missed${unmeasuredNote}`;
   return met > 0
-    ? `${plural(met, 'limit')} kept${rest}`
+    ? `${plural(met, 'limit')} kept${unmeasuredNote}`
     : `${plural(limits, 'threshold')}, nothing to measure`;
 };
 

@@ -129,10 +129,7 @@ export class ApplicationCoverage implements CoverageRule {
     return { met, gap: met ? undefined : `"${fault.words}" came while no instance was working.` };
   }
 
-  /**
-   * Why this hold has not tested the lock; undefined if it has. `before`: the results of the other
-   * checks.
-   */
+  /** Why this hold has not tested the lock; undefined if it has. */
   #whyUntested(
     hold: Hold,
     successors: ReadonlyMap<Hold, Hold>,
@@ -177,8 +174,7 @@ export class ApplicationCoverage implements CoverageRule {
     const { hold } = tested;
     const from = this.#testBeganAt(tested);
     const { session, earliestExpiry } = this.#run.lock;
-    // The hold must last until a rival asks, and in some scenarios for a whole lease. `session` is
-    // the lease as it was measured before the run.
+    // The hold must last until a rival asks, and in some scenarios for a whole lease.
     const needed = Math.max(
       this.#sawRefusal(hold, from) ? 0 : this.#takeoverInterval,
       this.#mustOutlastLease(tested) ? (session ?? earliestExpiry) : 0,
@@ -189,7 +185,9 @@ export class ApplicationCoverage implements CoverageRule {
       : `No server answered another instance while ${instanceOf(hold)} held ${hold.key}, so none could have taken the lock.`;
   }
 
-  /** The test can keep such a holder inside, by delaying the answer. */
+  /**
+   * The test can keep a holder inside only if it calls the work address, by delaying the answer.
+   */
   get #callsWorkAddress(): boolean {
     return this.#run.begin.witness === 'work';
   }
@@ -284,8 +282,9 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * A stall or latency tests the lock while it lasts. After any other fault, the test begins when
-   * the servers have settled.
+   * When the last fault began to test the lock. Latency, a fault that stalls the holder, and a
+   * fault that lasts to the end do so once they are proved. Any other fault does so once it is
+   * healed.
    */
   #testBeganAt({ hold, faultsDuring, ownFaults }: TestedHold): Nanos {
     const testStartOf = (fault: FaultSpan): Nanos => {
@@ -369,8 +368,8 @@ export class ApplicationCoverage implements CoverageRule {
     const { traffic, faults, contract } = this.#run;
     return this.#unhinderedRivalsOf(hold).some((instance) => {
       const watch = traffic.subscriptionOf(instance, hold.certainAt);
-      // If the lock was not found, no query is known to be about it. But a candidate waits for
-      // nothing else.
+      // If the lock was not found, no query is known to be about it. But a candidate in a leader
+      // election waits for nothing else.
       if (!watch || !(watch.topic === 'lock' || contract.leader)) return false;
       return !faults
         .disturbing(instance, 'servers', hold.certainAt, hold.certainAt)

@@ -50,7 +50,7 @@ export interface Assessment extends Pick<CheckResult, 'measured'> {
   readonly gaps: readonly CoverageGap[];
 }
 
-/** Both methods are called after the last line. `before`: the results of the other checks. */
+/** Both methods are called after the last line. */
 export interface CoverageRule {
   readonly on: Handlers;
   /** What a fault has to meet, such as `a live lock`. */

@@ -18,10 +18,10 @@ import { WorkCoverage } from './work-coverage.ts';
 const ruleFor = (run: RunState): CoverageRule => {
   const { begin, holds } = run;
   if (holds.periods) return new PeriodCoverage(run, holds.periods);
-  // `unkept` marks a scenario that keeps no holder in the critical section.
-  if (begin.application && !begin.application.unkept) return new ApplicationCoverage(run);
-  if (begin.work) return new WorkCoverage(run);
-  // A lock whose every attempt is recorded.
+  const keepsApplicationInside = begin.application && !begin.application.unkept;
+  if (keepsApplicationInside) return new ApplicationCoverage(run);
+  const recordsOnlyHolds = begin.work;
+  if (recordsOnlyHolds) return new WorkCoverage(run);
   return new LockCoverage(run);
 };
 
@@ -65,17 +65,14 @@ export class Coverage implements Checker {
     };
   }
 
-  /**
-   * Asks the rule about each fault that the scenario depends on. `before`: the results of the other
-   * checks.
-   */
+  /** Asks the rule about each fault that the scenario depends on. */
   #faultCoverage(before: readonly CheckResult[]): FaultCoverage {
     const { begin, faults } = this.#run;
     const outcomes = faults.all
       .filter(({ step }) => mustMeet(begin.coverage, step))
       .map((fault) => this.#rule.outcomeOf(fault, before));
-    // The scenario demands this of all faults or none (a boolean), or of the steps that it names.
-    // Only a named step can be missed.
+    // The scenario says which faults must meet their target: all or none (a boolean), or those of
+    // the steps that it names. Only a named step can be reported as never injected.
     const { faultsMeetLiveLock: demand } = begin.coverage;
     const namedSteps = typeof demand === 'boolean' ? [] : demand;
     return {

@@ -17,7 +17,8 @@ export const endedWithConnection = (
   since: Nanos,
   { lock, traffic, turns }: RunState,
 ): boolean => {
-  if (!lock.mayEndWithConnection || abandoned !== 'left') return false;
+  const brokeOffWork = abandoned === 'left';
+  if (!lock.mayEndWithConnection || !brokeOffWork) return false;
   const process = processOf(contender);
   const [brokeAt] = traffic.disconnectsOf(process, Math.max(since, endAt - TIME_TO_LEAVE), endAt);
   // The test records the death of a program only when it needs that program again.

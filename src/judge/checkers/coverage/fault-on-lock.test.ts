@@ -122,7 +122,7 @@ describe("a fault on one contender's own link", () => {
     ).toBe('pass');
   });
 
-  it('has if its request was under way', () => {
+  it('has if its query was under way', () => {
     const story = newHistory();
     story.invoke('c1', 'acquire');
     expect(verdict(cut(turns(cut(story, 'inject', 'proved')), 'heal', 'healed'))).toBe('pass');

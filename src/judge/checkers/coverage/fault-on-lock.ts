@@ -157,10 +157,10 @@ export class FaultOnLock {
       // The holder's own attempts do not test its lock.
       const evidence =
         hold.contender === event.writer ? [] : answers.filter(({ isEvidence }) => isEvidence);
-      const duringHold = evidence.filter(
+      const answerCountInHold = evidence.filter(
         ({ at }) => at >= hold.enterAt && at <= endOf(hold),
       ).length;
-      if (duringHold > 0 && this.#wasDecided(event, duringHold)) {
+      if (answerCountInHold > 0 && this.#wasDecided(event, answerCountInHold)) {
         this.#setTested();
         return;
       }
@@ -175,8 +175,8 @@ export class FaultOnLock {
 
   /**
    * Whether `answerCount` of the attempt's answers were enough to decide it. For example, with five
-   * servers, three refusals prevent a majority (`refusalsToBlock`). If three answers lie outside
-   * the count, those alone may have decided the attempt.
+   * servers, three refusals prevent a majority (`refusalsToBlock`). So if the attempt has three
+   * further answers, those alone may have decided it.
    */
   #wasDecided({ type, answers = [] }: Outcome, answerCount: number): boolean {
     const { areIndependent, refusalsToBlock } = this.#servers;

@@ -43,8 +43,8 @@ export class FaultOnWork {
   readonly #harmsOnlyExistingLocks: boolean;
   readonly #silencesServer: boolean;
   /**
-   * A queue may hand out a job that lost its lock only at its next check. Without the keys, such a
-   * loss stays unnoticed.
+   * The fault may have removed keys that the history does not show. A queue may hand out a job that
+   * lost its lock only at its next check, so the loss can stay unnoticed.
    */
   readonly #mayLoseUnseen: boolean;
   /** The fault may have removed keys, and only a rival's query for the same key can show that. */
@@ -66,7 +66,7 @@ export class FaultOnWork {
    */
   readonly #leftKeys = new Set<string>();
   /** For each hold whose key the fault may have removed: the first query of a rival after it. */
-  readonly #rivals = new Map<Hold, AnsweredRival>();
+  readonly #rivalQueries = new Map<Hold, AnsweredRival>();
   /** Keys whose holder died after its SIGTERM. Their takeover is the test. */
   readonly #orphanedKeys = new Set<string>();
   #isTested = false;
@@ -114,7 +114,8 @@ export class FaultOnWork {
   /** An instance began new work, which shows that the servers were granting locks. */
   tookNewWork(hold: Hold): void {
     const { kind, provedAt, healAt } = this.fault;
-    // A clock that is set right again revives the expired keys that nobody has read.
+    // New work counts only while a clock fault lasts. A clock that is set right again revives the
+    // expired keys that nobody has read.
     if (hold.enterAt > provedAt && (!effectsOf(kind).movesNodeClock || hold.enterAt < healAt)) {
       this.#newWork.taken(hold);
     }
@@ -131,10 +132,10 @@ export class FaultOnWork {
   askedDuring(rival: AnsweredRival): void {
     const { hold, at } = rival;
     if (at <= this.fault.provedAt || !this.#mayHaveHit(hold)) return;
-    // If the key may be gone, the answer need not have been a refusal. `weighRivals` decides that
-    // later.
+    // If the key may be gone, the answer need not have been a refusal. `judgeRivalQueries` decides
+    // that later.
     if (!this.#needsRival) this.#isTested = true;
-    else if (!this.#rivals.has(hold)) this.#rivals.set(hold, rival);
+    else if (!this.#rivalQueries.has(hold)) this.#rivalQueries.set(hold, rival);
   }
 
   /**
@@ -142,7 +143,7 @@ export class FaultOnWork {
    * its holder left is not. Call it after the last line of the history.
    */
   weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
-    this.#isTested ||= [...this.#rivals.values()].some(isDecisive);
+    this.#isTested ||= [...this.#rivalQueries.values()].some(isDecisive);
   }
 
   #mayHaveHit({ enterAt }: Hold): boolean {

@@ -36,8 +36,7 @@ export class Handovers {
   readonly #keysOfInstance = new Map<string, string[]>();
   #handoverCount = 0;
   #promptCount = 0;
-  /** Some instance has held the same key twice. */
-  #hasRepeats = false;
+  #hasInstanceReusedKey = false;
   /** The key that the most instances held. */
   mostShared: KeyHolders | undefined;
 
@@ -47,12 +46,14 @@ export class Handovers {
    * handovers must be prompt for any to count.
    */
   get contended(): number {
-    return this.#hasRepeats || 2 * this.#promptCount >= this.#handoverCount ? this.#promptCount : 0;
+    return this.#hasInstanceReusedKey || 2 * this.#promptCount >= this.#handoverCount
+      ? this.#promptCount
+      : 0;
   }
 
   /**
-   * The key of each instance, if every instance has repeated one key and used no other. Otherwise
-   * empty.
+   * The key of each instance, if every instance has held one key several times, and no other key.
+   * Otherwise empty.
    */
   get ownKeys(): string[] {
     const keys = [...this.#keysOfInstance.values()];
@@ -77,7 +78,7 @@ export class Handovers {
       isHandover && (last.exitAt === undefined || isPromptHandover(last.enterAt, last.exitAt, at));
     if (isHandover) this.#handoverCount += 1;
     if (isPrompt) this.#promptCount += 1;
-    this.#hasRepeats ||= instances.has(instance);
+    this.#hasInstanceReusedKey ||= instances.has(instance);
     instances.add(instance);
     holders.holds += 1;
     holders.last = { instance, enterAt: at, exitAt: undefined };

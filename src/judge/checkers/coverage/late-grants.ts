@@ -11,7 +11,10 @@ import { NEVER } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
 import { span } from '../../../model/phrases.ts';
 
-/** The reason why the run is inconclusive. Undefined if it is not, or had no such fault. */
+/**
+ * Why the run is inconclusive. Undefined unless a client gave up on a withheld grant after waiting
+ * for more than a lease. A run that kills an instance is not checked.
+ */
 export const whyLateGrantIsUntested = ({
   entries,
   faults,

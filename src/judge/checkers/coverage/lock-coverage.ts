@@ -192,8 +192,8 @@ export class LockCoverage implements CoverageRule {
       fault.noteUse(invocation.writer, invocation.at);
     }
     this.#faults.set(span, fault);
-    // `unseen` is also set for a key with several holders, which a server of a known protocol still
-    // shows.
+    // `unseen` alone does not mean that the servers hide the lock. It is also set for a key with
+    // several holders, which stays visible unless the servers' protocol is unknown (`other`).
     const isInvisibleOnServers =
       begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other');
     if (isInvisibleOnServers) {
@@ -223,10 +223,11 @@ export class LockCoverage implements CoverageRule {
     // After a SIGTERM, a holder may die at once, before any rival has asked.
     if (effectsOf(fault.kind).terminates) return undefined;
     const hasEnded = (hold: Hold): boolean => endedWithConnection(hold, fault.injectAt, this.#run);
-    // The successor of such a holder may enter while the fault still lasts.
+    // If the first holder's process ended with its connection, no rival could meet it. Later holds
+    // need no test: its successor may merely have entered while the fault still lasted.
     if (hitHolds[0] && hasEnded(hitHolds[0])) return undefined;
-    const early = this.#unreadyServers.releasedEarly(fault);
-    if (early !== undefined) return unreadyInWords(fault.words, early);
+    const earlyLeaver = this.#unreadyServers.releasedEarly(fault);
+    if (earlyLeaver !== undefined) return unreadyInWords(fault.words, earlyLeaver);
     const during =
       unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
     return tested

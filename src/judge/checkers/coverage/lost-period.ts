@@ -40,6 +40,7 @@ export class LostPeriod {
       const isCut = faults.all.some(
         ({ kind, step }) => effectsOf(kind).cutsReplication && mustMeet(begin.coverage, step),
       );
+      // An instance that enters has asked for the lock.
       this.#noteAttempt(at);
       if (!isCut || this.#isPromoted || this.#period !== undefined) return;
       this.#period = this.#periods.numberAt(at);

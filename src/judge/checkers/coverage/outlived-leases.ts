@@ -20,9 +20,8 @@ import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
 /**
- * The test reads a lock's own renewals from the servers at this share of a lease, so the known end
- * of a lease may be that much too early. Only a reading at the end of the hold is exact
- * (`leaseEnd`).
+ * How often the test reads a lock's own renewals from the servers, as a share of a lease. The known
+ * end of a lease may be that much too early, unless it was read at the end of the hold.
  */
 const OBSERVATION_INTERVAL = 1 / 4;
 
@@ -112,7 +111,7 @@ export class OutlivedLeases {
 }
 
 /**
- * Whether the built-in lock outlives its lease in this scenario, although a better lock would not.
+ * Whether the reference lock outlives its lease in this scenario, although a better lock would not.
  */
 const isAvoidableOverrun = (expectation: Expectation): boolean =>
   expectation.kind === 'violations' &&

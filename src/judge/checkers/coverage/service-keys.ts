@@ -22,6 +22,9 @@ export interface AnsweredRival extends RivalQuery {
   readonly answeredAt: Nanos;
 }
 
+/** An id that matches no query. */
+const UNKNOWN_QUERY = -1;
+
 const countKeys = (holds: readonly Hold[]): number => new Set(holds.map(({ key }) => key)).size;
 
 export class ServiceKeys {
@@ -42,20 +45,21 @@ export class ServiceKeys {
     if (hold) this.#rivalQueries.set(id, { hold, at });
   }
 
-  /**
-   * A reply that answers no known query gets the id -1, which matches nothing.
-   * @returns the query, if it was a rival's and the hold still lasts
-   */
-  answered({ request: query = -1, error, at }: EventOf<'reply'>): AnsweredRival | undefined {
-    const rival = this.#rivalQueries.get(query);
+  /** @returns the answered query, if it was a rival's and the hold still lasts */
+  answered({
+    request: queryId = UNKNOWN_QUERY,
+    error,
+    at,
+  }: EventOf<'reply'>): AnsweredRival | undefined {
+    const rival = this.#rivalQueries.get(queryId);
     if (!rival || error || rival.hold.end !== 'open') return undefined;
     this.#contendedHolds.add(rival.hold);
     return { ...rival, answeredAt: at };
   }
 
   /** If a rival's query created the held key, the holder had lost it. */
-  changed({ what, key, request: query = -1 }: EventOf<'change'>): void {
-    const rival = this.#rivalQueries.get(query);
+  changed({ what, key, request: queryId = UNKNOWN_QUERY }: EventOf<'change'>): void {
+    const rival = this.#rivalQueries.get(queryId);
     // A lock that needs several servers is not granted by one of them.
     if (what !== 'created' || rival?.hold.key !== key || this.#run.servers.grantsNeeded > 1) return;
     this.#takenAt.set(rival.hold, Math.min(rival.at, this.#takenAt.get(rival.hold) ?? rival.at));

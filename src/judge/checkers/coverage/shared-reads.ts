@@ -6,14 +6,16 @@
 import type { EventOf } from '../../../model/event.ts';
 
 export class SharedReads {
-  /** The last value of each key, and its first reader. */
-  readonly #last = new Map<string, { readonly value: string; readonly writer: string }>();
+  readonly #lastValueByKey = new Map<
+    string,
+    { readonly value: string; readonly firstReader: string }
+  >();
 
   /** Notes a successful read, and returns whether another contender has read this value before. */
-  isShared({ key, writer, value = '' }: EventOf<'ok'>): boolean {
-    const last = this.#last.get(key);
-    if (last?.value === value) return last.writer !== writer;
-    this.#last.set(key, { value, writer });
+  isShared({ key, writer: reader, value = '' }: EventOf<'ok'>): boolean {
+    const last = this.#lastValueByKey.get(key);
+    if (last?.value === value) return last.firstReader !== reader;
+    this.#lastValueByKey.set(key, { value, firstReader: reader });
     return false;
   }
 }

@@ -20,10 +20,10 @@ import { hasCountingOverlap, isOverlap, type LossFinding } from '../hold-finding
 import { pauseBehindOverrun } from '../overlap/service-overlaps.ts';
 import { allowsOverrun } from './outlived-leases.ts';
 
-const findingsOf = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
+const findingsOfCheck = (check: string, results: readonly CheckResult[]): readonly Finding[] =>
   results.flatMap(({ name, findings }) => (name === check ? findings : []));
 
-const findingOf = (
+const lossFinding = (
   { key, contender, enterLine, certainAt, certainLine }: Hold,
   { at, line }: Loss,
   text: string,
@@ -51,27 +51,25 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
     : `its key was gone from ${list(loss.without)}`;
   const text = `${contender} lost ${key} while its lease ran: ${how}. It was inside for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
   return {
-    ...findingOf(hold, loss, text),
+    ...lossFinding(hold, loss, text),
     loss: { ...loss, hold, grant, leaseEnd: leaseEndAt(grant, loss.at) },
   };
 };
 
 /**
- * For locks whose grants are recorded. These findings are superfluous if a lost lock caused an
- * overlap, or if nobody could get the lock anyway.
+ * The unmet losses of a lock whose grants are recorded. They are superfluous if a lost lock caused
+ * an overlap, or if nobody could get the lock anyway.
  */
 export const unmetLossesOfGrants = (
   run: RunState,
   before: readonly CheckResult[],
 ): readonly Finding[] => {
-  const overlaps = findingsOf('mutual-exclusion', before);
-  // An overrun is an overlap after the lease had ended, and so is not due to a lost lock.
-  if (
-    allowsOverlaps(run.begin.expectation) ||
-    overlaps.some((overlap) => overlap.counts && overlap.class !== 'overrun')
-  ) {
-    return [];
-  }
+  const overlaps = findingsOfCheck('mutual-exclusion', before);
+  // In an overrun the lease had ended, so no lock was lost.
+  const hasLossCausedOverlap = overlaps.some(
+    (overlap) => overlap.counts && overlap.class !== 'overrun',
+  );
+  if (allowsOverlaps(run.begin.expectation) || hasLossCausedOverlap) return [];
   // A hold that has met a rival is reported as an overlap. An overlap without a class is not
   // certain, so it does not count here.
   const overlappingEnterLines = new Set(
@@ -81,12 +79,12 @@ export const unmetLossesOfGrants = (
         name ? [overlap.inside.enterLine, overlap.entering.enterLine] : [],
       ),
   );
-  const standstills = findingsOf('liveness', before).filter(({ counts }) => counts);
+  const standstills = findingsOfCheck('liveness', before).filter(({ counts }) => counts);
   return run.holds.all
     .flatMap((hold) =>
       overlappingEnterLines.has(hold.enterLine) ? [] : (lossOfGrant(hold, run) ?? []),
     )
-    .filter((finding) => !standstills.some((standstill) => isDuring(finding, standstill)))
+    .filter((finding) => !standstills.some((standstill) => isMostlyDuring(finding, standstill)))
     .slice(0, MOST_FINDINGS);
 };
 
@@ -105,14 +103,14 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const isService = Boolean(run.begin.witness);
   if (!isService) {
     const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
-    return findingOf(hold, loss, text);
+    return lossFinding(hold, loss, text);
   }
   const grantedAt = leaseOf(hold, run)?.grantedAt ?? enterAt;
   const hasRunOut = loss.how === 'expired' || loss.how === 'lapsed';
   const text = `${contender} held ${key} for ${span(grantedAt, certainAt)}, and ${hasRunOut ? 'its lease ended' : 'its key was gone'} after ${span(grantedAt, loss.at)}. Only luck kept everybody else out.`;
   const why = hasRunOut ? pauseBehindOverrun(hold, run) : undefined;
-  if (why !== undefined) return { ...findingOf(hold, loss, text), counts: false, why };
-  return findingOf(
+  if (why !== undefined) return { ...lossFinding(hold, loss, text), counts: false, why };
+  return lossFinding(
     hold,
     loss,
     `${text} ${hasRunOut ? 'Renew the lease, or make it longer.' : 'Treat it as an overlap.'}`,
@@ -120,8 +118,8 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
 };
 
 /**
- * For programs that report only their work. An overlap that counts makes these findings
- * superfluous, and so does a run that allows one.
+ * The unmet losses of programs that report only their work. An overlap that counts makes these
+ * findings superfluous, and so does a run that allows one.
  */
 export const unmetLossesOfWork = (
   run: RunState,
@@ -138,7 +136,7 @@ export const unmetLossesOfWork = (
  * Whether the standstill lasted for most of the time in which a rival could have entered beside the
  * holder.
  */
-const isDuring = (loss: Finding, standstill: Finding): boolean => {
+const isMostlyDuring = (loss: Finding, standstill: Finding): boolean => {
   const { from = 0, to = from } = loss;
   return 2 * (Math.min(to, standstill.to ?? 0) - Math.max(from, standstill.from ?? 0)) > to - from;
 };

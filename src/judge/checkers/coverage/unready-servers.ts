@@ -51,7 +51,7 @@ export class UnreadyServers {
     for (const hit of this.#open) hit.wasRefused = false;
   }
 
-  /** An attempt has failed. That is no refusal if the contender goes on waiting inside the lock. */
+  /** An attempt has failed. That is no refusal if the lock's acquire goes on waiting. */
   failed({ waits }: EventOf<'fail'>): void {
     if (!waits) {
       for (const hit of this.#open) hit.wasRefused = true;

@@ -79,6 +79,7 @@ export class WorkCoverage implements CoverageRule {
     },
     change: (event) => this.#serviceKeys?.changed(event),
     fault: (event) => this.#fault(event),
+    // A program is started when the test lets its contender pass the gate.
     gate: ({ writer, state, at }) => {
       if (state === 'waiting') this.#unstarted.add(writer);
       else this.#started(writer, at);
@@ -158,11 +159,9 @@ export class WorkCoverage implements CoverageRule {
       return `${shared.key} was done ${shared.holds} times, by ${list([...shared.instances].toSorted())} in turn. No instance was waiting for a key while another had it, so nothing was tested. If it is to be done once in each period, give that period, such as --once-per 2s.`;
     }
     const { ownKeys } = this.#handovers;
-    if (
-      this.#run.begin.witness &&
-      ownKeys.length > 1 &&
-      ownKeys.length <= this.#run.begin.contenders.length
-    ) {
+    const hasKeyPerInstance =
+      ownKeys.length > 1 && ownKeys.length <= this.#run.begin.contenders.length;
+    if (this.#run.begin.witness && hasKeyPerInstance) {
       return `Each instance took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
     }
     return this.#instancesChooseKeys
@@ -183,12 +182,12 @@ export class WorkCoverage implements CoverageRule {
   #gaps(faults: FaultCoverage, before: readonly CheckResult[]): readonly CoverageGap[] {
     if (this.#finishedHoldCount === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contendedHoldCount === 0) return [this.#uncontendedInWords()];
-    const lateGrant =
+    const lateGrantGap =
       this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [
       ...this.#contractUse.missing,
       ...faults.gaps,
-      ...(lateGrant ? [lateGrant] : []),
+      ...(lateGrantGap ? [lateGrantGap] : []),
       ...faults.neverInjected,
     ];
   }

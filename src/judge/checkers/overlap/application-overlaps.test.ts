@@ -29,8 +29,8 @@ it.each([
   ['a pause of the test outlasted the lease', 'conductor', 0, 10_000, 'undetermined'],
   ['the pause was short', 'conductor', 8_800, 10_000, 'split-brain'],
   ['the pause was long ago', 'conductor', 0, 6_000, 'split-brain'],
-  ['the first copy was paused for a lease', 'c1', 4_000, 10_000, 'undetermined'],
-  ['the second copy was paused for a lease', 'c2', 4_000, 10_000, 'undetermined'],
+  ['the first instance was paused for a lease', 'c1', 4_000, 10_000, 'undetermined'],
+  ['the second instance was paused for a lease', 'c2', 4_000, 10_000, 'undetermined'],
 ])('classifies two calls that are read together if %s', (_, paused, from, to, expected) => {
   const story = application()
     .wait(10_000)
@@ -59,8 +59,8 @@ it.each([
 );
 
 it.each([
-  ['no request', false, 'split-brain'],
-  ['a request', true, 'undetermined'],
+  ['no query', false, 'split-brain'],
+  ['a query', true, 'undetermined'],
 ])(
   'classifies the next entry of a holder that was cut off with %s waiting in the server',
   (_, isWaiting, expected) => {

@@ -142,15 +142,20 @@ export const excuseOfApplication = (
   run: RunState,
 ): string | undefined => {
   const { begin, lock } = run;
-  // The hold whose lease had ended, if the servers showed that.
-  const late = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
-  if (!late && isOfSlowStart(later, run)) {
+  const expiredHold = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
+  if (!expiredHold && isOfSlowStart(later, run)) {
     return 'a lease may have ended while the instances were starting';
   }
-  // If that hold is known, only the faults of its instance matter, from the start of its turn on.
-  const holdUps = late
+  // If the servers showed whose lease had ended, only the faults of that instance matter, from the
+  // start of its turn on.
+  const holdUps = expiredHold
     ? run.faults
-        .disturbing(processOf(late.contender), 'links', run.turns.of(late).from, later.enterAt)
+        .disturbing(
+          processOf(expiredHold.contender),
+          'links',
+          run.turns.of(expiredHold).from,
+          later.enterAt,
+        )
         .filter(({ kind }) => effectsOf(kind).stallsHolder)
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
   // The test prolongs a hold if the work calls the work address. A lease that is not renewed may
@@ -162,5 +167,5 @@ export const excuseOfApplication = (
     return `the test kept ${processOf(earlier.contender)} inside until its lease may have ended`;
   }
   // A lock that renews its lease is still excused if its process was paused for long enough.
-  return late && lock.renews ? excuseOfService(earlier, later, run) : undefined;
+  return expiredHold && lock.renews ? excuseOfService(earlier, later, run) : undefined;
 };

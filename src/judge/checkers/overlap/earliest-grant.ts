@@ -52,14 +52,14 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;
   const instance = processOf(contender);
   // After a pause, a process gets as long again to enter, up to `BUSY_DELAY`.
-  const precedesEntry = ({ from, to }: TimeSpan): boolean =>
+  const isJustBeforeHold = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
   // If holds are calls to the work address, a pause of the conductor also makes them begin late.
   const isRecordedByTest = run.begin.witness === 'work';
   const pauses = [
     ...run.pauses.of(instance),
     ...(isRecordedByTest ? run.pauses.of('conductor') : []),
-  ].filter(precedesEntry);
+  ].filter(isJustBeforeHold);
   const faults = faultsHoldingUp(instance, run).filter((fault) =>
     mayHaveDelayedGrant(fault, hold, run),
   );

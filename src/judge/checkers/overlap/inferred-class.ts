@@ -3,7 +3,7 @@
  * inferred from how long faults and pauses held the holders up. A delay of more than
  * `renewalInterval`, a third of a lease, can cost a renewal.
  */
-import { longestOf } from '../../../history/fault-spans.ts';
+import { type FaultSpan, longestOf } from '../../../history/fault-spans.ts';
 import { lastSightingOf, leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -19,27 +19,29 @@ export const classOfSelfDriven = (earlier: Hold, later: Hold, run: RunState): Ov
   const { lease = Number.POSITIVE_INFINITY } = run.lock;
   const earlierInstance = processOf(earlier.contender);
   const laterInstance = processOf(later.contender);
-  const leaseBeforeEntry = [later.enterAt - lease, later.enterAt] as const;
+  const leaseBeforeLaterHold = [later.enterAt - lease, later.enterAt] as const;
   const laterDelayedFor = Math.max(
-    longestOf(faultsHoldingUp(laterInstance, run), ...leaseBeforeEntry),
-    run.pauses.longest(laterInstance, ...leaseBeforeEntry),
+    longestOf(faultsHoldingUp(laterInstance, run), ...leaseBeforeLaterHold),
+    run.pauses.longest(laterInstance, ...leaseBeforeLaterHold),
   );
   // A holder that was delayed for most of a lease before it entered may have been granted the lock
   // first.
   if (laterDelayedFor > lease - renewalInterval(lease)) return 'undetermined';
-  const betweenEntries = [earlier.enterAt, later.enterAt] as const;
+  const betweenHoldStarts = [earlier.enterAt, later.enterAt] as const;
   // A fault kept the earlier holder from renewing.
   if (
-    longestOf(faultsHoldingUp(earlierInstance, run), ...betweenEntries) > renewalInterval(lease)
+    longestOf(faultsHoldingUp(earlierInstance, run), ...betweenHoldStarts) > renewalInterval(lease)
   ) {
     return 'overrun';
   }
-  // A pause may have done the same, or the lock may have failed.
-  if (run.pauses.longest(earlierInstance, ...betweenEntries) > renewalInterval(lease)) {
+  // A pause may have kept the earlier holder from renewing, but the lock may also have failed.
+  if (run.pauses.longest(earlierInstance, ...betweenHoldStarts) > renewalInterval(lease)) {
     return 'undetermined';
   }
   return hasRunOut(earlier, later, run) ? 'overrun' : 'split-brain';
 };
+
+const hitsServer = ({ nodes }: FaultSpan): boolean => nodes.length > 0;
 
 /**
  * Whether the earlier lease had run out by itself: it was not seen to be renewed, and no fault of a
@@ -56,10 +58,10 @@ const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
     (begin.unwatched
       ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY)
       : Number.POSITIVE_INFINITY);
-  // A lease is seen up to a round trip late. Only faults of servers have `nodes`.
+  // A lease is seen up to a round trip late.
   return (
     end - ROUND_TRIP <= later.enterAt &&
-    !faults.between(enterLine, later.enterLine).some(({ nodes }) => nodes.length > 0)
+    !faults.between(enterLine, later.enterLine).some(hitsServer)
   );
 };
 
@@ -71,22 +73,22 @@ export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
   age > leastRemaining(timeout);
 
 /**
- * For a lock that the test cannot see on its servers. It may have ended if its holder was held up,
- * or worked for long without renewing it.
+ * The class for a lock that the test cannot see on its servers. The lock may have ended if its
+ * holder was held up, or worked for long without renewing it.
  */
 export const classOfUnseen = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   const { session: timeout = Number.POSITIVE_INFINITY, renews, earliestExpiry } = run.lock;
   const earlierInstance = processOf(earlier.contender);
-  const betweenEntries = [earlier.enterAt, later.enterAt] as const;
+  const betweenHoldStarts = [earlier.enterAt, later.enterAt] as const;
   const faults = faultsHoldingUp(earlierInstance, run);
   // Without a known lease, any fault may have ended the holder's connection, except for a slow
   // network.
   const disconnecting = faults.filter(({ kind }) => !effectsOf(kind).delaysLinks);
   const isHeldUp = Number.isFinite(timeout)
-    ? longestOf([...faults, ...serverFreezes(run)], ...betweenEntries) > renewalInterval(timeout)
-    : longestOf(disconnecting, ...betweenEntries) > 0;
+    ? longestOf([...faults, ...serverFreezes(run)], ...betweenHoldStarts) > renewalInterval(timeout)
+    : longestOf(disconnecting, ...betweenHoldStarts) > 0;
   if (isHeldUp) return 'overrun';
-  if (run.pauses.longest(earlierInstance, ...betweenEntries) > renewalInterval(timeout)) {
+  if (run.pauses.longest(earlierInstance, ...betweenHoldStarts) > renewalInterval(timeout)) {
     return 'undetermined';
   }
   if (!renews && later.enterAt - earlier.enterAt > earliestExpiry) return 'overrun';

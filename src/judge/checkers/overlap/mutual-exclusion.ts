@@ -66,7 +66,7 @@ export class MutualExclusion implements Checker {
   /** Overlaps that did no harm, thanks to an idempotency key or a fencing token. */
   #absorbedCount = 0;
   /** Overlaps of a job that may have been queued twice. The check `delivery` judges those. */
-  #repeatCount = 0;
+  #queuedTwiceCount = 0;
 
   constructor(run: RunState) {
     const { expectation } = run.begin;
@@ -103,10 +103,10 @@ export class MutualExclusion implements Checker {
     const holds = [earlier, later] as const;
     const unfinished = this.#unfinishedHoldOf(holds);
     const absorption = absorptionOf(holds, this.#run);
-    const repeat = kind === 'split-brain' ? this.#repeatInWords(pair) : undefined;
+    const queuedTwice = kind === 'split-brain' ? this.#queuedTwiceExcuse(pair) : undefined;
     const excuse =
       absorption ??
-      repeat ??
+      queuedTwice ??
       (this.#clockMovedDuring(holds, from)
         ? "the host's wall clock moved before it"
         : this.#excuseOf(kind, holds));
@@ -116,8 +116,8 @@ export class MutualExclusion implements Checker {
       this.#longestNanos = Math.max(this.#longestNanos, to - from);
     } else if (absorption !== undefined) {
       this.#absorbedCount += 1;
-    } else if (repeat !== undefined) {
-      this.#repeatCount += 1;
+    } else if (queuedTwice !== undefined) {
+      this.#queuedTwiceCount += 1;
     } else if (this.#leavesDoubt(kind, holds)) {
       this.#inconclusiveCount += 1;
     }
@@ -148,8 +148,11 @@ export class MutualExclusion implements Checker {
     }));
   }
 
-  /** The excuse, if the two holders may have had two copies of one job, each with its own lock. */
-  #repeatInWords({ inside, entering }: HoldPair): string | undefined {
+  /**
+   * The excuse, if a query that was sent again may have queued the job twice. Each of the two jobs
+   * then has its own lock.
+   */
+  #queuedTwiceExcuse({ inside, entering }: HoldPair): string | undefined {
     const resent = resentQueryBefore(inside.enterAt, entering.enterAt, this.#run);
     return resent && resentInWords(resent);
   }
@@ -300,7 +303,7 @@ export class MutualExclusion implements Checker {
     if (this.#failingCount > 0) {
       return `${permits ? `over ${permits}` : 'two'} holders${forSpan(0, this.#longestNanos)}`;
     }
-    const excusedCount = this.#inconclusiveCount + this.#absorbedCount + this.#repeatCount;
+    const excusedCount = this.#inconclusiveCount + this.#absorbedCount + this.#queuedTwiceCount;
     if (excusedCount > 0) return 'none that counts';
     if (holds.all.length === 0) return 'nobody was inside';
     if (permits) return `${holds.all.length}, never over ${permits} at once`;
@@ -321,10 +324,11 @@ export class MutualExclusion implements Checker {
         one.entering.enterLine - other.entering.enterLine ||
         endLineOf(one.inside) - endLineOf(other.inside),
     );
-    const seen = OVERLAP_CLASSES.filter((name) => this.#countsByKind[name] > 0).map((name) =>
+    const classCounts = OVERLAP_CLASSES.filter((name) => this.#countsByKind[name] > 0).map((name) =>
       countInWords(name, this.#countsByKind[name]),
     );
-    // The report then blames the busy machine for the inconclusive run.
+    // If faults that lasted too long explain all overlaps, the report blames the busy machine for
+    // the inconclusive run.
     const isDueToOverlongFault =
       this.#inconclusiveCount > 0 &&
       findings.every(({ from = 0 }) => this.#overlongFaultAt(from) !== undefined);
@@ -332,7 +336,7 @@ export class MutualExclusion implements Checker {
       name: this.name,
       verdict: this.#verdict(),
       measured: {
-        what: seen.length > 0 ? seen.join(', ') : 'holds compared',
+        what: classCounts.length > 0 ? classCounts.join(', ') : 'holds compared',
         value: this.#summary(),
       },
       values: {

@@ -54,14 +54,14 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
       hasWriterOf(enter)(event) && event.op === enter.op;
     const sameKey = (event: Numbered<'enter' | 'exit'>): boolean =>
       hasWriterOf(enter)(event) && event.key === enter.key && event.line > enter.line;
-    const again = all('enter', sameKey)[0]?.line ?? Infinity;
-    const exit = all('exit', sameKey).find(({ line }) => line < again)?.line;
-    const own = events.findLastIndex(hasWriterOf(enter)) + 1;
+    const nextEnterLine = all('enter', sameKey)[0]?.line ?? Infinity;
+    const exit = all('exit', sameKey).find(({ line }) => line < nextEnterLine)?.line;
+    const lastOwnLine = events.findLastIndex(hasWriterOf(enter)) + 1;
     const kill = all('kill', endsWriterOf(enter))[0]?.line ?? 0;
     const death = all('death', endsWriterOf(enter))[0]?.line ?? events.length;
     return {
       enter,
-      certain: exit ?? Math.max(own, kill),
+      certain: exit ?? Math.max(lastOwnLine, kill),
       endLine: exit ?? death,
       ok: all('ok', sameOp)[0],
     };
@@ -216,8 +216,8 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
   };
 
   /**
-   * Somebody else's release or extension took effect on a node that this grant held, before the
-   * second was inside.
+   * Somebody else's release or extension took effect on a node that this grant held, before both
+   * holders were inside.
    */
   const wasRobbed = (ok: Numbered<'ok'>, before: Nanos): boolean =>
     [...all('ok'), ...all('fail'), ...all('info')].some((by) => {
@@ -279,23 +279,25 @@ export const naiveOverlaps = (events: readonly HistoryEvent[]): NaiveOverlap[] =
     const secondIn = Math.max(one.enter.at, other.enter.at);
     // Try all four combinations: the grants as early or as late as possible, and the earlier lease
     // as short or as long as possible. The class is known only if they agree.
-    const classes = [0, 1, 2, 3].map((bits): OverlapClass => {
-      const first = decided(earlier, bits < 2);
-      const second = decided(later, bits < 2);
+    const combinations = [true, false].flatMap((isEarly) =>
+      [false, true].map((isLongestLease) => ({ isEarly, isLongestLease })),
+    );
+    const classes = combinations.map(({ isEarly, isLongestLease }): OverlapClass => {
+      const first = decided(earlier, isEarly);
+      const second = decided(later, isEarly);
       if (first.end <= first.at || second.end <= second.at) return 'expired-grant';
-      const late = bits % 2 === 1;
       if (
         Math.min(
-          extendedEnd(earlier, first.end, later, second.at, late),
-          releasedAt(earlier, !late),
+          extendedEnd(earlier, first.end, later, second.at, isLongestLease),
+          releasedAt(earlier, !isLongestLease),
         ) <= second.at
       ) {
         return 'overrun';
       }
       return [earlier, later].some((ok) => wasRobbed(ok, secondIn)) ? 'chained' : 'split-brain';
     });
-    const [any = 'undetermined'] = classes;
-    return new Set(classes).size === 1 ? any : 'undetermined';
+    const [firstClass = 'undetermined'] = classes;
+    return new Set(classes).size === 1 ? firstClass : 'undetermined';
   };
 
   const holds = all('enter').map(holdOf);

@@ -87,7 +87,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
     lapseOf(earlierHold, run),
     run.lock.lease === undefined ? endWithoutLease(earlierHold, earlier, later, run) : NEVER,
   );
-  // If both write the same value, the observed key may belong to the other.
+  // If both holders write the same value, a key that was seen may be the later holder's. It then
+  // proves nothing about the earlier lease.
   const aliveAt = earlier.token === later.token ? 0 : lastSeenAlive(earlierHold, run);
   // The earlier lease is at its shortest if only confirmed extensions took effect, and its release
   // did so when it was sent. It is at its longest if all extensions took effect, and the release
@@ -265,11 +266,11 @@ const mayHaveForgotten = (
   const losses = faults
     .between(fromLine, toLine)
     .filter(({ kind }) => servers.needs === 'primary' || effectsOf(kind).losesKeys);
-  const hit = servers.nodes.filter((node) =>
+  const hitNodeCount = servers.nodes.filter((node) =>
     losses.some(({ targets }) => targets.includes(node)),
   ).length;
   // Servers that decide by majority lose nothing with a minority.
-  return servers.isReplicatedQuorum ? 2 * hit >= servers.nodes.length : hit > 0;
+  return servers.isReplicatedQuorum ? 2 * hitNodeCount >= servers.nodes.length : hitNodeCount > 0;
 };
 
 /**

@@ -10,7 +10,7 @@ import type { Hold } from '../../../history/holds.ts';
 import { blockersOf, type Contract, conflicts, permitsFor } from '../../../model/contract.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 
-/** Two holds in the order of their entries: `entering` began before the `exit` of `inside`. */
+/** Two holds in the order in which they began: `entering` began before the `exit` of `inside`. */
 export interface HoldPair {
   readonly inside: Hold;
   readonly entering: Hold;

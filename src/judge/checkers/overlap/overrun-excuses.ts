@@ -42,8 +42,8 @@ export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): stri
   if (overlong !== undefined) return overlong;
   if (run.begin.application) return excuseOfApplication(earlier, later, run);
   if (run.begin.witness) return excuseOfService(earlier, later, run);
-  // A fault that held the holder up is what the scenario tests. For a program that runs by itself,
-  // the classification has already ruled out a pause.
+  // Two cases have no excuse. For a self-driven program, the classification has already ruled out a
+  // pause. And a fault that held the holder up is what the scenario tests.
   if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
   // A hold ends when its holder reports the loss, and the test reads that report up to
   // `OUTPUT_DELAY` late. So a shorter overlap may not be real.
@@ -72,8 +72,12 @@ const overlongFaultExcuse = (
 ): string | undefined => {
   const { timeout } = lock;
   if (timeout === undefined) return undefined;
-  const during = faults.disturbing(contender, 'links', grant?.invokedAt ?? keylessSince ?? enterAt);
-  return during.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
+  const faultsSinceAttempt = faults.disturbing(
+    contender,
+    'links',
+    grant?.invokedAt ?? keylessSince ?? enterAt,
+  );
+  return faultsSinceAttempt.flatMap((fault) => overlongInWords(fault, timeout, until) ?? [])[0];
 };
 
 /**
@@ -128,12 +132,12 @@ const slowMachineExcuse = (
   // An idle pause used little CPU time, so the holder's own work did not cause it. Pauses below
   // `SHORTEST_GAP` are not recorded, so that much is added below.
   const pausedFor = run.pauses.longestIdle(contender, leaseStart, until);
-  const enough = explainingPauseOf(lateBy, run);
+  const neededPause = explainingPauseOf(lateBy, run);
   const missedRenewal =
     renews(run) &&
     lease !== undefined &&
     run.pauses.longestIdle(contender, leaseStart, leaseEnd) > renewalInterval(lease);
-  return pausedFor > 0 && (pausedFor + SHORTEST_GAP >= enough || missedRenewal)
+  return pausedFor > 0 && (pausedFor + SHORTEST_GAP >= neededPause || missedRenewal)
     ? `the machine was too slow: ${contender} did not run for ${duration(nanosToMillis(pausedFor))}. Run it again with --jobs 1`
     : undefined;
 };

@@ -26,8 +26,8 @@ import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlapping-holds.ts';
 
 /**
- * For these witnesses, a line may be written this long after what it reports. The other witnesses
- * write their lines in order, so no times are needed.
+ * How long after an event these witnesses may write its line. The other witnesses write their lines
+ * in order, so no times are needed.
  */
 const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELAY, requests: 0 };
 
@@ -39,18 +39,21 @@ const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELA
 export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
   if (run.begin.application && run.contract.oncePer) return false;
-  // Without a witness the run is not about a service, and the test records the calls to its work
-  // address itself.
+  // Only a witness's lines can feign an overlap. A run of a plain lock has no witness, and calls to
+  // the work address are recorded by the test itself.
   if (run.begin.witness === undefined || run.begin.witness === 'work' || isLongEnough(pair, run)) {
     return true;
   }
-  const stops = faultsHoldingUp(processOf(pair.inside.contender), run).filter(
+  const holdUps = faultsHoldingUp(processOf(pair.inside.contender), run).filter(
     ({ kind }) => effectsOf(kind).stallsHolder,
   );
-  return longestOf(stops, pair.inside.enterAt, pair.entering.enterAt) > 0;
+  return longestOf(holdUps, pair.inside.enterAt, pair.entering.enterAt) > 0;
 };
 
-/** Whether the overlap is certain. In a log, it must have lasted longer than a line can be late. */
+/**
+ * The order of the lines must prove the overlap. In a log, it must also have lasted longer than a
+ * line can be late.
+ */
 export const isLongEnough = (
   { inside, entering }: HoldPair,
   { begin: { witness } }: RunState,
@@ -108,8 +111,9 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
     (lease.renewals.length > 0 || run.lock.renews) && pausedFor > renewalInterval(leaseLength);
   const lateBy = hold.certainAt - lease.end;
   // Pauses below `SHORTEST_GAP` are not recorded, so that much is added.
-  const isEnough = pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
-  return isEnough
+  const doesPauseExplainIt =
+    pausedFor > 0 && (pausedFor + SHORTEST_GAP >= lateBy || hasMissedRenewal);
+  return doesPauseExplainIt
     ? `${instance} did not run for ${duration(nanosToMillis(pausedFor))}: the test kept it inside, or the machine was too slow. Run it again with --jobs 1`
     : undefined;
 };

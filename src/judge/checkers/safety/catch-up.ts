@@ -62,7 +62,10 @@ export const openingJobsOf = (
 const isOfOneInstance = (jobs: readonly Hold[]): boolean =>
   new Set(jobs.map(({ contender }) => processOf(contender))).size === 1;
 
-/** The latest period in which these jobs can have started, if each has a period of its own. */
+/**
+ * The period that the first job must count for, so that each job has a period of its own and none
+ * runs early. For example, three jobs in period 7 need the periods 5, 6 and 7.
+ */
 const firstNeededPeriod = (jobs: readonly Hold[], periods: RunPeriods): number =>
   Math.min(...jobs.map(({ enterAt }, index) => periods.numberAt(enterAt) - index));
 
@@ -106,12 +109,14 @@ export const firstCaughtUpPeriod = (
   const { emptyAt, readyAt } = run;
   // If the timer fires late in a period, the next regular job shares the period of the backlog.
   const needed = firstNeededPeriod([...openingJobs, ...laterJobs.slice(0, 1)], periods);
-  // A backlog ends. Jobs that follow each other closely throughout a run are something else.
-  const hasEnded =
+  // A backlog ends at some time. Jobs that follow each other closely throughout a run are no
+  // backlog.
+  const hasBacklogEnded =
     (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
-  // One instance may also run a job when it starts. And if the servers were never seen empty, they
-  // may store a schedule of any age, so the number of due ticks is not known.
-  if (hasEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
+  // In two cases the jobs get all the periods that they need. A single instance may also run a job
+  // when it starts. And servers that were never seen empty may store a schedule of any age, so the
+  // number of due ticks is not known.
+  if (hasBacklogEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   const due = firstDuePeriod(emptyAt, laterJobs, periods);
   const worksAtStart = openingJobs.some(({ enterAt }) => enterAt < readyAt);
@@ -161,7 +166,7 @@ export const caughtUpPeriodsOf = (
   periods: RunPeriods,
 ): [Hold, number][] => {
   const bursts = burstsOf(holds, periods);
-  // A backlog ends. Jobs that follow each other closely throughout a run are something else.
+  // A single burst has lasted throughout the run, so it is no backlog.
   if (bursts.length < 2) return [];
   return bursts.filter(isOfOneInstance).flatMap((burst) => {
     const first = firstNeededPeriod(burst, periods);

@@ -28,7 +28,7 @@ interface Interruption {
 }
 
 /** Whether two grants came from entirely different servers, as from an old and a new primary. */
-const haveNoNodeInCommon = (one: Grant, other: Grant): boolean => {
+const areFromDifferentServers = (one: Grant, other: Grant): boolean => {
   const ofOne = grantingNodes(one);
   const ofOther = grantingNodes(other);
   return ofOne.length > 0 && ofOther.length > 0 && !ofOne.some((node) => ofOther.includes(node));
@@ -78,7 +78,7 @@ export class ContinuityCheck implements Checker {
       // If a new primary granted the other hold, the old primary still has this key, and rightly
       // extends it. The nodes of a consensus cluster share one state, so there the node does not
       // matter.
-      if (servers.isReplicatedQuorum || !haveNoNodeInCommon(grant, other)) {
+      if (servers.isReplicatedQuorum || !areFromDifferentServers(grant, other)) {
         return {
           words: `${other.contender} had held it`,
           contenders: [other.contender],
@@ -96,13 +96,15 @@ export class ContinuityCheck implements Checker {
    */
   #absenceOf({ hold }: Grant): Interruption | undefined {
     // An empty reading counts only if the holder is known to have lost its key by then.
-    const empty = hold?.readings.find(isEmpty);
-    if (!hold || !empty || (lossOf(hold, this.#run)?.at ?? NEVER) > empty.at) return undefined;
+    const emptyReading = hold?.readings.find(isEmpty);
+    if (!hold || !emptyReading || (lossOf(hold, this.#run)?.at ?? NEVER) > emptyReading.at) {
+      return undefined;
+    }
     return {
       words: 'the key was gone from every node',
       contenders: [],
-      line: empty.line,
-      at: empty.at,
+      line: emptyReading.line,
+      at: emptyReading.at,
     };
   }
 

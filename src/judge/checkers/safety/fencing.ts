@@ -116,7 +116,6 @@ export class FencingCheck implements Checker {
       },
       // A resource that checks tokens relies on them during an overlap of two holders. A wrong
       // token is then a failure in itself, and is not attributed to the overlap.
-      // `all` attributes findings to the overlaps in the results that it is given.
       findings: this.#findings.all(this.#resourceChecksTokens ? [] : before),
     } as const;
   }

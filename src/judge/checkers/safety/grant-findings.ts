@@ -21,7 +21,10 @@ export class GrantFindings {
     if (this.#findings.length < MOST_FINDINGS) this.#findings.push(finding);
   }
 
-  /** An event after the start of an overlap cannot have caused it. */
+  /**
+   * A finding is `ofOverlap` if it is about the grants of an overlap's holders, and came before
+   * that overlap began. A later event cannot have caused the overlap.
+   */
   all(before: readonly CheckResult[]): readonly Finding[] {
     const overlaps = before.flatMap(({ name, findings }) =>
       name === 'mutual-exclusion' ? findings : [],

@@ -94,7 +94,7 @@ describe('grant', () => {
     expect(check(story)).toMatchObject({ verdict: 'info', values: { undetermined: 1 } });
   });
 
-  describe('where the process was stopped between invoke and the first request', () => {
+  describe('where the process was stopped between invoke and the first query', () => {
     /** invoked, stopped for 1.5 s, asked, answered, ok. */
     const stalled = (start?: number): HistoryBuilder => {
       const story = new HistoryBuilder();

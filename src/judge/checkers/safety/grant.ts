@@ -69,9 +69,9 @@ export class GrantCheck implements Checker {
       grant.until === undefined
         ? 0
         : nanosToMillis(grant.until - (grant.start + millisToNanos(this.#ttl)));
-    // If the lock does not report its `start`, that is the time at which the test called it. The
-    // attempt may have begun later, after a recorded pause or one too short to be recorded
-    // (`SHORTEST_GAP`).
+    // If the lock does not report its `start`, the time at which the test called the lock is used
+    // instead. The attempt may have begun later, after a recorded pause or one too short to be
+    // recorded (`SHORTEST_GAP`).
     const tolerance = grant.pausedInAcquire
       ? Number.POSITIVE_INFINITY
       : nanosToMillis(SHORTEST_GAP);
@@ -115,9 +115,9 @@ export class GrantCheck implements Checker {
 
   conclude() {
     for (const grant of this.#grants) this.#judge(grant);
-    const known = Number.isFinite(this.#minTimeLeft);
+    const isTimeLeftKnown = Number.isFinite(this.#minTimeLeft);
     const bad = this.#expiredCount + this.#overstatedCount;
-    const unlessFailed: CheckVerdict = known ? 'pass' : 'info';
+    const unlessFailed: CheckVerdict = isTimeLeftKnown ? 'pass' : 'info';
     const verdict: CheckVerdict = bad > 0 ? 'fail' : unlessFailed;
     return {
       name: this.name,
@@ -127,7 +127,7 @@ export class GrantCheck implements Checker {
         grants: this.#grants.length,
         bad,
         undetermined: this.#undeterminedCount,
-        leastLeftMillis: known ? Math.round(this.#minTimeLeft) : null,
+        leastLeftMillis: isTimeLeftKnown ? Math.round(this.#minTimeLeft) : null,
         leastLeftAtExitMillis: Number.isFinite(this.#minTimeLeftAtExit)
           ? Math.round(this.#minTimeLeftAtExit)
           : null,

@@ -233,9 +233,9 @@ export class LedgerCheck implements Checker {
     if (replaced === undefined) return false;
     // The ledger was empty, which is right only for the first write of a key.
     if (replaced === '') {
-      const filled = basis !== '' || this.#filledKeys.has(key);
+      const hadValueBefore = basis !== '' || this.#filledKeys.has(key);
       this.#filledKeys.add(key);
-      return filled;
+      return hadValueBefore;
     }
     const overwritten = this.#writes.get(replaced);
     if (!overwritten) return false;

@@ -7,7 +7,8 @@
  * Because a job may have been delayed, it can often belong to several periods, and the check
  * chooses the period that is kindest to the lock.
  *
- * The jobs of an application may wait in a queue for any time.
+ * The jobs of an application may wait in a queue for any time, so they may belong to any period
+ * since the schedule began.
  */
 
 import type { Hold } from '../../../history/holds.ts';
@@ -85,14 +86,16 @@ export class OncePer implements Checker {
     const hasBacklog = opening.length > 1 || (opening[0]?.enterAt ?? 0) < this.#run.readyAt;
     const regular = hasBacklog ? later : holdsOfKey;
     const [first = 0, second = first] = regular.map(({ enterAt }) => enterAt);
-    const half = millisToNanos(periods.period.length) / 2;
+    const halfPeriod = millisToNanos(periods.period.length) / 2;
     const firesLate = regular.some(
-      ({ enterAt }) => enterAt - periods.startOf(periods.numberAt(enterAt)) > half,
+      ({ enterAt }) => enterAt - periods.startOf(periods.numberAt(enterAt)) > halfPeriod,
     );
-    const slip = firesLate && second - first > half ? 1 : 0;
+    const periodsEarlier = firesLate && second - first > halfPeriod ? 1 : 0;
     const ofFirstJob = periods.numberAt(holdsOfKey[0]?.enterAt ?? 0);
-    if (!hasBacklog) return ofFirstJob - slip;
-    return Math.min(ofFirstJob, firstCaughtUpPeriod(opening, later, this.#run, periods)) - slip;
+    if (!hasBacklog) return ofFirstJob - periodsEarlier;
+    return (
+      Math.min(ofFirstJob, firstCaughtUpPeriod(opening, later, this.#run, periods)) - periodsEarlier
+    );
   }
 
   /**
@@ -113,7 +116,7 @@ export class OncePer implements Checker {
     );
     // A self-driven program loads code between its first grant and its first job. The evidence is a
     // query just before the period began.
-    const isCold =
+    const isColdStart =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
       since - start < Math.min(BUSY_DELAY, millisToNanos(this.#periods.period.length) / 2) &&
@@ -122,7 +125,7 @@ export class OncePer implements Checker {
       since - start - this.#run.pauses.total(instance, start, since) < ROUND_TRIP + SHORTEST_GAP;
     const wasAskedBefore = (grant?.askedAt ?? Number.NEGATIVE_INFINITY) < start;
     const mayBelongToPrevious =
-      (wasHeldUp || isCold || beganAtOnce) &&
+      (wasHeldUp || isColdStart || beganAtOnce) &&
       wasAskedBefore &&
       !this.#holds.some((other) => other.period === period - 1 && other.end === 'exit');
     return {
@@ -174,6 +177,7 @@ export class OncePer implements Checker {
   #surplusFinding(opening: readonly Hold[], sharing: readonly Hold[]): Finding {
     const last = sharing.findLast((hold) => opening.includes(hold));
     const jobs = opening.slice(0, last && opening.indexOf(last) + 1);
+    // Each job had a period of its own, except for those that share one.
     const due = jobs.length - sharing.filter((hold) => jobs.includes(hold)).length + 1;
     const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
     const { key = '', enterAt: from = 0 } = jobs[0] ?? {};
@@ -192,13 +196,13 @@ export class OncePer implements Checker {
 
   /**
    * Periods in which no job began, although an instance could have done it. That excludes a period
-   * in which a job was still at work, and one that a fault, a death or a pause may have cost its
-   * turn.
+   * in which a job was still at work, and one that a fault, a death or a pause may have left
+   * without a job.
    */
   #skippedFindings(jobs: readonly Job[]): Finding[] {
     const [first] = jobs;
-    // The job of an application may still be waiting in a queue. A lock that stays blocked fails
-    // the recovery.
+    // An application is not checked, since its job may still be waiting in a queue. If its lock
+    // stays blocked, the check `liveness` reports that.
     if (!first || this.#run.begin.application) return [];
     // Only a later job or attempt shows that the instances were still running.
     const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
@@ -218,15 +222,15 @@ export class OncePer implements Checker {
         ({ earliest, latest }) => earliest <= period && period <= latest,
       );
       if (mayHaveBegun || !couldHaveWorked || this.#isDisturbed(from, to)) continue;
-      const before = this.#holds.findLast(({ enterAt }) => enterAt < from) ?? first.hold;
+      const previousJob = this.#holds.findLast(({ enterAt }) => enterAt < from) ?? first.hold;
       findings.push({
         check: this.name,
-        text: `No instance did the work in one ${this.#periods.period.words}, and no fault prevented it${refusal ? `: the lock refused ${refusal.contender}` : ''}. The job before began ${span(before.enterAt, from)} before that period.`,
-        key: before.key,
+        text: `No instance did the work in one ${this.#periods.period.words}, and no fault prevented it${refusal ? `: the lock refused ${refusal.contender}` : ''}. The job before began ${span(previousJob.enterAt, from)} before that period.`,
+        key: previousJob.key,
         contenders: [],
         from,
         to,
-        lines: [before.enterLine, ...(refusal ? [refusal.line] : [])],
+        lines: [previousJob.enterLine, ...(refusal ? [refusal.line] : [])],
         counts: true,
       });
     }
@@ -321,9 +325,9 @@ export class OncePer implements Checker {
       ]),
     );
     // Only a program with a timer of its own can catch up. Otherwise the test makes the attempts.
-    const { work, application } = this.#run.begin;
+    const { work: isSelfDriven, application } = this.#run.begin;
     const caughtUp = new Map(
-      work && !application
+      isSelfDriven && !application
         ? [...byKey.values()].flatMap((holds) => caughtUpPeriodsOf(holds, this.#periods))
         : [],
     );
