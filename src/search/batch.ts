@@ -27,7 +27,7 @@ export class Batch<Trial extends PlannedTrial = PlannedTrial> {
    */
   readonly taken: Trial[] = [];
   readonly #options: BatchOptions<Trial>;
-  /** The planned trials that the run has not passed yet. */
+  /** The planned trials that the run has not reached yet. */
   #ahead: readonly Trial[];
   #estimatedTime: Millis = 0;
   #hasEnded = false;

@@ -31,7 +31,8 @@ export class Repeats {
   readonly #scores = new Map<Story, Score>();
 
   /**
-   * `first` is the run that showed the failure. It counts as one failed run of each of `stories`.
+   * `first` is the run that showed the failure. Each of `stories` starts with it as its one failed
+   * run. Any other story starts with no runs.
    */
   constructor(first: RunResult, stories: readonly Story[], options: RepeatsOptions) {
     this.#first = first;
@@ -46,8 +47,8 @@ export class Repeats {
   }
 
   /**
-   * Forgets the earlier runs of a story. It was chosen because they failed, so they would bias its
-   * rate.
+   * Forgets the earlier runs of a story. A story that was chosen because those runs failed would
+   * otherwise seem to fail more often than it does.
    */
   reset(story: Story): void {
     this.#scores.set(story, { ...this.scoreOf(story), count: 0, runs: 0 });

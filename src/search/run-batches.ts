@@ -30,8 +30,8 @@ export const runBatches = async <Trial extends PlannedTrial>(
 ): Promise<void> => {
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
-  // The most runs at once. After an overloaded run it drops to one less than are running. It grows
-  // back by one for every two other runs.
+  // An overloaded run lowers this to one less than are running. Every other run raises it by a
+  // half.
   let limit = Number.POSITIVE_INFINITY;
   const goesOn = (): boolean => !signal.aborted && errors.length === 0;
   const runNext = async (place: Disposable): Promise<void> => {

@@ -13,7 +13,6 @@ import type { StoryRun } from './story-runner.ts';
 import { type TimeEstimates, type TrialProgress, TrialQueue } from './trial-queue.ts';
 import { claimUntilFind, type RunFindings } from './until-find.ts';
 
-/** A bug that one run has shown, and that is not confirmed yet. */
 export interface Suspicion<Trial> {
   /** The name of the bug, such as `data:race`. */
   readonly bug: string;
@@ -152,13 +151,13 @@ export class Search<
 > {
   readonly #rules: SearchRules<Trial, Suspected, Run>;
   readonly #options: SearchOptions<Trial, Suspected, Run>;
-  /** The bugs that are reported, or are being confirmed right now. */
+  /** The findings (see `findingOf`) that are reported, or are being confirmed right now. */
   readonly #knownBugs: Set<string>;
-  /** For each bug, the decision on its latest suspicion. */
+  /** For each finding, the decision on its latest suspicion. */
   readonly #latestDecisions = new Map<string, Promise<unknown>>();
   /**
-   * Groups whose remaining trials are needless. `undefined` (no group) is looked up, but never
-   * added.
+   * Groups whose remaining trials are needless. This set and the next never contain `undefined`.
+   * Their type allows it so that a trial without a group can be looked up.
    */
   readonly #settledGroups = new Set<string | undefined>();
   readonly #groupsWithPassedControl = new Set<string | undefined>();

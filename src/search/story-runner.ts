@@ -96,7 +96,7 @@ export class StoryRunner implements Disposable {
     return mistakesIn({ name: 'hunt', stories: { [this.subject.topology]: story } }).length === 0;
   }
 
-  /** @returns undefined if the signal has cut the run short */
+  /** @returns undefined if the signal has cut the run short, unless it `mayBePartial` */
   async run(run: StoryRun): Promise<RunResult | undefined> {
     const { seed, signal, onStep, onDoing, mayBePartial, isUrgent, isWanted, onBegin } = run;
     // Only a few runs may start their servers at once. `execute` frees the slot after the start.

@@ -52,7 +52,7 @@ const STARTING_PROCESSORS = 2;
 /** How many runs are reserved for plain trials at the beginning, since those find most bugs. */
 const EARLY_RUNS = 5;
 
-/** Waiting trials that can share a run. */
+/** Waiting trials that can share a run. This is unrelated to the groups that a workload defines. */
 interface Group<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
   /** How many runs work on them, now or after finishing a series. */
@@ -116,6 +116,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** The batch of another run, if one is needed. End it when that run ends. */
   open(): Batch<Trial> | undefined {
     const groups = this.#groupsInNeed().toSorted((first, second) => second.gain - first.gain);
+    // Two aims alternate: to start early on the plain trials, and to leave no group without a run.
     // The 1st, 3rd, … 9th run go to plain trials. The 2nd, 4th, … go to a group that has no run
     // yet. In all other cases, the run goes to the group that gains most from it.
     const starts = this.#batches.length;
@@ -152,7 +153,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     this.#failures.set(failed, failures);
     if (failures >= TRIES) return;
     this.#waiting.add(failed);
-    // It may end its next run too, so it goes last. A series keeps its order.
+    // The trial may make its next run end early too, so it goes last. A series keeps its order.
     if (failed.series === undefined) {
       this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
     }
@@ -164,7 +165,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     this.giveBack(trials, []);
   }
 
-  /** Takes trials back, to deal each of them alone. */
+  /** Takes trials back, and gives each of them a run of its own. */
   separate(trials: readonly Trial[]): void {
     const alone = trials.map((trial) => ({ ...trial, isAlone: true }));
     this.drop((trial) => trials.includes(trial));
@@ -192,12 +193,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     const startTimeOf = ([first]: readonly [Trial, ...Trial[]]): Millis =>
       isPlain(first) && hasIdleRun?.() ? 0 : this.#options.startTime;
     const { mostRuns = Number.POSITIVE_INFINITY } = this.#options;
-    const groups: [Trial, ...Trial[]][] = [];
-    for (const trial of this.#trials.filter((candidate) => this.#waiting.has(candidate))) {
-      const group = groups.find(([first]) => canShare(first, trial));
-      if (group) group.push(trial);
-      else groups.push([trial]);
-    }
+    const groups = this.#groupWaitingTrials();
     const batchesOn = ([first]: (typeof groups)[number]) =>
       this.#batches.filter((batch) => batch.canTake(first));
     return groups
@@ -226,6 +222,16 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
           runs === 0 ||
           (runs < mostRuns && gain > (startTimeOf(trials) * STARTING_PROCESSORS) / processors),
       );
+  }
+
+  #groupWaitingTrials(): [Trial, ...Trial[]][] {
+    const groups: [Trial, ...Trial[]][] = [];
+    for (const trial of this.#trials.filter((candidate) => this.#waiting.has(candidate))) {
+      const group = groups.find(([first]) => canShare(first, trial));
+      if (group) group.push(trial);
+      else groups.push([trial]);
+    }
+    return groups;
   }
 
   #timeOf(trials: readonly Trial[]): Millis {

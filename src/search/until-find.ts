@@ -22,7 +22,8 @@ const hasBreach = ({ checks }: RunFindings): boolean =>
 
 /**
  * Makes the function that a run asks before each step whether to play it. The function claims the
- * step's trial for the batch, unless `hasFind` says that the findings so far should end the batch.
+ * step's trial for the batch, unless `hasNewBug` says that the findings so far should end the
+ * batch.
  */
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
@@ -38,8 +39,8 @@ export const claimUntilFind = <Trial extends PlannedTrial>(
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       const soFar = judgedOutcome(await checkHistory(history));
       // Some series test a lock by its behaviour alone. A breach in such a series hides all other
-      // breaches of the run from the verdict, even if it is a known or ignored bug. Further trials
-      // in this run would be wasted.
+      // breaches of the run from the verdict, even if it is a known or ignored bug. So the history
+      // is checked after every series, and any breach then ends the batch.
       if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);

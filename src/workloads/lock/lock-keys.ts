@@ -38,7 +38,10 @@ export const keysOfLock = (
 const hasQueue = ({ customLock }: LockDefinition, story: Story): boolean =>
   customLock?.traits.queues === true || story.needs?.includes('queue') === true;
 
-/** The entry of a dead waiter may block those behind it, so such a story needs to see the queue. */
+/**
+ * The entry of a dead waiter may block those behind it, so a story that kills a contender needs to
+ * see the queue.
+ */
 const killsContender = ({ steps }: Story): boolean =>
   steps.some((step) => 'inject' in step && effectsOf(step.inject.kind).killsContender);
 
@@ -48,11 +51,13 @@ const proxiedKeysOf = (
   lockName: string,
 ): LockKeySpec => {
   const { foundLock, jobLock, service, contract, otherKeys = [] } = customLock?.traits ?? {};
-  // Runs that older versions have stored have `service.locks` or `jobLock` in place of `foundLock`.
+  // `foundLock` describes the lock that the preflight has recognised in a program's queries. Runs
+  // of older versions have stored `service.locks` or `jobLock` in its place.
   const description = foundLock ?? service?.locks;
   const pattern = description?.pattern ?? (jobLock ? patternOf(jobLock) : undefined);
   const patterns = pattern === undefined ? [] : [pattern];
-  // Naming the busiest key lets the proxy treat it as a lock even before its first acquire.
+  // The busiest key is one that the service takes again and again. Naming it lets the
+  // proxy treat it as a lock even before its first acquire.
   if (pattern !== undefined && service?.busiestKey !== undefined) patterns.push(service.busiestKey);
   // A lock for periodic work may have the number or the time of the period in its key.
   if (contract?.oncePer) {

@@ -32,7 +32,8 @@ export const questionOf = (
   lock: LockDefinition,
   { scenario, topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
-  // A lock that is never released gets a story that has nothing to do with the scenario.
+  // A lock that is never released is the exception. It gets a story that has nothing to do with the
+  // scenario, so the question comes from that story.
   const original = lock.customLock?.traits.keepsLock ? undefined : scenario.stories[topology];
   const asked = askedBy(original ?? story, topology);
   return asked ? { asked } : {};

@@ -37,8 +37,8 @@ export const CAUSES: readonly HuntCause[] = [
   ...BREACH_NAMES.map((breach) => {
     const { duty, title } = BREACHES[breach];
     const name = DUTIES[duty];
-    // The evidence for this breach is an overlap after a lock of another name was used, which may
-    // be chance.
+    // The only evidence for `release:other-name` is an overlap after a lock of another name was
+    // used, and that may be chance.
     const dependsOnTime = HUNT_CAUSES[name].dependsOnTime || breach === 'release:other-name';
     return { ...HUNT_CAUSES[name], dependsOnTime, name, breach, sentence: `${title}.` };
   }),
@@ -77,6 +77,7 @@ export const huntCauseOf = (result: RunFindings, scope: Scope): HuntCause | unde
   // a violation of safety is believed.
   if (result.failure !== undefined && result.verdict !== 'violated') return undefined;
   const failures = failuresIn(result, scope);
+  // If the judge has put a breach first, that wins over the order of `CAUSES`.
   const leadingBreach = CAUSES.find(({ breach }) => breach !== undefined && breach === failures[0]);
   return leadingBreach ?? CAUSES.find((cause) => failures.some((failure) => shows(failure, cause)));
 };

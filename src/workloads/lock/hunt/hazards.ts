@@ -23,7 +23,6 @@ export type Target = (typeof TARGETS)[number];
 
 type Random = () => number;
 
-/** A kind of fault whose parameters are still to be drawn. */
 export interface Hazard {
   /** Also the name of its step. */
   readonly name: string;

@@ -82,8 +82,8 @@ const findIn = async (
 };
 
 /**
- * Yields a find as soon as its story fails reliably, and all others at the end: a violation is real
- * even if it never happens again.
+ * Yields a find as soon as its story fails reliably. The unreliable finds follow at the end, since
+ * a violation is real even if it never happens again.
  */
 export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const search = new RandomSearch(options);
@@ -134,8 +134,7 @@ class RandomSearch {
   /** Resolves to the next failure of the lock, or to undefined when the hunt is over. */
   async next(): Promise<DrawnFailure | undefined> {
     if (this.#failures.length > 0) return this.#failures.shift();
-    // Schedules whose runs were cut short come first. Each worker repeats the task while it returns
-    // true.
+    // Schedules whose runs were cut short come first.
     const unfinished = [...this.#tally.unfinished];
     await onWorkers(this.#options.jobs, this.#options.signal, async (signal, stop) => {
       await this.#run(unfinished.shift() ?? this.#takeNextIndex(), signal).catch(

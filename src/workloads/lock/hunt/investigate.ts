@@ -66,7 +66,8 @@ export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
 /** A story must fail this many times in a row before it is shrunk. */
 const REPEATS = 3;
 /**
- * The smallest story is run this often, and is reliable if it fails in `RELIABLE` of those runs.
+ * The smallest story is run this many times, and is reliable if it fails in `RELIABLE` of those
+ * runs.
  */
 const COUNTED = 10;
 export const RELIABLE = 9;
@@ -112,7 +113,7 @@ export const investigate = async (
   const start = await repeatableStoryOf(failure.story, repeats, options);
   if (!start) {
     const find = findOf(failure.story);
-    // If no repeat passed, the time ran out.
+    // If every run so far has failed, the story was rejected only because the time ran out.
     return { ...find, isCutShort: find.count === find.runs };
   }
   if ((await controlOf(start)) === 'fails') return 'shared';
@@ -157,7 +158,7 @@ const repeatableStoryOf = async (
   const race = contentionAlone(story);
   // A single run screens the story without faults. It gets its other runs only if that one fails.
   const racing = story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
-  // The screening runs beside the repeats only if there is a job to spare.
+  // The screening runs beside the repeats only if `--jobs` allows one more run.
   if (jobs <= REPEATS) await racing;
   const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(story, REPEATS)]);
   if (mayBeRace && (await repeats.fails(race, REPEATS - 1))) return race;

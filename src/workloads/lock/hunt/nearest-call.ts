@@ -40,15 +40,15 @@ const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =
     : undefined;
 
 /**
- * How many servers had the holder's key in one look at all of them. Undefined if all or none had
- * it, or if the look was not within the holder's lease.
+ * How many servers had the holder's key in one reading. Undefined if all or none had it, or if the
+ * reading was not within the holder's lease.
  */
 const serversWithKey = (
   { grant }: Hold,
   { nodes, from, at }: EventOf<'observed'>,
 ): number | undefined => {
   const observations = Object.values(nodes);
-  // The look lasted from `from` to `at`, and the lease from `okAt` to `leaseEnd`.
+  // The reading lasted from `from` to `at`, and the lease from `okAt` to `leaseEnd`.
   if (!grant || from < grant.okAt || at > grant.leaseEnd) return undefined;
   // A server may have had no key, or given no answer. The holder's token is the value of its key.
   const count = observations.filter(

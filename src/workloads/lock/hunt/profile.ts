@@ -37,7 +37,7 @@ export interface HuntProfile {
   /** Waiters stand in a queue on the servers. */
   readonly queues: boolean;
   readonly contract?: Contract | undefined;
-  /** It enters only when replicas have its key. */
+  /** A contender enters only when replicas have its key. */
   readonly waitsForReplicas?: boolean;
   /** In the preflight, a second contender stayed blocked after the first had released the lock. */
   readonly keepsLock?: boolean;
@@ -51,7 +51,7 @@ export interface HuntProfile {
    * The test can choose whether a fault meets a contender that acquires, waits, holds or releases.
    */
   readonly hasPhases: boolean;
-  /** Its work calls WORK_URL, through which the test sees and prolongs each hold. */
+  /** The program's work calls WORK_URL, through which the test sees and prolongs each hold. */
   readonly isApplication?: boolean;
   /**
    * The test has recognised this application's lock in its queries, so no third instance is needed
@@ -72,7 +72,7 @@ const VOTERS = 5;
 
 const proxyTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
   // A built-in lock keeps its usual servers, unless those are a cluster that elects a leader, such
-  // as etcd.
+  // as etcd. Every other lock gets a single server if it can run on one.
   if (!lock.customLock && !hasAbility(topology, 'consensus')) return topology;
   return lock.topologies.find((kind) => kind.endsWith('single')) ?? topology;
 };

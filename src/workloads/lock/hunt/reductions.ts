@@ -10,7 +10,10 @@ import type { Millis } from '../../../model/time.ts';
 import { hasFault } from '../../../run/planning/story-steps.ts';
 
 export interface Reduction {
-  /** The same change of another story has the same name. */
+  /**
+   * Names the change, such as `without partition`. It is the same for every story that the change
+   * is applied to.
+   */
   readonly name: string;
   readonly story: Story;
 }
@@ -25,7 +28,9 @@ export const reductionsOf = (story: Story): Reduction[] => {
     ...simplerSteps(story),
   ].filter((reduction) => {
     const text = JSON.stringify(reduction.story);
-    return !seen.has(text) && seen.add(text);
+    if (seen.has(text)) return false;
+    seen.add(text);
+    return true;
   });
 };
 
@@ -101,7 +106,8 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
     inheritedMoment = stays ? {} : momentOf(step);
     if (stays) steps.push('heal' in step ? { ...step, heal: step.heal.filter(remains) } : step);
   }
-  // If the coverage lists steps, it must lose the removed steps. It becomes false if none is left.
+  // The coverage may list the steps whose faults must hit a held lock. The removed steps leave that
+  // list, and an empty list becomes `false`.
   const { faultsMeetLiveLock: demanded } = story.coverage;
   const coverage = {
     faultsMeetLiveLock:
@@ -120,8 +126,10 @@ const withWaiting = (story: Story): Story => {
     if ('let' in step) return step.let;
     return 'keep' in step ? step.keep : [];
   };
-  const waits = (name: string): boolean =>
-    'let' in (story.steps.find((step) => gated(step).includes(name)) ?? {});
+  const waits = (name: string): boolean => {
+    const firstStep = story.steps.find((step) => gated(step).includes(name));
+    return firstStep !== undefined && 'let' in firstStep;
+  };
   const waiting = [...new Set(story.steps.flatMap(gated))].filter(waits).sort();
   return { ...story, workload: { ...workload, ...(waiting.length > 0 && { waiting }) } };
 };
@@ -157,6 +165,7 @@ function* fewerContenders(story: Story): Generator<Reduction> {
   const { workload } = story;
   for (const contenders of [2, Math.ceil(workload.contenders / 2), workload.contenders - 1]) {
     if (contenders < 2 || contenders >= workload.contenders) continue;
+    // Contenders are named c1, c2, …, and those with the highest numbers go.
     const remains = (name: string): boolean => Number(name.slice(1)) <= contenders;
     const needless = story.steps.filter(
       (step) => 'let' in step && step.let.length > 0 && !step.let.some(remains),

@@ -86,7 +86,8 @@ const expectationOf = (
   }
   // Redlock must refuse a grant that arrives after its lease. If a user's lock accepts one, that
   // looks like an overrun: a holder inside after its lease. So an overrun is a bug if nothing but a
-  // late grant can explain it.
+  // late grant can explain it: the victim's work is brief, and no fault can hold up a correct
+  // holder.
   const mayBeLate = ({ hazard, duration }: DrawnFault): boolean =>
     hazard === STOP || hazard.target === 'servers' || duration === 'lease';
   return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
@@ -116,8 +117,10 @@ const behaviourOfVictim = (
 
 /** The contenders that ask for the lock from the start. The others wait until a step lets them. */
 const startersOf = ({ moment, isWarm }: DrawnSchedule): string[] => {
+  // These two play the warm-up. An extending victim warms up alone, with its first extension.
   if (isWarm && moment !== 'extending') return [VICTIM, NEXT_HOLDER];
   if (moment === 'waiting') return [FIRST_HOLDER];
+  // A connecting or acquiring victim must not ask before the faults are in effect.
   return moment === 'connecting' || moment === 'acquiring' ? [] : [VICTIM];
 };
 
@@ -182,10 +185,10 @@ const openingOf = (
   const latecomers = contenderNames(contenders).filter(
     (name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER),
   );
-  const others: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
+  const othersAsk: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
   const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
-  // After two holds, all contenders come to a halt. The next holder and those in `keep` stay
-  // halted.
+  // Before the faults, a warm schedule lets two holds pass, and then halts all contenders. The next
+  // holder and those in `keep` stay halted.
   const warmUp = (keep: readonly string[]): Step[] =>
     isWarm
       ? [
@@ -203,12 +206,12 @@ const openingOf = (
       return [
         ...injections,
         ask,
-        { ...others, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECT_TIME },
+        { ...othersAsk, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECT_TIME },
       ];
     case 'acquiring': {
       // Faults of the network and the servers come before the victim asks. Those of its process and
       // its clock come after: it must run in order to ask, and must read its clock before that
-      // jumps.
+      // jumps. The schedule lists its faults in this order.
       const early = faults.filter(
         ({ hazard }) => hazard.target === 'links' || hazard.target === 'servers',
       ).length;
@@ -216,7 +219,7 @@ const openingOf = (
         ...warmUp([VICTIM]),
         ...injections.slice(0, early),
         ask,
-        ...startingAt(ONCE_SENT, [...injections.slice(early), others]),
+        ...startingAt(ONCE_SENT, [...injections.slice(early), othersAsk]),
       ];
     }
     case 'waiting': {
@@ -228,7 +231,7 @@ const openingOf = (
         ...taken,
         { ...ask, ...onEnter(FIRST_HOLDER) },
         ...startingAt(ONCE_SENT, injections),
-        others,
+        othersAsk,
       ];
     }
     case 'extending': {
@@ -237,17 +240,17 @@ const openingOf = (
         when: { on: 'event', type: 'ok', f: 'extend', by: VICTIM },
         atLatest: Math.round(0.8 * ttl),
       };
-      return [...startingAt(isWarm ? extended : onEnter(VICTIM), injections), others];
+      return [...startingAt(isWarm ? extended : onEnter(VICTIM), injections), othersAsk];
     }
     case 'holding':
-      return [...warmUp([]), ...startingAt(whileInside(VICTIM, ttl), injections), others];
+      return [...warmUp([]), ...startingAt(whileInside(VICTIM, ttl), injections), othersAsk];
     case 'releasing':
-      // The victim leaves as soon as the first fault stands, and its release runs into it.
+      // The victim leaves as soon as the first fault is in effect, and its release runs into it.
       return [
         ...warmUp([]),
         ...startingAt(whileInside(VICTIM, ttl), injections.slice(0, 1)),
         ...startingAt(ONCE_SENT, injections.slice(1)),
-        others,
+        othersAsk,
       ];
   }
 };
@@ -273,10 +276,10 @@ const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile):
     (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
   const hazards = lasting.map(({ hazard }) => hazard);
   const clock = hazards.filter(({ target }) => target === 'clock').map(({ name }) => name);
-  const others = hazards.filter(({ target }) => target !== 'clock').map(({ name }) => name);
+  const otherFaults = hazards.filter(({ target }) => target !== 'clock').map(({ name }) => name);
   // The clock stays wrong until the victim has read its late answers.
   const steps: Step[] = [
-    ...(others.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: others }] : []),
+    ...(otherFaults.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: otherFaults }] : []),
     ...(clock.length > 0 ? [{ name: 'clock-right', ...ONCE_SENT, heal: clock }] : []),
   ];
   return startingAt({ ...cue, atLatest }, steps);

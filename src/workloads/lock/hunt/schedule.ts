@@ -14,8 +14,8 @@ import { HAZARDS, type Hazard, LATE_REPLIES, PARTITION, SLOW_NETWORK, TARGETS } 
 import type { HuntProfile } from './profile.ts';
 
 /**
- * What the victim is doing when the faults begin. `acquiring`: a free lock. `waiting`: for a lock
- * that another contender holds.
+ * What the victim is doing when the faults begin. It is `acquiring` if the lock is free, and
+ * `waiting` if another contender holds it.
  */
 const MOMENTS = [
   'connecting',
@@ -59,8 +59,8 @@ export interface DrawnSchedule {
   /** The victim leaves the critical section at once. */
   readonly worksBriefly: boolean;
   /**
-   * A built-in lock waits for late answers. Clients without a timeout are as common as those with
-   * one.
+   * A built-in lock gets a timeout so long that it waits for late replies. This imitates clients
+   * without a timeout, which are as common as those with one.
    */
   readonly isPatient: boolean;
   /** The lease is so long that a key left behind stops everybody. */
@@ -114,7 +114,6 @@ export const combinationsOn = (profile: HuntProfile): ReadonlySet<string> =>
 export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
   faults.map(({ hazard, duration }) => combination(moment, hazard, duration));
 
-/** The chance of a further fault, for each target. */
 const FURTHER_FAULT = 0.15;
 
 /** The hazard from the deck, and perhaps further ones on other targets. */
@@ -160,7 +159,7 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
   const canCleanUp =
     profile.voters.length > 0 &&
     faults.every(({ hazard }) => hazard === LATE_REPLIES || hazard.target === 'clock');
-  // A fault that lasts until the next holder enters would have to wait out that lease.
+  // `next-enter` is excluded, since the fault would then have to last until the long lease is over.
   const hasLongLease =
     canCleanUp && profile.mayChangeTtl && moment === 'acquiring' && commonDuration !== 'next-enter';
   const isWarm =
@@ -173,7 +172,7 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
     isWarm,
     retries: moment !== 'extending' && (isWarm || moment === 'waiting' || random() < 0.3),
     worksBriefly: moment === 'releasing' || (moment === 'acquiring' && random() < 0.6),
-    // Without a timeout, any lock would wait for servers that are down.
+    // A fault of the servers needs the short timeout, or any lock would wait until they are back.
     isPatient:
       !hasLongLease && faults.every(({ hazard }) => hazard.target !== 'servers') && random() < 0.65,
     hasLongLease,

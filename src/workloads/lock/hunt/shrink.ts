@@ -7,7 +7,7 @@ import type { Story } from '../../../model/scenario.ts';
 import { type Reduction, reductionsOf } from './reductions.ts';
 
 export interface ShrinkOptions {
-  /** Whether the lock fails for the same cause in each of so many runs. */
+  /** Whether the lock fails for the same cause in every one of `runs` runs. */
   readonly fails: (story: Story, runs: number) => Promise<boolean>;
   /** How many candidates to try at once. */
   readonly jobs: number;

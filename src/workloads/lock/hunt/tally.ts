@@ -16,13 +16,13 @@ const scheduleNumbers = z.array(z.number().int().nonnegative()).default([]);
 const stageSchema = z.object({ trials: count, tried: count, took: count });
 
 const sweepSchema = z.object({
-  /** The queries of the lock, in all its phases. */
+  /** How many queries the lock sends, in all its phases. */
   requests: count,
-  /** Further queries, which get no faults. */
+  /** How many further queries it sends, which get no faults. */
   leftOut: z.exactOptional(z.number().int().positive()),
-  /** One fault at one query. */
+  /** The first stage of the sweep: one fault at one query. */
   single: stageSchema,
-  /** Pairs of faults, long waits, and faults of the servers. */
+  /** The second stage: pairs of faults, long waits, and faults of the servers. */
   further: stageSchema,
   /** The names of the trials that were judged, or that do not fit their query. */
   done: z.array(z.string()).default([]),
@@ -44,7 +44,7 @@ export const tallySchema = z.object({
   runs: count,
   /** Runs that proved something. */
   judged: count,
-  /** Runs in which the lock failed as our own lock of its kind does. */
+  /** Runs in which the lock failed as the built-in lock of its kind does. */
   shared: count,
   /** Failures that a busy machine can cause, and that did not happen again. */
   unconfirmed: count,
@@ -55,7 +55,10 @@ export const tallySchema = z.object({
   undecided: scheduleNumbers,
   /** The combinations of moment, fault and duration that the judged runs had. */
   tried: z.array(z.string()).default([]),
-  /** How close a safe run came to two holders at once. See nearest-call.ts. */
+  /**
+   * How close a safe run came to two holders at once: the shortest time between two holds, and the
+   * fewest servers that had a holder's key.
+   */
   nearest: z.object({ apart: z.number().optional(), servers: z.number().optional() }).default({}),
   /** Why the latest run without a verdict has none. */
   doubt: z.string().optional(),
@@ -79,7 +82,7 @@ export const withRun = (
     verdict === 'violated' ||
     (failure === undefined && (verdict === 'holds' || verdict === 'unavailable'));
   if (!isJudged) return { ...tally, runs, doubt: failure ?? doubts[0] };
-  // With `own`, only a failure that the built-in lock avoids has a cause.
+  // The scope `own` finds a cause only for a failure that the built-in lock avoids.
   const failsLikeBuiltIn = verdict !== 'holds' && huntCauseOf(result, 'own') === undefined;
   return {
     ...tally,

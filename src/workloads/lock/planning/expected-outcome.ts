@@ -93,7 +93,9 @@ export const referenceOf = (
   const losesLock =
     lock.customLock?.traits.endsWithConnection &&
     faultsOf(story).some(({ kind }) => effectsOf(kind).closesConnections);
-  // Such a holder cannot leave in time, as the holder of a lease could.
+  // A story may expect a violation that a holder with a lease can avoid by leaving in time. A
+  // holder whose lock ends with its connection has no such chance, so that expectation is replaced
+  // too.
   const isAvoidable = expectation.kind === 'violations' && expectation.avoidable;
   const isKnownLimit = allowsViolation(expectation) && !isAvoidable;
   return {

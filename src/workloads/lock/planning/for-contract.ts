@@ -208,7 +208,7 @@ const withSlowHandovers = (story: Story): Story => {
   const { workload, steps } = story;
   const handover = workload.ttl + TAKEOVER_TIME;
   const slower = withTimeForHolds(story, handover, Math.min(2, story.recovery.grants));
-  // Its few terms must last long enough for the others to ask.
+  // There are only a few terms, so each must last long enough for the other contenders to ask.
   const term = Math.max(workload.hold[1], Math.min(LONGEST_TERM, workload.ttl / 4));
   return steps.length > 0
     ? slower

@@ -98,7 +98,7 @@ export const withRequestedLease = (
 const MIN_LEASE_UNITS = 3;
 
 /**
- * The lock's own lease, or the requested one.
+ * The lock's fixed lease, or else that of `--ttl`, or else the story's.
  * @throws UsageError if it is too short to be observed
  */
 const leaseOf = (
@@ -133,7 +133,7 @@ const withLease = (story: Story, ttl: Millis, delay: Millis = 0): Story => {
   const scale = (limit: Millis): Millis => Math.round(limit * Math.max(1, ratio)) + delay;
   // A holder that is to outlast its lease also has to wait out the delay.
   const extraDetention = expectsOverrun(story) ? delay : 0;
-  // A contender that works for longer than its lease must still do so afterwards.
+  // A contender that works for longer than its lease must still do so with the new lease.
   const scaledBehaviour = (behaviour: Behaviour): Behaviour => {
     if (isLongWork(story)) return scaleBehaviourToLease(behaviour, originalTtl, ttl);
     const { hold } = behaviour;
@@ -166,7 +166,8 @@ const forRenewal = (
 ): Story => {
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
   // If the servers do not show the lease, it was measured by the time that a takeover took. That
-  // includes the wait for the waiter's next attempt, so the real lease may be half as long.
+  // includes the wait for the waiter's next attempt, so the real lease may be half as long. Every
+  // share is then replaced by one just below a half.
   const shareOfLease = (part: number): Millis =>
     Math.round((isObserved ? part : 0.45) * story.workload.ttl);
   const withShortDetentions = (unlimited: Story): Story =>
@@ -174,7 +175,7 @@ const forRenewal = (
   const storyExtendsLeases = isExtended(story);
   if (!storyExtendsLeases) return isUnrenewed ? withShortDetentions(story) : story;
   if (renewal === 'on-demand') return story;
-  // The story extends leases on demand, which this lock does not support.
+  // From here on, the story extends leases on demand, and this lock does not support that.
   const unextended = withoutExtensions(story);
   // A story of long work or of an overrun asks what the holder does at the end of its lease, so its
   // holds must not be shortened.
@@ -247,11 +248,11 @@ const NEXT_ATTEMPT: Millis = nanosToMillis(BACKOFF) + 1_000;
 /** Gives the lock enough time to work again after the faults. */
 const recoveryOf = (story: Story, { isObserved }: LockProfile): Recovery => {
   const { recovery, expect } = story;
-  // No waiter is awaited if the lock is expected to stay blocked, or if the story consists of
-  // trials.
+  // The limit must allow for a waiter that backs off. That minimum does not apply if the lock is
+  // expected to stay blocked, or if the story consists of trials.
   const shortestLimit = expect.kind === 'unavailable' || hasTrials(story) ? 0 : NEXT_ATTEMPT;
-  // A server of an unknown kind counts as restarted when it answers a probe, and may serve its
-  // clients only later. With `unhealed`, the recovery comes before any restart.
+  // A server of an unknown kind counts as restarted when it answers a health check, and may serve
+  // its clients only later. With `unhealed`, the recovery comes before any restart.
   const restartTime =
     !isObserved && !recovery.unhealed && hasFault(story, 'stopsNode') ? READINESS_LIMIT : 0;
   return { ...recovery, within: Math.max(shortestLimit, recovery.within) + restartTime };
@@ -281,9 +282,10 @@ const expectedToHold = ({ expectOf: _, options: __, ...story }: Story): Story =>
  */
 export const withNewcomer = (story: Story): Story => {
   const { steps, workload } = story;
-  const index = steps.findIndex(awaitsPromotion) + 1;
+  const promotionIndex = steps.findIndex(awaitsPromotion);
+  if (promotionIndex === -1) return story;
   // A story that was shrunk from a run has its newcomer already.
-  if (index === 0 || steps.some((step) => step.name === 'newcomer')) return story;
+  if (steps.some((step) => step.name === 'newcomer')) return story;
   const name = `c${workload.contenders + 1}`;
   return {
     ...story,
@@ -292,6 +294,10 @@ export const withNewcomer = (story: Story): Story => {
       contenders: workload.contenders + 1,
       waiting: [...(workload.waiting ?? []), name],
     },
-    steps: steps.toSpliced(index, 0, { name: 'newcomer', when: { on: 'previous' }, let: [name] }),
+    steps: steps.toSpliced(promotionIndex + 1, 0, {
+      name: 'newcomer',
+      when: { on: 'previous' },
+      let: [name],
+    }),
   };
 };

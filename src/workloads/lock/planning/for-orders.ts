@@ -21,10 +21,10 @@ const REPETITIONS = [2, 3];
 const REPETITION_LIMIT: Millis = 15_000;
 
 /**
- * For a story that closes a holder's connection for a moment, and then only waits for that holder
- * to leave. A lock without a lease is free at once, and a holder that watches its connection leaves
- * some milliseconds later. On a busy machine the waiter may miss that gap, so the connection is
- * closed in three holds.
+ * Changes only a story that closes a holder's connection for a moment, and then only waits for that
+ * holder to leave. A lock without a lease is free at once, and a holder that watches its connection
+ * leaves some milliseconds later. On a busy machine the waiter may miss that gap, so the connection
+ * is closed in three holds.
  */
 const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;

@@ -19,6 +19,7 @@ const SERVER_OF_THREE: Readonly<Record<string, string>> = {
 };
 
 const ofThree = (nodes: NodeSelector): NodeSelector => {
+  // A selector is one name or a list. Words such as `all` stay as they are.
   const [first = '', ...more] = new Set(
     [nodes].flat().map((name) => SERVER_OF_THREE[name] ?? name),
   );

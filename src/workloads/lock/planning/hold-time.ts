@@ -61,8 +61,8 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
 };
 
 /**
- * Makes each holder work for the time of `--work`. `renewable`: the lock supports renewal on
- * demand.
+ * Makes each holder work for the time of `--work`. If the lock renews on demand, its holders extend
+ * their leases meanwhile.
  */
 export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean): Story => {
   const { steps, workload, recovery } = story;

@@ -19,7 +19,7 @@ export const RELEASE_TRIAL = {
 } as const;
 
 /**
- * Returns the story unchanged for any other lock.
+ * Returns the story unchanged if the lock is free after its release.
  * @param chosen whether the user has named this scenario, or has asked for all
  * @throws UsageError for a scenario that would only repeat the finding
  */

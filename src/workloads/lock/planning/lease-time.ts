@@ -12,7 +12,6 @@ import type { Millis } from '../../../model/time.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import { hasFault, leasesAwaited } from '../../../run/planning/story-steps.ts';
 
-/** Shorter waits are not mentioned. */
 const WAIT_WORTH_MENTIONING: Millis = 60_000;
 const MOSTLY_IDLE: Millis = 20_000;
 
@@ -78,14 +77,9 @@ export const comparedLeaseInWords = (
   const plan = plans.find(
     ({ workload: { lock }, story }) => lock?.customLock && lock.lease && isLongWork(story),
   );
-  if (
-    !plan ||
-    holdTime === undefined ||
-    requested !== undefined ||
-    plan.workload.program?.traits.ownTtl !== undefined
-  ) {
-    return undefined;
-  }
+  if (!plan || holdTime === undefined || requested !== undefined) return undefined;
+  const usesAskedLease = plan.workload.program?.traits.ownTtl === undefined;
+  if (!usesAskedLease) return undefined;
   const { workload, story } = plan;
   const lease = duration(story.workload.ttl);
   return `${workload.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;

@@ -124,5 +124,6 @@ const forServersAndTraits = (
   if (!customLock) return story;
   if (isReplay(overrides)) return withRequestedLease(story, customLock, overrides.ttl);
   const adapted = forCustomLock(story, customLock, overrides.ttl, scenario.name, adaptSteps);
+  // A story that hits the user's servers in turn gets its steps once for each of them.
   return withTurns(adapted, customLock.traits.serverNames ?? []);
 };

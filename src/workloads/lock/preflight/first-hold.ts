@@ -97,8 +97,9 @@ export const inspectFirstHold = async (
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, printedName, heldKeys);
   if (released.length === 0) {
-    // The release has changed no key. On some kinds of server, locks are mostly leader elections,
-    // whose winners never release.
+    // The release has changed no key, which has three explanations: the lock stays taken, these
+    // keys are not the lock, or it is a leader election, whose winner never releases. An election
+    // is assumed only on the kinds of server where most locks are elections.
     const hasElections = clientsOf(on)?.hasElections;
     if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
       // The lock stays taken. That is a bug for a run to prove, so the preflight accepts the lock.
@@ -106,8 +107,8 @@ export const inspectFirstHold = async (
       const key = keyOfLock(printedName, held, candidates);
       return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
     }
-    // The second instance got the lock although the keys have stayed, so they are other data, such
-    // as a counter. In a database, the real lock may also be some other row.
+    // If the second instance got the lock although the keys have stayed, they are other data, such
+    // as a counter. In a database, the real lock may always be some other row.
     if (servers.hasRecords || (!hasElections && hasReleased(bed))) throw new UnseenLock();
     if (!hasElections) throw keyStays(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
@@ -145,7 +146,7 @@ const whyNoKey = async (
   const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
   const isElsewhere = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
   const keyGone = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
-  // The key that is gone was not the lock if the lock still keeps others out.
+  // A key was removed before the entry. It was the lock only if a second instance can now get in.
   const wasLockLost = keyGone && (await admitsSecondInstance(bed, name, printedName, acquireTime));
   await endHold(bed, name, printedName);
   if (wasLockLost) return keyGone;

@@ -157,7 +157,7 @@ const noGrantError = (
 };
 
 /**
- * Lets the first instance release the lock. It may not make another attempt, so that the servers
+ * Lets the first instance release the lock. It is kept from another attempt, so that the servers
  * show its key going away.
  * @throws UsageError if it has left its critical section without waiting for the order
  */

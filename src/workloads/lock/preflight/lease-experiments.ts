@@ -4,6 +4,8 @@
  * 1. The holder is killed. The time until the other instance, its rival, gets the lock shows the
  *    lease.
  * 2. A holder works for longer than that. If the rival stays out, the lease is renewed.
+ * 3. If the kill has freed the lock at once, a holder is stopped, to see whether there is a lease
+ *    as well.
  *
  * If the servers show the lease, `isLeaseRenewed` is quicker: it only watches whether the expiry
  * moves.
@@ -157,8 +159,8 @@ const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: 
 };
 
 /**
- * Whether a dead holder's key stays on the servers. Its rival may sleep for a whole lease, and then
- * no refusal shows that.
+ * Whether a dead holder's key stays on the servers. The rival's refusals cannot be relied on to
+ * show that, since it may sleep for a whole lease without asking.
  */
 const outlivesHolder = async (bed: PreflightBed, key: string): Promise<boolean> => {
   const held = await bed.servers.keys();
@@ -327,11 +329,11 @@ export const isLeaseRenewed = async (
   { key, inValue, step, quorum }: ShownLease,
 ): Promise<boolean> => {
   const keysAtStart = await bed.servers.keys();
-  // Independent servers get a key at different times, so a renewal must move the end beyond the
-  // latest one, and on most of them.
-  // `pttl` is the key's remaining time on one server, and is negative if the key never expires.
+  // The key's remaining time on each server. `pttl` is negative if the key never expires.
   const timesLeft = (keys: Keys): Millis[] =>
     (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
+  // Independent servers get a key at different times, so a renewal must move the end beyond
+  // the latest one, and on a quorum of them.
   const left = inValue ?? Math.max(...timesLeft(keysAtStart));
   // No server has the key with a time to live.
   if (!Number.isFinite(left)) return false;
@@ -344,10 +346,11 @@ export const isLeaseRenewed = async (
     const renewedServers = timesLeft(keys).filter(
       (time) => time > 0 && at + millisToNanos(time) > end,
     ).length;
-    const hasMoved = renewedServers >= quorum;
-    if (inValue === undefined ? hasMoved : contentIn(keys, key) !== contentIn(keysAtStart, key)) {
-      return true;
-    }
+    const isRenewed =
+      inValue === undefined
+        ? renewedServers >= quorum
+        : contentIn(keys, key) !== contentIn(keysAtStart, key);
+    if (isRenewed) return true;
   }
   return false;
 };
@@ -357,7 +360,8 @@ export const keepsLockInWords = (name: string): string =>
 
 /**
  * Whether any scenario that will be run depends on when the lock ends without its holder. If none
- * does, the slow experiments are skipped. `stories` is undefined while the scenarios are not known.
+ * does, the slow experiments are skipped. A fault that only delays the links does not depend on it.
+ * If the scenarios are not known yet, the lease counts as needed.
  */
 export const isLeaseNeeded = ({ stories }: PreflightOptions): boolean =>
   stories?.some(

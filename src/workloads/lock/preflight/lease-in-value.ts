@@ -10,7 +10,10 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import type { Millis } from '../../../model/time.ts';
 import { roundedLease } from './observed-keys.ts';
 
-/** A contender that sends only these never reads the value, so it cannot take the key over. */
+/**
+ * A contender that sends only `SETNX` or `SET NX` never reads the value, so it cannot take the key
+ * over.
+ */
 const BLIND_ATTEMPT = /^SET ?NX$/i;
 
 /**

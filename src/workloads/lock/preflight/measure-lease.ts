@@ -46,9 +46,9 @@ import { checkSecondInstanceAsks, SEMAPHORE_QUESTION } from './second-instance.t
 import { checkUnusedLinks, type LinkUse } from './unused-links.ts';
 
 /**
- * The lease that the lock is asked for by default. It is short, to save time in the preflight and
- * in every run. But enough of it must be left when a holder is killed, to tell it from a lock that
- * ends at once.
+ * The shortest lease that can be measured, and the default. It is short, to save time in the
+ * preflight and in every run. But enough of it must be left when a holder is killed, to tell it
+ * from a lock that ends at once.
  */
 const SHORTEST_TTL: Millis = 4_000;
 /**
@@ -189,6 +189,7 @@ const findTraits = async (
   const began = bed.now;
   contenders.go();
   const firstHold = async () => {
+    // External servers were running before the test, and need no time to become ready.
     if (usersServers?.kind !== 'external') {
       await bed.restartingPrograms(() => awaitReadiness(bed, name, say));
     }
@@ -265,6 +266,7 @@ const measureLease = async (
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':
+      // A semaphore may ignore that it was asked for one permit, so two holders are no bug.
       return contract.permits
         ? assumeAskedLease()
         : announce(

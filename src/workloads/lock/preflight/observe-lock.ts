@@ -107,8 +107,9 @@ const withLockName = (cause: unknown, name: string): unknown => {
 };
 
 /**
- * Finds the remaining traits. Only a lock that can be taken again gets a second hold. Without that
- * hold, `sameValue` and `fenced` stay false.
+ * Finds the remaining traits. Only a lock that can be taken again gets a second hold. Only that
+ * hold checks whether all holders write the same value and whether there are fencing tokens, so for
+ * other locks `sameValue` and `fenced` stay false.
  */
 const completeTraits = async (
   bed: PreflightBed,

@@ -19,7 +19,8 @@ export const RELEASE_LIMIT: Millis = 5_000;
 const KEY_POLL_INTERVAL: Millis = 20;
 
 /**
- * A reading has a key's state on each server that stores it. These four functions read the first.
+ * A reading has a key's state on each server that stores it. This function and the next three look
+ * only at the first of those servers.
  */
 export const valueIn = (keys: Keys, key: string): string | undefined => keys.get(key)?.[0]?.value;
 
@@ -62,7 +63,8 @@ export const keyOfLock = (printedName: string, held: Keys, released: readonly st
     Number(key === printedName) * 4 +
     Number(expires(held, key)) * 2 +
     Number(key.includes(printedName));
-  // A database row may have several times: the earliest ends the lease.
+  // Of equally good keys, the one that expires first wins. A database row may store several times,
+  // and the earliest ends the lease.
   const compare = (a: string, b: string): number =>
     score(b) - score(a) ||
     Math.sign(remainingTtl(held, a) - remainingTtl(held, b)) ||
@@ -213,7 +215,8 @@ export const leaseOfSession = async (
 ): Promise<Pick<LockTraits, 'ownTtl' | 'delay' | 'renews'>> => {
   const lockDelay = delay > 0 ? { delay } : {};
   if (ttl === undefined) return { ownTtl: null, ...lockDelay };
-  let renews = renewals === undefined;
+  const isKeptAliveByConnection = renewals === undefined;
+  let renews = isKeptAliveByConnection;
   const limit = Math.min(RENEWAL_LIMIT, RENEWAL_SHARE * ttl);
   for (let waited = 0; !renews && waited < limit; waited += RENEWAL_INTERVAL) {
     await bed.rest(RENEWAL_INTERVAL, 'its holder to renew its session');

@@ -59,16 +59,17 @@ export const observeOnUsedServers = async (
     throw unusedServersError(name, servers, ', and that is no majority');
   }
   if (!usesFirstServers(servers)) {
-    // A smaller cluster has only the first servers, so it cannot stand in for these. A second
-    // preflight tells whether the choice is fixed, which is refused. If it differs, the lock just
-    // uses whichever servers answer first, and is tested on all.
+    // The test can start fewer servers only by leaving out the last ones, which does not help this
+    // lock. A second preflight shows whether it always picks the same servers. If so, it is
+    // refused. Otherwise it just uses whichever answer first, and is tested on all.
     if (usesSameServers(servers, (await observe(options)).servers)) {
       throw unusedServersError(name, servers);
     }
     return customLock;
   }
   const withFewer = await observeOnFewerServers(observe, options, name, servers);
-  // If it again uses fewer than it is given, it just stops asking as soon as it has a majority.
+  // If the lock again leaves some servers unused, it just stops asking as soon as it has a
+  // majority. It is then tested on all.
   if (withFewer.servers.used.length < used.length) return customLock;
   // `confinedOn` is set if the runs will use the user's own servers, whose number the test does not
   // choose.

@@ -82,7 +82,7 @@ const LONGEST_WAIT: Millis = 120_000;
  * busy machine may get no more.
  */
 const WORKING_SHARE = 0.01;
-/** The thing that the lock guards. Its name ends the lock's name. */
+/** The thing that the lock guards. It is the last part of the lock's name. */
 const RESOURCE = 'orders';
 
 export const FIRST_INSTANCE = 'c1';
@@ -103,8 +103,8 @@ export class PreflightBed implements AsyncDisposable {
   #testbed: Testbed | undefined;
   #inspector: ServerInspector | undefined;
   /**
-   * The first instance has had the lock. From then on a program may end when it is refused: it is
-   * started again.
+   * The first instance has had the lock. From then on a program may exit when it is refused the
+   * lock, and is then started again.
    */
   #wasAcquired = false;
   #on: TopologyKind = 'other';
@@ -202,7 +202,7 @@ export class PreflightBed implements AsyncDisposable {
 
   /**
    * The servers to which an instance has sent a byte. Toxiproxy cannot tell: it counts only closed
-   * connections, and our probes too.
+   * connections, and includes the test's own.
    */
   get usedServers(): ReadonlySet<string> {
     this.#history.watch.look();
@@ -340,7 +340,9 @@ export class PreflightBed implements AsyncDisposable {
     return this.#testbed?.withTlsCause(error) ?? error;
   }
 
-  /** While `work` runs, a program that ends is started again, and does not count as crashed. */
+  /**
+   * While the callback runs, a program that ends is started again, and does not count as crashed.
+   */
   restartingPrograms<T>(work: () => Promise<T>): Promise<T> {
     this.#restartsPrograms = true;
     return work().finally(() => {

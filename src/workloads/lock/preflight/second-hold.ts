@@ -52,11 +52,12 @@ export const inspectSecondHold = async (
   const isConfined = confinedOn !== undefined;
   await checkSecondInstanceAsks(bed, name, reported.word);
   const keysWhenFree = await servers.keys();
-  // A leader may have to wait for its own lease.
+  // A leader need not release its lock, so it may have to wait until its own earlier lease has
+  // ended.
   const keysInSecondHold = await holdAgain(bed, contract.leader ? HOLD_LIMIT : RELEASE_LIMIT);
   const value = valueIn(keysInSecondHold, key);
-  // A row is only the lock if it is written again. Otherwise each hold, or each instance, has a row
-  // of its own.
+  // A row is the lock only if the second hold writes it again. Otherwise each hold, or each
+  // instance, has a row of its own.
   const isRow = isExclusiveRow(key, contract);
   if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
   const repeatsValue = value === valueIn(keysInFirstHold, key);
@@ -65,13 +66,14 @@ export const inspectSecondHold = async (
   const leaseOfServer = session
     ? await leaseOfSession(bed, key, session)
     : observedLeaseOf([keysInFirstHold, keysInSecondHold], key);
-  // After a hand-over the second instance holds the lock too. This shows whether it writes the same
-  // value, and which keys it uses.
+  // With `handOver`, the second instance gets the lock after the first. That shows whether a
+  // repeated value is the same for all instances, and whether a confined lock stays within its key
+  // there too.
   const competition = {
     acquireTime,
     key,
     handOver: repeatsValue || isConfined,
-    patience: patienceOn(on),
+    minWatchTime: patienceOn(on),
     contract,
     say,
   };
@@ -117,8 +119,10 @@ export const inspectSecondHold = async (
 /**
  * Whether the lock is a row of PostgreSQL with one holder, rather than an advisory lock or a key.
  */
-const isExclusiveRow = (key: string, contract: Contract): boolean =>
-  (lockNameOf(key)?.form ?? 'advisory') !== 'advisory' && hasOneHolder(contract);
+const isExclusiveRow = (key: string, contract: Contract): boolean => {
+  const form = lockNameOf(key)?.form;
+  return form !== undefined && form !== 'advisory' && hasOneHolder(contract);
+};
 
 /** Whether the second hold has written the key. A leader's value may stay as it was. */
 const isTakenAgain = (
@@ -139,7 +143,10 @@ const leaseStoredIn = (
     ? leaseInValue(contentIn(keys, key), now, remainingTtl(keys, key))
     : undefined;
 
-/** Only on servers where locks commonly have a queue is a waiter watched for longer. */
+/**
+ * How long a waiter is watched at least, to see whether it gives up. That matters only on servers
+ * where locks commonly have a queue.
+ */
 const patienceOn = (on: TopologyKind): Millis => (hasAbility(on, 'queues') ? QUEUE_PATIENCE : 0);
 
 const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);

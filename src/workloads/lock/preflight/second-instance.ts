@@ -23,7 +23,7 @@ const HOLD_LIMIT: Millis = 120_000;
  * time that the first instance took.
  */
 const GRANT_MARGIN: Millis = 300;
-/** The upper limit for that sum. */
+/** The longest wait for the second instance to get in, however slow the first one was. */
 const GRANT_LIMIT: Millis = 10_000;
 const QUEUE_POLL_INTERVAL: Millis = 20;
 
@@ -68,7 +68,8 @@ export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permi
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /**
- * Lets two instances that both hold the lock release it one after the other.
+ * Checks that a lock with two holders is not meant to have several. They release it one after the
+ * other, and the servers are read each time.
  * @param first the entries on the servers while only the first instance held it
  * @throws UsageError if the servers knew of both holders, as for a semaphore
  */
@@ -117,7 +118,7 @@ interface Competition {
   /** The second instance gets the lock after the first one, so that its value is seen. */
   readonly handOver: boolean;
   /** The least time for which the preflight watches whether the second instance gives up. */
-  readonly patience: Millis;
+  readonly minWatchTime: Millis;
   readonly contract: Contract;
   readonly say: (line: string) => void;
 }
@@ -148,7 +149,7 @@ const joinsQueue = async (
 export const competeForLock = async (
   bed: PreflightBed,
   name: string,
-  { acquireTime, key, handOver, patience, contract, say }: Competition,
+  { acquireTime, key, handOver, minWatchTime, contract, say }: Competition,
 ): Promise<SecondInstanceTraits> => {
   const { contenders } = bed;
   const entriesOfFirstHolder = await bed.servers.entries();
@@ -162,7 +163,7 @@ export const competeForLock = async (
       'its second instance to be refused',
       (event) =>
         event.writer === SECOND_INSTANCE && (event.type === 'enter' || isRefusedAcquire(event)),
-      Math.max(patience, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
+      Math.max(minWatchTime, Math.min(GRANT_LIMIT, GRANT_MARGIN + 2 * acquireTime)),
     )
     .finally(() => answered.abort());
   const queues = await queued;
@@ -174,7 +175,8 @@ export const competeForLock = async (
     say(`${name} let two instances in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }
-  // An answer is now a refusal. Without one, the second instance is still waiting.
+  // The second instance has not entered. It was refused if there is an answer, and is still waiting
+  // otherwise.
   const traits = { ...(answer && { givesUp: true as const }), ...(queues && { queues }) };
   if (!handOver) return traits;
   const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, HOLD_LIMIT);

@@ -65,8 +65,9 @@ const otherKeysOf = async (bed: PreflightBed, { printedName, key, keysWhenFree }
 };
 
 /**
- * Measures a hidden lease by killing a holder. An estimate that is too short cannot get a correct
- * lock accused, so the lease is taken to end when the waiting instance was last refused.
+ * Measures a hidden lease by killing a holder. It is safe to underestimate the lease, since only an
+ * overestimate could make a correct lock look faulty. So the lease is taken to end when the waiting
+ * instance was last refused.
  */
 const hiddenLeaseOf = async (
   bed: PreflightBed,
@@ -74,7 +75,8 @@ const hiddenLeaseOf = async (
   limit = HIDDEN_LEASE_LIMIT,
 ): Promise<Lease> => {
   const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
-  // Otherwise the lock ended with its connection, stayed taken, or let both instances in.
+  // There is no lease if the lock ended with its connection, stayed taken, or let both instances
+  // in.
   if (end.by !== 'lease') return {};
   // The lease lies between the last refusal (`minLease`) and the next grant (`maxLease`).
   const isAsAsked = end.minLease <= PREFLIGHT_TTL && end.maxLease >= nearlyAll(PREFLIGHT_TTL);
@@ -87,7 +89,7 @@ const hiddenLeaseOf = async (
 
 /**
  * This must come last in a preflight, since it may kill an instance or outlast its lease.
- * @param shown the lease that the servers have shown so far
+ * @param shownLease the lease that the servers have shown so far
  */
 export const completeLease = async (
   bed: PreflightBed,

@@ -40,7 +40,10 @@ export class ServerInspector implements AsyncDisposable {
   readonly #cluster: Cluster;
   readonly #keyEvents = new Map<string, KeyEvents>();
   readonly #onlyKey: string | undefined;
-  /** The method of each server that lists names for a reading. See `turnToRecords`. */
+  /**
+   * Whether a reading lists only what looks like a lock (`keys`), or a database's ordinary rows
+   * (`records`).
+   */
   #listing: 'keys' | 'records' = 'keys';
   /** How many WAIT and WAITAOF commands the servers had counted before the lock was used. */
   #earlierWaits = { replicas: 0, disk: 0 };

@@ -60,7 +60,8 @@ export const entriesOfHolders = (readings: EntryReadings): readonly string[] => 
   );
   if (firstHoldersEntry !== undefined && secondHoldersEntry !== undefined)
     return [firstHoldersEntry, secondHoldersEntry];
-  // A count of free permits may reach zero, where its key is missing while both hold the lock.
+  // Otherwise one entry may count the holders. The other readings are searched too, since a count
+  // of free permits may be zero, and its key missing, while both hold the lock.
   const all = new Set([...entries, ...first.keys(), ...nobody.keys()]);
   return [...all].filter((entry) => countsHolders(entry, readings)).slice(0, 1);
 };

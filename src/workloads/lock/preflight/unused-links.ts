@@ -40,11 +40,13 @@ export const checkUnusedLinks = async (
   const { usersServers } = options.deployment;
   const unused = serverNamesOf(usersServers).filter((server) => !usedServers.has(server));
   // With shared links or a Compose stack, clients learn the addresses of their links from the
-  // servers. They then go past the proxy, which counts their bytes.
+  // servers. Their traffic then skips the proxy that counts the bytes, so a link may look unused
+  // although it is used.
   if (unused.length === 0 || sharesLinks(usersServers) || usersServers?.kind === 'compose') return;
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
-  // This closes the links to those servers. A program that ends because of that is restarted.
+  // This closes the links to the servers that the lock has used. A program that ends because of
+  // that is restarted.
   bed.blocked = usedServers;
   await bed.restartingPrograms(async () => {
     await bed.prepare(source, 'other', workload);

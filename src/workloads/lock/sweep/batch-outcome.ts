@@ -46,8 +46,8 @@ export const causesIn = (
   // `own` leaves out failures that the correct built-in lock of the same kind has too.
   const symptom = huntCauseOf(result, 'own');
   if (breaches.length > 0) return breaches;
-  // Where no server shows the lock's keys, there may be only a symptom. A fault on the servers can
-  // cause one even in a correct lock.
+  // No breach was proved, as happens where no server shows the lock's keys. A mere symptom does not
+  // count after a fault on the servers, which can cause one even in a correct lock.
   if (!symptom || trials.some(hitsServers)) return [];
   // A busy machine can cause a symptom that depends on time. Of those, only a standstill counts,
   // and only if the lock stayed stuck.
@@ -59,9 +59,7 @@ export const outcomeOfBatch = async (
   result: RunResult,
   trials: readonly PlannedTrial[],
 ): Promise<LockBatchOutcome> => {
-  /** The line of the history at which each trial began, by the trial's name. */
   const firstLines = new Map<string, number>();
-  /** The latest milestone of each trial. */
   const ends = new Map<string, Milestone['what']>();
   /**
    * How often each trial began its phase. It begins again, at an earlier query, if its own does not
@@ -87,7 +85,8 @@ export const outcomeOfBatch = async (
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
     // that is in its proof.
     const latestFault = faultLines.findLast((line) => line <= lastLine);
-    // A hung instance shows only at the end of the run, and its proof has the fault that it met.
+    // A hung instance is the exception. It shows only in the roll call at the end of the run, so
+    // the first fault in its proof is blamed.
     const isToBlame = (line: number): boolean =>
       cause.breach && ROLL_CALL_BREACHES.includes(cause.breach)
         ? faultLines.includes(line)
@@ -106,18 +105,18 @@ export const outcomeOfBatch = async (
     reached.filter(({ name }) => ends.get(name) === what);
   // A stuck trial has an answer only if a suspected or a known bug accounts for it.
   const stuck = suspicions.length > 0 ? endedAs('stuck') : [];
+  // A run is ended early, in its last trial, if another run has already proved its stall.
   const stalledByKnownBug = hasRepeatedStall(result) ? reached.slice(-1) : [];
   const ended = [...new Set([...endedAs('settled'), ...stuck, ...stalledByKnownBug])];
   // A trial does not apply if its query never came, even if it then went on with an earlier one.
   const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
-  // These trials were really played, and have an answer.
   const judged = ended.filter(
     (trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)),
   );
   // The first trial without an answer counts as a failed try. But a run with a bug is ended on
   // purpose, so then a trial that never began has not failed.
-  const candidates =
-    suspicions.length + stalledByKnownBug.length > 0 && reached.length > 0 ? reached : trials;
+  const wasEndedByBug = suspicions.length > 0 || stalledByKnownBug.length > 0;
+  const candidates = wasEndedByBug && reached.length > 0 ? reached : trials;
   const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);

@@ -21,7 +21,7 @@ export type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'nex
 
 export const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 export const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
-/** The phases that are a single call of the lock. */
+/** The phases that consist of one operation of the lock. */
 const CALLS = ['acquiring', 'releasing'] as const;
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
@@ -32,8 +32,8 @@ export const LIKELIEST_FAULTS: readonly Variant[] = [
 ];
 
 /**
- * With a sibling, no fault outlasts a lease: a lock object with one token cannot tell a late holder
- * from its successor.
+ * The remaining single faults. Those with a sibling never outlast a lease: siblings share one lock
+ * object, and an object with one token cannot tell a late holder from its successor.
  */
 export const OTHER_FAULTS: readonly Variant[] = [
   { fault: 'late-reply', rival: 'gone', phases: ['waiting'] },
@@ -85,7 +85,9 @@ export const CANCEL_AT_QUERIES: readonly Variant[] = [
   { ...cancel('release'), phases: ['releasing'] },
 ];
 
-/** Cancels a call during the wait, at its end, and before the release has sent anything. */
+/**
+ * Cancels an acquire while it waits or as it wakes up, and a release before it has sent anything.
+ */
 export const CANCEL_BETWEEN_QUERIES: readonly Trial[] = [
   { phase: 'waiting', ...cancel('acquire') },
   { phase: 'waking', ...cancel('acquire') },

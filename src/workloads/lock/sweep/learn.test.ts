@@ -52,20 +52,20 @@ it('keeps each statement of a transaction on PostgreSQL', async () => {
   );
 });
 
-it('keeps each request of a phase in which traps count them', async () => {
+it('keeps each query of a phase in which traps count them', async () => {
   expect((await learn('acquiring', 'MULTI +SETNX +PEXPIRE EXEC')).shapes).toBe(
     'MULTI SETNX PEXPIRE EXEC',
   );
 });
 
-it('counts the requests beyond the limit of a phase', async () => {
+it('counts the queries beyond the limit of a phase', async () => {
   expect(await learn('working', 'A B C D E F G H I J A J')).toEqual({
     shapes: 'A B C D E F G H',
     leftOut: 2,
   });
 });
 
-it('keeps the last requests of a start, and counts the earlier ones', async () => {
+it('keeps the last queries of a start, and counts the earlier ones', async () => {
   expect(await learn('starting', 'A B C D E F G H I J')).toEqual({
     shapes: 'C D E F G H I J',
     leftOut: 2,

@@ -96,7 +96,8 @@ const restOfTransactions = (
   );
   const isQueued = (query?: Query): boolean => query !== undefined && deferred.has(query.id);
   const isStart = ({ shape }: Query): boolean => shape === 'MULTI';
-  // A statement in a transaction of PostgreSQL is deferred too, but it reads and locks at once.
+  // Only connections that send Redis's MULTI count. A statement in a transaction of PostgreSQL is
+  // deferred too, but it reads and locks at once, and so deserves its own faults.
   const connections = [
     ...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values(),
   ].filter((all) => all.some(isStart));
@@ -132,7 +133,7 @@ const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['
     (event) => event.type === 'milestone' && event.step === step && event.what === what,
   );
 
-/** The victim's queries in this step. */
+/** The victim's queries in this step. In the phase `working`, those of all instances. */
 const queriesIn = (
   events: readonly HistoryEvent[],
   { name, trial }: LearningStep,
@@ -160,7 +161,8 @@ const queriesIn = (
       sent.push({ ...acquire, topic: 'lock' });
     }
   }
-  // In the other phases a query is found again by its number, so none can be left out.
+  // Queries can be left out only while `working`. In the other phases a trial finds its query by
+  // its number, which must not shift.
   const leftOut = new Set(
     phase === 'working' ? [...restOfTransactions(events, sent), ...scriptLoads(events, sent)] : [],
   );
@@ -177,9 +179,10 @@ interface NumberedQuery {
 }
 
 /**
- * Leaves out repetitions. While acquiring, waiting, waking or releasing, that is a shape which
- * again follows the same shape. In the other phases it is any shape that came before. Bursts all
- * look alike, so each of the first few is kept.
+ * Leaves out repetitions. While acquiring, waiting, waking or releasing, a query is a repetition if
+ * its shape has followed the same shape before: A B A B A becomes A B A. In the other phases any
+ * shape that came before is one, which leaves A B. Bursts all look alike, so each of the first few
+ * is kept.
  */
 const distinct = (queries: readonly Query[], phase: LockPhase): NumberedQuery[] => {
   const seen = new Set<string>();
@@ -272,8 +275,9 @@ const learnVictim = (
       : undefined;
     const others = all.filter(({ topic }) => topic !== 'heartbeat');
     // Each shape of a self-driven program counts only once in a phase.
-    const distinctQueries = distinct(others, begin?.work ? 'working' : phase);
-    // The lock's own queries come at the end of a start.
+    const isSelfDriven = begin?.work;
+    const distinctQueries = distinct(others, isSelfDriven ? 'working' : phase);
+    // A starting process sends the lock's own queries last, so there the last ones are kept.
     const chosenQueries =
       phase === 'starting'
         ? distinctQueries.slice(-MOST_IN_PHASE)
@@ -316,8 +320,9 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
 };
 
 /**
- * A discovery is a question to a sentinel. It is recorded only for a service or an application,
- * which `witness` marks, so nothing is known of other locks.
+ * Whether the lock has neither asked a sentinel (a `discovery`) nor waited for replicas.
+ * Discoveries are recorded only for a service or an application, which have a `witness`. For other
+ * locks nothing is known, so this is false.
  */
 const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
   begin?.topology === 'sentinel' &&

@@ -44,7 +44,7 @@ const singleFaultsOn = (name: string) =>
   singleFaults(LEARNED, huntProfileOf(lockOf(name), undefined));
 
 describe('the trials of a sweep', () => {
-  it('give a request only the errors that Redis can give it', () => {
+  it('give a query only the errors that Redis can give it', () => {
     const errors = singleFaultsOn('single').flatMap(({ trial: { phase, fault } }) =>
       /^[A-Z]+$/.test(String(fault)) ? `${phase} ${fault}` : [],
     );
@@ -86,7 +86,7 @@ describe('the trials of a sweep', () => {
     ]);
   });
 
-  it("give an application's request each fault as a holder and as a waiter, but no error that it cannot get", () => {
+  it("give an application's query each fault as a holder and as a waiter, but no error that it cannot get", () => {
     const profile = {
       ...huntProfileOf(lockOf('single'), undefined),
       ownWork: 200,
@@ -98,7 +98,7 @@ describe('the trials of a sweep', () => {
     expect(['close-after', 'OOM'].map(rivalsAt)).toEqual([[undefined, 'inside'], []]);
   });
 
-  it("leave the other roles of an application's request to the further stage", () => {
+  it("leave the other senders of an application's query to the further stage", () => {
     const profile = {
       ...huntProfileOf(lockOf('single'), undefined),
       ownWork: 200,
@@ -149,7 +149,7 @@ describe('the trials of a sweep', () => {
     expect(new Set(trials.map(({ name }) => name)).size).toBe(trials.length);
   });
 
-  it('begin with the requests that change the lock', () => {
+  it('begin with the queries that change the lock', () => {
     const phases = singleFaultsOn('single').flatMap(({ trial }) =>
       trial.request ? trial.phase : [],
     );

@@ -64,7 +64,7 @@ const mildLatency = ({ ttl }: LearnedLock): Pick<Trial, 'fault'> => ({
 const LEASES_OF_LONG_HOLD = 8;
 const LONGEST_HOLD: Millis = 70_000;
 
-/** The victim holds a lock that renews for many leases. `links` adds a network fault meanwhile. */
+/** The victim holds the lock for many leases, if it renews them. `linkFault` acts meanwhile. */
 const longHold = (
   lock: LearnedLock,
   profile: HuntProfile,
@@ -105,8 +105,8 @@ const cancellations = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] 
 ];
 
 /**
- * The probe `names` uses a second lock name. A holder that does not renew must keep its lock
- * meanwhile.
+ * The lease for the probe `names`, if the lock does not renew. It must last while another contender
+ * uses a lock of a second name.
  */
 const NAMES_TTL: Millis = 5_000;
 
@@ -121,6 +121,7 @@ const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
     : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
 
 /**
+ * Plans the probes:
  * - `health`: the victim must keep its lock through long work, or after a long wait.
  * - `takeover`: a holder is killed, and its lock must end in time.
  * - `names`: a lock of another name must not disturb this one.
@@ -228,8 +229,8 @@ const atProcessStart = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[]
 };
 
 /**
- * The first use of a lock may create a row, a node or its permits. A rival then does the same,
- * between two of these queries. `isCold` asks for servers that nothing has used yet.
+ * The first use of a lock may create a row, a node or its permits. These trials let a rival do the
+ * same between two of the victim's queries, on servers that nothing has used yet.
  */
 const firstUse = ({ firstUse: queries = 0 }: LearnedLock, fault: QueryFault): PlannedTrial[] =>
   Array.from({ length: queries }, (_, index) => ({
@@ -313,6 +314,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...longWait(70_000, lock, profile),
     ...longWait(LONG_WAIT, lock, profile, mildLatency(lock)),
     ...longHold(lock, profile),
+    // A lock that waits for replicas has had this trial among its single faults.
     ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
     ...onServers,
     ...firstUse(lock, 'close-after'),

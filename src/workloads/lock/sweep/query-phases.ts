@@ -21,7 +21,7 @@ const phaseOf = ({ by, at }: Query, { turns, entries }: RunState): LockPhase | u
     const isStillWorking = at < (turn.exited?.at ?? NEVER);
     return isStillWorking ? 'holding' : 'releasing';
   }
-  // A turn that never entered its critical section was only waiting.
+  // The sender is waiting if another instance has the key, or if this turn never gets the lock.
   const isTakenByOther = entries.ofKey(turn.key, at).some(({ owner }) => owner !== by);
   return isTakenByOther || !turn.entered ? 'waiting' : 'acquiring';
 };

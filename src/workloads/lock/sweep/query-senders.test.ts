@@ -16,9 +16,9 @@ const rolesIn = (story: string, isLockKnown = true) => {
   });
   const queries = events.filter((event) => event.type === 'request');
   return Object.fromEntries(
-    [...sendersByShape(events, queries, isLockKnown)].map(([shape, roles]) => [
+    [...sendersByShape(events, queries, isLockKnown)].map(([shape, senders]) => [
       shape,
-      roles.join(),
+      senders.join(),
     ]),
   );
 };
@@ -26,7 +26,7 @@ const rolesIn = (story: string, isLockKnown = true) => {
 const QUEUE =
   'c1:kept c2:add c2:TAKE c2:enter c1:RENEW c2:exit c2:ack c2:FREE c1:exit c1:ack c1:FREE c1:add';
 
-it('finds no waiter in a queue, and no role for a request that adds a job', () => {
+it('finds no waiter in a queue, and no sender for a query that adds a job', () => {
   expect(rolesIn(QUEUE)).toEqual({
     add: '',
     TAKE: 'holder',
@@ -36,11 +36,11 @@ it('finds no waiter in a queue, and no role for a request that adds a job', () =
   });
 });
 
-it('keeps every request if the lock is not known', () => {
+it('keeps every query if the lock is not known', () => {
   expect(rolesIn(QUEUE, false)).toMatchObject({ add: 'holder' });
 });
 
-it('gives a waiter the requests that it sends while it is kept out', () => {
+it('gives a waiter the queries that it sends while it is kept out', () => {
   expect(rolesIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({
     SET: 'holder,waiter',
     PTTL: 'waiter',

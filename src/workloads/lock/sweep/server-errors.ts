@@ -10,8 +10,8 @@ import type { HuntProfile } from '../hunt/profile.ts';
 import type { LearnedQuery } from './learn.ts';
 
 /**
- * Redis refuses a script only when that gets as far as a write. A waiter's script finds the lock
- * taken, and never does.
+ * READONLY and OOM stop a script only when it gets as far as a write. A waiter's script finds the
+ * lock taken, and writes nothing.
  */
 const reachesWrite = ({ shape, phase }: LearnedQuery): boolean =>
   phase !== 'waiting' || !/^(?:script|function) /.test(shape);

@@ -42,10 +42,6 @@ export interface SweepProgress {
 
 export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly stages: readonly SweepStage[];
-  /**
-   * Waits until the command allows one more run at a time. Disposing of the result frees that
-   * place.
-   */
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
@@ -72,7 +68,7 @@ const PLANS = { single: singleFaults, further: furtherTrials } as const;
 const NOT_BEGUN = { trials: 0, tried: 0, took: 0 };
 /** A suspected bug must show again in one of this many repeats of its trial. */
 const CONFIRMATIONS = 2;
-/** Failing that, its whole run is repeated this often. */
+/** If the trial alone does not show the bug again, its whole run is repeated this many times. */
 const BATCH_CONFIRMATIONS = 1;
 /**
  * A program that decides for itself when to lock may need several tries to meet the same moment
@@ -211,7 +207,8 @@ export class Sweep {
     runner.discard(result);
     // A lock that fails in one phase is still swept in the others.
     const phasesLeft = trials.length - judged.length;
-    // A leader and its candidates may send only heartbeats for as long as nothing disturbs them.
+    // Having no queries is not always a reason for doubt. A leader and its candidates may send only
+    // heartbeats for as long as nothing disturbs them.
     const isQuiet =
       profile.isApplication &&
       phasesLeft === 0 &&
@@ -327,13 +324,16 @@ export class Sweep {
           (again) => again.cause === cause,
         ),
     });
-    // One failure is both needed and enough. The bug is then "shrunk" to a single trial.
+    // One failed repeat is both needed and enough. The find then counts as shrunk, since its story
+    // has only the blamed trial.
     const neededFailures = 1;
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, neededFailures, neededFailures);
     const isRepeatable =
       isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, BATCH_CONFIRMATIONS)));
-    // The history proves a breach that does not depend on time, however seldom it happens.
-    if (!isRepeatable && (!cause.breach || cause.dependsOnTime)) return false;
+    // A breach that does not depend on time is reported even without a repeat, since the history
+    // proves it.
+    const needsRepeat = !cause.breach || cause.dependsOnTime;
+    if (needsRepeat && !isRepeatable) return false;
     this.#updateSweepTally({ found: [...this.#sweepTally.found, idOf(cause)] });
     await onFind({
       ...repeats.scoreOf(isShrunk ? aloneStory : batchStory),

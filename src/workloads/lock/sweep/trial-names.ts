@@ -8,7 +8,7 @@
 import type { Trial } from '../../../model/trial.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
 
-/** `repeat` counts from 0, and tells apart trials that are otherwise equal. */
+/** `duplicateIndex` counts from 0, and tells apart trials that are otherwise equal. */
 export const nameOf = (
   {
     phase,
@@ -49,7 +49,7 @@ export const nameOf = (
     .toLowerCase()
     .replaceAll(/[^a-z\d]+/g, '-');
 
-/** Gives a trial its name. `more` says which other trials may share its run. */
+/** Gives a trial its name. `runSettings` says which other trials may share its run. */
 export const planned = (
   trial: Trial,
   more: Omit<PlannedTrial, 'name' | 'trial'> = {},

@@ -34,8 +34,8 @@ const HELD_UP = [
 ] as const;
 
 /**
- * The phases of the run that learns the lock's queries. The first shows whether the lock renews,
- * which decides how long a rival can hold it in the others.
+ * The phases of the run that learns the lock's queries. `holding` comes first, since it shows
+ * whether the lock renews, which decides how long a rival can hold it in the others.
  */
 const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
   takesOrders(profile)
@@ -136,8 +136,8 @@ export const storyOfTrials = (
       ...(isCold && { cold: true }),
       hold: [0, 0],
       think: [0, 0],
-      // Each request of `--load` starts a process. An application's holder is kept inside, so one
-      // request in each moment is enough.
+      // An application is asked less often, since each request of `--load` starts a process. Its
+      // holder is kept inside, so one request during each brief fault is enough.
       retry: isApplication ? [150, 150] : [40, 60],
       ...(profile.extends && { extend: { every: Math.round(ttl / 3), onRefusal: 'leave' } }),
       // Nobody asks for the lock until a trial lets it.

@@ -22,7 +22,8 @@ const fits = (
   query: LearnedQuery,
   profile: HuntProfile,
 ): boolean => {
-  // Another run has already shown that nobody takes over from a killed holder.
+  // Another run has already shown that nobody takes over from a killed holder, so only the kill of
+  // a waiter can show anything new.
   if (fault === KILL && profile.lacksTakeover && query.phase !== 'waiting') return false;
   // Not every lock has siblings, and the writer of a read-write lock (the only named `victim`)
   // never does.
@@ -41,7 +42,8 @@ const nodeChoices = (
   { voters }: HuntProfile,
 ): readonly Pick<Trial, 'nodes'>[] => {
   if (voters.length === 0) return [{}];
-  // A fault that is no string, such as a kill of the victim, does not act on the query itself.
+  // A fault that is no string, such as a kill of the victim, does not act on the query itself, so
+  // it needs no trials on fewer servers.
   const counts =
     typeof fault !== 'string'
       ? [voters.length]

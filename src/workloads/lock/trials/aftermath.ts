@@ -63,7 +63,8 @@ export class Aftermath {
     { begin, overtime }: Pick<TrialsOptions, 'begin' | 'overtime'>,
     { names, companions, ttl, signal }: TrialSettings,
   ) {
-    // `outlivesOwner` is 0 for a lock that ends with its connection, or never.
+    // `outlivesOwner` is 0 for a lock that ends with its connection, and for one that never ends.
+    // The story's lease then stands in.
     this.expiry = nanosToMillis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
     this.patience = this.expiry + LONGEST_SLEEP;
@@ -193,8 +194,8 @@ export class Aftermath {
   }
 
   /**
-   * The victim works while the rival asks. It stays long enough to renew its lease, unless the
-   * trial merely listed the queries of another phase.
+   * The victim works while the rival asks. If the lock renews, the victim stays long enough for a
+   * renewal. A trial of the learning run skips that wait, unless its phase is `holding`.
    */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;

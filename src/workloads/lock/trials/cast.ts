@@ -112,7 +112,7 @@ export class Cast {
   }
 
   #seeDeath(contender: string): void {
-    // A process that is starting has missed nothing until it has worked once.
+    // `holdsMissedBy` must not count the holds that pass while the process starts again.
     this.#holdsAtLastEnter.delete(contender);
     for (const name of this.#activities.keys()) {
       if (processOf(name) === contender) this.#activities.set(name, 'busy');

@@ -33,7 +33,7 @@ import type { Cast } from './cast.ts';
  * timeouts of clients.
  */
 export const MOMENT: Millis = 250;
-/** Clients give up a query, with all of its retries, within this time, or never. */
+/** If a client gives up on a query at all, it does so within this time, including its retries. */
 const CLIENT_TIMEOUT: Millis = 8_000;
 /** A correct lock has told its holder of a loss within this time, and the history shows that. */
 const REACTION_LIMIT: Millis = nanosToMillis(REACTION_TIME + RECORDING_LAG + CLOCK_ERROR);
@@ -143,6 +143,7 @@ class DirectedMoves implements Moves {
       );
     }
     if (phase !== 'waking') return;
+    // A victim that is to wake up must be waiting already.
     await cast.ask(this.#victim);
     await pause(aftermath.safeHoldTime(MOMENT), signal);
   }
@@ -203,9 +204,9 @@ class DirectedMoves implements Moves {
 
   async #duringLongFault(trial: Trial, lasts: Exclude<TrialLength, 'moment'>): Promise<void> {
     const { cast, aftermath, names, ttl, signal } = this.#stage;
-    // If the victim is a waiter, the rival has the lock. The rival keeps the lock if its lease
-    // allows and the trial does not want it gone (`hasSecondWaiter`). A third contender then queues
-    // behind the victim.
+    // Usually the rival must leave during a long fault. The exception is a rival that holds the
+    // lock while the victim waits, if its lease lasts that long and the trial does not want it
+    // `gone`. A third contender then queues behind the victim.
     const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
     const holderStays = canStay && hasSecondWaiter(trial);
     if (!holderStays) await cast.leave(rivalOf(trial));
@@ -233,8 +234,8 @@ class DirectedMoves implements Moves {
   }
 
   /**
-   * While a renewal or a release of the victim is held back, lets it send the other of the two. A
-   * lock may also wait for the first one instead.
+   * While a renewal or a release of the victim is held back, lets it send the other of the two. The
+   * waits are short, since a lock may send nothing until the held query is answered.
    */
   async #raceOwnQuery(trial: Trial): Promise<void> {
     const { cast, ttl } = this.#stage;
@@ -267,7 +268,7 @@ class DirectedMoves implements Moves {
     const { phase, lasts } = trial;
     if (trial.race) await pause(SEND_TIME, signal);
     await this.#awaitReaction(trial);
-    // A client that backs off may stay away for as long as its servers did.
+    // After an outage, a client that backs off may need as long again to come back.
     if (phase === 'waiting' && typeof lasts === 'number') {
       await Promise.all(names.map((name) => cast.leave(name)));
       await cast.until(() => names.every((name) => cast.is(name, 'idle')), lasts);

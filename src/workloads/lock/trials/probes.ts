@@ -57,8 +57,7 @@ const probeHealth: Probe = async (trial, stage) => {
   const hasWaited = trial.phase === 'waiting';
   const losesLock = async (): Promise<boolean> => {
     begin('health');
-    // `longerThan` gives that many leases, within a minimum and a maximum. The victim waits that
-    // long only in the phase `waiting`.
+    // In the phase `waiting`, the victim is first kept out for about 1.2 leases.
     await enterAfter(longerThan(ttl, 1.2), trial, stage);
     const victimsHold = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
@@ -71,8 +70,8 @@ const probeHealth: Probe = async (trial, stage) => {
     // The cause of a loss can only be named if the history shows the holder going on working.
     if (isLost) await cast.until(() => !cast.is(victim, 'inside'), NEXT_POLL);
     await Promise.all([cast.stopAsking(rival), cast.leave(victim), cast.leave(rival)]);
-    // A lost lock may stay blocked for a while. A timer that the release has left running fires
-    // within a lease.
+    // After a loss, this waits until the lock is no longer blocked. Otherwise it gives a timer that
+    // the release has left running a lease in which to fire.
     const timerWait = hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1));
     await pause(MOMENT + (isLost ? aftermath.expiry : timerWait), signal);
     // A program that still reports on the lock after its release has returned fails too.
@@ -103,7 +102,7 @@ const probeNames: Probe = async (trial, stage) => {
   for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
     begin(otherNameComes ? 'two-names' : 'one-name');
-    // A lock may need a row that was prepared for its name.
+    // That is no bug: a lock may work only for a name whose row was prepared in the database.
     if (otherNameComes === 'first' && !(await cast.take(THIRD, nanosToMillis(BACKOFF)))) {
       return `${THIRD} did not get a lock of another name`;
     }

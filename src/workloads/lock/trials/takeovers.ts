@@ -28,9 +28,9 @@ import { enterAfter, type ProbeStage } from './probe-stage.ts';
  * A takeover within this time counts as immediate, and a smaller difference between two as none.
  */
 const NEGLIGIBLE_WAIT: Millis = nanosToMillis(BUSY_DELAY);
-/** The second round has so many times the work or the wait of the first. */
+/** In the last round, the victim works or waits this many times as long as in the first. */
 const SECOND_ROUND_FACTOR = 3;
-/** A lease may have grown to so many times the work or the wait. */
+/** The test waits for a lease that has grown by up to this many times the victim's work or wait. */
 const MAX_LEASE_GROWTH = 10;
 /** How often the victim takes the lock beforehand, to show a lease that grows with each hold. */
 const EARLIER_HOLDS = 3;
@@ -141,7 +141,7 @@ export const probeTakeover = async (
   }
   const cause = causeOf(trial);
   const takeover = { round: `takeover-after-${cause}`, holder: victim, rival } as const;
-  // The length of the work or the wait: one lease, within a minimum and a maximum.
+  // This is one lease, within a minimum and a maximum.
   const length = longerThan(ttl, 1);
   // Lets the victim wait, work or take the lock `factor` times as much, kills it, and times the
   // takeover. Undefined if the victim has left its critical section by then.

@@ -78,14 +78,15 @@ export class Trials implements TrialRunner {
     try {
       // A probe without a fault has no phase to play first.
       let outcome = trial.probe && !trial.fault ? 'done' : await this.#play(step, trial);
-      // When a stored trial is replayed, a lock that was fixed since may send fewer queries. Its
-      // last one then takes the fault.
+      // If the query did not come, the one before it is tried, and so on. When a stored trial is
+      // replayed, a lock that was fixed since may send fewer queries. Its last one then takes the
+      // fault.
       for (
-        let query = (trial.request ?? 1) - 1;
-        outcome === 'absent' && query > 0 && !isServerError(trial.fault);
-        query -= 1
+        let queryNumber = (trial.request ?? 1) - 1;
+        outcome === 'absent' && queryNumber > 0 && !isServerError(trial.fault);
+        queryNumber -= 1
       ) {
-        outcome = await this.#play(step, { ...trial, request: query });
+        outcome = await this.#play(step, { ...trial, request: queryNumber });
       }
       if (outcome === 'unproved') return false;
       const whyUntested =
@@ -142,13 +143,13 @@ export class Trials implements TrialRunner {
   /** Plays the trial's phase once, with its fault if it has one. */
   async #play(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
-    const { phase, fault, request: query, shape } = trial;
+    const { phase, fault, request: queryNumber, shape } = trial;
     // Waits of the moves that are still pending end with this method.
     using _pendingWaits = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     // To play the phase `starting`, the victim is killed now, and restarted once the traps are set.
     const restart = phase === 'starting' ? await this.#kill(step, this.#moves.victim()) : undefined;
-    const aimsAtQuery = (query ?? shape) !== undefined;
+    const aimsAtQuery = (queryNumber ?? shape) !== undefined;
     await using traps =
       fault !== undefined && aimsAtQuery ? await this.#setTraps(trial) : undefined;
     log.milestone(step, 'entered-phase', `${this.#moves.victim()} is ${phase}`);
@@ -190,6 +191,7 @@ export class Trials implements TrialRunner {
     // once it has begun, so the victim first gets `SEND_TIME` to send its query.
     const playsFirst = !traps && cancels && trial.phase === 'waiting';
     if (playsFirst) await Promise.race([play(), this.#cast.until(() => false, SEND_TIME)]);
+    // An operation that has already returned cannot be cancelled.
     if (cancels && (await this.#hasReturned(trial))) return 'absent';
     if (!(await this.#inject(step, trial, fault, sprung, traps))) return 'unproved';
     if (!traps && !playsFirst) void play();

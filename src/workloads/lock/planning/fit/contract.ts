@@ -21,7 +21,7 @@ import type { Candidate, Rule } from './rule.ts';
 
 /** The test starts a process for each permit, so it limits their number. */
 const MOST_PERMITS = 16;
-/** A promotion and the start of a program must fit into half a period. */
+/** The promotion of a replica and the start of a program must fit into half a period. */
 const SHORTEST_FAILOVER_PERIOD: Millis = 10_000;
 
 /**
@@ -36,8 +36,8 @@ export const suitableForContract: Rule = (candidate) => {
   const { story, lock, contract = MUTEX, isReplay } = candidate;
   // A replayed story has run with this lock before.
   if (isReplay) return undefined;
-  // No built-in lock with a contract sends Redis's WAIT. The user's own lock has its own rule for
-  // that.
+  // No built-in lock with a contract sends Redis's WAIT. For a custom lock, needs.ts checks whether
+  // it does.
   if (!lock.customLock && lock.contract && story.needs?.includes('WAIT')) {
     return { why: `needs a lock that waits for replicas, and ${lock.name} sends no WAIT` };
   }
@@ -64,8 +64,8 @@ const tooManyPermits = ({ permits = 1 }: Contract): Objection | undefined =>
 
 const unsuitablePeriod = (story: Story, { oncePer }: Contract): Objection | undefined => {
   if (!oncePer) return undefined;
-  // A run does not wait for a second period that long, and a single hold leaves no room for steps
-  // or faults.
+  // A run does not wait for the end of a very long period. It then has only one hold, which leaves
+  // no room for steps or faults.
   const hasStepsOrFaults = story.steps.length + faultsOf(story).length > 0;
   if (oncePer.length > LONGEST_AWAITED_PERIOD && hasStepsOrFaults) {
     return {
@@ -100,7 +100,8 @@ const needsOneHolder = (
   if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
     return { why: "must know which servers have the key of the lock's only holder" };
   }
-  // A story with a contract of its own was written for a semaphore, and needs no filling.
+  // To make a semaphore act like a mutex, the test fills it: companions take all permits but one. A
+  // story with a contract of its own was written for a semaphore, and needs no filling.
   const isDirectedSemaphore =
     permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders';
   if (isDirectedSemaphore && needsFullSemaphore(story) && !canFillSemaphore(story)) {

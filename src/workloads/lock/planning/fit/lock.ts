@@ -121,7 +121,8 @@ const trialsCanBeDirected: Rule = ({ story, lock }) => {
 };
 
 const hasHolderToDisturb: Rule = ({ story, lock }) => {
-  if (lock.stores === 'compare' && story.steps.length > 0) {
+  const isOptimistic = lock.stores === 'compare';
+  if (isOptimistic && story.steps.length > 0) {
     return {
       why: `needs a holder to disturb, and ${lock.name} is an optimistic lock without holders`,
       hint: 'Choose a scenario without steps, such as lost-update.',

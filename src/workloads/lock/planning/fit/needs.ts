@@ -90,6 +90,7 @@ const WORK: readonly Need[] = [
       'needs work that takes longer than the lease, and the holds of this service are shorter',
     ),
   },
+  // With the witness `requests`, the test infers the holds from the service's queries alone.
   {
     appliesTo: delaysGrant,
     isMetBy: (lock) => lock.witness !== 'requests',
@@ -222,8 +223,8 @@ const stopsAttempts = (step: Step, index: number, contenders: number): boolean =
 
 /** Needs about controlling and seeing the attempts. */
 const STEERING: readonly Need[] = [
-  // If the story also fits locks without a lease, the next entry decides on steps that count
-  // answers.
+  // A step waits for an event of an attempt. There is one exception, which the next need decides: a
+  // step that counts the answers to attempts, in a story that also fits locks without a lease.
   {
     appliesTo: ({ steps, expectOf }) =>
       steps.some(
@@ -258,8 +259,8 @@ const STEERING: readonly Need[] = [
     reason:
       'gives each contender a moment to ask for the lock, and this program does not record whether it has asked',
   },
-  // If the attempts cannot be steered, the story is rewritten to count holds instead of waiting for
-  // all contenders to pause.
+  // A step needs the contenders to stop asking. A program whose attempts cannot be steered fits
+  // anyway, since its story is rewritten to count holds instead.
   {
     appliesTo: ({ steps, workload }) =>
       steps.some((step, index) => stopsAttempts(step, index, workload.contenders)),
@@ -286,7 +287,8 @@ const PROCESS: readonly Need[] = [
     isMetBy: (lock) => lock.isInProcess || lock.failsFast,
     reason: MAY_EXIT,
   },
-  // Even such a program fits only if every fault kills a server (`losesKeys`).
+  // A program whose queries fail at once still fits only if every fault kills a server
+  // (`losesKeys`).
   {
     appliesTo: (story) =>
       story.expect.kind === 'unavailable' &&

@@ -42,7 +42,8 @@ export const safeOnExternalServers: Rule = ({ story, topology, externalServers }
 export const possibleWithServerCount: Rule = ({ story, lock, topology, externalServers }) => {
   // Undefined if neither the user nor the lock limits the number.
   const servers = externalServers ?? lock.customLock?.traits.servers;
-  // Servers of an unknown kind have the user's own names.
+  // Servers of an unknown kind have the user's own names, so the names `redis-N` below do not
+  // apply.
   if (topology === 'other' || servers === undefined) return undefined;
   const count = plural(servers, 'server');
   const available =
@@ -72,8 +73,10 @@ const needsOurServer = (story: Story): boolean => {
 };
 
 /**
- * A story may need several servers, to kill each in turn. Or it may need to disturb the network of
- * one contender alone, which takes links that only this contender uses.
+ * Checks three things that the user's servers may lack:
+ * - Those of a compose file do not let the test change their settings, clock or disk.
+ * - A story that hits each server in turn needs several of them.
+ * - A network fault for one contender needs links that only this contender uses.
  */
 export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
