@@ -269,7 +269,7 @@ describe('the parts of a test', () => {
     expect([merged.troubles, scorecardOf(merged).test?.exitCode]).toEqual([[], exitCode]);
   });
 
-  it('keep the largest count of left-out requests', () => {
+  it('keep the largest count of left-out queries', () => {
     const parts = [3, 1].map((leftOut, index) =>
       part(index + 1, [], { sweep: { ...sweep, leftOut } }),
     );
@@ -277,7 +277,7 @@ describe('the parts of a test', () => {
   });
 });
 
-it('says how many requests the sweep has left out', () => {
+it('says how many queries the sweep has left out', () => {
   const { test } = scorecardOf(made(CORRECT, { sweep: { ...sweep, leftOut: 3 } }));
   expect(test?.untested).toContain(
     'delays and errors in 3 further queries (the command `hunt` tries more)',
@@ -365,7 +365,7 @@ describe('with an invariant', () => {
     expect(cardOf({ trials: 5, held: 4 }, []).test?.exitCode).toBe(3);
   });
 
-  it('blames the race if a pause was harmless only at the requests without it', () => {
+  it('blames the race if a pause was harmless only at the queries without it', () => {
     const faults = {
       race: { trials: 6, held: 1, isBroken: true },
       pause: { trials: 1, held: 1 },

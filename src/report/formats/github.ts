@@ -36,7 +36,7 @@ const escapeProperty = (text: string): string =>
 
 /** Keeps as many lines as fit into a message, and replaces the rest by their number. */
 const truncateToLimit = (lines: readonly string[]): readonly string[] => {
-  // The last line is measured with the largest number that it can have.
+  // The real number in "and N more" is not known yet, so this leaves room for the largest.
   const fits = (count: number): boolean =>
     [...lines.slice(0, count), `and ${lines.length} more`].join('\n').length <= MESSAGE_LIMIT;
   if (lines.join('\n').length <= MESSAGE_LIMIT) return lines;
@@ -105,7 +105,7 @@ export const renderGithub = (reported: Reported): string => {
         ],
       })),
   ];
-  // If there are too many errors, the last place goes to an error that lists the rest.
+  // If there are too many errors, the last one that GitHub shows lists the titles of the rest.
   const shown = errors.length > MAX_ERRORS ? errors.slice(0, MAX_ERRORS - 1) : errors;
   const hidden = errors.slice(shown.length).map(({ title }) => title);
   return [

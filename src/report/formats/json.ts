@@ -88,7 +88,10 @@ export interface QuestionEntry {
   readonly runs: readonly number[];
   /** The scenarios for this question that were not run. */
   readonly skipped: readonly string[];
-  /** The answer for each role of an application with workers, if it is about one instance. */
+  /**
+   * The answer for each role of an application with workers. Present only if the situation hits a
+   * single instance.
+   */
   readonly roles?: readonly ({ readonly role: string } & Pick<
     QuestionEntry,
     'question' | 'outcome' | 'text'
@@ -165,7 +168,6 @@ export interface JsonDocument extends Runs {
     readonly headline: string;
     /** What fails the test, what it tried, and what it left out. */
     readonly notes: readonly string[];
-    /** The `--require` option that demands everything that the lock survives today. */
     readonly pin?: string;
   };
   /** What `test` has found in the data, the worst first. Absent if it has found nothing. */

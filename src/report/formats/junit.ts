@@ -22,7 +22,7 @@ interface TestCase {
   readonly suite: string;
   readonly name: string;
   readonly seconds: number;
-  /** Absent if the test passed. */
+  /** Absent if the test case passed. */
   readonly outcome?: TestOutcome;
   readonly message: string;
   readonly lines: readonly string[];
@@ -78,7 +78,10 @@ const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
       ]
     : [];
 
-/** Only a bug fails here. If another finding fails the test, an objection says so. */
+/**
+ * Only the test case of a bug fails. If a warning makes the command fail, that is an objection,
+ * which has a test case of its own.
+ */
 const testOfFinding = (finding: TestFinding): TestCase => ({
   suite: 'findings',
   name: finding.id,
@@ -106,8 +109,8 @@ const testsOf = (
       lines: [],
     }),
   ),
-  // `failure` says why the command ended early. Without this test, a report with missing runs would
-  // be green.
+  // `failure` says why the command ended early. Without this test case, a report with missing runs
+  // would be green.
   ...(failure === undefined
     ? []
     : [
@@ -143,7 +146,7 @@ export const renderJunit = (reported: Reported): string => {
     ...objectionsIn(reported),
     ...untriedFaultsIn(reported),
   ];
-  // GitLab merges tests with the same name, so repeated names get a number.
+  // GitLab merges test cases with the same name, so repeated names get a number.
   const uses = new Map<string, number>();
   const uniqueNameOf = ({ name }: TestCase): string => {
     const times = (uses.get(name) ?? 0) + 1;

@@ -62,7 +62,7 @@ const signOf = (run: ScoredRun): string => {
   return isNoBug(run) ? SIGNS.error : SIGNS[run.status];
 };
 
-/** The sign before the headline. A job that fails always gets a cross or a warning. */
+/** The sign before the headline. A CI job that fails always gets a cross or a warning. */
 const headlineSign = ({ headline, groups, failure, test }: Scorecard): string => {
   // The command `test` has a verdict of its own, which the headline's colour shows.
   if (test) return { red: SIGNS.failed, yellow: SIGNS.error, green: SIGNS.passed }[headline.colour];

@@ -63,8 +63,8 @@ const lineRangeOf = (
 
 /**
  * Tracks what is still in effect after this event: the faults that are not healed, and each
- * contender's grant and entry until it leaves the critical section. The map has a fault under the
- * name of its step, a grant under `c1`, and an entry under `c1 inside`.
+ * contender's grant and `enter` until it leaves the critical section. The map has a fault under the
+ * name of its step, a grant under `c1`, and an `enter` under `c1 inside`.
  */
 const trackInEffect = (inEffect: Map<string, HistoryEvent>, event: HistoryEvent): void => {
   if (event.type === 'fault' && event.phase === 'inject') {
@@ -82,8 +82,9 @@ const trackInEffect = (inEffect: Map<string, HistoryEvent>, event: HistoryEvent)
 };
 
 /**
- * The events of the diagram: faults that still lasted, the last grant of each contender involved,
- * and everything they did in the violation.
+ * The events of the diagram. It begins with the faults and holds that were in effect when the
+ * violation began. Then come the faults, the milestones and the events of the violation's
+ * contenders.
  */
 const eventsOf = async (
   run: RunResult,

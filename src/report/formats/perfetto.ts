@@ -110,7 +110,6 @@ class Trace {
     this.#write(track, { ph: 'i', name: `${what} ${detail}`.trim(), at, args });
   }
 
-  /** Ends all open spans of a dead process. */
   #died(contender: string, incarnation: number, at: Nanos): void {
     const idPrefix = `${contender}#${incarnation} `;
     for (const id of [...this.#open.keys()]) {

@@ -26,8 +26,8 @@ export const findingListOf = ({ findings, counts }: TestVerdict): string =>
   `<h2>${counts}</h2>\n<ul class="card finding-list">\n${findings.map(rowOf).join('\n')}\n</ul>\n`;
 
 /**
- * @param proof the rendered proof of the finding's run, which also shows the delay. Only a bug's
- *   run is in the report.
+ * @param proof the proof as rendered from the finding's run, which also marks the delayed query.
+ * Only a bug has its run in the report. For other findings, the proof is drawn without that mark.
  */
 export const findingBoxOf = (finding: TestFinding, proof: string | undefined): string => {
   const { id, title, level, breach } = finding;
@@ -38,9 +38,10 @@ export const findingBoxOf = (finding: TestFinding, proof: string | undefined): s
     breach.advice && `<p class="change"><b>To fix:</b> ${prose(breach.advice)}</p>`,
     `<p>To repeat it: <code>${html(replayOfFinding(finding))}</code></p>`,
   ].join('');
-  const kind = level === 'bug' && isOpen(finding) ? 'bug' : 'precaution';
+  // Every finding but an open bug borrows the style of a missing precaution.
+  const cssClass = level === 'bug' && isOpen(finding) ? 'bug' : 'precaution';
   const content = isOpen(finding)
     ? body
     : `<details><summary>${html(acceptanceInWords(finding))}</summary>${body}</details>`;
-  return `<div id="${html(id)}" class="mistake ${kind}"><h3>${html(title)} <small>${html(id)}</small></h3>${content}</div>\n`;
+  return `<div id="${html(id)}" class="mistake ${cssClass}"><h3>${html(title)} <small>${html(id)}</small></h3>${content}</div>\n`;
 };

@@ -18,7 +18,10 @@ const ENDS_OF_LOCK: Readonly<Record<ShownHold['end'], string>> = {
   unknown: '',
 };
 
+/** The end of its bars, which include any work after the lock had ended. */
 const endOf = ({ to, workedUntil = to }: ShownHold): Nanos => workedUntil;
+
+const lengthOf = (hold: ShownHold): Nanos => endOf(hold) - hold.from;
 
 const holdHtml = ({ of, key, from, to, end, workedUntil }: ShownHold): string => {
   const name = key === undefined ? '' : ` <code>${html(key)}</code>`;
@@ -32,11 +35,10 @@ const holdHtml = ({ of, key, from, to, end, workedUntil }: ShownHold): string =>
   return `held the lock${name} for ${length}${ENDS_OF_LOCK[end]}.${overrun}`;
 };
 
-/** Empty if there are no holds. */
 export const holdsHtml = ({ zero, holds }: FindingTimeline): string => {
   if (holds.length === 0) return '';
   const longest = holds
-    .toSorted((one, other) => endOf(other) - other.from - (endOf(one) - one.from))
+    .toSorted((one, other) => lengthOf(other) - lengthOf(one))
     .slice(0, HOLDS_SHOWN);
   const shown = holds.filter((hold) => longest.includes(hold));
   const first = Math.min(...shown.map(({ from }) => from));

@@ -80,6 +80,7 @@ async function* groupOf(
   yield '</section>\n';
 }
 
+/** The list of the findings of `test`, and then a box for each, with the runs that prove it. */
 async function* findingsOf(
   card: Scorecard,
   reported: Reported,
@@ -92,8 +93,11 @@ async function* findingsOf(
     const own = all.filter(({ run }) => isProofOf(finding, run.result));
     const shown = own.find(({ run }) => basename(run.result.folder) === finding.folder)?.run.result;
     yield `<div class="card">${findingBoxOf(finding, shown && (await proofs.html(shown, findingBehind(shown))))}`;
-    for (const { group, run } of own)
-      yield foldedRun(card, group, run, await runDetails(run.result, reported, proofs, true));
+    const isAdviceShownAbove = true;
+    for (const { group, run } of own) {
+      const details = await runDetails(run.result, reported, proofs, isAdviceShownAbove);
+      yield foldedRun(card, group, run, details);
+    }
     yield '</div>\n';
   }
   yield '</section>\n';

@@ -31,7 +31,8 @@ export const mistakeOf = async (
   const ignoreOption = ignoreOptionOf(breach?.difference);
   return [
     `<div class="mistake ${kind}"><h3>${html(title)}</h3>`,
-    // Only a violation has a sentence that fits its title. Other findings state the symptom.
+    // Only the text of a finding with a breach describes the mistake. Other findings state a
+    // symptom, which would not fit the title.
     finding?.breach ? `<p>${html(finding.text)}</p>` : '',
     run ? await proofs.html(run, finding) : '',
     ...advice.map(

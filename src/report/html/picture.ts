@@ -36,7 +36,10 @@ export interface PictureLane {
 }
 
 export interface Picture {
-  /** Decides the words of the legend. Of an application, the test sees the `work` and no holds. */
+  /**
+   * Decides the words of the legend. It is `work` for an application, where the test sees only when
+   * each instance works, and `requests` for a trial of the data.
+   */
   readonly shows: 'lock' | 'work' | 'requests';
   readonly from: PictureTime;
   readonly to: PictureTime;
@@ -66,7 +69,7 @@ const LABEL_SHARE = 0.16;
 
 /**
  * Puts faults into as few lanes as possible without collisions. A short bar still occupies its lane
- * for the stretch of the time axis that its label covers. `length` is that of the whole axis.
+ * for the stretch of the time axis that its label covers.
  */
 export const faultLanes = (
   marks: readonly NemesisMark[],

@@ -58,9 +58,10 @@ const findingOf = (
   const [first, last] = [from, to ?? from].map((at) =>
     at === undefined || axis === undefined ? undefined : (at - axis.zero) / 1e6,
   );
+  const isAfterTimeline = Number(from) > Number(axis?.until);
   // The page's script reveals the button, so that it stays hidden without JavaScript.
   const timelineButton =
-    first === undefined || Number(from) > Number(axis?.until)
+    first === undefined || isAfterTimeline
       ? ''
       : ` <button hidden data-from="${first}" data-to="${last}">Show in timeline</button>`;
   // A finding that does not count against the lock is still shown, with the reason.
@@ -88,7 +89,7 @@ const findingsOf = (findings: readonly Finding[], axis: TimeAxis | undefined): s
 
 /**
  * The rule of a check, which speaks of a lock only if the test has seen one. Undefined for a check
- * that a later version has stored.
+ * that only a later version knows.
  */
 const ruleOf = (name: CheckName, { hasLock, noOverlap }: SubjectWords): string | undefined => {
   const withoutLock: Partial<Record<CheckName, string>> = {
@@ -187,10 +188,6 @@ const timelineOfScenario = async (
   return { html: figureOf(picture), axis: { zero: timeline.zero, until: NEVER } };
 };
 
-/**
- * `hasAdvice` means that the page already says what to change above this run, so it is not
- * repeated.
- */
 export const runDetails = async (
   run: RunResult,
   reported: Reported,
@@ -206,9 +203,9 @@ export const runDetails = async (
   const boxes = await Promise.all(
     mistakes.map((one) => mistakeOf({ ...one, advice: [one.advice ?? []].flat() }, run, proofs)),
   );
-  // A failure without a box, such as a limit of the lock, shows its holds here.
+  // The box of a mistake shows the holds around its finding. A failure without such a box, such as
+  // a limit of the lock, shows them separately.
   const finding = hasAdvice || boxes.length > 0 ? undefined : findingBehind(run);
-  // A result without a scenario comes from other programs' logs, and cannot be replayed.
   const isFromLogs = run.scenario === '';
   return [
     paragraphSection('What happened', [

@@ -7,7 +7,7 @@ const textsOf = (svg: string, kind: string): string[] =>
     ([, text = '']) => text,
   );
 
-it('puts the server between the contenders, and draws a request and a reply for each exchange', () => {
+it('puts the server between the contenders, and draws a query and a reply for each exchange', () => {
   const svg = sequenceDiagram(FOREIGN_DELETE);
   expect(textsOf(svg, 'title')).toEqual(['c1', 'redis-1', 'c2']);
   expect(textsOf(svg, 'moment')).toEqual(['0.41 s', '3.00 s', '3.05 s', '3.51 s']);

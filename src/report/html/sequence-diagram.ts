@@ -44,7 +44,7 @@ const partiesOf = (proof: readonly ProofLine[]): string[] => {
       proof.some(({ actor, node }) => actor === name && node !== undefined),
   );
   const servers = all.filter((name) => !senders.includes(name) && name !== 'test');
-  // The set keeps each name at its first place, so `all` only adds the test at the end.
+  // The set keeps each name at its first place, so `parties` only adds the test at the end.
   return [...new Set([...senders.slice(0, 1), ...servers, ...senders.slice(1), ...all])];
 };
 

@@ -17,7 +17,7 @@ import { html, prose } from './text.ts';
 
 interface RowFinding {
   readonly run: ScoredRun;
-  /** Absent for a limit, which is nobody's mistake, and for a remark on a run that passed. */
+  /** Absent for a limit, which is nobody's mistake, and for a caveat of a run that passed. */
   readonly mistake?: Mistake;
   readonly finding: Finding | undefined;
 }
@@ -67,8 +67,10 @@ const partOf = (part: AnswerPart): string => {
 const rowHtml = async (row: Answer, card: Scorecard, proofs: Proofs): Promise<string> => {
   const { colour, question, label, effect, parts, outcome, runs, bugRuns = [] } = row;
   const own = outcome === 'survives' ? [] : distinct(runs.flatMap(findingsOfRun));
+  // Each bug of the data is proved once, so its run may belong to another situation.
   const elsewhere = distinct(bugRuns.filter((run) => !runs.includes(run)).flatMap(findingsOfRun));
-  // `test` names the effect on the user's work, and folds the names of the scenarios.
+  // The evidence names the scenarios. `run` shows it in the row. `test` shows the effect on the
+  // user's work there, and the evidence only when the row is opened.
   const evidence = parts.map(partOf).join('');
   const body = [
     elsewhere.length > 0 ? `<p class="why">${elsewhereInWords(elsewhere.length)}</p>` : '',

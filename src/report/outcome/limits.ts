@@ -11,7 +11,7 @@ import type { RunResult } from '../../model/verdict.ts';
 
 type OnServers = Pick<RunResult, 'topology' | 'on' | 'composeServers'>;
 
-/** The name is empty if other programs' logs were judged. */
+/** The result of other programs' logs has an empty name, and no custom lock. */
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean =>
   lock !== '' && !LOCKS.some(({ name }) => name === lock);
 
@@ -29,11 +29,9 @@ const serverNamesOf = (runs: readonly OnServers[]): string[] => {
   const isMariaDb = runs.some(({ on }) => on === 'mysql');
   const inWords = (topology: string): string =>
     topology === 'other' && isMariaDb ? 'MariaDB' : topologyInWords(topology);
-  return [...all]
-    .filter(
-      (topology) => !topology.endsWith('-single') || !all.has(topology.replace('-single', '')),
-    )
-    .map(inWords);
+  const isSingleBesideCluster = (topology: string): boolean =>
+    topology.endsWith('-single') && all.has(topology.replace('-single', ''));
+  return [...all].filter((topology) => !isSingleBesideCluster(topology)).map(inWords);
 };
 
 /** All servers that the subject ran on, such as `PostgreSQL and Redis`. Empty for logs. */

@@ -59,7 +59,8 @@ const firstDifference = (part: ShardReport, reference: ShardReport): string => {
   if (part.version !== reference.version) {
     return `it is of version ${part.version}, and the others are of ${reference.version}`;
   }
-  if (!part.test !== !reference.test) return 'parts of `run` and of `test` do not go together';
+  if (Boolean(part.test) !== Boolean(reference.test))
+    return 'parts of `run` and of `test` do not go together';
   const rulesOf = ({ test }: ShardReport): string =>
     JSON.stringify([test?.required, test?.ignored]);
   if (rulesOf(part) !== rulesOf(reference)) {
@@ -149,7 +150,11 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
   };
 };
 
-/** With several pairs, each part gets whole pairs. A single pair is divided trial by trial. */
+/**
+ * The pairs of requests whose trials were all made. If the test has several pairs, each part gets
+ * whole pairs, so their lists add up. The trials of a single pair are divided, so both parts must
+ * have finished it.
+ */
 const searchedIn = (first: DataFacts, second: DataFacts, kind: 'race' | 'fault'): string[] => {
   const [one = [], other = []] = [first, second].map(({ searched }) => searched?.[kind]);
   return first.pairs ? [...one, ...other] : one.filter((pair) => other.includes(pair));

@@ -6,9 +6,8 @@ import { alternativesIn } from '../../judge/verdict/expectation-in-words.ts';
 import type { Finding, RunResult } from '../../model/verdict.ts';
 
 /**
- * Whether the holder lost its lock, and only luck kept a second holder out. That is a finding in
- * itself, and only a run with an overlap would say more. The check `coverage` counts such losses as
- * `lostUnmet`.
+ * Whether the holder lost its lock, and only luck kept a second holder out. The check `coverage`
+ * counts such losses as `lostUnmet`.
  */
 export const isLostLock = ({ verdict, checks }: RunResult): boolean =>
   verdict === 'inconclusive' &&
@@ -64,8 +63,8 @@ export const hasOpenOverlap = (result: RunResult): boolean => {
 };
 
 /**
- * If a run passed only by luck, and so does not show that the lock survives, the reason as a
- * clause.
+ * Says in a clause why a run passed only by luck, and so does not show that the lock survives.
+ * Undefined for any other run.
  */
 export const luckOf = (result: RunResult): string | undefined => {
   const hasPassed = result.verdict === 'holds';

@@ -67,8 +67,8 @@ export const verdictWord = (run: RunResult): VerdictWord => {
 };
 
 /**
- * The class of a custom lock's failure. Undefined for a built-in lock, and for an overlap of
- * holders that did no harm (unless the user accepted it).
+ * The class of a custom lock's failure. Undefined for a built-in lock, and for a run whose word is
+ * DATA SAFE.
  */
 export const classOf = (run: RunResult): FailureClass | undefined =>
   isCustomLock(run) && (run.accepted !== undefined || !isDataSafe(run))
@@ -76,8 +76,8 @@ export const classOf = (run: RunResult): FailureClass | undefined =>
     : undefined;
 
 /**
- * Whether the scenario expects the lock to pass (`holds`) in the first place. An expectation lists
- * the outcomes that it allows, the preferred one first. Any others are merely tolerated.
+ * Whether the scenario's preferred outcome is a pass (`holds`). An expectation lists the outcomes
+ * that it allows, the preferred one first. Any others are merely tolerated.
  */
 const prefersPass = ({ expected }: RunResult): boolean => alternativesIn(expected)[0] === 'holds';
 
@@ -122,7 +122,8 @@ export const expectedInWords = (run: RunResult): string =>
 
 const unexpectedRemark = (run: RunResult, className: string | undefined): string => {
   const expected = expectedInWords(run);
-  if (run.lock === '' && expected === 'holds') return '';
+  const isFromLogs = run.lock === '';
+  if (isFromLogs && expected === 'holds') return '';
   const expectation =
     run.verdict === 'violated' ? `(violated; expected: ${expected})` : `(expected: ${expected})`;
   return className ? `${className} ${expectation}` : expectation;

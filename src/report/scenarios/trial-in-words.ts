@@ -13,6 +13,10 @@ const LENGTHS = {
   timeouts: 'until the attempt ends',
 } as const;
 
+/**
+ * With `followedBy`, the fault hits that query, and `shape` is only the earlier query by which
+ * the proxy finds it.
+ */
 const dataTrialInWords = ({ fault, at }: NonNullable<Trial['data']>): string =>
   `a trial of the data: ${fault}${at ? ` at ${at.followedBy ?? at.shape}` : ''}`;
 

@@ -196,7 +196,8 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
 
 /**
  * Joins the failure of a situation's runs with the bug of its trials. A bug of the runs decides,
- * unless it is excused and the bug of the trials is not.
+ * unless it is excused (and so not red), while the bug of the trials is red and has a run that
+ * proves it.
  */
 const withDataBug = (failure: Conclusion | undefined, dataBug: Conclusion): Conclusion => {
   if (failure?.outcome !== 'bug') return dataBug;
@@ -321,8 +322,9 @@ const DEPLOY_NEEDS_ROLES =
   "to test that, give your command as --process 'web=COMMAND', or a compose file as --stack";
 
 /**
- * The answer that the invariants give to a question without a failed run: the data survives, or it
- * was all that could be tested. Undefined if the runs of the lock must decide.
+ * The answer that the trials of the data give to a question without a failed run. It is a pass if
+ * the data stayed correct, and otherwise "not tested" if no scenario ran. Undefined if the
+ * scenarios must decide.
  */
 const answerFromData = (
   id: QuestionId,
@@ -353,7 +355,8 @@ const answersOfRoles = (id: QuestionId, results: BlamedResults): Pick<Answer, 'o
   const ofRoles = (data?.roles ?? []).flatMap(({ name, isWorker, faults }) => {
     const question = questionOfRole(id, name);
     if (!data || question === undefined) return [];
-    const worker = isWorker && name;
+    // A run that aims at the role which gets the requests names no worker.
+    const worker = isWorker ? name : undefined;
     const runs = results.runs.filter(({ result }) => result.asked?.worker === worker);
     const own = { ...results, runs, data: { ...data, faults: { ...data.faults, ...faults } } };
     return { ...answerTo(id, own, indexEvidence(runs, skipped)), question, role: name };
@@ -384,8 +387,8 @@ export const answersOf = (
     ...answersOfRoles(id, results),
   }));
   const withoutQuestion = index.evidenceOf(undefined);
-  // Two calls at once were tried only if the test knows the queries of a call. Such a run asks no
-  // question, and has no other check than that of the data.
+  // `data.requests` counts the queries of a call, and is 0 if there were no trials. A run of races
+  // asks no question, and has no other check than that of the data.
   const raceRuns = data?.requests
     ? withoutQuestion.runs.filter(({ result }) =>
         result.checks.every(({ name }) => name === 'data'),

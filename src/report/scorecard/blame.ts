@@ -12,7 +12,10 @@ import type { Finding, RunResult } from '../../model/verdict.ts';
 import { isDataBug } from './data-answers.ts';
 import type { ScoredRun } from './scored-run.ts';
 
-/** A precaution is not named after a finding, so all findings of the run stand for it. */
+/**
+ * The findings that have the mistake's name. A missing precaution has no finding of its name, so
+ * all findings that count stand for it.
+ */
 const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => {
   const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
   const named = counting.filter((finding) => violationInWords(finding) === name);
@@ -20,7 +23,8 @@ const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => 
 };
 
 /**
- * A waiter rightly listens while the holder lives. It fails when the roll call kills the holder.
+ * This mistake is to wait for a notification that a dead holder never sends. So it needs a fault
+ * even in a run that injects none: there, the roll call kills the holder.
  */
 const needsDeadHolder = ({ name }: Mistake): boolean => name === 'liveness:no-notification';
 
@@ -34,14 +38,15 @@ export const failedOnlyToTakeOver = ({ mistakes, result }: ScoredRun): boolean =
   );
 
 /**
- * Whether the run shows that this mistake needs no fault. The data has a row of its own for that,
- * so its bugs are left out.
+ * Whether the run shows that this mistake needs no fault. Bugs of the data are left out, because
+ * races have a row of their own in the table.
  */
 const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
   if (isDataBug(mistake) || needsDeadHolder(mistake)) return false;
   // An application, whose run has a `witness`, works by itself all the time. So its holders can
   // also overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the
   // cause.
+  // The situation `long-work` is an exception, since the test itself prolongs the work there.
   const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';
   const isUnprovokedOverlap = ({ check, withoutFault }: Finding): boolean =>
     worksByItself && mistake.kind === 'bug' && check === 'mutual-exclusion' && !!withoutFault;

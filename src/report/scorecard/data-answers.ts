@@ -49,10 +49,11 @@ export const dataTrialsOf = (
   return first && more.reduce(sumOfTrials, first);
 };
 
-/** Whether the trials that have passed are all of requests whose results could not be compared. */
+/** Whether the serial check was unable to compare the results in every trial that passed. */
 const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | undefined): boolean => {
   const { held, unjudged } = dataTrialsOf(data, question) ?? {};
-  // An older report does not say which trials those were.
+  // An older report has no count of unjudged trials. There, one unjudged pair of requests is
+  // enough.
   const hasCounts = Object.values(data?.faults ?? {}).some((facts) => facts.unjudged);
   return hasCounts
     ? unjudged !== undefined && unjudged === held
@@ -64,6 +65,8 @@ const quoted = (names: readonly string[]): string => list(names.map((name) => `"
 /** The reasons for which the serial check keeps the test from passing. */
 export const whyUnjudged = (data: DataFacts | undefined): readonly string[] => {
   const { unjudged = [], withoutData = [], uncompared = [] } = data?.serial ?? {};
+  // A request without a compared write is normally only a gap. It keeps the test from passing
+  // if none of these requests was seen to change data, and no race could be judged.
   const hasNoData = withoutData.length > 0 && withoutData.length === uncompared.length;
   if (!hasNoData || !areAllUnjudged(data, undefined)) return unjudged;
   return [
@@ -85,7 +88,8 @@ export const dataSurvives = (
   question: QuestionId | undefined,
 ): boolean => {
   if (!hasHeld(dataTrialsOf(data, question)) || areAllUnjudged(data, question)) return false;
-  // A kill and a deploy need no second call at the same time.
+  // A kill and a deploy need no second call at the same time, so a race does not affect their
+  // trials.
   if (question === 'holder-dies' || question === 'deploy') return true;
   // Other faults are not tried at a query where a race already breaks the data. Their trials are
   // then incomplete, even if all of them passed.
@@ -164,9 +168,9 @@ export const dataTrialsLeft = (data: DataFacts | undefined): number =>
   Object.values(data?.faults ?? {}).reduce((sum, facts) => sum + trialsLeftIn(facts), 0);
 
 /**
- * Whether the run tested a whole application, and not a lock that the test drives. An application
- * does not report its attempts to lock, so their count is null. Or the test had to infer its holds
- * from a witness.
+ * Whether the run tested a whole application, and not a lock that the test drives. There are two
+ * signs of that: the holds come from a witness, or the count of attempts is null, because an
+ * application does not report its attempts to lock.
  */
 const isApplicationRun = ({ witness, checks }: RunResult): boolean =>
   Boolean(witness) ||
@@ -184,7 +188,7 @@ const checksInWords = ({ serial, hasInvariant }: DataFacts): string => {
   return hasInvariant ? `${invariants}, and ${comparison}` : comparison;
 };
 
-/** The start of the sentence that is true of every test. */
+/** The start of the note that explains trials. Reports recognise the note by it. */
 export const HOW_TRIALS_WORK = 'A trial delays';
 
 /** Sentences on how the data was checked. */

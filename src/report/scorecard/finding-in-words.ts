@@ -41,26 +41,29 @@ const frameInWords = (frame: CodeFrame): string =>
 
 const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
   const frames = code?.frames ?? [];
-  const others = places.slice(frames.length > 0 ? 1 : 0);
+  // The first place is that of `frames`, if there are any.
+  const otherPlaces = places.slice(frames.length > 0 ? 1 : 0);
   return [
     frames.length > 0 ? `Code: ${frames.map(frameInWords).join(', called from ')}` : code?.hint,
-    others.length > 0 && `The same mistake is at ${list(others.map(frameInWords))}`,
+    otherPlaces.length > 0 && `The same mistake is at ${list(otherPlaces.map(frameInWords))}`,
   ].filter((line) => typeof line === 'string');
 };
 
 /** The lines between the title and the proof. */
 export const introductionOf = (finding: TestFinding, mostPairs = MOST_PAIRS): string[] => {
   const { breach, pairs, notes, accepted } = finding;
-  const [own, ...others] = pairs;
-  const hidden = others.length - mostPairs;
-  const shown = hidden > 1 ? [...others.slice(0, mostPairs), `${hidden} more`] : others;
-  // The older title of a race names its requests, and may say more about its cause.
-  const repeatsTitle = breach.title?.toLowerCase().endsWith(finding.title.toLowerCase());
-  const requests = own && (repeatsTitle ?? true) ? `Requests: ${own}` : breach.title;
+  const [own, ...otherPairs] = pairs;
+  const hidden = otherPairs.length - mostPairs;
+  const shown = hidden > 1 ? [...otherPairs.slice(0, mostPairs), `${hidden} more`] : otherPairs;
+  // A breach has a title of its own, which names its requests and may say more about the cause. It
+  // is shown unless it only repeats the finding's title.
+  const titleAddsNothing =
+    breach.title?.toLowerCase().endsWith(finding.title.toLowerCase()) ?? true;
+  const requests = own && titleAddsNothing ? `Requests: ${own}` : breach.title;
   return [
     ...codeInWords(finding),
     ...(requests
-      ? [`${requests}.${others.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : ''}`]
+      ? [`${requests}.${otherPairs.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : ''}`]
       : []),
     ...notes,
     ...(accepted === undefined ? [] : [acceptanceInWords(finding)]),

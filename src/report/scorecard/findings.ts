@@ -20,6 +20,10 @@ export interface TestFinding extends Omit<Occurrence, 'pair'> {
   readonly folders: readonly string[];
 }
 
+/**
+ * Makes a comparator. The first rank in which two items differ decides: the lower number comes
+ * first, and false before true. If all ranks are equal, their texts decide.
+ */
 const byRanks =
   <T>(ranksOf: (item: T) => readonly (number | boolean)[], textOf: (item: T) => string) =>
   (one: T, other: T): number => {
@@ -28,25 +32,40 @@ const byRanks =
     return difference ?? textOf(one).localeCompare(textOf(other), 'en');
   };
 
+/**
+ * Open findings come first, then the worse level, and then those that lose or double an effect.
+ */
 const ranksOf = ({ accepted, level, breach }: Omit<Occurrence, 'pair'>) => [
   accepted !== undefined,
   FINDING_LEVELS.indexOf(level),
   !breach.label?.isGrave,
 ];
 
-/** A request with itself is the easiest to follow. */
+/**
+ * Among equally grave occurrences, one with a line of code comes first. Then comes a request that
+ * races with itself, which is the easiest to follow.
+ */
 const clearestFirst = byRanks<Occurrence>(
-  (one) => [...ranksOf(one), !one.breach.code?.frames.length, !one.pair.endsWith(' with itself')],
+  (occurrence) => [
+    ...ranksOf(occurrence),
+    !occurrence.breach.code?.frames.length,
+    !occurrence.pair.endsWith(' with itself'),
+  ],
   ({ pair }) => pair,
 );
 
 const distinct = <T>(items: readonly T[]): T[] => [...new Set(items)];
 
-/** If the baseline accepts it only in some pairs, then the finding is about the others. */
+/**
+ * Joins the occurrences with one id. If the baseline accepts only some of them, the finding lists
+ * just the pairs and places of the open ones.
+ */
 const findingOf = (alike: readonly Occurrence[]): TestFinding => {
   const sorted = alike.toSorted(clearestFirst);
   const { pair: _, ...first } = sorted[0] as Occurrence;
-  const shown = sorted.filter((one) => one.accepted === undefined || first.accepted !== undefined);
+  // Open occurrences are sorted first.
+  const areAllAccepted = first.accepted !== undefined;
+  const shown = sorted.filter(({ accepted }) => areAllAccepted || accepted === undefined);
   const frames = shown.flatMap(({ breach }) => breach.code?.frames[0] ?? []);
   return {
     ...first,
@@ -54,12 +73,13 @@ const findingOf = (alike: readonly Occurrence[]): TestFinding => {
     pairs: distinct(shown.flatMap(({ pair }) => pair || [])),
     columns: distinct(shown.flatMap(({ columns }) => columns)),
     places: [...grouped(frames, ({ file, line }) => `${file}:${line}`).values()].map(
-      ([one]) => one,
+      ([frame]) => frame,
     ),
     folders: sorted.map(({ folder }) => folder),
   };
 };
 
+/** Among equally grave findings, races come first, and then those that show in more pairs. */
 export const findingsAmong = (occurrences: readonly Occurrence[]): TestFinding[] =>
   [...grouped(occurrences, ({ id }) => id).values()].map(findingOf).sort(
     byRanks(
@@ -76,12 +96,17 @@ export const findingsOfTest = ({ data, ignored }: TestFacts): TestFinding[] =>
     ),
   );
 
-/** What a single run has found. Only its test knew the pair and the columns. */
+/**
+ * The occurrences in a run that is read without its test. Their pair and columns are empty, because
+ * only the test stores those.
+ */
 export const occurrencesInRun = ({ checks, folder }: RunResult): Occurrence[] =>
   checks
     .flatMap(({ findings }) => findings)
     .flatMap(({ breach: proved, notice, text }) => {
+      // A warning, or a failure that was seen once, has a `notice` in place of a breach.
       const breach = proved ?? notice;
+      // Only a finding about the data has a label.
       if (!breach?.label) return [];
       const doubt = text.startsWith('Warning') ? 'warning' : 'seen-once';
       return {

@@ -65,7 +65,7 @@ export interface GroupDefinition {
 }
 
 /**
- * Matches runs that failed for this cause. The failure may be unexpected, or a mistake of the lock
+ * Matches runs that failed with this class. The failure may be unexpected, or a mistake of the lock
  * that its scenario happens to tolerate, or a failure that only the rules of `test` fail
  * (`status`).
  */
@@ -101,7 +101,10 @@ const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
   );
 };
 
-/** What has these bugs. A lock may be correct although the data or the jobs go wrong. */
+/**
+ * The noun for what has these bugs, such as `lock` or `service`. A bug in the data or the jobs is
+ * blamed on the application, because its lock may be correct.
+ */
 export const culpritOf = (runs: readonly Pick<ScoredRun, 'result' | 'mistakes'>[]): string => {
   const { noun, judged } = wordsOfRuns(runs.map(({ result }) => result));
   return runs.some(({ mistakes }) => mistakes.some(isApplicationBug)) ? noun : judged;
@@ -149,7 +152,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'failed',
     colour: 'red',
     needsAction: true,
-    // Only failures of a custom lock have a cause. This group is for the others.
+    // Only the failures of a custom lock have a class. This group is for built-in locks and logs.
     fits: (run) => hasFailed(run.result) && !isCustomLock(run.result) && run.word !== 'TOO SLOW',
   },
   {

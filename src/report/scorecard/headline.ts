@@ -76,7 +76,6 @@ const clauses = (all: readonly string[]): string =>
 /**
  * The headline for failures that fail the command and are not known to be harmless, or undefined if
  * there are none. It also mentions runs that proved nothing, because they affect the exit code too.
- * `share` formats a count such as `2 of 21 runs`.
  */
 const failureHeadline = (
   facts: HeadlineFacts,
@@ -271,7 +270,6 @@ const chooseHeadline = (facts: HeadlineFacts, isAlone: boolean): Headline => {
 
 const ONLY_REPEATED = '. Only earlier failures were repeated: run everything for the full answer';
 
-/** `isAlone` means that the command made one run, and skipped none. */
 export const headlineOf = (facts: HeadlineFacts, isAlone: boolean): Headline => {
   const { colour, parts } = chooseHeadline(facts, isAlone);
   if (!facts.isRepeat || facts.runs.length === 0) return { colour, parts };

@@ -12,7 +12,10 @@ import {
 import type { Millis } from '../../model/time.ts';
 
 const MINUTE: Millis = 60_000;
-/** The default of `--for`. Less is not worth suggesting while some faults are not planned. */
+/**
+ * The default of `--for`. While some faults are not planned, the estimate is only a lower bound, so
+ * the advice never goes below this.
+ */
 const USUAL_MINUTES = 10;
 /** The next test may be a little slower, and a limit that is too long costs nothing. */
 const MARGIN = 1.2;
@@ -53,7 +56,8 @@ export const outOfTimeInWords = (
   { timeLimit, timeSpent, timeNeeded }: TestFacts,
   { hasLock }: SubjectWords,
 ): string => {
-  // It is the faults that wait for the end of a lease.
+  // Only the trials with a fault wait for the end of a lease, so a shorter lease would not have
+  // sped up the races.
   const hasEndedInRaces = timeSpent?.races !== undefined && timeSpent.faults === undefined;
   return [
     `The time ran out${timeLimit === undefined ? '' : ` (--for ${timeLimitInWords(timeLimit)})`}.`,

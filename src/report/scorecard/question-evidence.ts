@@ -43,7 +43,11 @@ const DECIDING_SCENARIOS: readonly string[] = [
   'deploy',
 ];
 
-/** The question that a run answers. Results of earlier releases do not store it. */
+/**
+ * The question that a run answers. A run that failed only because its roll call killed the holder
+ * is about a dead holder, whatever its scenario asks. Results of earlier releases do not store
+ * their question, so it is looked up.
+ */
 const askedIn = (run: ScoredRun): Asked | undefined => {
   if (failedOnlyToTakeOver(run)) return { question: 'holder-dies' };
   const { asked, scenario, topology } = run.result;

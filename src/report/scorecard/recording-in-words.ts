@@ -27,7 +27,7 @@ export const brokenReplaysInWords = (facts: RecordingFacts | undefined): string[
       `${list(routes)} could not be replayed: ${why}. To pass without such a request, add ${shellWords(routes.flatMap((route) => ['--skip-route', route]))}.`,
   );
 
-/** Each gap follows the words "Not tested:". */
+/** Each gap follows the words "Not tested:". An item is false if its gap does not apply. */
 export const gapsOfRecording = (facts: RecordingFacts | undefined): (string | false)[] => {
   if (!facts) return [];
   const { leftOut, routes: raced, sticky, pairs } = facts;

@@ -54,7 +54,10 @@ export interface Scorecard {
   readonly servers: string;
   /** Only groups that have runs. */
   readonly groups: readonly Group[];
-  /** The groups without the runs that the findings of `test` stand for. */
+  /**
+   * The groups without the runs that prove a finding of `test`, since reports list those with their
+   * finding.
+   */
   readonly unlisted: readonly Group[];
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */

@@ -142,6 +142,8 @@ const gapOfLock = ({ data, sweep }: TestFacts, { hasLock }: SubjectWords): strin
   }
   const why = data?.lockError === undefined ? reason : `${reason}: ${data.lockError}`;
   if (hasLock) return `how the lock itself is renewed and released (${why})`;
+  // Two reasons leave no gap: without a lock the trials have tested all that applies, and a race is
+  // reported as a bug that must be fixed first.
   const isMoot = reason === NO_LOCK_SEEN || reason === RACE_FIRST;
   return isMoot ? undefined : `faults under a steady load (${why})`;
 };
@@ -168,7 +170,8 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   const [whyNotAllAtWork] = runs.flatMap(({ checks }) =>
     checks.flatMap(({ values }) => values['whyNotAllAtWork'] ?? []),
   );
-  // If the subject has a blind spot, this situation has a row only if it was tested after all.
+  // A subject's `blindSpot` is the gap that stands in for a server's restart. It does not apply if
+  // that situation has a row.
   const restart = subject.situations['server-restart'];
   const isRestartTested = rows.some(({ question }) => question === restart);
   return [

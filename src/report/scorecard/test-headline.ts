@@ -44,7 +44,7 @@ const risksInWords = (results: TestResults): string[] => {
   const situations = plural(tested.length, 'tested situation');
   const risks = risksOf(harmed.length > 0 ? harmed.flatMap((row) => row.runs) : runs);
   const canHappen = `Work can ${RISKS.filter((risk) => risks.includes(risk)).join(' or ') || 'go wrong'}`;
-  // The serial check has seen differences that prove no bug.
+  // The test passed, so a row of the data that does not survive has only warnings.
   if (harmed.length > 0 && harmed.every(({ isOfData }) => isOfData)) {
     return [`There are warnings for ${harmed.length} of ${situations}`];
   }

@@ -68,9 +68,11 @@ export const remediesOf = (
   );
   // If the user gave invariants for their data, only a broken invariant calls for a remedy.
   const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
+  const isShownWithFinding = (warning: string): boolean =>
+    data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
   return [
     ...(data?.warnings ?? [])
-      .filter((warning) => !data?.occurrences?.some(({ notes }) => notes.includes(warning)))
+      .filter((warning) => !isShownWithFinding(warning))
       .map((warning) => `Warning: ${warning}`),
     ...obsoleteFindings(baseline?.entries ?? [], data).map(
       ({ finding, title }) =>

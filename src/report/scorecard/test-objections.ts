@@ -11,8 +11,10 @@ import { exitCodeOfFailures } from './test-exit-code.ts';
 import type { TestResults } from './test-results.ts';
 import type { WorkLeft } from './work-left.ts';
 
-/** A reason for the test to fail that no single run shows, such as an unmet `--require`. */
 export interface TestObjection {
+  /**
+   * The name of its test case in JUnit. It states what should be true, and not what went wrong.
+   */
   readonly title: string;
   readonly text: string;
   /** The planned work that has no result. Only the objection that the test is incomplete has it. */
@@ -28,15 +30,15 @@ export const objectionInWords = ({ text, unfinished = [] }: TestObjection): stri
 
 const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjection[] =>
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
-    const isOpen = outcome === 'not-tested';
+    const isUntested = outcome === 'not-tested';
     const isMet = outcome === 'survives' || hasOnlyCaveats;
     // Another part may have tested the question.
-    const isLeftToOtherParts = isOpen && isPart;
+    const isLeftToOtherParts = isUntested && isPart;
     if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
     return {
       title: `${id} is required`,
       text: `--require ${id} is not met (${label}: ${effect}).`,
-      exitCode: isOpen ? EXIT.inconclusive : exitCodeOfFailures(runs),
+      exitCode: isUntested ? EXIT.inconclusive : exitCodeOfFailures(runs),
     };
   });
 

@@ -23,10 +23,11 @@ import type { TestResults } from './test-results.ts';
 import { workLeftOf } from './work-left.ts';
 
 export interface TestVerdict {
-  /** What the test has found in the data, the worst first, and their numbers in words. */
+  /** What the test has found in the data, the worst first. */
   readonly findings: readonly TestFinding[];
+  /** Such as `2 bugs and 1 warning, in 15 pairs of requests`. */
   readonly counts: string;
-  /** The options that accept those findings. */
+  /** The options that accept the findings. */
   readonly toAccept: string;
   readonly exitCode: number;
   readonly headline: Headline;
@@ -52,11 +53,11 @@ export interface TestVerdict {
 }
 
 /** Empty unless a fault was injected at each query. The gaps say why it was not. */
-const sweepInWords = ({ requests, trials, tried }: TestFacts['sweep']): string[] =>
-  requests === 0
+const sweepInWords = ({ requests: queries, trials, tried }: TestFacts['sweep']): string[] =>
+  queries === 0
     ? []
     : [
-        `The test tried ${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')} to delay or fail ${plural(requests, 'query', 'queries')}.`,
+        `The test tried ${tried === trials ? '' : `${tried} of `}${plural(trials, 'way')} to delay or fail ${plural(queries, 'query', 'queries')}.`,
       ];
 
 /**
@@ -123,7 +124,8 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     headline: headlineOfTest(results, exitCode),
     objections,
     remedies: remediesOf(runs, situations, facts, subject),
-    // The objection already says that nothing else was tested.
+    // If the data goes wrong with one request at a time, an objection already says that nothing
+    // else was tested.
     untested: facts.endedBy === CALLS_IN_TURN ? [] : gaps,
     method: dataInWords(facts),
     sweep: sweepInWords(facts.sweep),

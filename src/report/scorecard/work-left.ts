@@ -15,15 +15,16 @@ import { situationsInWords, unfinishedRaces } from './test-gaps.ts';
 const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[] => {
   // This placeholder means that the test ended before it had chosen its scenarios.
   if (unfinished.includes(ALL_SCENARIOS)) return [isRacesOnly ? 'all races' : 'all faults'];
+  // The run whose failure has ended the test does not count as left.
   const count = unfinished.filter((name) => name !== endedBy).length;
   return count > 0 ? [plural(count, 'scenario')] : [];
 };
 
-/** The trials that are left of the sweep. If the sweep knows no queries, it has not begun. */
+/** If the sweep knows no queries, it has not begun. */
 const queriesLeft = ({ sweep }: TestFacts): string[] => {
-  const { requests, trials, tried, skipped } = sweep;
+  const { requests: queries, trials, tried, skipped } = sweep;
   if (skipped !== undefined) return [];
-  if (requests === 0) return ['the trials that each delay or fail one query'];
+  if (queries === 0) return ['the trials that each delay or fail one query'];
   if (tried >= trials) return [];
   const share = tried === 0 ? 'all' : `${trials - tried} of the`;
   return [`${share} ${trials} trials that each delay or fail one query`];
@@ -57,11 +58,12 @@ export const workLeftOf = (
       unfinished: [],
     };
   }
+  // `races` already stands for the row of the races.
   const situations = cutOff.filter(({ question }) => question !== subject.race);
-  // Until the scenarios are chosen, it is not known whether the trials at each query apply.
   const left = [
     ...races,
     ...(situations.length > 0 ? situations.map((row) => situationsInWords([row])) : counted),
+    // Until the scenarios are chosen, it is not known whether the sweep applies.
     ...(unfinished.includes(ALL_SCENARIOS) ? [] : queriesLeft(facts)),
   ];
   if (endedBy !== undefined) {

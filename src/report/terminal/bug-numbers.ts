@@ -11,7 +11,7 @@
 import { list } from '../../model/phrases.ts';
 import type { Answer } from '../scorecard/answers.ts';
 import type { ScorecardEntry } from '../scorecard/entries.ts';
-import { isOpen, isProofOf } from '../scorecard/findings.ts';
+import { isOpen, isProofOf, type TestFinding } from '../scorecard/findings.ts';
 import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 
@@ -23,6 +23,8 @@ export interface BugNumbers {
   /** A sentence below the table, if one bug accounts for several rows. */
   readonly note: readonly string[];
 }
+
+const isFindingOfData = (bug: TestFinding | ScorecardEntry): bug is TestFinding => 'id' in bug;
 
 const referenceTo = (numbers: readonly number[]): string =>
   numbers.length === 0
@@ -40,12 +42,13 @@ export const bugNumbersOf = (
   const bugs = unlisted
     .filter(({ name, needsAction }) => name === 'bugs' && needsAction)
     .flatMap(({ entries }) => entries.filter(isListed));
-  // The findings about the data stand first, and have their numbers from their own list.
+  // The answer lists the findings about the data first, so the numbers of the other bugs continue
+  // after theirs.
   const all = [...findings, ...bugs];
   const referenceAmong = (isMeant: (bug: (typeof all)[number]) => boolean): string =>
     referenceTo(all.flatMap((bug, index) => (all.length > 1 && isMeant(bug) ? index + 1 : [])));
   const isShownBy = (bug: (typeof all)[number], run: ScoredRun): boolean =>
-    'id' in bug ? isProofOf(bug, run.result) : bug.mistake?.shownBy.includes(run) === true;
+    isFindingOfData(bug) ? isProofOf(bug, run.result) : bug.mistake?.shownBy.includes(run) === true;
   const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
   const hasOneBugInManyRows =
     bugs.length + findings.filter(({ level }) => level === 'bug').length === 1 &&

@@ -53,11 +53,12 @@ export const renderConclusion = (
   const headline = paragraph(headlineLines(card, style));
   const scope = paragraph(card.scope.questions.flatMap((text) => wrap(text, style.width, ' ')));
   if (runs.length + skipped.length <= 1) {
-    // After `--last-failed`, the headline warns that this is not the full answer. Otherwise `scope`
-    // says which situations remain untested.
+    // The run's own report has shown its bugs. These are its warnings and unconfirmed failures.
     const notices = findingsAmong(runs.flatMap(occurrencesInRun)).filter(
       ({ level }) => level !== 'bug',
     );
+    // After `--last-failed`, the headline warns that this is not the full answer. Otherwise
+    // `scope` says which situations remain untested.
     return renderWholeFindings(notices, style) + (isRepeat && runs.length > 0 ? headline : scope);
   }
   // With `--trials`, several runs share a scenario and a lock.

@@ -74,7 +74,7 @@ const sign = ({ verdict, findings }: CheckResult, style: Style): string => {
   }
 };
 
-/** `proved`: the findings that are shown with their queries, even under a check that has passed. */
+/** A finding in `shownWithQueries` appears even under a check that has passed. */
 const findingLines = (
   { verdict, findings: all }: CheckResult,
   proved: ReadonlySet<Finding | undefined>,

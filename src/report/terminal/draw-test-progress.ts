@@ -69,7 +69,8 @@ const forecastInWords = ({ progress: { elapsed, needed }, isStopping }: TestView
 
 const barLine = (view: TestView, { width, unicode }: Screen, style: Style): string => {
   const times = timesInWords(view).join(', ');
-  // The bar's length must not follow that of the times, or its filled part would shrink.
+  // The room is measured with a fixed text. If it depended on the current times, the bar would
+  // change its length, and its filled part could shrink.
   const room = width - '  00:00 elapsed, at most 10 min left'.length;
   const length = Math.min(LONGEST_BAR, Math.max(SHORTEST_BAR, room), width);
   // The display is removed when the test is done, so the last cell is never filled.
@@ -160,7 +161,7 @@ export const drawTestProgress = (view: TestView, screen: Screen): string[] => {
 export const testProgressInWords = (view: TestView): string => {
   const { stage, situations } = view;
   const sentences = [`${stage}: ${timesInWords(view).join(', ')}.`, ...forecastInWords(view)];
-  // The row without work stands for the situations that are not planned yet.
+  // Until all situations are planned, the list has a placeholder row without a `total`.
   const isPlanned = situations.length > 0 && situations.every(({ total }) => total !== undefined);
   const done = situations.filter(({ state }) => state === 'done').length;
   if (isPlanned) sentences.push(`Situations done: ${done} of ${situations.length}.`);

@@ -30,7 +30,7 @@ const signOf = (finding: TestFinding, style: Style): string => {
   );
 };
 
-/** Wraps a text behind `start`, which is `width` columns wide. */
+/** Wraps a text to the right of `prefix`, and indents its further lines by `prefixWidth`. */
 const behind = (
   start: string,
   width: number,
@@ -50,7 +50,9 @@ const listLines = (findings: readonly TestFinding[], style: Style): string[] => 
   const indent = ' '.repeat(5 + digits);
   const lines = rows.map((row) =>
     row
-      .flatMap((cell, at) => padTo(cell, widths[at] ?? 0) || [])
+      .map((cell, column) => padTo(cell, widths[column] ?? 0))
+      // A column that is empty in every row takes no room.
+      .filter((padded) => padded !== '')
       .join('  ')
       .trimEnd(),
   );
@@ -116,7 +118,10 @@ const drawFinding = (
   ];
 };
 
-/** What each short proof would otherwise repeat. */
+/**
+ * The notes below all short proofs, such as what the mark means, so that no proof has to repeat
+ * them.
+ */
 const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style): string[] => {
   const proof = drawn.flatMap(({ breach }) => breach.proof);
   const rows = drawn.flatMap(({ breach }) => breach.difference?.rows ?? []);
@@ -125,6 +130,7 @@ const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style
       ? ['c1 and c2 are instances of your program.']
       : []),
     ...legendOf({ proof }),
+    // Without an order, this gives only the note on hidden values.
     ...orderInWords({ rows, order: [], ignorable: [] }),
     ...(hidden > 0 ? [`The proof is left out for ${plural(hidden, 'more warning')}.`] : []),
   ];
@@ -139,7 +145,9 @@ const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style
   ];
 };
 
-/** Each item is a paragraph. */
+/**
+ * Returns the lines of each paragraph. `isWhole` asks for every proof in full, and not shortened.
+ */
 export const drawFindings = (
   { findings, counts }: TestVerdict,
   isWhole: boolean,

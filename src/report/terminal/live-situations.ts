@@ -24,7 +24,10 @@ export interface LiveSituation {
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
 const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
 
-/** `isPlanned`: no part of the test will plan any more work. */
+/**
+ * Returns no row for a situation without work, unless it has failed. `isPlanned` means that no part
+ * of the test will plan any more work.
+ */
 const rowOf = (
   name: string,
   work: readonly TestWork[],
@@ -35,7 +38,8 @@ const rowOf = (
   if (work.length === 0 && !hasFailed) return [];
   const done = work.filter(({ state }) => state === 'done').length;
   const counts = { name, done, total: work.length };
-  // A few trials come before their situation is planned, such as a kill that is only timed.
+  // A few trials run before their situation is planned, such as a kill that is only timed. So while
+  // more work may come, a situation whose answer is "not tested" (grey) is not done.
   const isDone = done === work.length && (isPlanned || answer?.colour !== 'grey');
   const openState = work.some(({ state }) => state === 'running') ? 'running' : 'waiting';
   const showsResult = answer !== undefined && (isDone || hasFailed);
@@ -88,7 +92,8 @@ export const liveSituationsOf = (
     ...rowOf(words.race, workOf('races'), answerNamed(words.race), true),
     ...questions,
     ...rowOf(OTHER_SCENARIOS, otherScenarios, answerNamed(OTHER_SCENARIOS), isPlanned),
-    // The bugs that it finds are shown in the rows of their situations.
+    // This row has no result, because the bugs of these trials are shown in the rows of their
+    // situations.
     ...rowOf(FAULT_AT_EACH_QUERY, workOf('queries'), undefined, isPlanned),
   ];
   return rows.length === 0 || isPlanned ? rows : [...rows, NOT_PLANNED];

@@ -1,7 +1,8 @@
 /**
  * The terminal report of `redlock-chaos check` on other programs' logs. It says what was read, and
  * which workers held a lock at the same time, with the log lines that show it. If the logs could
- * not be understood, it shows the `question`: a list of their messages, and commands to try.
+ * not be understood, it asks the user how to read them. That `question` has a list of their
+ * messages, and commands to try.
  */
 
 import type { SuggestedOptions } from '../../logs/questions/answers.ts';

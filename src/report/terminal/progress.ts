@@ -117,13 +117,13 @@ export class Progress implements Disposable {
     };
     let isOver = false;
     return {
-      // A fault has happened.
       happened: (words) => {
         activity.lastFault = { words, at: this.clock.now() };
       },
       // `step` says in words what the run does now, and `name` is the scenario's name for that
       // step.
       doing: (step, name) => {
+        // Two steps of a scenario may have the same words, so a named step is always new.
         if (isOver || (step === activity.step && name === undefined)) return;
         Object.assign(activity, { step, since: this.clock.now(), isLogged: false });
         this.#activities.add(activity);

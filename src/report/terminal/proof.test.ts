@@ -3,7 +3,7 @@ import { FOREIGN_DELETE } from '../breach.fixture.ts';
 import { styleOf } from '../text/style.ts';
 import { drawProof } from './proof.ts';
 
-it('aligns requests and outcomes, and counts time from the start of the workload', () => {
+it('aligns queries and outcomes, and counts time from the start of the workload', () => {
   expect(drawProof(FOREIGN_DELETE, styleOf({ width: 100, color: false, unicode: true }))).toEqual([
     '     0.41 s  c1 → redis-1  GET orders                     "c1-7f3a", held back by the test for 3.1 s',
     '     3.00 s  redis-1       orders expires',

@@ -22,10 +22,9 @@ const rowLines = (
   const outcomeColumn = textColumn + widthOf(text) + 2;
   const wrapAt = (column: number, words: string): string[] =>
     wrap(words, style.width, ' '.repeat(column));
-  if (
-    outcome !== '' &&
-    style.width - outcomeColumn >= Math.min(MIN_OUTCOME_WIDTH, widthOf(outcome))
-  ) {
+  const fitsBesideText =
+    style.width - outcomeColumn >= Math.min(MIN_OUTCOME_WIDTH, widthOf(outcome));
+  if (outcome !== '' && fitsBesideText) {
     const [first = '', ...continuation] = wrapAt(outcomeColumn, outcome);
     return [`${head}${text}  ${first.trimStart()}`, ...continuation];
   }

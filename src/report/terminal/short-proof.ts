@@ -17,16 +17,22 @@ const INDENT = '     ';
 const MOST_LINES = 10;
 const MOST_DIFFERENCES = 4;
 
-/** The start of a query has its verb and its table, and the end has its condition. */
+/**
+ * Cuts the middle out of a query that is wider than `room`. The start has the verb and the table,
+ * and the end has the condition, as in `UPDATE orders SET … WHERE id = 1`.
+ */
 const shortened = (query: string, room: number, style: Style): string => {
   const text = style.text(query);
   if (widthOf(text) <= room) return text;
   const gap = style.text(' … ');
+  // The proof may have shortened the query already. The start then ends at its first gap, or at
+  // the second in `SELECT … FROM orders`, so that the table stays.
   const [start = ''] = text
     .split(gap)
     .map((part, _, [, next]) => (part === 'SELECT' ? part + gap + next : part));
   const condition = / (WHERE .*)$/i.exec(text)?.[1] ?? '';
   const end = widthOf(condition) <= room / 2 ? condition : '';
+  // The replacement drops the last word if it was cut.
   const head = headOf(`${start} `, room - widthOf(gap + end)).replace(/,? \S*$/, '');
   return `${head}${gap}${end}`.trimEnd();
 };
@@ -38,8 +44,15 @@ const shortened = (query: string, room: number, style: Style): string => {
 const saysSomething = ({ actor, text }: ProofLine): boolean =>
   actor !== 'test' || !/^hold back (?:the \w+ \w+ )?\S+'s |not shown\)$/.test(text);
 
+/**
+ * Matches an error, or a remark after the reply, as in `OK, held back by the test`. A mere count,
+ * as in `OK, 3 times`, is no remark.
+ */
+const NOTABLE_OUTCOME = /, (?!\d+ times$)|error|failed/i;
+
+/** Events, marked queries and queries with a notable outcome are always shown. */
 const isCentral = ({ decides, node, outcome = '' }: ProofLine): boolean =>
-  decides !== undefined || node === undefined || /, (?!\d+ times$)|error|failed/i.test(outcome);
+  decides !== undefined || node === undefined || NOTABLE_OUTCOME.test(outcome);
 
 const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
   const lines = proof.filter(saysSomething);
@@ -82,6 +95,7 @@ export const drawShortDifference = (
   style: Style,
 ): string[] => {
   const [first, ...others] = difference.rows;
+  // Rows that differ come first, and among them the row that the title names.
   const rankOf = ({ what, inTurn, atOnce }: DifferenceRow): number =>
     2 * Number(inTurn === atOnce) + Number(!title.split(' ').includes(what));
   const sorted = others.toSorted((one, other) => rankOf(one) - rankOf(other));

@@ -13,7 +13,7 @@ import { type SummaryRow, skippedRow, type TableCell, trialsRow } from './summar
 
 interface Column {
   readonly heading: string;
-  readonly cell: (line: SummaryRow) => TableCell;
+  readonly cell: (row: SummaryRow) => TableCell;
   readonly pad: (text: string, width: number) => string;
 }
 
@@ -36,33 +36,33 @@ export const renderSummary = (
   const style = styleOf(options);
   const summaries = asTrials(results);
   const runs = [...byScenarioAndLock(results).values()];
-  const lines = [
+  const rows = [
     ...summaries.map((trials, index) => trialsRow(trials, runs[index] ?? [], style)),
     ...groupSkipped(skipped).map((run) => skippedRow(run, style)),
   ];
   const hasRepeats = summaries.some(({ count }) => count > 1);
-  const columns = columnsOf(lines, hasRepeats, style);
-  const widths = columns.map((column) => widthIn(column, lines));
+  const columns = columnsOf(rows, hasRepeats, style);
+  const widths = columns.map((column) => widthIn(column, rows));
   const margin = SIGN_WIDTH + widths.reduce((sum, width) => sum + width + GAP, 0);
   // If long names leave no room for the last column, its text stands below each row.
-  const wordWidths = lines.flatMap(({ remark }) => remark.split(' ')).map(widthOf);
+  const wordWidths = rows.flatMap(({ remark }) => remark.split(' ')).map(widthOf);
   const neededForRemark = Math.min(LONGEST_WORD, Math.max(MIN_REMARK_WIDTH, ...wordWidths));
   const isRemarkBelow = margin + neededForRemark > style.width;
   const joinCells = (cells: readonly string[]): string => cells.join(' '.repeat(GAP));
   // One row of the table may take several lines of text, if its verdicts or its remark wrap.
-  const table = lines.flatMap((line) => {
+  const table = rows.flatMap((row) => {
     // For each column, a function that returns its padded text on the given line.
     const cells = columns.map(({ cell, pad }, index) => {
-      const { lines: texts, paint = (text) => text } = cell(line);
+      const { lines: texts, paint = (text) => text } = cell(row);
       return (lineIndex: number): string => paint(pad(texts[lineIndex] ?? '', widths[index] ?? 0));
     });
-    const remark = isRemarkBelow ? [] : wrap(line.remark, style.width - margin, '');
-    const rows = Array.from(
-      { length: Math.max(1, line.verdict.lines.length, remark.length) },
+    const remark = isRemarkBelow ? [] : wrap(row.remark, style.width - margin, '');
+    const lines = Array.from(
+      { length: Math.max(1, row.verdict.lines.length, remark.length) },
       (_, lineIndex) =>
-        `${lineIndex === 0 ? ` ${line.sign} ` : ' '.repeat(SIGN_WIDTH)}${joinCells([...cells.map((cell) => cell(lineIndex)), remark[lineIndex] ?? ''])}`.trimEnd(),
+        `${lineIndex === 0 ? ` ${row.sign} ` : ' '.repeat(SIGN_WIDTH)}${joinCells([...cells.map((cell) => cell(lineIndex)), remark[lineIndex] ?? ''])}`.trimEnd(),
     );
-    return isRemarkBelow ? [...rows, ...wrap(line.remark, style.width, '     ')] : rows;
+    return isRemarkBelow ? [...lines, ...wrap(row.remark, style.width, '     ')] : lines;
   });
   const headings = joinCells([
     ...columns.map(({ heading, pad }, index) => pad(heading, widths[index] ?? 0)),
@@ -74,21 +74,21 @@ export const renderSummary = (
   return `\n ${style.bold('SUMMARY')}\n   ${style.dim(headings)}\n${[...table, ...legend].join('\n')}\n\n`;
 };
 
-/** Locks of a scenario that were skipped for the same reason share a line. */
+/** Locks of a scenario that were skipped for the same reason share a row. */
 const groupSkipped = (skipped: readonly SkippedRun[]): SkippedRun[] => {
-  const lines = new Map<string, SkippedRun>();
+  const rows = new Map<string, SkippedRun>();
   for (const run of skipped) {
     const key = JSON.stringify([run.scenario, run.reason]);
-    const sameReason = lines.get(key);
-    lines.set(key, sameReason ? { ...sameReason, lock: `${sameReason.lock}, ${run.lock}` } : run);
+    const sameReason = rows.get(key);
+    rows.set(key, sameReason ? { ...sameReason, lock: `${sameReason.lock}, ${run.lock}` } : run);
   }
-  return [...lines.values()];
+  return [...rows.values()];
 };
 
 const plain = (text: string): TableCell => ({ lines: [text] });
 
 /** The two columns of names share the width that the other columns leave. */
-const columnsOf = (lines: readonly SummaryRow[], hasRepeats: boolean, style: Style): Column[] => {
+const columnsOf = (rows: readonly SummaryRow[], hasRepeats: boolean, style: Style): Column[] => {
   const fixedColumns: Column[] = [
     { heading: 'verdict', cell: ({ verdict }) => verdict, pad: padTo },
     ...(hasRepeats
@@ -97,7 +97,7 @@ const columnsOf = (lines: readonly SummaryRow[], hasRepeats: boolean, style: Sty
     { heading: hasRepeats ? 'median' : 'time', cell: ({ time }) => plain(time), pad: padLeft },
   ];
   const fixedWidth =
-    SIGN_WIDTH + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, lines), 0) + GAP;
+    SIGN_WIDTH + fixedColumns.reduce((sum, column) => sum + GAP + widthIn(column, rows), 0) + GAP;
   const longest = Math.min(LONGEST_NAME, Math.floor((style.width - fixedWidth) / 2));
   return [
     { heading: 'scenario', cell: ({ scenario }) => plain(cutTo(scenario, longest)), pad: padTo },
@@ -106,5 +106,5 @@ const columnsOf = (lines: readonly SummaryRow[], hasRepeats: boolean, style: Sty
   ];
 };
 
-const widthIn = ({ heading, cell }: Column, lines: readonly SummaryRow[]): number =>
-  Math.max(heading.length, ...lines.flatMap((line) => cell(line).lines.map(widthOf)));
+const widthIn = ({ heading, cell }: Column, rows: readonly SummaryRow[]): number =>
+  Math.max(heading.length, ...rows.flatMap((row) => cell(row).lines.map(widthOf)));

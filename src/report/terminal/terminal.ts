@@ -176,12 +176,12 @@ const paragraphs = (sentences: readonly string[], style: Style): string[] =>
 
 /** The seed stands at the right edge, or below if it does not fit. */
 const header = ({ scenario, lock, seed, infra }: RunResult, style: Style): string[] => {
-  const subject =
-    lock === ''
-      ? 'check'
-      : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
+  const isFromLogs = lock === '';
+  const subject = isFromLogs
+    ? 'check'
+    : `${style.text(scenario)} ${style.times} ${style.text(shortLockName(lock))}`;
   const left = cutTo(`redlock-chaos  ${subject}`, style.width - 1);
-  const right = lock === '' ? '' : cutTo(style.text(`${infra}  seed ${seed}`), style.width - 1);
+  const right = isFromLogs ? '' : cutTo(style.text(`${infra}  seed ${seed}`), style.width - 1);
   const gap = style.width - 1 - widthOf(left) - widthOf(right);
   return gap >= 2
     ? [` ${style.bold(left)}${' '.repeat(gap)}${style.dim(right)}`.trimEnd()]

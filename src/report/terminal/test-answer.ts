@@ -44,7 +44,7 @@ export const offersOnBugs = (
   const open = findings.filter(isOpen);
   if (bugs.length + open.length === 0) return [];
   const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
-  // Ignoring that would let every new race pass too.
+  // Ignoring `data:race` would let every new race pass too.
   names.delete('data:race');
   // This bug breaks the data even when calls are made one after another. Ignoring it would not
   // help, because nothing else can be tested then.
@@ -115,7 +115,7 @@ export const renderTestAnswer = (
 ): string => {
   const { groups, headline } = card;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
-  // The names of such instances, as in `worker-1`, need no explanation.
+  // Instances that are named after their role, such as `worker-1`, need no explanation.
   const hasRoles = card.answers.some(({ ofRoles }) => ofRoles);
   const bugs = bugNumbersOf(card, facts.ignored);
   const gaps = test.untested.filter((gap) => !isUsualGap(gap, facts, card.subject));
@@ -141,6 +141,7 @@ export const renderTestAnswer = (
           ...[
             ...noteOnOtherScenarios(card),
             ...bugs.note,
+            // How trials work is the same in every test, so the short answer leaves it out.
             ...test.method.filter((text) => !text.startsWith(HOW_TRIALS_WORK)),
           ]
             .flatMap((text) => wrap(style.text(text), style.width, '   '))

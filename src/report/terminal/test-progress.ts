@@ -95,6 +95,8 @@ const shareOf = (parts: readonly TestPart[]): number => {
   return done / (FIRST_RUN_WEIGHT + sum(parts.map(({ name }) => WEIGHTS[name])));
 };
 
+const phaseOf = (part: PartName): Phase => (part === 'races' ? 'races' : 'faults');
+
 const longestOf = (work: readonly PlannedWork[]): Millis =>
   work.reduce((most, piece) => Math.max(most, timeToDo(piece)), 0);
 
@@ -105,7 +107,7 @@ const longestOf = (work: readonly PlannedWork[]): Millis =>
  */
 export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded | undefined => {
   const work = parts
-    .filter(({ name }) => (name === 'races' ? 'races' : 'faults') === phase.name)
+    .filter(({ name }) => phaseOf(name) === phase.name)
     .flatMap((part) => part.work);
   const done = timeDone(work);
   const toDo = sum(work.map(timeToDo));
@@ -124,7 +126,7 @@ export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded |
 
 /**
  * @param limit the time of `--for`
- * @param before the result of the previous call, if there was one
+ * @param previous the result of the previous call, if there was one
  */
 export const progressOf = (
   state: TestState,

@@ -5,6 +5,7 @@
 import { cutTo, widthOf } from './columns.ts';
 
 const MAX_WIDTH = 40;
+const FOLDER_OF_ABSOLUTE_PATH = /^\/\S*\/(?=.)/;
 
 /** Matches the start of an inline script, such as `/bin/bash -c `. */
 const SHELL = /^(?:\S*\/)?(?:ba|da|z)?sh -\w*c /;
@@ -27,7 +28,7 @@ const mainCommandOf = (script: string): string =>
 export const shortLockName = (lock: string): string => {
   if (widthOf(lock) <= MAX_WIDTH || !lock.includes(' ')) return lock;
   const command = SHELL.test(lock) ? mainCommandOf(lock.replace(SHELL, '')) : lock;
-  const words = command.split(/\s+/).map((word) => word.replace(/^\/\S*\/(?=.)/, ''));
+  const words = command.split(/\s+/).map((word) => word.replace(FOLDER_OF_ABSOLUTE_PATH, ''));
   const fitting = words.filter(
     (_, index) => index === 0 || widthOf(words.slice(0, index + 1).join(' ')) <= MAX_WIDTH,
   );

@@ -28,7 +28,10 @@ export const wrap = (text: string, width: number, indent: string): string[] => {
 /** The indent of a sentence that goes below its name. */
 const BELOW = ' '.repeat(6);
 
-/** Wraps lines of a name and a sentence: the sentence continues below its own beginning. */
+/**
+ * Wraps a text whose lines have two columns: a name or a number, and a sentence. A sentence that is
+ * too long continues in its own column.
+ */
 export const wrapUnderColumns = (text: string, width: number): string =>
   text
     .split('\n')

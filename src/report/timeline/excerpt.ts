@@ -1,7 +1,7 @@
 /**
  * Builds the timeline of a run from its history, without holding a huge file in memory. A short
- * history is drawn whole. Of a long one, only an excerpt is drawn: the lines around the overlap.
- * The proxy's lines are normally left out.
+ * history is drawn whole. Of a long one, only a window is drawn: the lines around the overlap. The
+ * proxy's lines are normally left out.
  */
 import { eachLine } from '../../history/lines.ts';
 import { readEvents } from '../../history/read-history.ts';
@@ -38,7 +38,7 @@ class KeptLines {
 }
 
 /**
- * Undefined if the history is too long, and has no overlap with a short enough excerpt.
+ * Undefined if the history is too long, and has no overlap with a short enough window.
  * @param maxLines limits the drawn lines, not counting those of the proxy
  */
 export const timelineOf = async (
@@ -55,23 +55,24 @@ export const timelineOf = async (
   // because only the proxy shows a renewal of that kind.
   const withProxy = new KeptLines(maxLines);
   let needsProxy = false;
-  // To draw an excerpt: its own lines, and the earlier lines that still matter.
+  // To draw a window: its own lines, and the earlier lines that still matter.
   const excerpt = new KeptLines(maxLines);
   const before = new KeptLines(maxLines);
-  // The most recent lines before the overlap, which will open the excerpt.
+  // The most recent lines before the overlap, which will open the window.
   const leadIn: Buffer[] = [];
   let line = 0;
   let linesAfter = 0;
   let hasWorkloadBegun = false;
-  // Before the excerpt, only the beginning and the faults matter: a fault may still last.
+  // Before the window, only the lines up to the start of the workload matter, and the faults, which
+  // may still last.
   const keepIfStillRelevant = (text: Buffer): void => {
     if (!hasWorkloadBegun || text.includes('"type":"fault"')) before.add(text);
+    const isFirstLine = before.lines?.length === 1;
     // The workload begins with its first operation (`invoke`). A history that does not open with a
     // `begin` line has no beginning to keep.
-    hasWorkloadBegun ||=
-      before.lines?.length === 1
-        ? !text.includes('"type":"begin"')
-        : text.includes('"type":"invoke"');
+    hasWorkloadBegun ||= isFirstLine
+      ? !text.includes('"type":"begin"')
+      : text.includes('"type":"invoke"');
   };
   await eachLine(bytes, (data, from, to) => {
     line += 1;

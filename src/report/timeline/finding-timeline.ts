@@ -101,7 +101,11 @@ const requestsOf = (calls: readonly EventOf<'call'>[], until: Nanos): TrialSpan[
     });
 };
 
-/** Undefined if the history lacks the trial. The check of the data is a finding's last line. */
+/**
+ * The last line of a finding is the `verify` event, at which the data was checked. The `race` event
+ * of the same step describes the trial. Without such an event, all earlier calls are shown.
+ * Undefined if the history lacks the trial.
+ */
 const trialOf = (
   finding: Finding,
   { run, faults, landmarks }: ReadHistory,
@@ -125,6 +129,7 @@ const trialOf = (
     text: query.text,
     line: query.line,
     from: query.at,
+    // The delayed query lasts at least until the test let it, or its reply, go on.
     to: Math.min(to, Math.max(doneAt(query), query === delayed ? (race?.releasedAt ?? 0) : 0)),
   });
   const instances = run.begin.contenders.map((instance) => ({

@@ -89,6 +89,8 @@ const holdsOfKeys = (entries: readonly Entry[], until: Nanos): ShownHold[] => {
 /** The critical sections that a finding is about, or an application's work and its locks. */
 export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): ShownHold[] => {
   const { witness, work, notFound, foundLock } = run.begin;
+  // An application's holds are its pieces of work, and do not show when it had a lock. If the
+  // preflight has found its lock, that is added below from the keys on the servers.
   const seesOnlyWork = witness !== undefined || (work === true && notFound === true);
   const actors = (finding.breach ?? finding.evidence)?.proof.map(({ actor }) => actor) ?? [];
   const involved = new Set([...finding.contenders, ...actors].map(processOf));
@@ -134,7 +136,10 @@ const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState)
     : { ...hold, to: until, end: 'unknown' };
 };
 
-/** Older profiles do not say whether a request takes a lock, nor what purpose each query has. */
+/**
+ * Older profiles do not say whether a request takes a lock, so it may. They are recognised by their
+ * queries, none of which has a purpose.
+ */
 const mayTakeLock = (profile: CallProfile): boolean =>
   profilesIn(profile).some(
     ({ locks, requests }) => locks || requests.every(({ role }) => role === undefined),
@@ -152,13 +157,15 @@ export const holdsInTrial = (
       locksIn(run.traffic.sentBy(instance, from, window.to).slice(-QUERIES_SEARCHED)),
     );
   const locks = locksSince(window.from);
-  // A lock is recognised by its release, which a killed holder never sends. Earlier trials have it.
+  // A lock is recognised by its release, which a killed holder never sends. So the earlier trials
+  // are searched for its key too.
   const keys = new Set([...locks, ...locksSince(0)].map(({ key }) => key));
   const entries = run.entries.all.filter(
     ({ created, from }) => keys.has(created.key) && touches({ from, to: from }, window),
   );
   const locksByHolder = grouped(locks, ({ acquire }) => acquire.by);
   const ofKeys = holdsOfKeys(entries, window.to).map((hold) => {
+    // A holder that sends its release after it has lost the lock has worked until then.
     const release = locksByHolder.get(hold.holder)?.find(({ key }) => key === hold.key)?.release;
     const hasLostLock = hold.end === 'expired' || hold.end === 'taken';
     return hasLostLock && release && release.at > hold.to

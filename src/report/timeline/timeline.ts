@@ -36,7 +36,10 @@ export interface KeyTimeline {
 export interface Timeline {
   /** The workload's start. Reports count all times from here. */
   readonly zero: Nanos;
-  /** The start of the drawing: the workload's start, or the first line of an excerpt. */
+  /**
+   * The start of the drawing: the workload's start, or a later moment if only a window of a long
+   * history is drawn.
+   */
   readonly from: Nanos;
   /** The last event of a contender, a fault or a death. */
   readonly to: Nanos;
@@ -72,8 +75,8 @@ const isDrawn = ({ writer, type }: HistoryEvent): boolean =>
   (writer !== 'conductor' && writer !== PROXY && type !== 'started' && type !== 'stopped');
 
 /**
- * If `events` are only an excerpt, `before` holds the beginning of the history and the earlier
- * faults.
+ * If `events` are only a window of a long history, `before` holds the beginning of the history and
+ * the earlier faults.
  */
 export const buildTimeline = (
   events: Iterable<HistoryEvent>,
@@ -96,7 +99,8 @@ export const buildTimeline = (
   lines.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
-      // Its rivals are the open holds that the lock should have kept apart from it.
+      // `opened` is the hold that this event begins. Its rivals are the open holds that the lock
+      // should have kept apart from it.
       for (const rival of run.holds.rivalsOf(opened).slice(-MAX_COMPARED_HOLDS)) {
         overlapping.push([rival, opened]);
       }
@@ -157,7 +161,7 @@ export const buildTimeline = (
       overlaps: overlaps.get(key) ?? [],
       nodes: nodes.get(key) ?? [],
     })),
-    // An excerpt leaves out the faults that had ended before it.
+    // A window leaves out the faults that had ended before it.
     nemesis: nemesis.conclude(to).filter((mark) => before.length === 0 || mark.to >= from),
   };
 };

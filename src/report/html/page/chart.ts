@@ -58,7 +58,10 @@ export const axis = (overrides: uPlot.Axis): uPlot.Axis => ({
 
 type ChartOptions = Pick<uPlot.Options, 'height' | 'series' | 'axes' | 'scales' | 'hooks'>;
 
-/** Appends a chart to `place`. Dragging zooms in on the time axis, and a double click zooms out. */
+/**
+ * Appends a chart to the container. Dragging zooms in on the time axis, and a double click zooms
+ * out.
+ */
 export const makeChart = (
   { place, all, moved }: ChartContext,
   options: ChartOptions,

@@ -6,7 +6,7 @@
 
 import type uPlot from 'uplot';
 import type { Picture } from '../picture.ts';
-import { marginFor } from './chart.ts';
+import { type ChartContext, marginFor } from './chart.ts';
 import { MEANINGS } from './colors.ts';
 import { Lanes, seconds } from './lanes.ts';
 import { grantsChart, waitsChart } from './rates.ts';
@@ -55,7 +55,7 @@ export class RunFigure {
     this.#caption = document.createElement('output');
     this.#caption.className = 'caption';
     container.append(legendOf(picture));
-    const context = {
+    const context: ChartContext = {
       place: container,
       all: this.#fullRange,
       margin: marginFor(picture, container),

@@ -12,12 +12,15 @@ const LANE_HEIGHT = 24;
 const AXIS_HEIGHT = 38;
 /** Bars are at least one pixel wide. Of several bars of a kind within one pixel, one is drawn. */
 const MIN_BAR_WIDTH = 1;
-/** The deciding write is a moment too, but must stand out. */
+/** The deciding write has no duration, but is drawn wider so that it stands out. */
 const MARK_WIDTH = 3;
 /** These kinds of bar are drawn first, below the others. */
 const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
 
-/** Only these are named beside their bar. Other kinds are too many, and are named inside it. */
+/**
+ * A bar that is only a line gets a label beside it if it is of these kinds. The other kinds occur
+ * too often, so they are labelled only where the label fits into the bar.
+ */
 const LABELLED_MOMENTS = ['span', 'kill', 'back', 'promoted', 'deciding'];
 
 /** These bars are dark, so their labels are light. */
