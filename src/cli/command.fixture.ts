@@ -74,7 +74,7 @@ export class RunningCommand implements Disposable {
     });
     const hangTimer = setTimeout(() => {
       this.#stderr += `killed by its test: still running after ${HANG_LIMIT} ms\n`;
-      if (this.child.pid !== undefined) kill(-this.child.pid); // with its wrapper
+      if (this.child.pid !== undefined) kill(-this.child.pid); // The whole process group.
     }, HANG_LIMIT);
     this.finished = new Promise((resolve) =>
       this.child.once('close', (code) => {

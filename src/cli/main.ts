@@ -20,6 +20,8 @@ export const main = async (
   const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
   try {
+    // The guard keeps the user's program away from databases that are not the test's. If it cannot
+    // be used with this program, the command runs again without it.
     await withGuardFallback(() =>
       addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]),
     );

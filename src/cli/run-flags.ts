@@ -130,7 +130,10 @@ export const retriesOf = ({ retries = 2 }: RunFlags): number => {
 export interface Jobs {
   /** Allowed even on a busy machine. */
   readonly least: number;
-  /** Allowed as long as this process does not have to wait for a processor. */
+  /**
+   * Allowed as long as this process does not have to wait for a processor. `whileIdle` can exceed
+   * it.
+   */
   readonly most: number;
   /** Allowed while the processors are partly idle, as when runs wait for long leases. */
   readonly whileIdle: number;
@@ -155,7 +158,7 @@ const MOST_WAITING_JOBS = 12;
 
 /**
  * Returns a function that computes the limits, because they depend on the mode (Docker or local),
- * which is chosen later. Its `waiting` is the number of runs that will wait for a long lease.
+ * which is chosen later. Its `waitingRuns` is the number of runs that will wait for a long lease.
  */
 export const concurrencyOf = ({
   jobs,

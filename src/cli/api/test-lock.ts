@@ -190,7 +190,10 @@ const flagsOfTest = (options: Readonly<Record<string, unknown>>): Flags =>
     }),
   );
 
-/** `survives` does what `run` does, and so it ignores the options that only `test` has. */
+/**
+ * `survives` does what `run` does, and so it ignores the options that only `test` has. The serial
+ * check is one of those, so `settle` is dropped too, unless an invariant needs it.
+ */
 const flagsOfScenarios = (flags: Flags): Flags => {
   const isOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
   const ignored = [...ONLY_OF_TEST, ...(isOnlyForSerialCheck ? ['settle'] : [])];

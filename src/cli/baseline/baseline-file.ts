@@ -143,6 +143,7 @@ export const readFindings = (file: string): AcceptedFinding[] =>
   itemsIn(file).flatMap((item, index) => {
     const entry = withLowerCaseKeys(item);
     const isOfRun = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
+    // An item that fits neither command is parsed as a finding, so that its mistake is reported.
     return isOfRun && !isFinding(item) ? [] : parseFinding(item, `${file}, entry ${index + 1}`);
   });
 

@@ -16,7 +16,8 @@ export const readTestBaseline = (flags: BaselineFlags): TestFacts['baseline'] =>
 };
 
 /**
- * With `--update-baseline`, it accepts the test's findings, and gives the facts under the new file.
+ * With `--update-baseline`, writes the test's findings to the file, and returns the test's facts
+ * with those findings marked as accepted. Otherwise the facts are returned unchanged.
  */
 export const withUpdatedBaseline = (
   test: TestFacts,
@@ -33,6 +34,7 @@ export const withUpdatedBaseline = (
   say(changesInWords(file, changes));
   const entries = changes.flatMap(({ after }) => after ?? []);
   const occurrences = (data.occurrences ?? []).map((one) => {
+    // A failure that was seen only once may be anything, so it is never accepted.
     const entry = isAcceptable(one) && entries.find(({ finding }) => finding === one.id);
     return entry ? { ...one, accepted: entry.reason } : one;
   });

@@ -15,7 +15,10 @@ import { type Configuration, readConfiguration } from '../configuration/read-con
 import { say } from '../output/output.ts';
 import { sendsRequests } from '../requests/service-flags.ts';
 
-/** Both commands read a baseline, so its entries say for which it was written. */
+/**
+ * Both commands read a baseline, so its entries say for which it was written. A missing or empty
+ * file is taken to be for `run`, unless the configuration has requests, which only `test` sends.
+ */
 const hasBaselineOfRun = ({ flags: { baseline }, ofTest }: Configuration): boolean => {
   if (baseline === undefined) return false;
   if (!existsSync(baseline)) return !sendsRequests(ofTest);

@@ -100,7 +100,7 @@ const selectSample = async (
   const seed = seedIn(flags);
   const lock = await lockFor(command, context);
   const workload = workloadOf(lock);
-  // The profile has the lock's servers and lease, which decide the faults that can be drawn.
+  // The lock's servers and lease decide which random faults are possible.
   const profile = huntProfileOf(lock, ttl);
   const firstSchedule = drawSchedule(profile, seed, 0);
   const { scenario } = planStory(
@@ -121,7 +121,7 @@ const selectSample = async (
 };
 
 /**
- * Runs the parts of the hunt, and prints its summary. Resolves to the exit code.
+ * Runs the sweep and the random schedules, and prints its summary. Resolves to the exit code.
  * @param sample the planned run of `selectSample`, which supplies the lock, servers and seed
  */
 const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<number> => {

@@ -82,6 +82,7 @@ export const merge = async (
     runs,
     skipped,
     ...(test && {
+      // The baseline of a test is updated only if all parts could be merged.
       test: troubles.length > 0 ? test : withUpdatedBaseline(test, flags, { clock, say }),
     }),
     ...(troubles.length > 0 && { failure: troubles.join(' ') }),

@@ -86,8 +86,8 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
 };
 
 /**
- * Only the record of the last test has all pairs of a finding. After another command, the finding
- * is read from its run's folder.
+ * A finding may occur with several pairs of requests, and only the record of the last test lists
+ * them all. If another command has replaced that record, the finding is read from its run's folder.
  */
 const printFindings = async (ids: readonly string[]): Promise<void> => {
   for (const id of ids) {

@@ -77,8 +77,8 @@ export const addRunCommand = (
   runCommand.action(async (positionalScenarios: readonly string[], _: unknown, run: Command) => {
     const { lastFailed, watch, ...flags } = typedFlags(run, positionalScenarios);
     const isRepeat = lastFailed === true || flags.replay !== undefined;
-    // A repeat takes its options from the earlier run, which has not stored the servers of the
-    // configuration file. This tells which option of that file must supply them.
+    // A repeated run takes its options from the earlier one. Servers that came from the
+    // configuration file were not stored, so this finds the option that must name them again.
     const neededServerOption = () =>
       flags.replay === undefined
         ? serverOptionOfLast(flags.infra)

@@ -45,7 +45,8 @@ export const addTestCommand = (
       flags,
       optionsWhere(({ groups }) => groups.test),
     );
-    // A baseline in the file may be meant for `run` alone, and must not stop or change a test.
+    // The configured baseline may be meant for `run` alone. So a test ignores the configured
+    // `update-baseline` and `reason`, and does not stop if the baseline is missing.
     const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
     const usable = { ...shared, ...(hasBaseline && { baseline }) };
     const configured = withConfiguration(

@@ -22,7 +22,10 @@ export const CONFIGURABLE = optionsWhere(
   ({ groups, inFile }) => inFile !== false && (groups.run ?? groups.test),
 );
 
-/** The keys of an option that the help shows. A released former name works too. */
+/**
+ * The documented keys of an option, which are its name and any plural, such as `request` and
+ * `requests`.
+ */
 export const keysOf = (name: OptionName): string[] =>
   [keyOf(name), OPTIONS[name].plural].filter((key) => key !== undefined);
 
@@ -31,7 +34,10 @@ export const optionOfKey = (key: string): OptionName | undefined =>
     (name) => keysOf(name).includes(key) || OPTIONS[name].formerFlag === `--${key}`,
   );
 
-/** How the file reads the value of this key. */
+/**
+ * How the value of this key is read: as plain `text`, as `code` such as a shell command, or as
+ * `named code`, which may be a map of commands. Undefined for an ordinary option.
+ */
 export const formOf = (key: string): OptionEntry['inFile'] => {
   const name = optionOfKey(key);
   return name && OPTIONS[name].inFile;

@@ -41,7 +41,10 @@ const isShellTest = (node: Node): boolean => {
   return isOneText && SHELL_TEST.test(String(item.value));
 };
 
-/** `server` takes a map from names to commands, and a name has no spaces. */
+/**
+ * Whether YAML has made a map of what was meant as one text. Code is never a map. `server` may be a
+ * map from names to commands, but a key with a space in it cannot be such a name.
+ */
 const isSplitText = (option: string, node: Node): boolean =>
   isMap(node) &&
   (formOf(option) === 'code' ||
@@ -58,6 +61,7 @@ const isCutAtComment = (option: string, node: Node, source: string): boolean => 
   // PostgreSQL has the JSON operators `#>` and `#>>`, and a pattern may look for `#\d+`.
   if (option === 'verify-sql' && comment.startsWith('#>')) return true;
   if (option === 'refused-if' && /^#\S/.test(comment)) return true;
+  // In `echo 'order #7'`, the value opens a quote that only the supposed comment closes.
   const openQuote = /["']/.exec(String(node.value).replace(QUOTED, ''))?.[0];
   return openQuote !== undefined && comment.includes(openQuote);
 };

@@ -70,7 +70,8 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
 };
 
 /**
- * The requests of a test are either written or recorded, so typed ones replace all of the file's.
+ * Typed requests replace all of the file's, whether written or recorded. A test cannot mix the two
+ * kinds, so the configured options for the other kind are dropped too.
  */
 const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
   if (!sendsRequests(typed) && typed.load === undefined) return;
@@ -142,7 +143,8 @@ export const withConfiguration = (
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed.flags);
-  // A command that ignores the options of `test` also ignores the time for their serial check.
+  // `test` has merged its own options into `flags` by now, so this applies to the other commands.
+  // They make no serial check, and so need `settle` only for an invariant.
   if (asksForSerialCheck(ofTest) && !hasInvariant({ ...remaining, ...typed.flags })) {
     delete remaining.settle;
   }

@@ -39,7 +39,7 @@ const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): bo
   if (option === 'env' || HEADER_KEYS.includes(option)) return isNested;
   // A request and its headers are real maps.
   if (REQUEST_KEYS.includes(option)) return isPlaceholder(text);
-  // Such as the body of an HTTP response, which is often JSON.
+  // These options take only text, such as the body of an HTTP response, which is often JSON.
   if (formOf(option) === 'text') return true;
   // Elsewhere a list is a real list. A map is text where no map is allowed (in `command`, or below
   // a key), and if it looks like a placeholder.

@@ -52,8 +52,8 @@ import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
 /**
- * The lock carries `--setup` if that must run with the lock's variables. Otherwise it runs as part
- * of starting the servers of `--server`.
+ * The options that are stored with the source. `--setup` is among them if it must run with the
+ * program's variables. Otherwise it runs as part of starting the servers of `--server`.
  */
 const sourceOptionsOf = (flags: RunFlags, hasRoles: boolean): SourceOptions => {
   const { setup, ...others } = valuesOf(flags, optionsStoredIn('source'));
@@ -185,7 +185,8 @@ export const observeCustomLock = async (
   const { pool, otherDatabases, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   checkProgram(source);
-  // If the data is checked, it depends on the command whether the loads are raced.
+  // `test` races several `--load` commands if it checks the data. So in that case the notice that
+  // only the last one is used is left to `run`.
   const service = serviceOptionsOf(source);
   const notice = checksData(service) ? undefined : unusedLoadsNotice(service);
   if (notice !== undefined) say(notice);
@@ -250,7 +251,8 @@ const lockOnRedis = async (
   }).catch((error: unknown) => {
     if (!(error instanceof UsageError)) throw error;
   });
-  if (lock?.traits.foundLock ?? lock?.traits.service?.locks) return lock ?? undefined;
+  const wasSeenOnRedis = Boolean(lock?.traits.foundLock ?? lock?.traits.service?.locks);
+  if (wasSeenOnRedis) return lock ?? undefined;
   options.say('No lock was seen on Redis, so faults will hit the database too.');
   return undefined;
 };

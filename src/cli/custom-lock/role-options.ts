@@ -20,7 +20,10 @@ const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>
     .map(([name, command]) => ({ name, command }))
     .toSorted((one, other) => Number(other.name === WEB) - Number(one.name === WEB));
 
-/** Only a test of the data knows which role does what. */
+/**
+ * Several roles need a request and a check of the data, because only a test of the data learns
+ * which role does what.
+ */
 const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
   const all = list(roles.map(({ name }) => name));
   if (roles.length > MOST_ROLES) {
@@ -67,7 +70,10 @@ const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
   }
 };
 
-/** A compose file has the application too, unless something else is named to be tested. */
+/**
+ * The roles among the services of `--stack`. Undefined if a program, a lock or a replay is named,
+ * since the compose file then supplies only the servers.
+ */
 const serviceRoles = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
   const { servers, lock, replay } = flags;
   if (!servers || command.length > 0 || lock || replay !== undefined) return undefined;

@@ -46,9 +46,6 @@ import { applicationStackFor, serviceChoiceOf, stackFor } from './compose-server
  */
 const NODES_VARIABLE = 'REDLOCK_CHAOS_NODES';
 
-/**
- * `nodes` is `--own-redis`, and `servers` is `--stack`. `infra: 'external'` means running servers.
- */
 type ServerFlags = Pick<RunFlags, 'infra' | ServerOption | 'yes' | 'env' | 'lock' | 'setup'>;
 
 /**
@@ -59,10 +56,11 @@ const startsServersForSetup = (
   { infra, server, servers }: ServerFlags,
   source: Source | undefined,
 ): boolean => {
-  // Otherwise the setup runs as part of starting the servers of `--server 'COMMAND'`.
+  // A setup that the source does not run can only prepare the servers of `--server 'COMMAND'`.
   if (source?.setup === undefined) return server?.some(isServerCommand) ?? false;
   if (infra === 'external') return false;
-  // A compose file prepares its own services, unless the setup is for the application's data.
+  // A compose file prepares its own servers. There, a setup is only for an application in
+  // containers, or for the application's data.
   if (runsInContainers(source)) return true;
   return !servers || source.data !== undefined || checksData(serviceOptionsOf(source));
 };

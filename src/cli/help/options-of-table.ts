@@ -1,4 +1,7 @@
-/** Picks the options for a help page from the table, and fills in the names of their catalogues. */
+/**
+ * Picks the options for a help page from the table of options. Where an option takes the name of a
+ * scenario, lock, report or cause, those names are added to its description and to Tab completion.
+ */
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import type { OptionGroups, OptionSpec } from '../../model/options/option.ts';
 import { anyText, offering } from '../../model/options/parsers.ts';
@@ -36,6 +39,6 @@ export const optionsIn = <Command extends keyof OptionGroups>(
     .map((name) => OPTIONS[name])
     .map((entry) => withChoices({ ...entry, ...entry.variants?.[command] }, scenarios));
 
-/** For the other commands, which borrow a few options. */
+/** For commands such as `report`, which have no groups in the table and borrow a few options. */
 export const optionsNamed = (...names: readonly OptionName[]): OptionSpec[] =>
   names.map((name) => withChoices(OPTIONS[name]));

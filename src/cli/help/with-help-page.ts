@@ -12,7 +12,8 @@ export const optionsOf = (spec: OptionSpec): Option[] => {
   // They share one value, so a repeated option may use either name.
   if (former) current.attributeName = () => former.attributeName();
   return (former ? [current, former] : [current]).map((option) => {
-    // A default value would override the configuration file, so commander gets only its words.
+    // A real default would look like a typed value, and override the configuration file. So
+    // commander gets only the description of the default, for the help.
     option.default(undefined, byDefault);
     return parse ? option.argParser<never>(parse as (text: string) => never) : option;
   });

@@ -87,7 +87,8 @@ const optionsFor = (
   const needsTest =
     service.requests !== undefined ||
     Object.keys(service).some((key) => ONLY_OF_TEST.includes(key));
-  if (needsTest || storedOptions?.withheldEnv?.length) return undefined;
+  const hasSecretVariable = Boolean(storedOptions?.withheldEnv?.length);
+  if (needsTest || hasSecretVariable) return undefined;
   const options = [
     ...compose,
     ...wordsOfServers(source, topology, flags),

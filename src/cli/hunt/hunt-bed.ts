@@ -83,8 +83,8 @@ export const onHuntBed = async (
   using deadline = withDeadline(timeLeft(), signal);
   const jobs = jobsIn(deployment.mode);
   const { admit } = new Scheduler(jobs);
-  // Random schedules have short leases, so they get `jobs.least`, the number of parallel runs that
-  // is allowed even on a busy machine.
+  // Random schedules have short leases, so they get only the number of parallel runs that is
+  // allowed even on a busy machine.
   const exitCode = await work(
     {
       flags,

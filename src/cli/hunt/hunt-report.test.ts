@@ -158,7 +158,7 @@ it.each([
   },
 );
 
-it('does not claim all requests if the sweep has left some out', () => {
+it('does not claim all queries if the sweep has left some out', () => {
   const sweep = {
     requests: 8,
     leftOut: 3,

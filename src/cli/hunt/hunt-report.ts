@@ -25,7 +25,6 @@ const nearestInWords = ({ apart, servers }: NearestCall): string =>
     ...(servers === undefined ? [] : [`a holder's key on only ${plural(servers, 'server')}`]),
   ].join('; ');
 
-/** `known`: how many combinations a hunt can draw here. */
 export const progressInWords = ({ runs, tried, nearest }: HuntTally, known: number): string => {
   const call = nearestInWords(nearest);
   return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, closest call: ${call}`}`;
@@ -119,8 +118,8 @@ const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
   single.trials - single.tried + further.trials - further.tried;
 
 /**
- * For example: `The hunt tried all 132 single faults at all 11 requests.` `leftOut` counts the
- * lock's further queries, which got no faults.
+ * For example: `The hunt tried all 132 single faults at all 11 requests.` `requests` counts the
+ * lock's queries that got faults, and `leftOut` counts its other queries.
  */
 export const sweepInWords = ({
   requests,
@@ -151,6 +150,7 @@ export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): str
 const provedIn = ({ judged, sweep }: HuntTally): number =>
   judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
+/** A failure is `undecided` if a busy machine may have caused it, and it was not yet repeated. */
 const hasAnswer = (tally: HuntTally): boolean =>
   provedIn(tally) > 0 && tally.undecided.length === 0;
 
@@ -168,7 +168,8 @@ export const summaryInWords = (
   const outcome = outcomeInWords(finds, tally);
   const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
   const isSweepUnfinished = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
-  // If every random run proved something, the latest doubt can only come from the sweep.
+  // `doubt` says why the latest run without a verdict has none. If every random run has a verdict,
+  // that run must be a trial of the sweep.
   const isDoubtFromSweep = isSweepUnfinished && judged === runs && doubt !== undefined;
   const sentences = [
     sweep

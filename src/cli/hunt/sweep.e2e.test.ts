@@ -31,7 +31,7 @@ const ONE_SCRIPT = lockWith(
 );
 const OPTIONS = ['--lock', './lock.mjs', '--infra', 'local', '--json'];
 
-it('finds a release that compares and deletes in two requests, and its file passes the mended lock', async () => {
+it('finds a release that compares and deletes in two queries, and its file passes the mended lock', async () => {
   using hunt = new RunningCommand(
     ['hunt', '--only', 'single', '--jobs', '4', ...OPTIONS],
     {},

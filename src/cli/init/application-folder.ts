@@ -38,7 +38,10 @@ const candidateIn = (project: ProjectFiles, folder: string) => {
 
 type Candidate = ReturnType<typeof candidateIn>;
 
-/** Each sign counts for more than all those after it. */
+/**
+ * The signs of being the application are read as the digits of a binary number, so each counts for
+ * more than all those after it. A higher rank is better.
+ */
 const rankOf = ({ folder, framework, usesServers, isNode }: Candidate): number =>
   [framework?.isSurelyService, !isNode, usesServers, USUAL_NAME.test(folder)].reduce(
     (rank, sign) => 2 * rank + Number(sign),
@@ -50,7 +53,8 @@ export const applicationIn = (project: ProjectFiles): Application => {
   const atTop = { folder: '.', files: project, otherFolders: [] };
   // A frontend may have a server of its own, but hardly a database.
   if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return atTop;
-  // Such a project may be in a language that we do not know, with Node.js only for its tools.
+  // A project with a Procfile and a database client at its top may be in a language that we do not
+  // know, and use Node.js only for its tools. Its Node.js subfolders are then no candidates.
   const isDescribedAtTop = project.has('Procfile') && top.usesServers;
   const folders = project
     .list(DEEPEST_FOLDER)
@@ -65,6 +69,7 @@ export const applicationIn = (project: ProjectFiles): Application => {
   if (best === undefined) return atTop;
   const isNoBetterThanTop = top.framework?.isSurelyService && best.isNode && !best.usesServers;
   if (isNoBetterThanTop) return atTop;
+  // Beside a sure service, a folder that may be only a library is not worth mentioning.
   const otherFolders = others
     .filter((other) => other.framework?.isSurelyService === best.framework?.isSurelyService)
     .map(({ folder }) => folder);

@@ -17,7 +17,7 @@ export interface Framework {
   readonly env: Readonly<Record<string, string>>;
   /** The variables of `env` replace DATABASE_URL and REDIS_URL. */
   readonly ignoresUsualVariables?: true;
-  /** When the framework takes the database's address by itself, as a sentence. */
+  /** A sentence for the user on whether the framework reads the database's address by itself. */
   readonly addressCaveat?: string;
   /** The command that must run before each test, since the test starts what it has built. */
   readonly build?: string;
@@ -40,7 +40,10 @@ const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Q
   return { ...framework, name: `${framework.name} with ${name}`, processes };
 };
 
-/** The placeholder for the address of the SQL server, which is a second server beside Redis. */
+/**
+ * The placeholder for the address of the SQL server. If there is a Redis too, that is `{server}`,
+ * and the SQL server is the one of `--data`.
+ */
 const sqlAddress = ({ hasRedis }: Servers): string => (hasRedis ? '{data}' : '{server}');
 
 export const localPython = (files: ProjectFiles): Python => {
@@ -113,11 +116,12 @@ const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env
   if (servers.sql === undefined) return {};
   const libraries = dependenciesIn(files);
   const isMariaDb = libraries.some((name) => /^(mariadb-java-client|r2dbc-mariadb)$/.test(name));
-  const name = servers.sql === 'postgresql' ? 'postgres' : 'app';
-  const url = `${isMariaDb && name === 'app' ? 'mariadb' : servers.sql}://${sqlAddress(servers)}/${name}`;
+  const userAndDatabase = servers.sql === 'postgresql' ? 'postgres' : 'app';
+  const driver = isMariaDb && servers.sql === 'mysql' ? 'mariadb' : servers.sql;
+  const url = `${driver}://${sqlAddress(servers)}/${userAndDatabase}`;
   const login = (prefix: string, protocol: string) => ({
     [`SPRING_${prefix}_URL`]: `${protocol}:${url}`,
-    [`SPRING_${prefix}_USERNAME`]: name,
+    [`SPRING_${prefix}_USERNAME`]: userAndDatabase,
     [`SPRING_${prefix}_PASSWORD`]: '',
   });
   if (!libraries.some((library) => library.includes('r2dbc'))) return login('DATASOURCE', 'jdbc');
@@ -126,7 +130,7 @@ const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env
   const prefix = `SPRING_${tool?.toUpperCase()}`;
   return {
     ...login('R2DBC', 'r2dbc'),
-    ...(tool && { [`${prefix}_URL`]: `jdbc:${url}`, [`${prefix}_USER`]: name }),
+    ...(tool && { [`${prefix}_URL`]: `jdbc:${url}`, [`${prefix}_USER`]: userAndDatabase }),
   };
 };
 

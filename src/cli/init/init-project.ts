@@ -41,6 +41,8 @@ const proposeBesideCompose = (file: string, files: ProjectFiles): Proposal | und
 };
 
 const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
+  // Reading the file in full needs Docker Compose, which we can do without if the text shows that
+  // it has only servers.
   const mayBuild = filesToMerge([file]).some((path) =>
     /\b(build|include|extends|redlock-chaos\.role)["']?\s*[:=]/.test(
       files.read(path).replace(/#.*/g, ''),
@@ -57,10 +59,12 @@ const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
   } catch (cause) {
     if (!(cause instanceof UsageError)) throw cause;
     const lacksService = cause instanceof MissingServiceError;
+    // The missing service may only be hidden by an inactive Compose profile.
     if (profiles && lacksService) throw new UsageError(cause.message, { hint: profiles, cause });
     const beside = cause instanceof NoApplicationError && proposeBesideCompose(file, files);
     if (beside) return beside;
     if (cause.suggests === undefined) throw cause;
+    // The hint proposes an option, and `init` takes none.
     const hint = `${cause.hint} Options go to \`npx redlock-chaos test --stack ${shellWords([file])}\`.`;
     throw new UsageError(cause.message, { hint, cause });
   }

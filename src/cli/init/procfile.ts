@@ -10,7 +10,10 @@ export interface Procfile {
   readonly processes: Readonly<Record<string, string>>;
   /** The command of `release`, which runs once before each deploy. */
   readonly release: string | undefined;
-  /** Processes that must run only once, of which the test would start two instances. */
+  /**
+   * These are left out of the test. It starts two instances of each process, and two schedulers
+   * would enqueue each job twice.
+   */
   readonly schedulers: readonly string[];
 }
 
@@ -29,6 +32,7 @@ export const parseProcfile = (text: string): Procfile => {
       hint: 'Add one, such as `web: node web.js`.',
     });
   }
+  // A single process is tested even if it looks like a scheduler, since nothing else would be left.
   const isScheduler = ([name, command]: readonly [string, string]): boolean =>
     running.length > 1 && (SCHEDULER_WORD.test(name) || SCHEDULER_COMMAND.test(command));
   const tested = running

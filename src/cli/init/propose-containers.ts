@@ -56,7 +56,10 @@ const migratingRole = ({ project, application }: Stack): string | undefined => {
   return role && `${role.name} seems to create its tables when it starts.`;
 };
 
-/** A script that only adds a user or an extension does not count. */
+/**
+ * Says which database creates the tables with its init scripts, if one does. A script that only
+ * adds a user or an extension does not count.
+ */
 const initScripts = (stack: Stack): string | undefined => {
   const server = sqlServersOf(stack).find((name) => {
     const service = stack.project.services[name];
@@ -80,7 +83,10 @@ const usualMigration = ({ project, application }: Stack): ComposeCall | undefine
   return command === undefined ? undefined : { verb: 'exec', command };
 };
 
-/** A command may be a word that only the service's entrypoint understands. */
+/**
+ * Joins the commands into one setup. A command of `docker compose run` may be a word that only the
+ * service's entrypoint understands, so in that case the commands keep their `docker compose`.
+ */
 const scriptOf = (calls: readonly ComposeCall[], project: Project, service: string): string => {
   const needsEntrypoint =
     calls.some(({ verb }) => verb === 'run') && programOf(project, service).hasEntrypoint;
@@ -89,7 +95,10 @@ const scriptOf = (calls: readonly ComposeCall[], project: Project, service: stri
   return calls.map(({ verb, command }) => prefixOf(verb) + command).join(' && ');
 };
 
-/** The tables do not exist yet during `setup`, so the rows must come later. */
+/**
+ * For an application that creates its tables when it starts. They do not exist yet during `setup`,
+ * so the rows must come later.
+ */
 const PREPARATION: Setting = {
   key: 'prepare',
   value: 'curl -fsS -X POST http://127.0.0.1:{listen}/products',
@@ -97,6 +106,10 @@ const PREPARATION: Setting = {
   isExample: true,
 };
 
+/**
+ * If the stack creates its tables by itself, the setup only adds rows. Otherwise it first runs the
+ * migration that the team has documented, or else the framework's usual one.
+ */
 const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   if (sqlServersOf(stack).length === 0) return { findings: [], settings: [] };
   const { project, application } = stack;
@@ -124,6 +137,7 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   const task = migration
     ? 'Creates the tables in the empty database, and should add the rows that your requests need.'
     : 'Adds the rows that your requests need.';
+  // Without any command, `seed` is written as an example for the user to replace.
   const value = scriptOf(calls, project, first) || 'seed';
   return {
     findings: [

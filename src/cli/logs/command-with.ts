@@ -16,6 +16,7 @@ export const logFlagOf = (option: string): string =>
  */
 export const commandWith = (words: readonly string[], answer: SuggestedOptions): string => {
   const flags = Object.keys(answer).map(logFlagOf);
+  // Drop each replaced option with its value, whether written as `--key=a` or as `--key a`.
   const unchanged = words.filter(
     (word, index) =>
       !flags.includes(word.split('=')[0] ?? '') && !flags.includes(words[index - 1] ?? ''),

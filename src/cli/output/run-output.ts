@@ -64,7 +64,7 @@ const liveReport = (
   const printedFolders = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
     const isUnexpected = testStatusOf(result) !== 'passed';
-    // Repeated runs are summed up at the end, so only a surprise is shown in full.
+    // The runs of `--trials` are summed up at the end, so only a surprise is shown in full.
     if (trials > 1) return isUnexpected;
     if (isOnlyCell) return true;
     // The scorecard at the end explains the runs of a custom lock.

@@ -52,10 +52,12 @@ const bodyIn = (place: string, text: string): Body => {
   });
 };
 
-/** Matches a word with a folder or an extension. */
 const FILE_REFERENCE = /^@\S*[./]\S+$/;
 
-/** `JSON.stringify` refuses a bigint, which is how a test in JavaScript writes a 64-bit id. */
+/**
+ * `JSON.stringify` refuses a bigint, which is how a test in JavaScript writes a 64-bit id. So each
+ * is written as a string between two random marks, which are then removed together with the quotes.
+ */
 const jsonOf = (body: unknown): string => {
   const mark = randomUUID();
   return JSON.stringify(body, (_, value: unknown) =>
@@ -63,7 +65,10 @@ const jsonOf = (body: unknown): string => {
   ).replaceAll(new RegExp(`"${mark}|${mark}"`, 'g'), '');
 };
 
-/** The key `body` is also for texts such as `@alice`, so there a file must look like one. */
+/**
+ * The key `body` may hold a text such as `@alice`. So it names a file only if the name has a folder
+ * or an extension.
+ */
 const bodyOfKey = (place: string, body: unknown): Body => {
   if (typeof body !== 'string') return { body: jsonOf(body) };
   return FILE_REFERENCE.test(body) ? bodyIn(place, body) : { body };

@@ -134,6 +134,7 @@ export const requestOptionsIn = (
   const ignoredData = [...new Set(flags.ignore?.filter(namesData))];
   return {
     ...(load !== undefined && { load }),
+    // A single `--load` needs no list, since `load` already has it.
     ...((flags.request !== undefined || requests.length > 1) && { requests }),
     ...(flags.record && { record: true }),
     ...(asksForSerialCheck(flags) && { verifySerial: true }),

@@ -16,7 +16,10 @@ const BODY = /^[[{@]|^[\w[\]]+=.*&/;
 
 const textsOf = (values: unknown): string[] => [values ?? []].flat().map(String);
 
-/** It repeats neither a body, whose quotes the shell has removed, nor the value of a header. */
+/**
+ * The hint never quotes a body, from which the shell has removed the quotes, or the value of a
+ * header, which may be secret.
+ */
 export const strayWordHint = (word: string, { request, header }: Typed): string => {
   const method = textsOf(request).find((text) => METHODS.includes(text.toUpperCase()));
   if (method !== undefined) {

@@ -51,7 +51,10 @@ export interface LearnedData extends AsyncDisposable {
   readonly readyAt: Millis;
   /** Makes further runs of the data. */
   readonly runner: StoryRunner;
-  /** Plays serial orders on fresh servers, and shares them among runs. */
+  /**
+   * Finds out how the requests end one after the other, on fresh servers. All runs share the
+   * results.
+   */
   readonly serialChecks: SerialChecks | undefined;
   readonly recordings?: Recordings | undefined;
   readonly deployment: Deployment;
@@ -151,7 +154,8 @@ export const preflightOfData = async (
   };
   try {
     const profiles = profilesIn(await profileOf(firstRun));
-    // Without a restore, each request must be learned on fresh servers.
+    // The first run learns all requests if it can restore the data between them. Otherwise each
+    // further request is learned in a run of its own, on fresh servers.
     while (profiles.length < appRequestsOf(serviceOptionsOf(source)).length) {
       await firstRun.close();
       const run = await startRun(profiles.length);
@@ -161,6 +165,7 @@ export const preflightOfData = async (
         await run.discard();
       }
     }
+    // The profile has `others` if the first run has learned the further requests itself.
     profile = firstRun.profile?.others ? firstRun.profile : joinedProfiles(profiles);
     // Tell the user what the test cannot do with this service, such as restore its data.
     for (const sentence of limitsInWords(profile)) context.say(sentence);

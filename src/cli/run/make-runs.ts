@@ -88,7 +88,7 @@ export const makeRuns = async (
   const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
   // With several locks, the progress display must say which one a run tests.
   const namesLock = new Set(cells.map(({ plan }) => plan.workload.name)).size > 1;
-  const options = {
+  const options: TrialOptions = {
     execution,
     trials,
     retries,

@@ -27,6 +27,10 @@ export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean => {
   return isOnlyPartOfAll && (hasFault(plan.story, 'sparesLock') || isOutageOfQueue(plan));
 };
 
+/**
+ * A pass, a proved bug and a run that an error cut short (`failure`) stay as they are. A missing
+ * precaution or a limit becomes a pass.
+ */
 export const unlessProvedBug = (result: RunResult): RunResult => {
   const failureClass = failureClassOf(result);
   if (result.asExpected || result.failure !== undefined || failureClass === 'bug') return result;

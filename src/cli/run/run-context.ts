@@ -53,7 +53,9 @@ export class CommandContext implements AsyncDisposable {
     using _progress = this.progress;
     using _interrupt = this.#interrupt;
     await this.pool[Symbol.asyncDispose]();
-    // Some steps take any error of a run for a missing result, but the user must hear of this one.
+    // This signal aborts if the application uses a database that is not the test's. Some steps
+    // swallow the errors of their runs, so its error is thrown here, where the user is sure to see
+    // it.
     this.otherDatabases.signal.throwIfAborted();
   }
 }

@@ -40,7 +40,7 @@ export interface TrialOptions {
   readonly say: (line: string) => void;
   /** Asked before each run of the cell. */
   readonly isNeeded: (cell: Cell) => boolean;
-  /** Asked before a run is repeated. */
+  /** Asked before a run that proved nothing is tried again. */
   readonly hasTime: () => boolean;
   /**
    * Resolves to whether the forecast was right. Each result waits for it, and is dropped if it is

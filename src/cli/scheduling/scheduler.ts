@@ -35,15 +35,15 @@ interface Occupant {
 }
 
 /**
- * While fewer tasks than this are running, a run that asks through `admit` lets one waiting task go
- * first. Those runs are long, and would otherwise take all the few places of a busy machine.
+ * Unplanned runs are long, and could take all the few places of a busy machine. So while fewer
+ * tasks than this are running, they let one waiting task go first.
  */
 const MIN_RUNNING_TASKS = 2;
 
 export class Scheduler {
   #jobs: Limits;
   readonly #measure: typeof measureLoad;
-  readonly #waiting: { readonly task: Occupant; readonly start: () => void }[] = [];
+  readonly #waiting: { readonly occupant: Occupant; readonly start: () => void }[] = [];
   readonly #running = new Set<Occupant>();
   /** Cancels the measurement of the load that is under way. */
   #measurement = new AbortController();
@@ -87,14 +87,14 @@ export class Scheduler {
    * holds a place must not wait for a second one, since there may be only one.
    */
   readonly admit = async (): Promise<Disposable> => {
-    const task: Occupant = { alone: false, isUnplanned: true };
+    const occupant: Occupant = { alone: false, isUnplanned: true };
     await new Promise<void>((start) => {
-      this.#waiting.splice(this.#positionForUnplanned(), 0, { task, start });
+      this.#waiting.splice(this.#positionForUnplanned(), 0, { occupant, start });
       this.#startNext();
     });
     return {
       [Symbol.dispose]: () => {
-        this.#running.delete(task);
+        this.#running.delete(occupant);
         this.#startNext();
       },
     };
@@ -105,10 +105,10 @@ export class Scheduler {
    * are running: then the first task stays ahead. A task that must run alone is always overtaken.
    */
   #positionForUnplanned(): number {
-    const firstTask = this.#waiting.findIndex(({ task }) => !task.isUnplanned);
+    const firstTask = this.#waiting.findIndex(({ occupant }) => !occupant.isUnplanned);
     if (firstTask === -1) return this.#waiting.length;
     const runningTasks = [...this.#running].filter(({ isUnplanned }) => !isUnplanned).length;
-    const goesFirst = this.#waiting[firstTask]?.task.alone || runningTasks >= MIN_RUNNING_TASKS;
+    const goesFirst = this.#waiting[firstTask]?.occupant.alone || runningTasks >= MIN_RUNNING_TASKS;
     return goesFirst ? firstTask : firstTask + 1;
   }
 
@@ -118,11 +118,11 @@ export class Scheduler {
       new Promise((start) => {
         // With one job the task is alone already, and goes on at once. Otherwise it queues last.
         const position = this.#jobs.most === 1 ? 0 : this.#waiting.length;
-        this.#waiting.splice(position, 0, { task: aloneTask, start });
+        this.#waiting.splice(position, 0, { occupant: aloneTask, start });
         this.#running.delete(task);
         this.#startNext();
       });
-    await new Promise<void>((start) => this.#waiting.push({ task, start }));
+    await new Promise<void>((start) => this.#waiting.push({ occupant: task, start }));
     if (!failure.signal.aborted) {
       await task.work(goOnAlone).catch((error: unknown) => failure.abort(error));
     }
@@ -139,13 +139,13 @@ export class Scheduler {
     this.#measurement.abort();
     const [next] = this.#waiting;
     if (!next || [...this.#running].some(({ alone }) => alone)) return;
-    const { least, most, whileIdle } = next.task.alone
+    const { least, most, whileIdle } = next.occupant.alone
       ? { least: 1, most: 1, whileIdle: 1 }
       : this.#jobs;
     const places = { busy: least, responsive: most, idle: whileIdle }[load];
     if (this.#running.size < places) {
       this.#waiting.shift();
-      this.#running.add(next.task);
+      this.#running.add(next.occupant);
       next.start();
       this.#startNext();
     } else if (this.#running.size < whileIdle) {

@@ -56,7 +56,7 @@ interface PlanningContext {
   readonly catalogue: readonly Scenario[];
   /** The scenarios that the user named. The others come from `all`. */
   readonly named: readonly Scenario[];
-  /** Undefined if the user named no lock, so that each scenario runs its own locks. */
+  /** Undefined if the user named no lock, so that each scenario runs its default locks. */
   readonly namedLocks: readonly LockDefinition[] | undefined;
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
   readonly overrides: Cell['overrides'];
@@ -203,7 +203,8 @@ const cellOf = (
 const builtInLock = (name: string): LockDefinition => findByName('lock', name, LOCKS);
 
 /**
- * The names of a scenario's own locks: the correct ones, and the broken ones that it must catch.
+ * The names of a scenario's default locks: the correct ones, and the broken ones that it must
+ * catch.
  */
 const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
   ...new Set([...locks, ...broken.map(({ lock }) => lock)]),

@@ -14,7 +14,6 @@ import { contractIn } from '../contract-options.ts';
 import type { Infra, RunFlags } from '../run-flags.ts';
 import type { MaySkip, UnfitPair } from './unfit-pairs.ts';
 
-/** One scenario on one lock. */
 export interface Cell {
   /** The plan of the first trial. Each later trial gets its own, with its own seed. */
   readonly plan: RunPlan;

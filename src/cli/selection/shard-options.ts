@@ -41,7 +41,10 @@ type PartlyCompared = {
   ) => unknown;
 };
 
-/** Each machine may have tokens and running servers of its own. */
+/**
+ * The part of each of these options on which the machines must agree. Addresses and secret values
+ * are left out, since each machine may have tokens and running servers of its own.
+ */
 const PARTLY_COMPARED: PartlyCompared = {
   data: (data) => DATABASES.find((name) => name === data) ?? digestOf(data),
   server: (servers) => digestOf(servers.map((text) => isServerCommand(text) && text)),

@@ -1,4 +1,7 @@
-/** Finds the run folder of a finding by its id. Any later command may have replaced `last.json`. */
+/**
+ * Finds the run folder of a finding by its id. It searches the results of all runs, because a later
+ * command may have replaced the record in `last.json`.
+ */
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';

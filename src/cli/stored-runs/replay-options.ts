@@ -32,6 +32,10 @@ const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variabl
   );
 };
 
+/**
+ * Only a value that is plainly no secret is stored. The other variables are stored by name: as
+ * passed if the value came from the user's environment, and otherwise as withheld.
+ */
 const storedVariables = (variables: Variables): StoredOptions => {
   const env: Record<string, string> = {};
   const passedEnv: string[] = [];
@@ -56,6 +60,7 @@ export const withStoredOptions = <Complete extends RunFlags>(
   const variables = typedVariables(flags, configured);
   const hasTypedServer = server !== undefined && !isDeepStrictEqual(server, configured.server);
   const storedOptions: StoredOptions = {
+    // A setup that runs with the program's variables is stored with the source instead.
     ...(hasTypedServer && { server, ...(!setsUpAsProgram(flags) && { setup }) }),
     ...(!isDeepStrictEqual(servers, configured.servers) && { stack: servers }),
     ...(Object.keys(variables).length > 0 && storedVariables(variables)),
@@ -64,7 +69,8 @@ export const withStoredOptions = <Complete extends RunFlags>(
 };
 
 const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags): Flags => {
-  if (typed.on !== undefined || SERVER_OPTIONS.some((option) => typed[option])) return {};
+  const hasTypedServers = typed.on !== undefined || SERVER_OPTIONS.some((option) => typed[option]);
+  if (hasTypedServers) return {};
   // `withDefaults` turns this back into a server and its variables.
   if (isMysql(server)) return { on: MYSQL as string as NonNullable<RunFlags['on']> };
   return {

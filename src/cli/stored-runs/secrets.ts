@@ -1,6 +1,6 @@
 /**
  * Decides which of the user's texts may be written down, since reports and run folders often become
- * artifacts of a CI job. Both decisions err on the side of secrecy.
+ * artifacts of a CI job. In doubt, a text counts as secret.
  */
 import { existsSync } from 'node:fs';
 import { delimiter } from 'node:path';
@@ -9,7 +9,10 @@ const SECRET_WORDS =
   'secret|token|pass|pwd|key|auth|credential|cookie|bearer|private|salt|licen[cs]e';
 const HAS_SECRET_WORD = new RegExp(`${SECRET_WORDS}|(?:^|[^a-z])(?:pw|pin)(?:$|[^a-z])`, 'i');
 
-/** `user:password@`, in a URL or in a data source name of Go. The password is no variable. */
+/**
+ * Matches `user:password@` in a URL or in a data source name of Go, unless the password is a
+ * variable such as `$PASSWORD`.
+ */
 const LOGIN = /:(?!\/\/|\$)[^\s@]+@/;
 
 const PLACEHOLDERS = /\{[\w.-]+\}/g;

@@ -1,7 +1,7 @@
 /**
  * A lock that fails even without a fault will fail in most runs, and those failures say nothing
  * about their faults. The test goes on, since a fault may show a different bug. This file tells
- * which runs show nothing but the effects of the first one.
+ * which runs show nothing but the effects of the bug that needs no fault.
  */
 
 import { checkOf } from '../../model/failures.ts';
@@ -11,8 +11,8 @@ import { scoredRun } from '../../report/scorecard/scored-run.ts';
 import { huntCauseOf, isReported } from '../../workloads/lock/hunt/cause.ts';
 
 /**
- * A story without a fault as a step still provokes failures if its work outlasts the lease, or if
- * it has trials.
+ * A story can provoke failures although none of its steps is a fault: its work may outlast the
+ * lease, or it may have trials.
  */
 const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrials(story);
 
@@ -53,9 +53,12 @@ export const showsBugWithoutFault = (
 };
 
 /**
- * The runs that prove nothing, or fail without a proof of their own in a way that the bug of
- * `faultless` explains. That run is itself among them if it shows only a symptom, such as two
- * holders at once, whose cause another run proves.
+ * The runs that say nothing about their own faults, given that `faultlessRun` has shown a bug
+ * without any. They are the inconclusive runs, and the failed runs that prove no breach and show
+ * only a symptom of a known bug.
+ *
+ * `faultlessRun` can be one of them. For example, it may show only two holders at once, while
+ * another run proves the cause, `release:foreign-delete`.
  */
 export const spoiledRuns = (
   faultless: RunResult,
@@ -77,7 +80,8 @@ export const spoiledRuns = (
     const isBlamed = failureClass === 'bug' || failureClass === 'cause-unknown';
     if (!isBlamed || mistakes.some(({ breach }) => breach)) return false;
     const symptom = huntCauseOf(run, 'own');
-    if (symptom && isReported(symptom, explanations)) return true;
+    const followsFromProvedBreach = symptom && isReported(symptom, explanations);
+    if (followsFromProvedBreach) return true;
     return run !== faultless && mistakes.every(({ name }) => symptoms.includes(checkOf(name)));
   };
   return new Set(runs.filter(isSpoiled));

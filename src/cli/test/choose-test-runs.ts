@@ -92,7 +92,10 @@ export interface DataShare {
   readonly profile?: CallProfile;
   /** The situations, such as `holder-paused`, that the test of the data covers. */
   readonly asked?: readonly QuestionId[];
-  /** Its trials already kill an instance after each call to the work address, and lose answers. */
+  /**
+   * The test of the data already looks for work that is done twice. It kills an instance after each
+   * call to the work address, and loses the answers to those calls.
+   */
   readonly findsRepeats?: boolean;
 }
 

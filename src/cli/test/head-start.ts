@@ -14,7 +14,7 @@ export interface Start {
   /** Resolves when the measurement has ended, to whether this work counts. */
   readonly forecastConfirmed: Promise<boolean>;
   /**
-   * The work must print and record everything through this. It calls `news` once the forecast is
+   * The work must print and record everything through this. It calls `publish` once the forecast is
    * confirmed, and never if the forecast was wrong.
    */
   readonly report: (news: () => void) => Promise<void>;

@@ -30,7 +30,7 @@ interface TestSettings extends Start {
   readonly retries: number;
 }
 
-/** @throws the first error, once both parts have cleaned up */
+/** @throws the first error, once the scenarios and the sweep have cleaned up */
 export const makeTestRuns = async (
   { cells, compose, deployment }: PreparedRuns,
   { lock, retries, forecastConfirmed, report, ...settings }: TestSettings,
@@ -40,7 +40,7 @@ export const makeTestRuns = async (
   const onInternalError: OnInternalError = (error) =>
     void report(() => context.onInternalError(error));
   const failure = new AbortController();
-  // `failure` aborts when either part throws.
+  // `failure` aborts when a scenario or the sweep throws.
   const signal = AbortSignal.any([settings.signal, failure.signal]);
   const execution = {
     compose,
@@ -116,7 +116,7 @@ export const makeTestRuns = async (
     say: (line) => void report(() => progress.detail(line)),
     forecastConfirmed,
     isNeeded: () => !signal.aborted,
-    // A bug that needs no fault would spoil a repeat just as it has spoiled the first try.
+    // A bug that needs no fault would spoil a retry just as it has spoiled the first try.
     hasTime: () => !signal.aborted && !record.hasBugWithoutFault,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };

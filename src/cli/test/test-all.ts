@@ -116,7 +116,8 @@ export const testAll = async (
     signal: deadline.signal,
     phases,
   });
-  // A moment later, the work that is left has been dropped.
+  // The time that the remaining work needs is estimated right at the deadline, because that work is
+  // dropped a moment later.
   deadline.signal.addEventListener('abort', () =>
     record.setTimes(phases.timeSpent, timeNeededIn(display.state)),
   );

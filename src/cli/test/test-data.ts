@@ -56,7 +56,10 @@ const firstOf = (warnings: readonly string[]): string[] =>
       ]
     : [...warnings];
 
-/** The released field `warnings` also has the sentences of the warnings that are findings. */
+/**
+ * `warnings` is a released field of the report. Beside the remarks, it also lists the notes of each
+ * finding that is only a warning.
+ */
 const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts => {
   const ofTrials = (facts.occurrences ?? []).flatMap(({ level, notes }) =>
     level === 'warning' ? notes : [],
@@ -66,21 +69,28 @@ const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts =
 };
 
 const hasWorkPlaces = (learnedProfile: CallProfile): boolean =>
-  profilesIn(learnedProfile).some(({ requests }) =>
-    requests.some(({ node }) => node === WORK_NODE),
+  profilesIn(learnedProfile).some(({ requests: queries }) =>
+    queries.some(({ node }) => node === WORK_NODE),
   );
 
-/** The scenarios of a lock run a command again and again, and cannot send any other request. */
+/**
+ * Why the lock's scenarios cannot run, if they lack a `--load`. They run that command again and
+ * again, and cannot send a written or recorded request.
+ */
 const whyNoLoad = (options: ServiceOptions, learnedProfile: CallProfile): string | undefined => {
   if (recordsClient(options)) return NEEDS_OWN_TEST;
   const { load, requests, delivery } = options;
-  // With `--delivery` they still run, unless the trials count the requests' calls to `{work}`.
-  const lacksLoad =
+  // With `--delivery`, the scenarios run even without `--load`. The exception is requests that call
+  // the work address, since the trials of the data then count those calls.
+  const needsLoad =
     requests !== undefined && load === undefined && (!delivery || hasWorkPlaces(learnedProfile));
-  return lacksLoad ? NEEDS_LOAD : undefined;
+  return needsLoad ? NEEDS_LOAD : undefined;
 };
 
-/** If a queue makes the calls, only the scenarios wait for as long as its next try may take. */
+/**
+ * Whether the trials of the data would notice work that is done twice. They may miss it in a loop
+ * or a queue, because only the scenarios wait for as long as its next try may take.
+ */
 const trialsFindRepeats = (learnedProfile: CallProfile): boolean =>
   hasWorkEffects(learnedProfile) &&
   profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
@@ -91,7 +101,10 @@ const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
     .filter(({ fault }) => (fault === 'race') === (part === 'races'))
     .map(({ fault, ...work }) => ({ ...work, situations: DATA_FAULTS[fault] }));
 
-/** The pairs that are yet to be found should take as long as the average pair so far. */
+/**
+ * Adds an estimate for the pairs of recorded requests that are yet to be found. Each should take as
+ * long as the average pair so far.
+ */
 const withLikelyPairs = (
   work: TestWork[],
   { pairCount }: DataSweep,
@@ -135,8 +148,9 @@ export const testData = async (
   // checked after each scenario of the lock.
   const canTellCallsApart =
     recordings !== undefined ||
-    profilesIn(learnedProfile).some(({ requests }) => requests.length > 0);
-  // The first run goes on with the trials, unless they need fresh servers.
+    profilesIn(learnedProfile).some(({ requests: queries }) => queries.length > 0);
+  // The trials reuse the servers of the first run if the data can be restored there. Otherwise each
+  // trial needs fresh servers.
   const restores = profilesIn(learnedProfile).some((profile) => profile.restores);
   if (!canTellCallsApart || !restores) await firstRun.discard();
   if (!canTellCallsApart) {
@@ -206,7 +220,8 @@ export const testData = async (
     return await race();
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
-  // This is noted now, so that a test that runs out of time does not list the scenarios as left.
+  // If the lock cannot be tested, that is recorded before the races. Otherwise a test that runs out
+  // of time would list its scenarios as unfinished.
   const lacksLoad = whyNoLoad(service.source.service ?? {}, learnedProfile);
   const hasWorkers = rolesOf(service.source).length > 1;
   const obstacle = hasWorkers ? NEEDS_ONE_ROLE : lacksLoad;
@@ -214,18 +229,19 @@ export const testData = async (
   if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
   await race();
   phases.beginFaults();
-  // The situations that the planned faults cover, such as a paused holder.
   const asked = await sweep.planFaults();
   if (signal.aborted) return;
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: true }));
 
   const findsRepeats = trialsFindRepeats(learnedProfile);
   const asksForDelivery = flags.delivery !== undefined && !lacksLoad;
-  // `--delivery` asks whether each job of a queue is done, and only scenarios check that. They take
-  // each key of a call for one job, and so would take a second deposit for a repeat.
+  // `--delivery` asks whether each job of a queue is done, and only scenarios check that. They tell
+  // jobs apart by the key of the call to the work address. If two calls have the same key, as two
+  // deposits to one account do, the second would look like a job that ran twice.
   const testDelivery = async (): Promise<void> =>
     learnedProfile.repeatsWork ? skipLock(HAS_NO_JOBS) : await testLock(signal, { findsRepeats });
   const testLockIfUseful = async (): Promise<void> => {
+    // The lock was skipped above, before the races.
     if (hasWorkers) return;
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
@@ -241,14 +257,14 @@ export const testData = async (
     }
     if (lacksLoad) return skipLock(lacksLoad);
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
-    // any other, the scenarios of the situations in `asked` can be left out.
+    // any other, the scenarios of the covered situations can be left out.
     const share: DataShare = learnedProfile.loop
       ? { profile: learnedProfile }
       : { asked, findsRepeats };
     await testLock(signal, share).catch((error: unknown) => {
       // A usage error before any scenario was planned means that the lock could not be recognised.
-      // The data still has its result then. Not so if the service bypasses the test's proxy, since
-      // no network fault would have hit it.
+      // The data still has its result then. The error stands if the service bypasses the test's
+      // proxy, since no network fault would have hit it.
       const isLockUnrecognised =
         error instanceof UsageError && !(error instanceof BypassError) && !record.hasScenarios;
       if (!isLockUnrecognised) throw error;

@@ -132,7 +132,10 @@ export class TestDisplay {
     };
   }
 
-  /** Whether the plan with this signal was given up. A plan that the time limit cuts short stands. */
+  /**
+   * Whether the plan with this signal was given up, as after a wrong forecast. A plan that the end
+   * of the whole test cuts short does not count as given up.
+   */
   isGivenUp(planSignal: AbortSignal): boolean {
     return planSignal.aborted && !this.#settings.signal.aborted;
   }
@@ -149,7 +152,10 @@ export class TestDisplay {
     return this.#settings.phases.now();
   }
 
-  /** A scorecard takes far longer to make than the rest of a frame, so it is kept while it holds. */
+  /**
+   * A scorecard takes far longer to make than the rest of a frame, so it is reused until the
+   * results change.
+   */
   #cardOf(results: CommandRuns): Scorecard {
     const key = JSON.stringify([
       results.runs.map(({ folder }) => folder),

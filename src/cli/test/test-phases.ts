@@ -16,7 +16,11 @@ export class TestPhases {
     this.now = now;
   }
 
-  /** @param readyAt when the instances of the first run were ready, so that the learning began */
+  /**
+   * Only a test of the data has races. Its first run is now split into two phases: the start of the
+   * instances, and the learning of their queries.
+   * @param readyAt when the instances of the first run were ready
+   */
   beginRaces(readyAt: Millis): void {
     this.#beginnings = new Map<Phase, Millis>([
       ['start', 0],
@@ -25,7 +29,10 @@ export class TestPhases {
     ]);
   }
 
-  /** The faults of the data and those of the lock run side by side, so the first call counts. */
+  /**
+   * The faults of the data and those of the lock run side by side, so the phase begins with
+   * whichever comes first.
+   */
   beginFaults(): void {
     if (!this.#beginnings.has('faults')) this.#beginnings.set('faults', this.now());
   }

@@ -42,7 +42,10 @@ const isSpoiled = (result: RunResult): boolean =>
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
 const HANGS_AT_START = 'an instance hung in its first attempt, before any fault';
 
-/** Earlier releases had only the wider name, and a test that ignores it must keep passing. */
+/**
+ * Earlier releases reported every failed roll call as `liveness:hung-instance`. A test that ignores
+ * that name must keep passing, so it ignores the newer, narrower names too.
+ */
 const withNarrowerNames = (ignored: readonly string[]): readonly string[] =>
   ignored.includes('liveness:hung-instance')
     ? [...new Set([...ignored, ...ROLL_CALL_BREACHES])]
@@ -66,7 +69,7 @@ export class TestRecord {
   #endingRun: RunResult | undefined;
   /** The first run that has shown a bug without a fault. */
   #faultlessRun: RunResult | undefined;
-  /** By their folders, since one run may show several bugs. */
+  /** The runs of the finds. They are keyed by folder, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
@@ -160,7 +163,7 @@ export class TestRecord {
     if (!isAccepted) this.#announce(run);
   }
 
-  /** @param inTurn the first run, in which the invariants held for one call after the other */
+  /** @param serialRun the first run, in which the invariants held for one call after the other */
   beginData(inTurn: RunResult): void {
     this.#context.record.seed = inTurn.seed;
     // It proves no bug, but is kept with the finds so that the report lists it.
@@ -213,7 +216,7 @@ export class TestRecord {
     };
   }
 
-  /** They reach the report only if the time has run out. */
+  /** The times reach the report only if the time of `--for` has run out. */
   setTimes(timeSpent: TimeSpent, timeNeeded: TimeNeeded | undefined): void {
     this.#times = { timeSpent, ...(timeNeeded && { timeNeeded }) };
   }
@@ -235,7 +238,8 @@ export class TestRecord {
     const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
     const whyUnanswered = (run: RunResult): string | undefined => {
       if (spoiled?.has(run)) return FAILS_WITHOUT_FAULT;
-      return canHang && run.failure?.includes(FIRST_ACQUIRE) ? HANGS_AT_START : undefined;
+      const hungInWarmUp = run.failure?.includes(FIRST_ACQUIRE);
+      return canHang && hungInWarmUp ? HANGS_AT_START : undefined;
     };
     const unanswered = [...this.#finished].flatMap(([cell, run]) => {
       const failure = whyUnanswered(run);
@@ -265,7 +269,7 @@ export class TestRecord {
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
-      // Many findings about the data have the same name.
+      // Many findings about the data have the same name, so those are told apart by their ids.
       const isKnown = breach?.label ? this.#ids.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
       // Without a proof of its own, it may only be a symptom of the bug that needs no fault.

@@ -9,7 +9,9 @@ import type { LockDefinition } from '../../model/lock.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../model/period.ts';
 import type { RunFlags } from '../run-flags.ts';
 
-/** This reason shows only in the sweep's first run. */
+/**
+ * A further reason, which `whyNoSweep` cannot know, because only the sweep's first run shows it.
+ */
 export const ONLY_HEARTBEATS = 'the test saw no query during the work, except for any heartbeats';
 
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */

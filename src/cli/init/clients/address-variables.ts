@@ -38,11 +38,16 @@ export const originsOf = (urls: readonly string[]): string[] =>
     .sort(([, one], [, other]) => other.length - one.length)
     .map(([origin]) => origin);
 
+/**
+ * The values that make one origin lead to the test. For `http://{{host}}:{{port}}`, `host` becomes
+ * `127.0.0.1` and `port` becomes `{listen}`. A variable keeps the path of its default, so a
+ * `{{baseUrl}}` of `https://shop.test/api` becomes `{url}/api`.
+ */
 const valuesFor = (origin: string, defaults: Variables): (readonly [string, string])[] => {
   const { scheme = '', host = '', port = '' } = ADDRESS.exec(origin)?.groups ?? {};
   const assign = (part: string, value: string) =>
     variablesIn(part)
-      // Bruno takes these from the process, and not from its options.
+      // Bruno takes `{{process.env.NAME}}` from its environment, so no option can set it.
       .filter((name) => !name.startsWith('process.env.'))
       .map((name) => [name, value + pathOf(expanded(part, defaults))] as const);
   const withPort = scheme ? '127.0.0.1:{listen}' : '{url}';
@@ -64,6 +69,7 @@ export const addressVariables = (urls: readonly string[], defaults: Variables): 
   return new Map(
     origins
       .filter((origin) => serverOf(origin) === serverOf(origins[0]))
+      // The last value of a variable wins, so the most frequent origin must come last.
       .toReversed()
       .flatMap((origin) => valuesFor(origin, defaults))
       .sort(([one], [other]) => one.localeCompare(other)),

@@ -20,7 +20,7 @@ const VARIABLE = /(?:process\.env(?:\.|\[["'])|(?:environ(?:\[|\.get\()|getenv\(
 /** What stands between a variable and its default, in JavaScript or in Python. */
 const FALLBACK =
   /(?:process\.env(?:\.|\[["'])|(?:environ\.get|getenv)\(["'])(\w+)["'\])]*\s*(?:\?\?|\|\||,|or)\s*$/;
-/** The number of characters before an address in which those patterns are searched. */
+/** The number of characters before an address that are searched for its use or its variable. */
 const CONTEXT = 120;
 
 export const VARIABLES_OF_TEST = ['BASE_URL', 'CYPRESS_BASE_URL', 'PLAYWRIGHT_TEST_BASE_URL'];
@@ -35,7 +35,10 @@ export const firstUrlIn = (code: string): string | undefined => captures(code, U
 
 export const environmentVariablesIn = (code: string): string[] => captures(code, VARIABLE);
 
-/** The values of an option. Where one is a constant, this gives that constant's definition. */
+/**
+ * The source text of each value that the code gives to this option. A constant is replaced by its
+ * definition, so `const url = 'http://a'; use({ baseURL: url })` gives `'http://a'`.
+ */
 export const valuesOf = (option: string, code: string): string[] =>
   [...code.matchAll(new RegExp(`[{,]\\s*["']?${option}["']?\\s*(?::([^,;}]*)|(?=[,}]))`, 'g'))].map(
     ([, written = option]) => {
@@ -67,6 +70,10 @@ export const suitesIn = (paths: readonly string[], file: RegExp, library: string
     .map((path) => ({ folder: posix.dirname(path) }));
 };
 
+/**
+ * The origins that are written into the code, and to which it may send requests. The default in
+ * `process.env.BASE_URL ?? 'http://localhost'` does not count if `variables` has that name.
+ */
 const fixedOriginsIn = (code: string, variables: readonly string[]): string[] =>
   [...code.matchAll(URL_STRING)].flatMap(({ 1: url = '', index }) => {
     const before = code.slice(Math.max(0, index - CONTEXT), index);

@@ -50,6 +50,7 @@ const parseYaml = (file: TextFile): BrunoFile => {
     const urls = [yaml.http, yaml.graphql].flatMap((one) => one?.url ?? []);
     return { ...file, urls, variables: new Map(entries) };
   } catch {
+    // A file without a text is reported to the user as unreadable.
     return { ...file, text: undefined, urls: [], variables: new Map() };
   }
 };

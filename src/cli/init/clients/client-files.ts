@@ -33,6 +33,7 @@ const entriesOf = (folder: string): Dirent[] => {
 const walk = (root: string, skips: (name: string) => boolean): string[] => {
   const folders = [root];
   const paths: string[] = [];
+  // The loop also visits the folders that it appends, so the search is breadth-first.
   for (const folder of folders) {
     for (const entry of entriesOf(folder)) {
       const path = posix.join(folder, entry.name);

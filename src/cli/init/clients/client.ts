@@ -7,9 +7,8 @@ export interface Client {
   /** Fits into a sentence, such as `the Playwright suite in e2e`. */
   readonly name: string;
   readonly command: string;
-  /** What the user must change first, because the client might not send everything to the test. */
   readonly changes: readonly string[];
-  /** What the client may need besides. It does no harm to run it without that. */
+  /** Further steps that the client may need. Unlike `changes`, they are safe to leave out. */
   readonly advice: readonly string[];
   readonly recordPort?: number | undefined;
 }
@@ -17,7 +16,10 @@ export interface Client {
 export const nameIn = (folder: string, name: string): string =>
   folder === '.' ? name : `${name} in ${folder}`;
 
-/** Quotes a path so that it is taken for neither an option nor a placeholder such as `{host}`. */
+/**
+ * Quotes a path so that it is taken for neither an option nor a placeholder. `{host}` becomes
+ * `{''host}`, which the test leaves alone, and from which the shell removes the empty quotes.
+ */
 export const pathWord = (path: string): string =>
   withPlaceholders(shellWords([path.replace(/^-/, './-')]), (name) => `{''${name}}`);
 

@@ -50,7 +50,10 @@ const documentedAddresses = (folder: string, paths: readonly string[]): Variable
       .map(([, name = '', url = '']) => [name, url]),
   );
 
-/** An exported collection often declares a variable with an empty value. */
+/**
+ * Later layers win. Empty values are ignored, because an exported collection often declares a
+ * variable without a value.
+ */
 const merged = (...layers: readonly (Variables | undefined)[]): Variables =>
   new Map(layers.flatMap((layer) => [...(layer ?? [])].filter(([, value]) => value !== '')));
 
@@ -101,7 +104,8 @@ export const collectionClient = (collection: Collection, paths: readonly string[
   const fitting = collection.environments.filter(({ values }) =>
     variablesIn(origin).some((variable) => values.has(variable)),
   );
-  // Any other environment may have the credentials of production, so only its path is used.
+  // Only an environment that points to this machine is passed to the runner. Any other may have the
+  // credentials of production, so we take only the path of its address, such as `/api`.
   const local = fitting.find(({ values }) => isLocal(expanded(origin, merged(defaults, values))));
   const documented = documentedAddresses(collection.folder, paths);
   const hints = merged(documented, fitting[0]?.values, defaults, local?.values);

@@ -31,6 +31,8 @@ export const cypressClients = (paths: readonly string[]): Client[] =>
     if (testsOnlyComponents) return [];
     const [baseUrl = ''] = valuesOf('baseUrl', code);
     const prefix = pathOf(firstUrlIn(baseUrl) ?? '').replace(/\/$/, '');
+    // The command sets the suite's own variables for `baseUrl`. It sets CYPRESS_BASE_URL only to
+    // keep a path such as `/shop`, which the test's own value lacks.
     const assignments = [
       ...environmentVariablesIn(baseUrl).filter(
         (name) => /URL$/.test(name) && !/^(CYPRESS_)?BASE_URL$/.test(name),
@@ -38,6 +40,7 @@ export const cypressClients = (paths: readonly string[]): Client[] =>
       ...(prefix ? ['CYPRESS_BASE_URL'] : []),
     ];
     const files = [
+      // `baseUrl` is overridden, so it is left out of the search for other addresses.
       { path, text: text?.replace(baseUrl, '') },
       ...paths.filter((one) => isSuiteFile(folder, one)).map(readCode),
     ];

@@ -23,7 +23,10 @@ const environmentOf = (path: string): Environment => ({
 const capturedIn = (text: string): string[] =>
   captures(text, CAPTURES_SECTION).flatMap((lines) => captures(lines, /^[ \t]*([\w-]+) *:/gm));
 
-/** It leaves out links that were captured from a reply, since those come from the test. */
+/**
+ * The URLs of a file's requests. A URL that was captured from an earlier reply is left out, since
+ * that reply comes from the test.
+ */
 const urlsIn = (text: string): string[] => {
   const captured = capturedIn(text);
   const isCaptured = (name = ''): boolean => captured.includes(name);

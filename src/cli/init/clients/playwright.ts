@@ -89,6 +89,7 @@ const addressingOf = (code: string): Addressing => {
   const fixedUrls = baseUrls.filter((value) => !FROM_VARIABLE.test(value)).map(firstUrlIn);
   const isFixed = !recordPort && fixedUrls.length > 0;
   const prefix = pathOf(fixedUrls[0] ?? '').replace(/^\/$/, '');
+  // The user is told to read BASE_URL instead, so that variable must keep the present path.
   if (isFixed && prefix) variables.set('BASE_URL', `{url}${prefix}`);
   return { variables, recordPort, origins: recordPort ? literals.map(originOf) : [], isFixed };
 };
@@ -108,6 +109,7 @@ const baseUrlChanges = ({ path, text = '' }: TextFile, { isFixed }: Addressing):
 
 const commandWords = ({ path }: TextFile, { variables }: Addressing): string[] => {
   const assignments = [...variables]
+    // The test already sets its own variables to `{url}`.
     .filter(([name, value]) => value !== '{url}' || !VARIABLES_OF_TEST.includes(name))
     .map(([name, value]) => `${name}=${addressWord(value)}`);
   const fileName = posix.basename(path);

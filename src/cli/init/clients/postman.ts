@@ -13,7 +13,7 @@ import {
 
 type Json = Readonly<Record<string, unknown>>;
 
-/** Bytes. A project may have thousands of JSON files, so only their beginnings are searched. */
+/** A project may have thousands of JSON files, so only their beginnings are searched. */
 const BEGINNING = 4_096;
 const POSTMAN_MARK = /"_postman_id"\s*:|"schema"\s*:\s*"https:\/\/schema\.(get)?postman\.com/;
 const POSTMAN_LIST = /"(item|values)"\s*:\s*\[/;
@@ -48,6 +48,7 @@ const urlOf = (request: unknown): string => {
 /** The collection itself, with all its folders and requests. */
 const itemsOf = (collection: Json | undefined): Json[] => {
   const items = recordsIn(collection);
+  // The loop also visits the children that it appends.
   for (const { item } of items) for (const child of recordsIn(item)) items.push(child);
   return items;
 };
@@ -73,6 +74,7 @@ export const postmanClients = (paths: readonly string[]): Client[] => {
   return files.flatMap(({ path, isMarked, json }) => {
     const items = itemsOf(json);
     const urls = items.map(({ request }) => urlOf(request)).filter((url) => url !== '');
+    // A file that cannot be parsed still counts if it has Postman's mark, so that the user is told.
     const isCollection = json ? isRecord(json['info']) && urls.length > 0 : isMarked;
     if (!isCollection) return [];
     const scripts = items

@@ -18,7 +18,8 @@ const pytestClient = (folder: string, paths: readonly string[]): Client[] => {
   const allTests = sources.filter((path) => TEST_FILE.test(path));
   const tests = allTests.filter((path) => USES_BROWSER.test(readText(path) ?? ''));
   if (tests.length === 0) return [];
-  // Other tests send nothing that could be recorded, and may empty the test's database.
+  // Tests without a browser send nothing that could be recorded, and may empty the test's database.
+  // So pytest gets a whole subfolder only if it has none of them, and otherwise single files.
   const otherTests = allTests.filter((path) => !tests.includes(path));
   const targets = tests.map((path) => {
     const parent = posix.dirname(path);

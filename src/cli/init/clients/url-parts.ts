@@ -2,7 +2,9 @@
 
 const PARTS = /^([^/?#]*:\/\/)?(?:[^/?#]*@)?([^/?#]*)([^?#]*)/;
 
-/** It leaves out a user and a password, so that it can be printed. */
+/**
+ * The scheme, host and port. A user and a password are left out, so that the result can be printed.
+ */
 export const originOf = (url: string): string => {
   const [, scheme = '', host = ''] = PARTS.exec(url) ?? [];
   return scheme + host;
