@@ -21,7 +21,8 @@ export interface DataService {
 }
 
 /**
- * Adds a request for each profile of a recording. It has only the route, by which reports name it.
+ * Reports name a request by its entry in the options, which a recorded request lacks. So this adds
+ * an entry for each, with only its route.
  */
 export const withRecordedRoutes = (
   options: ServiceOptions,

@@ -39,7 +39,7 @@ export interface DirectedRun {
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
   observe(step: string, order: SerialOrder): Promise<Observation[]>;
   failQuery(query: QueryToFail): Promise<FailedQuery>;
-  /** Only for a recorded client. */
+  /** Looks for further pairs among the requests of a recorded client. */
   findPairs(): Promise<Extension>;
   /** Goes on with a profile that `findPairs` has extended, in this run or in another. */
   adopt(profile: CallProfile): void;
@@ -77,7 +77,7 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
   ];
 };
 
-/** Starts the instances of one run when their turn comes, and keeps what makes their calls. */
+/** Starts the instances of one run when they are first needed, and owns their `Caller`. */
 class Instances implements AsyncDisposable {
   readonly #bed: DataBed;
   readonly #shared: SharedByRuns;
@@ -128,15 +128,15 @@ class Instances implements AsyncDisposable {
     return { ...learned, profile: { ...learned.profile, ...workTraits, ...deaf } };
   }
 
-  /** `learnLoop` starts one instance alone. It is never idle, so no signal is tried on it. */
+  /** `learnLoop` starts one instance alone. It is never idle, so SIGTERM is not tried on it. */
   async #learnLoop(step: string) {
     const learned = await learnLoop(this.#bed, step);
     return { learned, deaf: await learnDeafRoles(this.#bed, { mayEnd: false }) };
   }
 
   /**
-   * The instances are tried with SIGTERM first, so that no restart follows the calls that warm them
-   * up.
+   * The check for roles that ignore SIGTERM restarts instances. It comes first, so that they stay
+   * warm after the calls.
    */
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
@@ -202,6 +202,7 @@ const runnerOf = (
     async run(step, trial) {
       if (!trial.data) throw new Error(`${step} is no trial of the data`);
       if (trial.data.fault !== 'learn') {
+        // Only a replay has its trial as a step of the run.
         const outcome = await play(step, trial as StoredTrial);
         nemesis.log.milestone(step, ...milestoneOf(outcome));
         return !('spoilsRun' in outcome);

@@ -68,8 +68,8 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
       };
     },
     open: async (context) => runOf(service, context, company),
-    // A director decides when its run ends, serial orders are played as they are needed, and each
-    // wait in a trial has a limit of its own.
+    // A step has no time limit if its length cannot be known: a director decides when its run ends,
+    // and serial orders are played as they are needed. Each wait in a trial still has a limit.
     timeLimitOf: ({
       data: { rounds = 1, patience = 0, repairTime = 0, holdsFor = 0, jobDeadline = 0 } = {},
     }) =>

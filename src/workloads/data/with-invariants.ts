@@ -1,6 +1,6 @@
 /**
  * Adds a check of the user's invariants to the end of each run of another workload. For example,
- * after the scenario `failover` has tested that lock, this checks that the stock is not negative.
+ * after the scenario `failover` has tested the lock, this checks that the stock is not negative.
  */
 
 import type { CallProfile } from '../../model/data.ts';

@@ -68,7 +68,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     const { options, signal } = bed;
     const clients = new Clients({ options, shellOf, now: () => bed.now, signal });
     const limit = startLimitOf(options);
-    /** For each instance, which of its processes was last seen to have started. */
+    /** For each instance, its `lifeOf` when it was last seen to be ready. */
     const readyLives = new Map<string, number>();
     const workerReady = async (worker: string): Promise<void> => {
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
@@ -85,7 +85,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         if (bed.workerOf(instance)) return workerReady(instance);
         // There is no port if the user has not used `{listen}`.
         const port = portOf(shellOf(instance));
-        // The history learns of a crash a moment later than the port does.
+        // This is asked again after the port, since the history learns of a crash a moment later.
         const isSameProcess = (): boolean => readyLives.get(instance) === bed.lifeOf(instance);
         if (
           isSameProcess() &&
@@ -120,12 +120,12 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
 interface LoopStop {
   readonly trap: Trap;
   /** The id of the query that the trap holds. Undefined until that has come. */
-  query?: number | undefined;
+  queryId?: number | undefined;
 }
 
 /**
- * Each instance waits at `first`, the first query of its loop. A call sets the next trap, and then
- * lifts the current one. Open this before the instances start.
+ * Each instance waits at the first query of its loop. A call sets the next trap, and then lifts the
+ * current one. Open this before the instances start.
  */
 export const loopCaller = async (
   bed: DataBed,
@@ -138,10 +138,10 @@ export const loopCaller = async (
     const earlier = stops.get(instance)?.trap;
     const stop: LoopStop = { trap: await bed.setTrap(instance, first) };
     stops.set(instance, stop);
-    void stop.trap.sprung.then((query) => Object.assign(stop, { query: query?.id }));
+    void stop.trap.sprung.then((query) => Object.assign(stop, { queryId: query?.id }));
     return earlier;
   };
-  const restsAt = (instance: string): number | undefined => stops.get(instance)?.query;
+  const restsAt = (instance: string): number | undefined => stops.get(instance)?.queryId;
   await Promise.all(WEB_INSTANCES.map(setStop));
   return {
     async ready(instance) {

@@ -117,9 +117,9 @@ export class Calls implements Disposable {
   readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
   readonly #endings = new Endings();
   #pair = ONLY_PAIR;
-  /** The calls since the latest preparation share it. The next preparation sets its `endedAt`. */
+  /** The calls since the latest preparation share this object. The next one sets its `endedAt`. */
   #round: { readonly from: Nanos; endedAt?: Nanos } = { from: 0 };
-  /** A call could not be sent, since it lacks a value from its preparation. */
+  /** Set if a call could not be sent, because it lacks a value from its preparation. */
   #unprepared: PreparationError | undefined;
   /** When the test last let the application go on, after a held query or a fault. */
   #resumedAt: Nanos = 0;
@@ -196,7 +196,10 @@ export class Calls implements Disposable {
     this.#busyTimes.push({ from, to: this.#bed.now });
   }
 
-  /** A pair with a sticky request sends all its calls to the first instance. */
+  /**
+   * Returns the planned instance, unless a request of the pair is sticky. Then the first instance
+   * gets all calls.
+   */
   instanceFor(planned: string): string {
     return this.#pair.some((index) => this.#rhythmOf(index).recorded?.isSticky)
       ? HOMES[1]
@@ -289,7 +292,7 @@ export class Calls implements Disposable {
     const sent = (): Exchange[] => {
       const candidates = rhythm().isAsyncInWorkers ? bed.workers : bed.instances;
       const helpers = rhythm().isAsync ? candidates.filter((other) => other !== ignored) : [];
-      // A query that is held back by now belongs to the next round.
+      // The query at which a self-driven instance now waits belongs to the next round of its loop.
       return bed
         .queriesOf([...new Set([instance, ...helpers])], heldQuery?.at ?? from)
         .filter(({ id, at }) => id !== caller.restsAt(instance) && at <= (round.endedAt ?? at));
@@ -326,9 +329,11 @@ export class Calls implements Disposable {
     const isWaiting = (): boolean => queries.some((query) => bed.isPending(query));
     if (bed.workers.length === 0) {
       const silence = this.#silenceAfter(queries.at(-1), returnedAt);
-      const mayBeOver = silence > quiet - QUIET + QUIET_AT_KNOWN_END;
+      const quietAtKnownEnd = quiet - QUIET + QUIET_AT_KNOWN_END;
+      const mayBeOver = silence > quietAtKnownEnd;
       return silence > quiet || (mayBeOver && !isWaiting() && this.#endings.isKnown(call));
     }
+    // With workers, the progress of their jobs decides how long the silence must last.
     if (isWaiting()) return false;
     const replies = queries.map(({ reply }) => reply?.at ?? 0);
     const silence = bed.since(Math.max(returnedAt, this.#resumedAt, ...replies));

@@ -1,7 +1,8 @@
 /**
- * Counts the jobs that web has enqueued, and the jobs that the workers have done. Each shows in the
- * last write that its role makes in a usual call. For example, web ends with LPUSH and the worker
- * with UPDATE, so after two LPUSHes and one UPDATE a job is still to come.
+ * Counts the jobs that web has enqueued, and the jobs that the workers have done. A role has done
+ * its part of a job when it makes the write with which it ends in a usual call. For example, web
+ * ends with LPUSH and the worker with UPDATE, so after two LPUSHes and one UPDATE a job is still to
+ * come.
  *
  * `places` are the queries of a usual call, and `sent` is without background traffic.
  */
@@ -13,7 +14,7 @@ import { WEB_INSTANCES } from '../../../model/workers.ts';
 
 const isByWeb = ({ by }: Exchange): boolean => WEB_INSTANCES.includes(by);
 
-/** The writes that this worker, or web, makes in every call. A commit has none of its own. */
+/** The writes that this worker, or web, makes in every call. Commits do not count. */
 export const usualWritesOf = (
   places: readonly CallQuery[],
   worker: string | undefined,

@@ -12,7 +12,7 @@ import type { DataBed } from './data-bed.ts';
 import { restoreData } from './restore-data.ts';
 
 export interface PreparedState {
-  /** Equal for pairs whose sides run the same commands. */
+  /** The result of `commandsOf`. Pairs with the same commands can share a state. */
   readonly commands: string;
   readonly data: SavedData;
   readonly sessions: Sessions;
@@ -30,7 +30,7 @@ export interface Restoring {
   readonly remembered: readonly string[];
 }
 
-/** Undefined if neither side prepares anything. */
+/** The preparation commands of a pair, as a key to compare. Undefined if there are none. */
 export const commandsOf = ({ options }: DataBed, pair: Pair): string | undefined => {
   const commands = [options.prepare, ...pair.map((index) => options.requests?.[index]?.prepare)];
   return commands.some((command) => command !== undefined) ? JSON.stringify(commands) : undefined;

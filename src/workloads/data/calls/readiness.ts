@@ -47,15 +47,15 @@ const knock = async (host: string, port: number): Promise<'closed' | 'open' | 's
     await once(socket.resume().end(), 'close', { signal });
     return 'served';
   } catch {
-    // A reset is a server's way to hang up too.
     if (!isOpen) return 'closed';
+    // Any error but our timeout is a reset, which is also a way in which a server hangs up.
     return signal.aborted ? 'open' : 'served';
   } finally {
     socket.destroy();
   }
 };
 
-/** The share of one processor that the instance uses during the next moment. */
+/** The share of one processor that the instance uses during the next `period`. */
 const processorShareOf = async (
   { testbed: { contenders }, signal }: DataBed,
   instance: string,
@@ -66,7 +66,7 @@ const processorShareOf = async (
   return (contenders.cpu(instance) - before) / moment;
 };
 
-/** Whether the instance uses almost no processor during the next moment, and waits for none. */
+/** Whether the instance uses almost no processor during `period`, and is not waiting for one. */
 export const isIdle = async (
   bed: DataBed,
   instance: string,

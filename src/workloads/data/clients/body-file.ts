@@ -33,14 +33,14 @@ const bytesOf = (request: string, file: string): Buffer => {
   throw problem('is not a regular file');
 };
 
-/** Values can be filled into a string. Other files stay bytes, and are sent as they are. */
+/** A text file becomes a string, so that values can be filled in. Any other is sent as it is. */
 const bodyOf = (bytes: Buffer, contentType: string): string | Buffer => {
   const isText = isUtf8(bytes) && !bytes.includes(0);
   if (/urlencoded/i.test(contentType) && isText) {
     // As with `curl --data`, the end of a line does not become a part of a value.
     return decodeText(bytes).replaceAll(/[\r\n]/g, '');
   }
-  // Parsers expect JSON in UTF-8 without a byte order mark, which Windows tools often do not write.
+  // Parsers expect JSON in plain UTF-8, but Windows tools often write UTF-16 or a byte order mark.
   const isUnicode = isText || encodingOf(bytes).encoding !== 'utf-8';
   if (/json/i.test(contentType) && isUnicode) return decodeText(bytes);
   return isText ? bytes.toString() : bytes;

@@ -32,7 +32,6 @@ export interface SendOptions {
   readonly takeTurn?: TakeTurn | undefined;
 }
 
-/** The instance at which each side prepares. It may keep its sessions in memory. */
 export type Homes = Readonly<Record<Side, string>>;
 /** Each side usually has an instance to itself. */
 export const HOMES: Homes = { 1: VICTIM, 2: RIVAL };
@@ -82,7 +81,7 @@ export class Clients {
     );
   }
 
-  /** The instance's folder is removed with its run. */
+  /** The file needs no cleaning up, since the instance's folder is removed with its run. */
   #cookieFile(instance: string, side: Side): string {
     return join(this.#options.shellOf(instance).fill('{folder}'), `.cookies-${side}`);
   }
@@ -158,7 +157,8 @@ export class Clients {
   }
 
   /**
-   * Only the serial check needs the HTTP status, so only then does the command get an HTTP witness.
+   * Only the serial check needs the status of a command's HTTP requests. So only then do they pass
+   * through a port of the test, the `witness`.
    */
   async #runCommand(
     command: string,

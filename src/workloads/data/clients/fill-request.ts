@@ -18,7 +18,7 @@ const decoded = (value: string): string => {
   }
 };
 
-/** Gets a value, and the texts before and after its place. */
+/** Escapes a value. `before` and `after` are the text around the `${NAME}` that it replaces. */
 type Escape = (value: string, before: string, after: string) => string;
 
 const unescaped: Escape = (value) => value;
@@ -67,7 +67,7 @@ interface RequestContext {
 
 /**
  * Replaces each `${NAME}` by a prepared value, a cookie or a variable, and adds the cookies. A
- * value is escaped as its place requires: in a JSON string, a form field or a query parameter.
+ * value is escaped as its position requires: in a JSON string, a form field or a query parameter.
  * @throws PreparationError if a name has no value
  */
 export const filledRequest = (

@@ -17,7 +17,10 @@ import { bytesOfHead, headOf, type RequestHead, replyOn, withoutFields } from '.
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
-/** Node parses only the methods that it knows. The first packet may end within a long path. */
+/**
+ * Recognises the start of an HTTP/1 request whose method Node can parse. It does not look for the
+ * version, since the first packet may end within a long path.
+ */
 const HTTP_1 = new RegExp(`^(?:${METHODS.join('|')}) /`);
 const OFFERS_HTTP_2 = /^(?:upgrade|http2-settings)$/i;
 
@@ -26,7 +29,7 @@ interface ForwarderOptions {
   /** Default: a free port. */
   readonly port?: number | undefined;
   readonly onRequest: (incoming: IncomingMessage, response: ServerResponse) => void;
-  /** Gets the head of the request, if the connection has begun with an upgrade. */
+  /** Is called for each connection that passes unread, with its upgrade request if it has one. */
   readonly onUnread?: (upgrade: RequestHead | undefined) => void;
   /** A client that sends nothing for this long speaks a protocol in which the server begins. */
   readonly silenceLimit?: Millis;
@@ -36,7 +39,7 @@ interface Forwarding {
   readonly head: RequestHead;
   readonly body: Readable;
   readonly response: ServerResponse;
-  /** Is asked when the client has hung up. Default: the forwarder hangs up on the instance too. */
+  /** Whether a request goes on after its client has hung up. By default it is cut off too. */
   readonly outlivesClient?: () => boolean;
   /** Is called when the reply begins, and returns its raw headers for the client. */
   readonly headersFor?: (reply: IncomingMessage) => string[];
@@ -95,7 +98,8 @@ export class HttpForwarder implements Disposable {
   }
 
   /**
-   * Java's client offers HTTP/2 with every request. Without the offer, its requests can be read.
+   * Java's client offers to switch to HTTP/2 with every request. The offer is removed, so that its
+   * requests stay readable. Any other upgrade, such as a WebSocket, passes unread.
    */
   #upgrade(incoming: IncomingMessage, rest: Buffer): void {
     const client = incoming.socket.pause();

@@ -25,7 +25,7 @@ interface WitnessOptions {
 
 interface HttpWitness extends Disposable {
   readonly port: number;
-  /** The HTTP requests so far. It waits for the answers to which the command has not listened. */
+  /** The HTTP requests so far. It waits for all their answers, even if the command has not. */
   steps(): Promise<HttpStep[]>;
 }
 

@@ -70,14 +70,15 @@ export const cookiesIn = (file: string): Values =>
   );
 
 /**
- * An error message in JSON should stay readable, so only values without a space are hidden there.
+ * Hides what may be a secret: all assignments, and long JSON strings without a space. A string with
+ * a space stays, since it may be an error message.
  */
 const withoutTokens = (output: string): string =>
   output.replaceAll(ASSIGNMENT, '').replaceAll(/(": *)"[^"\s]{6,}"/g, '$1"…"');
 
 interface Preparation {
   readonly command: string;
-  /** What an error calls it. */
+  /** The name of the preparation in error messages. */
   readonly name: string;
   readonly shell: Shell;
   readonly variables: Values;

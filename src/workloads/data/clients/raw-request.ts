@@ -23,7 +23,7 @@ export interface RawRequest {
   readonly head: RequestHead;
   /** With the framing of its chunks, if it has any. */
   readonly body: Buffer;
-  /** The port in its headers, if the port of the instance is to replace that. */
+  /** If set, this port in the headers is replaced by the port of the instance. */
   readonly replacedPort?: number;
 }
 
@@ -96,7 +96,8 @@ export const framedBodyOf = (
 };
 
 /**
- * Node parses a reply only for a request of its own, so it gets one that is written nowhere.
+ * Reads a reply from the socket. Node parses a reply only if it has sent the request itself, so it
+ * is given a dummy request whose bytes are discarded.
  * @returns undefined if the connection breaks before the reply begins
  */
 export const replyOn = (socket: Socket, method: string): Promise<IncomingMessage | undefined> =>

@@ -21,7 +21,7 @@ const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () =>
 const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform | undefined>([
   ['gzip', () => zlib.createGunzip(CUT_OFF)],
   ['x-gzip', () => zlib.createGunzip(CUT_OFF)],
-  // Some servers leave out the header of zlib's format.
+  // Some servers leave out zlib's header, whose first byte has 8 in its lower four bits.
   [
     'deflate',
     ([first = 0]) =>
@@ -57,7 +57,8 @@ const charsetOf = (bytes: Buffer, contentType: string): string | undefined =>
 
 const textOf = (bytes: Buffer, contentType = ''): string => {
   const charset = charsetOf(bytes, contentType);
-  // Servers often name a default charset and send UTF-8, which other text hardly ever resembles.
+  // Servers often declare a default charset, but send UTF-8. Text in another charset is hardly ever
+  // valid UTF-8, so the bytes count for more than the header.
   const isPlainlyUtf8 = isUtf8(bytes) && !isAscii(bytes);
   // The name `utf-16` leaves the order of the bytes to the byte order mark.
   const isMarked = bytes[0] === 0xfe && bytes[1] === 0xff;

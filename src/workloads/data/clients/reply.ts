@@ -31,7 +31,7 @@ export interface HttpStep {
 
 /** What may tell a refusal from a success. It has the user's data, and stays in memory. */
 export interface ReplyLooks extends Pick<HttpAnswer, 'status' | 'location'> {
-  /** It is a page or a redirect, with which a form is answered. */
+  /** The reply is a page or a redirect, as when a form has been submitted. */
   readonly isForBrowser: boolean;
   /** Its status, and the words of its redirect. */
   readonly head: ReadonlySet<string>;
@@ -67,13 +67,14 @@ const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestO
   const isRefusal = (text: string): boolean =>
     refusedIf !== undefined && new RegExp(refusedIf).test(text);
   if (status >= 400 || (location !== '' && isRefusal(location))) return 'refused';
+  // A body that the test cannot read may or may not match `--refused-if`.
   if (unreadCoding !== undefined && refusedIf !== undefined) return 'unknown';
   return isRefusal(body) ? 'refused' : 'accepted';
 };
 
 const isMarkup = (body: string): boolean => /^\s*</.test(body);
 
-/** An error page begins with its markup and styles, which say nothing. */
+/** The visible text of a body. An error page begins with markup and styles, which say nothing. */
 const textOf = (body: string, length = READ_OF_PAGE): string =>
   (isMarkup(body)
     ? body.slice(0, length).replaceAll(/<(style|script)\b.*?(?:<\/\1>|$)|<[^<>]*>/gis, ' ')
@@ -107,7 +108,7 @@ export const looksOf = ({ status, location, cookies = [], body }: HttpAnswer): R
   cookies: new Set(cookies),
   words: new Set([
     ...wordsIn(textOf(body, body.length)),
-    // One field of a JSON body may be true while another is false.
+    // Each flag of a JSON body counts with its name, since a bare `false` could be any field's.
     ...(body.match(/"\w+": ?(?:true|false|null)/g) ?? []),
   ]),
 });

@@ -15,9 +15,12 @@ import { KEPT_BODY, replyTextOf } from './reply-text.ts';
  * or compressed in a way that Node lacks.
  */
 export const ASKS_FOR_UNREADABLE = /^(?:accept-encoding|upgrade|http2-settings)$/i;
-/** When they are copied from another client, these describe the body that it has sent. */
+/** A user may have copied these headers from another client, whose body they then describe. */
 const ABOUT_SENT_BODY = /^(?:content-length|expect)$/i;
-/** A 304 has no body to match. Except in a GET or a HEAD, these headers guard a write. */
+/**
+ * A GET or a HEAD goes without these headers, since a 304 has no body for `--refused-if` to match.
+ * Other methods keep them, because there they guard a write.
+ */
 const ABOUT_CACHE = /^(?:if-none-match|if-modified-since)$/i;
 /** In bytes. Node's own limit of 16 kB is lower than that of many servers. */
 export const LONGEST_HEAD = 1_000_000;

@@ -19,7 +19,10 @@ type Attempt = Pick<LearnedRequest, 'index' | 'first' | 'hasChangedData'>;
 
 const READING_METHODS = ['GET', 'HEAD'];
 
-/** A request that is always refused has not got to the work that the user wants to test. */
+/**
+ * A refused request has not got to the work that the user wants to test. If the user has given an
+ * invariant, only the data counts, and not the reply.
+ */
 const isRefusedInVain = ({ options }: DataBed, { first }: Attempt): boolean =>
   first.reply.outcome !== 'accepted' && !hasInvariant(options);
 
@@ -47,7 +50,8 @@ const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
   const { inShort, inFull } = first.reply;
   const what =
     first.sent.length === 0 ? "sent no request to the test's servers" : 'changed no data';
-  if (!bed.options.requests && !bed.options.verifySerial) {
+  const isLoadWithInvariant = !bed.options.requests && !bed.options.verifySerial;
+  if (isLoadWithInvariant) {
     return new UsageError(
       `the first request ${what}, so no invariant could fail (--load: ${inFull})`,
       {
@@ -84,7 +88,8 @@ const onlyReads = ({ options }: DataBed, { index, first }: Attempt): boolean => 
 };
 
 /**
- * Adds the queries that a request sends after another has made it possible. Undefined if none has.
+ * Tries a request without an effect again, after each request that has one.
+ * @returns the request with the queries that it then sends, or undefined if it still does nothing
  */
 const afterAnother = async (
   { bed, calls, changes, step }: Learning,
@@ -120,13 +125,15 @@ export const checkEffects = async (
   saved: SavedData | undefined,
 ): Promise<LearnedRequest[]> => {
   const { bed } = learning;
+  // Without a restore, this run has learned only one request, and any of the others may write.
   const hasWriter = !saved || requests.some((request) => hasEffect(bed, request));
   const checked: LearnedRequest[] = [];
   for (const request of requests) {
     const usable = hasEffect(bed, request)
       ? request
       : saved && (await afterAnother(learning, request, requests, saved));
-    if (!usable && !(hasWriter && onlyReads(bed, request))) throw noEffectError(bed, request);
+    const canRace = usable || (hasWriter && onlyReads(bed, request));
+    if (!canRace) throw noEffectError(bed, request);
     const { name } = appRequestsOf(bed.options)[request.index] as AppRequest;
     if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its reply.`);
     checked.push(usable ?? { ...request, isIdle: true });

@@ -18,7 +18,10 @@ export const namesIn = (query: Exchange): string[] => {
     : (query.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }));
 };
 
-/** A plain INSERT, UPDATE or DELETE only reads the other tables that it names. */
+/**
+ * The tables or keys that a write may change. A plain INSERT, UPDATE or DELETE only reads the other
+ * tables that it names. Any other write may change all that it names.
+ */
 const writtenBy = (write: Exchange): readonly string[] => {
   const { use, writes, hasUnknownEffects } = write.traits;
   return use === 'write' && writes && !hasUnknownEffects ? writes : namesIn(write);
@@ -27,7 +30,10 @@ const writtenBy = (write: Exchange): readonly string[] => {
 const readsAnyKey = (query: Exchange): boolean =>
   useOf(query) === 'read' && !isSqlWork(query) && query.node !== WORK_NODE;
 
-/** A script or a SCAN that names no key, or an unknown protocol, may use anything too. */
+/**
+ * Whether the query may use tables or keys that it does not name. Besides a query with unknown
+ * effects, that is a script or a SCAN without a key, or a query in an unknown protocol.
+ */
 const hidesItsTables = (query: Exchange): boolean =>
   query.traits.hasUnknownEffects ??
   (namesIn(query).length === 0 && (useOf(query) === 'unknown' || readsAnyKey(query)));
@@ -39,6 +45,7 @@ export const accessOf = (
 ): DataAccess => {
   const names = [...new Set(queries.flatMap(namesIn))];
   const writes = [...new Set(queries.filter(mayWrite).flatMap(writtenBy))];
+  // An open access may reach further tables or keys than those that it lists.
   const isOpen = queries.some(hidesItsTables) || names.some((name) => indirectNames.includes(name));
   return {
     reads: names.filter((name) => !writes.includes(name)),

@@ -12,7 +12,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 type HasChanged = () => Promise<boolean | undefined>;
 
 export class DataChanges {
-  /** Why the first comparison that had no answer failed. */
+  /** Why the data could not be compared, the first time that this happened. */
   whyNoComparison: string | undefined;
   readonly #bed: Pick<DataBed, 'stores' | 'comparedData' | 'options'>;
 

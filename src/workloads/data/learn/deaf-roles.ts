@@ -1,6 +1,7 @@
 /**
- * Finds the roles of an application that ignore SIGTERM. Every deploy ends such a role with
- * SIGKILL, so the user gets a warning, and a trial of a deploy would only repeat that of a kill.
+ * Finds the *deaf* roles of an application: those that ignore SIGTERM. Every deploy ends such a
+ * role with SIGKILL, so the user gets a warning, and a trial of a deploy would only repeat that of
+ * a kill.
  */
 
 import type { CallProfile } from '../../../model/data.ts';

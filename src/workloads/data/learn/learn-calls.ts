@@ -57,7 +57,10 @@ export const checkData = async (bed: DataBed, step: string): Promise<void> => {
   });
 };
 
-/** All requests meet the same background jobs, and the same restore. */
+/**
+ * Joins the profiles of several requests. All requests meet the same background jobs and the same
+ * restore, so each profile gets what any of them has shown about those.
+ */
 export const joinedProfiles = (profiles: readonly CallProfile[]): CallProfile => {
   const [first, ...others] = profiles as [CallProfile, ...CallProfile[]];
   if (others.length === 0) return first;
@@ -81,8 +84,8 @@ const hasWorkBetweenCalls = ({ bed, calls }: Learning, from: Nanos): boolean =>
   );
 
 /**
- * Sends each request once more. Late work of one may fall into the next, where only its queries
- * give it away.
+ * Sends each request but the first once more. Late work of one call may fall into the next call,
+ * where it shows only as queries that the profile lacks.
  * @returns whether any call has sent a query that it usually does not
  */
 const hasWorkWithinCalls = async (
@@ -144,7 +147,9 @@ export const withJobs = (
   if (bed.workers.length === 0) return [...profiles];
   const places = profiles.flatMap(({ requests: places }) => places);
   const hasAllRequests = profiles.length >= appRequestsOf(bed.options).length;
-  for (const role of hasAllRequests ? bed.roles.slice(1) : []) {
+  // A request that this run has not learned may still give a worker a job.
+  const workersToCheck = hasAllRequests ? bed.roles.slice(1) : [];
+  for (const role of workersToCheck) {
     if (places.some(({ worker }) => worker === role)) continue;
     bed.warn(
       `${role} sent no query for any request, so it was not tested. If it should, add a request that gives it a job, or raise --settle until that job has begun.`,
@@ -158,7 +163,10 @@ export const withJobs = (
   return profiles.map((profile) => withQueues(profile, evidence));
 };
 
-/** Call it when every request has been sent, since they may have created tables. */
+/**
+ * Records that the serial check holds so far, and warns about what it ignores. Call it when every
+ * request has been sent, since the requests may create tables.
+ */
 export const endLearning = async (bed: DataBed, step: string): Promise<void> => {
   if (!bed.options.verifySerial) return;
   for (const warning of await bed.comparedData.warningsOnIgnored()) bed.warn(warning);

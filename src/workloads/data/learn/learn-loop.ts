@@ -67,7 +67,7 @@ interface Loop {
   readonly answers: readonly InvariantAnswer[];
 }
 
-/** The application's work does not repeat from a query. The message says why, as a clause. */
+/** The application has no loop that begins with the query tried. The message is a clause on why. */
 class NoLoopError extends Error {}
 
 /**
@@ -101,7 +101,7 @@ const playRound = async (bed: DataBed, calls: Calls, step: string) => {
   if (failure) throw new NoLoopError(`an invariant failed between two rounds (${failure.output})`);
   return {
     answers,
-    requests: call.queries(),
+    queries: call.queries(),
     signatures: call.signatures(),
     took: Math.ceil(bed.since(began)),
     hasChangedData: before !== (await bed.stores.fingerprint()),
@@ -137,7 +137,7 @@ const tryLoop = async (
   if (firstAgain.signatures.join() !== first.signatures.join()) {
     throw new NoLoopError('two rounds on the same data sent different requests');
   }
-  const profile = profileOfCall(first.requests);
+  const profile = profileOfCall(first.queries);
   // The query that begins a round is already held back, so no fault is aimed at it later. An entry
   // with `followedBy` stands for the commit after that query, and stays.
   const places = profile.requests.filter(
@@ -175,8 +175,8 @@ const findLoop = async (bed: DataBed, step: string, saved: SavedData): Promise<L
 };
 
 /**
- * Starts the instance, and waits until it has changed the data. If the data cannot be compared, a
- * query must do as the sign of work, and `changes` keeps the reason.
+ * Starts the instance, and waits until it has changed the data. If the data cannot be compared, any
+ * query counts as work, and `changes` keeps the reason.
  * @throws UsageError if it does no work
  */
 const startWork = async (bed: DataBed, changes: DataChanges): Promise<void> => {

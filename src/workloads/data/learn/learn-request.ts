@@ -35,7 +35,6 @@ interface FirstCall {
   readonly hasChangedData: () => Promise<boolean | undefined>;
   readonly saved: SavedData | StoreError;
   readonly remembered: readonly string[];
-  /** Whether to wait for work after the reply. */
   readonly isWatched: boolean;
 }
 
@@ -57,7 +56,8 @@ export const profileOfWarmCalls = (
   const [earlier, latest] = warm.first;
   const queries = queriesOfEveryCall(latest, earlier, rhythm, roles);
   const usual = profileOfCall(queries, rhythm, roles);
-  // What followed the first reply may have been the end of an instance's start.
+  // The work after the reply is determined again from the warm calls. What followed the very first
+  // reply may have been only the end of an instance's start.
   const later = withoutBackground(queries, rhythm).filter(
     (query) => query.at > latest.returnedAt || query.by !== VICTIM || isPollWithWork(query, rhythm),
   );
@@ -78,7 +78,10 @@ export const profileOfWarmCalls = (
   };
 };
 
-/** Every trial will be the very first call on fresh servers, as this one was. */
+/**
+ * For data that cannot be restored. Every trial is then the very first call on fresh servers, as
+ * `first` was.
+ */
 const profileOfColdCalls = (
   first: FinishedCall,
   second: FinishedCall,
@@ -100,7 +103,10 @@ const whyNoRestoreIn = (error: unknown): string => {
   throw error;
 };
 
-/** Undefined if an invariant fails although the calls were made one after the other. */
+/**
+ * Makes the calls that follow the first, and derives the profile.
+ * @returns undefined if an invariant fails although the calls were made one after the other
+ */
 const learnAfter = async (
   learning: Learning,
   { index, call, saved, remembered, isWatched, ...firstCall }: FirstCall,
@@ -137,7 +143,8 @@ const learnAfter = async (
     typeof warm === 'string'
       ? { ...profileOfColdCalls(first, second, rhythm, bed.roles), whyNoRestore: warm }
       : profileOfWarmCalls(first, warm, rhythm, bed.roles);
-  // Only the first call was made without a wait for the work of its preparation.
+  // If only the first call seemed to leave work behind, that work was its preparation's. The later
+  // calls have waited for it before they began.
   const isPreparationAsync = rhythm.isAsync && !usual.isAsync && calls.hasPreparation;
   const profile = {
     ...usual,

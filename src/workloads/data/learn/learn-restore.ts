@@ -32,7 +32,7 @@ interface RestoreTest extends Learning {
   readonly state?: PreparedState;
   /** The position of the `--request` that is learned. */
   readonly index: number;
-  /** Whether it changes the data of `--setup`. */
+  /** Whether the request changes the data of `--setup`. */
   readonly writes: boolean;
   readonly saved: SavedData;
   /** The tables and keys that a restore must leave alone, for the sake of other requests. */
@@ -126,7 +126,8 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
 
 /** Whether the calls on a prepared state have gone as the call after a real preparation did. */
 const areAsPrepared = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): boolean => {
-  // The very first call may overlap the jobs of its preparation, so only its own rows count.
+  // The very first call may overlap the jobs of its preparation, so only the SQL writes of the
+  // calling instance count.
   const rowWritesOf = ({ queries }: FinishedCall): string[] =>
     lastingWrites(queries.filter(({ by }) => by === VICTIM))
       .filter(isSqlWork)
@@ -139,7 +140,11 @@ const areAsPrepared = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): 
   );
 };
 
-/** @throws NoRestoreError, PreparationError, StoreError */
+/**
+ * If the request has a preparation, this also finds out whether restoring a prepared state can
+ * replace it. Otherwise the result has `needsPreparing`.
+ * @throws NoRestoreError, PreparationError, StoreError
+ */
 export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   const { bed, states, index, fresh } = test;
   const afterWarmUp = await bed.stores.save();
@@ -160,7 +165,8 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   }
   states.delete(commands);
   const prepared = await warmCallsOf(test, afterWarmUp);
-  // The calls may have differed only by the writes that an instance makes once.
+  // The very first call may have differed only by writes that an instance makes once. So compare
+  // again, with a warm call after a real preparation.
   const isReplayable = replayed && areAsPrepared(replayed, prepared.first);
   return isReplayable ? prepared : { ...prepared, needsPreparing: true };
 };

@@ -27,7 +27,8 @@ import type { DataBed } from '../calls/data-bed.ts';
  */
 const IDLE_WATCH: Millis = 5_500;
 /**
- * A query that comes this soon after the reply needs no such watch. Waiting for it costs little.
+ * A query that comes this soon after the reply is taken for the call's work, without a watch for
+ * its repetition. If that is wrong, later calls wait only a little longer.
  */
 const PROMPT: Millis = 500;
 /** A frequent poll shows within this time, even if `--settle` is shorter. */
@@ -78,7 +79,7 @@ const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
     .filter(({ at, reply }) => at < calls.busySince && reply !== undefined)
     .filter((query) => useOf(query) === 'unknown' && !isSqlWork(query));
 
-/** Call it right after `first` has returned. Its work may begin until `--settle` is over. */
+/** Call it right after `firstCall` has returned. Its work may begin until `--settle` is over. */
 export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<Rhythm> => {
   // The background that an earlier `--request` has shown.
   const known = calls.rhythms[0] as Rhythm;
@@ -114,7 +115,7 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   );
 
   const later = unexplained().filter(({ at }) => at <= times.settledAt);
-  // The first of those later queries may be a poll that found the work. This time it may have come
+  // The first query of the late work may be a poll that found the work. This time it may have come
   // soon, but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed
     .queriesOf([later[0]?.by ?? first.instance], returnedAt)

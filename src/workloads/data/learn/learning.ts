@@ -26,6 +26,6 @@ export interface LearnedRequest {
   readonly hasChangedData: boolean | undefined;
   /** What its calls have sent to the servers, also on other data. */
   readonly sent: readonly Exchange[];
-  /** It has no effect by itself. */
+  /** The request changes nothing by itself: it only reads, or needs another request first. */
   readonly isIdle?: true;
 }

@@ -26,7 +26,7 @@ const backgroundWith = (...sent: Sent[]): Background => ({
 const placesOf = (sent: Sent[], background?: Background) =>
   profileOfCall(recorded(...sent), background).requests;
 
-it('gives each request its role, and marks the requests that write', () => {
+it('gives each query its purpose, and marks the queries that write', () => {
   const roles: [Sent, string][] = [
     [redis('GET', 'page', EMPTY), 'read'],
     [redis('SETEX', 'page'), 'cache, writes'],
@@ -51,7 +51,7 @@ it('expects that a function may write any table that the call has read', () => {
   expect(places.map(({ role }) => role)).toEqual(['read', 'statement']);
 });
 
-it('finds a lock, its lease, and the requests under it', () => {
+it('finds a lock, its lease, and the queries under it', () => {
   const sale = redis('INCR', 'sold');
   const queries = recorded(expiring('SET NX', 'lock', 3_000), sale, redis('DEL', 'lock'), sale);
   const profile = profileOfCall(queries);
@@ -92,7 +92,7 @@ describe('an earlier statement of its transaction', () => {
   });
 });
 
-describe('the requests of every call', () => {
+describe('the queries of every call', () => {
   const POLL = sql('SELECT jobs', { connection: 2 });
   const callWith = (beforeReply: Sent[], afterReply: Sent[] = []): FinishedCall => {
     const sent = recorded(...beforeReply, ...afterReply);

@@ -1,6 +1,9 @@
 /**
  * Turns the recorded queries of one call into places. Each is described so that the proxy can find
  * it again in a later call, such as "the second `SET NX` to redis-1".
+ *
+ * A query is *certain* to be the call's if no background work sends one like it. Otherwise its
+ * place is marked as `isShared`.
  */
 
 import { type Background, isPollWithWork, withoutBackground } from '../../../history/background.ts';
@@ -75,9 +78,9 @@ const countedPlaceOf = (
 };
 
 /**
- * Background work commits too, and may send the same writes as a call. A transaction has its
- * connection to itself, so such a query is found by an earlier statement on that connection.
- * @param certain the queries that no background work sends
+ * Background work commits too, and may send the same writes as a call, so the proxy cannot find
+ * those queries by counting. But a transaction has its connection to itself. So the proxy counts up
+ * to an earlier statement of the transaction, the *anchor*, and then watches that connection.
  */
 const anchorOf = (
   query: Exchange,
@@ -157,10 +160,11 @@ export const profileOfCall = (
 };
 
 /**
- * The places in an instance's very first call at which it makes `firstOnly`, the writes that later
- * calls leave out. A race there needs fresh servers for each of its orders, which is slow. So there
- * are none if those writes only add to sets that the call has not read, as when a client declares
- * its queue. Such additions have the same result in any order.
+ * The places of `firstOnly`, the writes that only an instance's very first call makes.
+ *
+ * A race there needs fresh servers for each of its orders, which is slow. So no place is returned
+ * if the writes only add to sets that the call has not read, as when a client declares its queue.
+ * Such additions have the same result in any order.
  */
 export const firstOnlyPlaces = (
   queries: readonly Exchange[],
@@ -199,11 +203,12 @@ export const beginOf = (
 };
 
 /**
- * The queries that belong to every call. A query that comes only now and then, such as a renewal,
- * cannot be awaited in a trial. A query that background work sends too belongs to the call if it
- * came before the reply each time, and may write or shares a connection with the call. If that is a
- * coincidence, it costs only a needless trial. A worker does not wait for the reply, so of its
- * queries only the certain ones belong to the call.
+ * The queries of `call` that `earlier` has sent too. A query that comes only now and then, such as
+ * a renewal, cannot be awaited in a trial.
+ *
+ * A query that background work sends too is kept if it came before the reply both times, and may
+ * write or shares a connection with the call. If that is a coincidence, it costs only a needless
+ * trial. This rule leaves out the workers, since their queries may as well come after the reply.
  */
 export const queriesOfEveryCall = (
   call: FinishedCall,

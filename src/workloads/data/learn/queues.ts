@@ -29,6 +29,7 @@ export interface QueueEvidence {
 /** With these, a worker that has no job yet registers itself, or notes that it is alive. */
 const REGISTERS = /^(?:[SZ]ADD|HM?SET|PUBLISH)/;
 
+/** The keys from which workers take entries, except their locks and their lists of workers. */
 const keyQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence): string[] => {
   const commands = sent.filter((query) => isByWorker(query) && !isSqlWork(query));
   const registries = commands
@@ -66,8 +67,9 @@ const writesWith = (query: Exchange, sent: readonly Exchange[]): Exchange[] => {
 };
 
 /**
- * Adds the queues to a profile, and marks the queries with which a worker only manages them. If it
- * sends no others, the table that it polls has the application's own data, and nothing is marked.
+ * Adds the queues to a profile, and marks the places at which a worker only manages a queue. If the
+ * workers write no table besides those that they poll, these hold the application's own data, and
+ * no SQL statement is marked.
  */
 export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallProfile => {
   const keys = keyQueuesIn(evidence);

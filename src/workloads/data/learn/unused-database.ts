@@ -22,8 +22,9 @@ const isUntouched = async (bed: DataBed): Promise<boolean> =>
   hasHadNoQuery(bed) && (await bed.stores.sql?.isEmpty().catch(() => false)) === true;
 
 /**
- * Only a check of the user's own can judge such a test. Its data may be in a database that the user
- * has named, or the SQL server of their compose file may belong to another service.
+ * Whether the user may have meant the SQL server to stay unused. Their data may be in a database
+ * that they have allowed, or the SQL server of their compose file may belong to another service.
+ * Either way, the test needs `--verify` or `--state` to judge that data.
  */
 const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
   (options.verify ?? options.state) !== undefined &&
@@ -49,7 +50,10 @@ export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
   );
 };
 
-/** Call this when every request has been sent. By then, a setup is no excuse any more. */
+/**
+ * Call this when every request has been sent. By then an instance must have queried the SQL server,
+ * even if the setup has made tables there.
+ */
 export const warnOfOtherDatabases = (bed: DataBed): void => {
   const used = bed.testbed.databaseGuard?.usedDatabases ?? [];
   if (used.length > 0) {
@@ -61,9 +65,13 @@ export const warnOfOtherDatabases = (bed: DataBed): void => {
   bed.warn(`No instance sent a query to the test's SQL database. ${OTHER_DATABASE}`);
 };
 
-/** For `catch`. A missing table or a request without effect often has this cause. */
+/**
+ * For `catch`: throws the error on, with a hint if nothing has reached the test's SQL server. That
+ * often explains a missing table, or a request without an effect.
+ */
 export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<never> => {
-  // An instance that cannot start says nothing about its database, but a setup without tables does.
+  // A crashed instance may not have got as far as its database. So the hint fits a crash only if
+  // there is a setup, which should have made tables.
   const isTelling =
     (error instanceof UsageError && !(error instanceof BypassError)) ||
     (error instanceof CrashError && bed.hasSetup);

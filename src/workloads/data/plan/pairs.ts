@@ -1,6 +1,7 @@
 /**
  * Chooses the pairs of `--request`s that are raced: each request with itself and with every other
- * one, unless the two cannot affect each other.
+ * one, unless the two cannot affect each other. A profile has no `access` if the test has only one
+ * request, and that request is always raced.
  */
 
 import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
@@ -22,6 +23,7 @@ const writesAnything = ({ access, requests: places }: CallProfile): boolean =>
 const affects = (writer: CallProfile, other: CallProfile): boolean =>
   writesAnything(writer) && (other.access?.isOpen === true || mayWriteAny(writer, usedBy(other)));
 
+/** Two requests that each change nothing by themselves (`isIdle`) cannot conflict. */
 export const canConflict = (one: CallProfile, other: CallProfile): boolean =>
   !(one.access?.isIdle && other.access?.isIdle) && (affects(one, other) || affects(other, one));
 

@@ -17,7 +17,7 @@ const COMMIT = place('commit', { shape: UPDATE.shape, followedBy: 'COMMIT' });
 const PROFILE = profileOf([UPDATE, COMMIT]);
 const caseWith = (fault: DataFault, calls = PROFILE) => caseOf({ fault, at: UPDATE }, calls);
 
-it('names a trial after the request that it holds back', () => {
+it('names a trial after the query that it holds back', () => {
   const cases = PROFILE.requests.map((at) => caseOf({ fault: 'race', at }, PROFILE));
   expect(namesOf(cases)).toEqual(['race-at-1-update-stock', 'race-at-2-commit']);
 });

@@ -100,11 +100,11 @@ export const caseOf = (
   return {
     name: nameOf(data, profile),
     trial: { phase: 'working', data, ...(spec && { fault: spec }) },
-    // `isAlone` gives a trial fresh servers, which a failover needs because it replaces the
-    // primary.
+    // `isAlone` gives a trial fresh servers. A failover needs them, since it replaces the primary.
     ...((isCold || data.fault === 'failover') && { isAlone: true }),
     ...(isCold && { isCold: true }),
-    // Servers whose clock can be moved must have been started for that, so a run begins with these.
+    // A server's clock can be moved only if it was started for that, so clock jumps form a series
+    // that has its own runs.
     ...(data.fault === 'clock-jump' && { series: data.fault }),
   };
 };
@@ -141,15 +141,15 @@ export const inTurnOf = (
       data: { pair },
     },
   }: DataCase,
-  profile: readonly PlannedCall[],
+  calls: readonly PlannedCall[],
 ): DataCase => ({
   name: `${name}-in-turn`,
   trial: {
     phase: 'working',
     data: {
       fault: 'race',
-      inTurn: profile.map(({ instance }) => instance),
-      sides: profile.map(({ side }) => side),
+      inTurn: calls.map(({ instance }) => instance),
+      sides: calls.map(({ side }) => side),
       ...(pair && { pair }),
     },
   },

@@ -57,7 +57,7 @@ it('loses the reply to each effect', () => {
   ]);
 });
 
-it('counts the requests that are too many for a fault', () => {
+it('counts the queries that are too many for a fault', () => {
   const { cases, leftOut } = planFault('cut', locked(profileOf(Array(10).fill('command'))));
   expect([cases.length, leftOut]).toEqual([4, 6]);
 });
@@ -72,7 +72,7 @@ describe('under a lock', () => {
     expect(firstTrialOf('pause', locked())?.patience).toBeGreaterThan(4_000);
   });
 
-  it('delays a request past --ttl too', () => {
+  it('delays a query past --ttl too', () => {
     const planning = { ...locked(), service: { ...SERVICE, ttl: 30_000 } };
     expect(firstTrialOf('delay', planning)?.patience).toBeGreaterThan(30_000);
   });

@@ -35,7 +35,9 @@ import {
 } from './plan-data.ts';
 import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
 
-/** A single command gets its deploys in the test of its lock. */
+/**
+ * Only an application with roles gets deploys here. Any other gets them in the test of its lock.
+ */
 export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
   DATA_FAULT_NAMES.filter((fault) => fault !== 'race' && (fault !== 'deploy' || source.roles));
 
@@ -70,7 +72,10 @@ export interface SafePlace extends Pick<RaceLine, 'barrier' | 'keptOut' | 'found
   readonly at: CallQuery;
 }
 
-/** A row lock of the database is no lease, and neither is a rival that finds the work done. */
+/**
+ * Whether the rival seems to have met a lock with a lease. It has not if it waited for a lock of
+ * the database (`blocked`), or found the work done.
+ */
 export const isLeased = ({ keptOut, foundDone }: SafePlace): boolean =>
   keptOut !== undefined && keptOut !== 'blocked' && !foundDone;
 
@@ -101,9 +106,8 @@ export interface FaultPlanning extends FaultTargets {
   /** Some races broke the data, or were dropped after that, so `safePlaces` is incomplete. */
   readonly areRacesCutShort?: boolean;
   readonly takeover: Takeover;
-  /** The role at which the faults aim. Undefined for web. */
   readonly worker?: string | undefined;
-  /** What became of its job when it was killed. */
+  /** What became of the worker's job when the worker was killed. */
   readonly job?: JobFate | undefined;
 }
 
@@ -137,6 +141,10 @@ const patienceOf = ({ profile, takeover }: FaultPlanning): Millis =>
 const ownStalePlacesIn = (profile: CallProfile): CallQuery[] =>
   stalePlacesIn(profile).filter(({ isQueue }) => !isQueue);
 
+/**
+ * A reply is lost at each effect, and a kill is tried at each of `killPlacesIn`. A deploy gets only
+ * a first and a last place, if possible among the call's own usual writes.
+ */
 const placesToInterrupt = (fault: DataFault, profile: CallProfile): CallQuery[] => {
   if (fault === 'lost-reply') return effectsIn(profile.requests);
   const usual = ownStalePlacesIn(profile).filter(({ isFirstOnly }) => !isFirstOnly);
@@ -144,7 +152,10 @@ const placesToInterrupt = (fault: DataFault, profile: CallProfile): CallQuery[] 
   return fault === 'kill' ? places : [...new Set([...places.slice(0, 1), ...places.slice(-1)])];
 };
 
-/** @param job what became of the job after a kill at the first of these places */
+/**
+ * Leaves out the places that can show nothing new if a worker's queue does not recover its job.
+ * @param job what became of the job after a kill at the first of these places
+ */
 const usefulPlacesAmong = (
   places: readonly CallQuery[],
   fault: DataFault,
@@ -163,14 +174,15 @@ const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] =>
   const places = ownWorkFirst(inOrder);
   const useful = usefulPlacesAmong(places, fault, job);
   const aims: Aim[] = useful.map((at) => ({ at }));
-  // The kill at the next write comes after the answer of an API. If no write follows, the instance
-  // is killed while that answer is held back.
+  // A kill at the next write also covers a death just after a call to the work address. If that
+  // call is the last write, the instance is killed while its answer is held back instead.
   const last = inOrder.at(-1);
   if (fault === 'kill' && last?.node === WORK_NODE && useful.includes(last)) {
     aims.push({ at: last, beforeReply: true });
   }
   if (worker) return aims.map((aim) => ({ ...aim, jobDeadline: jobDeadlineOf(service) }));
-  // A lock or a claim that no race has shown was not timed, and a retry may have to outlast it.
+  // If races are missing, a lock or a claim may have gone unnoticed and untimed. The client's retry
+  // then gets time to outlast it.
   const retry = {
     patience: patienceOf(planning),
     ...(areRacesCutShort && { repairTime: longestTakeoverOf(service) }),
@@ -192,6 +204,7 @@ const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
     .map((at) => ({ at, jobDeadline }));
 };
 
+/** Aims a fault that holds a query back. A place is *guarded* if the rival was kept out there. */
 const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { service, safePlaces, hasRace, worker } = planning;
   const profile = ofRole(planning.profile, worker);
@@ -211,7 +224,8 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
     .filter((at) => safePlaces.some((place) => place.at === at && place.keptOut === undefined))
     .map((at) => ({ at, holdsFor: timeouts }))
     .toReversed();
-  // A pause and a cut add to a delay only that they stop the call's heartbeats too.
+  // A delay is tried at each unguarded effect. A pause or a cut is tried only at the last, since it
+  // differs from a delay only in stopping the call's heartbeats too.
   return [...guarded, ...unguarded.slice(0, fault === 'delay' ? undefined : 1)];
 };
 
@@ -231,7 +245,8 @@ const whyNoAim = (fault: DataFault, hasRace: boolean): string => {
 export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan => {
   const { profile, hasRace, takeover } = planning;
   const skip = (reason: string): FaultPlan => ({ cases: [], skipped: reason });
-  if (hasRace && fault !== 'pause' && !interruptsCall(fault)) return skip(RACE_FIRST);
+  const wouldOnlyRepeatRace = hasRace && fault !== 'pause' && !interruptsCall(fault);
+  if (wouldOnlyRepeatRace) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
   if (typeof spec === 'string') return skip(spec);
   const aims = aimsOf(fault, planning);
@@ -241,7 +256,7 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
     .slice(0, MOST_PLACES[fault])
     .map((aim) => caseOf({ fault, ...aim }, profile, spec));
   const plan = { cases, leftOut: aims.length - cases.length };
-  // A fault of a server takes the lock away. The others show nothing unless they outlast the lock.
+  // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.
   const mustOutlastLock = !interruptsCall(fault) && !isServerFault(fault);
   if (!mustOutlastLock || takeover.kind === 'after') return plan;
   if (takeover.kind === 'never') return skip(whyNoTakeover(profile));

@@ -20,7 +20,10 @@ export const jobDeadlineOf = ({ source, ttl }: DataService): Millis =>
 export const ownWorkFirst = (places: readonly CallQuery[]): CallQuery[] =>
   places.toSorted((one, other) => Number(one.isQueue ?? 0) - Number(other.isQueue ?? 0));
 
-/** It is also the first of this worker's ordinary kills. Undefined if the worker gets no job. */
+/**
+ * The kill that times how soon the job is done again. It also counts as the first of this worker's
+ * ordinary kills. Undefined if the worker gets no job.
+ */
 export const timingOfJob = (
   worker: string,
   profile: CallProfile,

@@ -13,7 +13,7 @@ import { caseOf, type DataCase, effectsIn, ofRole } from './plan-data.ts';
 const MOST_FRESH_RACES = 4;
 const MOST_COMMITS_IN_ONE_INSTANCE = 4;
 
-/** The plain rounds to one or two instances should take about this long. */
+/** All rounds of one plain race together should take about this long. */
 const PLAIN_TIME: Millis = 1_500;
 /** What a round takes beside its calls, for the restore and the checks. */
 export const ROUND_OVERHEAD: Millis = 130;
@@ -28,8 +28,8 @@ export const plainRaces = (
   options: ServiceOptions,
   isSelf: boolean,
 ): DataCase[] => {
-  // The serial check needs the data of `--setup` for each round. It must also try each order of
-  // their HTTP requests, and commands that run side by side have many.
+  // The serial check needs the data of `--setup` for each round. It must also try each order of the
+  // two commands' HTTP requests (`steps`), which works only for a few.
   const fitsSerialCheck =
     profile.restores && rival.restores && (profile.steps ?? 1) * (rival.steps ?? 1) <= 4;
   if (options.verifySerial && !fitsSerialCheck) return [];

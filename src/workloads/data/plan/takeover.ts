@@ -36,13 +36,13 @@ const placesToTime = (
   safePlaces: readonly SafePlace[],
   profile: CallProfile,
 ): { locked: CallQuery | undefined; claimed: CallQuery | undefined } => {
-  // A lock that the database has reported ends with the connection of its holder.
+  // A lock of the database (`blocked`) needs no timing, since it ends with its holder's connection.
   const guarded = safePlaces
     .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
     // The next call may leave out a read or a shared query. A worker's kills are timed by
     // plan-jobs.ts.
     .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
-  // A kill is tried at these places anyway.
+  // These places are preferred, since a kill is tried there anyway.
   const killPlaces = killPlacesIn(profile);
   const placeOf = (fitting: readonly SafePlace[]) =>
     (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
@@ -85,8 +85,8 @@ export const planTakeover = (
   }
 
   const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
-  // Most claims stay for good. So with several requests, which `access` shows, each claim is
-  // watched only for `--ttl`.
+  // Most claims stay for good, and waiting for each would be slow. So in a test of several requests
+  // (only there is `access` set), a claim is watched only for `--ttl`.
   const claimPatience = profile.access ? timeoutsOf(profile, service) : patience;
   const { locked, claimed } = placesToTime(safePlaces, profile);
   const timing = (at: CallQuery | undefined, limit: Millis): DataCase | undefined =>

@@ -63,7 +63,10 @@ export class Confirmation {
     });
   }
 
-  /** After the time limit no trial gets an answer, and the sighting says that already. */
+  /**
+   * Notes why the failure stays unconfirmed. After the time limit, the sighting keeps its default
+   * reason, which is that the test has ended.
+   */
   #leaveOpen(why: string): undefined {
     const { sightings, signal } = this.#options;
     if (!signal.aborted) sightings.explain(this.#suspicion.blamed.name, why);
@@ -85,7 +88,9 @@ export class Confirmation {
     );
   }
 
-  /** The failure alone, which is enough if the baseline accepts it. */
+  /**
+   * A result without any repeat or control. It is enough for a failure that the baseline accepts.
+   */
   get waived(): Confirmed {
     const { blamed, failure } = this.#suspicion;
     return {
@@ -99,6 +104,7 @@ export class Confirmation {
   /** Undefined if the repeats prove no bug. */
   async repeat(): Promise<Confirmed | undefined> {
     const { bug, failure } = this.#suspicion;
+    // If late work of earlier calls may have spoiled the data, the repeat gets fresh servers.
     const blamed: DataCase = {
       ...this.#suspicion.blamed,
       ...(failure.isRestoreInDoubt && { isAlone: true, isCold: true }),
@@ -119,7 +125,10 @@ export class Confirmation {
     return { dataCase, failures, controls, harm: repeat.harm };
   }
 
-  /** If the trial passes when it is repeated, that outcome replaces its failure. */
+  /**
+   * Whether a failure came from two random values that happened to be equal. If a repeat passes,
+   * its outcome replaces the failure.
+   */
   async #wasChance(dataCase: DataCase): Promise<boolean> {
     const { record, sightings, signal } = this.#options;
     for (let made = 0; made < REPEATS && !signal.aborted; made += 1) {
@@ -134,6 +143,7 @@ export class Confirmation {
 
   /** @returns the repeat that has failed, or else why there is none */
   async #failAgain(dataCase: DataCase): Promise<(Failure & Replayed) | string> {
+    // A trial with several rounds repeats itself, so it is played only once more.
     const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
     let whyNoAnswer: string | undefined;
     let hasPassed = false;

@@ -29,11 +29,17 @@ export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'reco
   readonly onSighting: (sighting: Sighting) => void;
 }
 
-/** A race needs both of its calls and their jobs, so it belongs to no single role. */
+/**
+ * The pair of a trial and the worker that it aims at, such as `1-with-1 in mailer`. A race names no
+ * worker, since it needs both of its calls and their jobs.
+ */
 const subjectOf = ({ trial: { data } }: DataCase, isRace: boolean): string =>
   [pairNameOf(data.pair), !isRace && data.at?.worker].filter(Boolean).join(' in ');
 
-/** A crash is the plainest cause of a repeated call, so no other fault's proof stands for it. */
+/**
+ * A call to the work address that is repeated after a kill is a finding of its own. A crash is the
+ * plainest cause of that bug, so a proof with another fault must not replace it.
+ */
 const subjectOfBug = (bug: string, blamed: DataCase): string => {
   const subject = subjectOf(blamed, bug === 'data:race');
   const isAfterCrash = bug === 'data:repeated-call' && blamed.trial.data.fault === 'kill';

@@ -120,12 +120,12 @@ describe('a correct service', () => {
     expect(kept).toEqual([]);
   });
 
-  it('does not pass if no request could be held back', async () => {
+  it('does not pass if no query could be held back', async () => {
     const { facts } = await sweepWith(({ at }) => (at ? { result: 'absent', why: '' } : HOLDS));
     expect(verdictOf(facts).exitCode).toBe(3);
   });
 
-  it('passes without a trial whose request belongs to background work', async () => {
+  it('passes without a trial whose query belongs to background work', async () => {
     const { facts } = await sweepWith(withOutcomes(SUSPECT, { result: 'absent', why: '' }));
     expect(verdictOf(facts).exitCode).toBe(0);
   });

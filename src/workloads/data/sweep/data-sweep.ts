@@ -184,12 +184,14 @@ export class DataSweep {
   async race(): Promise<void> {
     // Pairs of a similar size keep the user's order, and so do their findings.
     const sizeOf = ({ races }: PairSweep): number => Math.floor(races.headway.placesAhead / 10);
+    // The pairs of a recording are sorted already, with the most promising first.
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
       this.#options.profile.recordedPairs
         ? pairs
         : pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
     );
-    // The queue keeps the order only of trials that can share a run.
+    // The search's queue keeps trials in order only if they can share a run. Otherwise the second
+    // group must wait until the first is done.
     const areInOrder = profilesIn(this.#options.profile).every(({ restores }) => restores);
     for (const pairs of areInOrder ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
@@ -217,7 +219,7 @@ export class DataSweep {
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
     // The first race of a pair stands for all of them in the queue.
     const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
-    // A further run lacks the sessions that the first one has in its memory.
+    // A sticky pair needs the sessions in the memory of the first run, so no other run may start.
     const mostRuns = this.#pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();
     await this.#tryAll(
       [...times.keys()].filter((race) => race !== undefined),
@@ -237,7 +239,8 @@ export class DataSweep {
     await this.#measureTakeovers();
     // The faults stay unplanned, so that the report counts them as not tested.
     if (this.#options.signal.aborted) return [];
-    // Correct data after a kill says nothing about a lock that stays with its dead holder.
+    // Kills answer their question only if each lock was taken over. Correct data says nothing about
+    // a lock that stays with its dead holder.
     const isTakenOver = [...this.#takeovers.values()].every(({ kind }) => kind === 'after');
     return this.#faultsBeforeDeploys.flatMap((fault) => {
       const isPlanned = workersAmong(this.#pairs)
@@ -266,7 +269,7 @@ export class DataSweep {
     const skipped = fault === 'deploy' ? this.#whyNoDeploy(worker) : undefined;
     const pairs = this.#pairs.filter(({ tallies }) => tallies.has(worker));
     const profiles = profilesIn(this.#options.profile);
-    // Another part of `--shard` may have measured it.
+    // A takeover is missing if another part of `--shard` measures it. The lease then stands in.
     const takeoverOf = (index: number): Takeover =>
       this.#takeovers.get(index) ?? { kind: 'after', delay: profiles[index]?.lease ?? 0 };
     const planOf = (pair: PairSweep): FaultPlan =>

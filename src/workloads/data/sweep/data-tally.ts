@@ -27,7 +27,7 @@ export class DataTally {
   readonly #ignoredBugs = new Set<string>();
   readonly #faults: readonly DataFault[];
   /** The tally that counts the races, which belong to no single role. */
-  readonly #races: DataTally;
+  readonly #raceTally: DataTally;
   #hasRace = false;
 
   /**
@@ -41,7 +41,7 @@ export class DataTally {
     ofWeb?: DataTally,
   ) {
     this.#faults = ofWeb ? injectedFaults : ['race', ...injectedFaults];
-    this.#races = ofWeb ?? this;
+    this.#raceTally = ofWeb ?? this;
     this.#outcomes = outcomes;
     this.#shard = shard;
   }
@@ -83,7 +83,7 @@ export class DataTally {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
-    const owner = culprit === 'race' ? this.#races : this;
+    const owner = culprit === 'race' ? this.#raceTally : this;
 
     if (provingTrials.length > 0 && (decision === 'bug' || decision === 'ignored-bug')) {
       const proofs = provingTrials.map((name) => DATA_PREFIX + name);
@@ -96,7 +96,7 @@ export class DataTally {
       if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
     } else if (decision === 'ignored-bug') {
       owner.#faultsWithIgnoredBug.add(culprit);
-      this.#races.#ignoredBugs.add(bug);
+      this.#raceTally.#ignoredBugs.add(bug);
     } else if (decision === 'control-failed') {
       // The control injects the same fault between two calls, and the data broke even then.
       const skipped = 'this fault destroys data on its server, whatever your code does';
@@ -105,8 +105,8 @@ export class DataTally {
   }
 
   /**
-   * `left` is stated only after an ignored bug. Otherwise the report derives it from the other
-   * fields.
+   * In the result, `held` counts the trials that passed, and `left` those that still lack an
+   * answer. `left` is stated only after an ignored bug. Otherwise the report derives it.
    */
   #factsOf(fault: DataFault): DataFaultFacts {
     const plan = this.#plans.get(fault);
@@ -114,9 +114,9 @@ export class DataTally {
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
     const cases = this.#countedCasesOf(fault, plan);
-    // A query that turned out not to be the call's needs no trial. But some query must have been
-    // held back, or the fault was not tested at all.
-    const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasHeld(name));
+    // A trial does not count if its query turned out not to be the call's (`absent`). But some
+    // query must have been held back, or the fault was not tested at all.
+    const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasPassed(name));
     const [unfinishedJob] = cases.flatMap(({ name }) => this.#whyUnfinished(name) ?? []);
     const names = cases
       .map(({ name }) => name)
@@ -125,12 +125,12 @@ export class DataTally {
     const trials = names.length;
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 
-    const held = names.filter((name) => this.#hasHeld(name)).length;
+    const held = names.filter((name) => this.#hasPassed(name)).length;
     const countWith = (mark: 'warnings' | 'hasRepeat'): number =>
       names.filter((name) => mark in (this.#outcomes.get(name) ?? {})).length;
     const warned = countWith('warnings');
     const repeated = countWith('hasRepeat');
-    const unjudged = names.filter((name) => this.#hasHeld(name) && this.#isUnjudged(name)).length;
+    const unjudged = names.filter((name) => this.#hasPassed(name) && this.#isUnjudged(name)).length;
     const proofs = this.#proofs.get(fault);
     const counts = {
       trials,
@@ -158,15 +158,17 @@ export class DataTally {
     return unjudged.length + uncompared.length > 0;
   }
 
-  #hasHeld(trial: string): boolean {
+  #hasPassed(trial: string): boolean {
     return this.#outcomes.get(trial)?.result === 'holds';
   }
 
-  /** Such a trial has its answer, even if it was another trial that confirmed the bug. */
+  /**
+   * A trial that shows an ignored bug has its answer, even if another trial has confirmed the bug.
+   */
   #showedIgnoredBug(trial: string): boolean {
     const outcome = this.#outcomes.get(trial);
     const bug = outcome?.result === 'broken' ? outcome.bug : undefined;
-    return bug !== undefined && this.#races.#ignoredBugs.has(bug);
+    return bug !== undefined && this.#raceTally.#ignoredBugs.has(bug);
   }
 
   /**
@@ -178,7 +180,7 @@ export class DataTally {
     const own = this.#ownCasesOf(plan);
     if (fault !== 'race') return own;
     const isOpen = ({ name }: DataCase): boolean =>
-      !this.#hasHeld(name) && !this.#showedIgnoredBug(name);
+      !this.#hasPassed(name) && !this.#showedIgnoredBug(name);
     return plan.cases.filter((race) => own.includes(race) || isOpen(race));
   }
 

@@ -1,6 +1,7 @@
 /**
  * Plays the experiments that find the causes of a confirmed race. They complete the walks of its
- * pair, narrow each window down to single queries, and then prove each mistake.
+ * pair, narrow each window down to single queries, and then prove each mistake. ../races/README.md
+ * explains these terms by an example.
  */
 
 import { type DataCase, probeOf } from '../plan/plan-data.ts';
@@ -27,8 +28,9 @@ interface Experiments<Played> {
 }
 
 /**
- * The races on both sides of the cause must repeat their results, or the timing of a job may have
- * decided them. Harm that only probes have shown must also fail twice under the full checks.
+ * Proves a mistake, or returns an empty list. The race just after its cause must do the harm again,
+ * and the control just before it must again do none. Otherwise the timing of a job may have decided
+ * them. Harm that only probes have shown must also appear twice under the full checks.
  */
 const proofOf = async <Played extends TrialOutcome>(
   { proof: race, control, harm }: RaceMistake,

@@ -27,7 +27,10 @@ import type { SharedByRuns } from '../trials/round-starter.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
-/** It leaves ample room for the last trial and its serial orders. */
+/**
+ * A run with a larger history takes no further trial. That leaves ample room for its last trial and
+ * the serial orders of that trial.
+ */
 const MOST_BYTES_TO_REUSE = MOST_PROXY_BYTES_OF_DATA / 2;
 const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
@@ -247,7 +250,8 @@ export class LiveRun {
 
   async discard(): Promise<void> {
     const result = await this.close();
-    // The test remembers all its runs, and these two would keep their histories in memory.
+    // The test remembers all its runs, and `#directed` and `#handle` would keep their histories in
+    // memory.
     this.#remains = { profile: this.profile, startTime: this.startTime };
     this.#directed = undefined;
     this.#handle = undefined;

@@ -36,7 +36,7 @@ export class LiveRuns implements AsyncDisposable {
   readonly #waiting: ((slot: Disposable) => void)[] = [];
   readonly #all: LiveRun[];
   readonly #wasFirstIdle: boolean;
-  #extended: CallProfile | undefined;
+  #extendedProfile: CallProfile | undefined;
 
   constructor(options: LiveRunsOptions) {
     this.#options = options;
@@ -82,9 +82,9 @@ export class LiveRuns implements AsyncDisposable {
     if (idle) return idle;
     // The caller's slot may be that of an idle run, which must then make room.
     if (this.#idle.length > this.#keptSlots.length) await this.#idle.pop()?.discard();
-    // The first run may have filled its history before it could become idle.
+    // A first run that could not be reused, as when its history is full, may still be up.
     if (!this.#wasFirstIdle) await this.#options.first.close();
-    const run = await this.#options.start(dataCase, this.#all.length, this.#extended);
+    const run = await this.#options.start(dataCase, this.#all.length, this.#extendedProfile);
     this.#all.push(run);
     return run;
   }
@@ -108,14 +108,14 @@ export class LiveRuns implements AsyncDisposable {
     const profile = await run.findPairs();
     await this.giveBack([run], true);
     if (!profile) return undefined;
-    this.#extended = profile;
+    this.#extendedProfile = profile;
     for (const idle of this.#idle) idle.adopt(profile);
     return profile;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#idle.length = 0;
-    // A run that has ended with an error has given that to its batch.
+    // Errors are ignored here, since a run that has failed has reported that to its batch.
     await Promise.allSettled(this.#all.map((run) => run.discard()));
     for (const slot of this.#keptSlots.splice(0)) slot[Symbol.dispose]();
   }

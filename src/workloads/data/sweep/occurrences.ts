@@ -14,11 +14,14 @@ import type { TrialWarning } from '../trials/trial-warnings.ts';
 
 export interface Acceptance {
   readonly entries: readonly AcceptedFinding[];
-  /** The baseline is being updated, so the search must go as it will with the new one. */
+  /**
+   * The baseline is being updated. The search goes on after each bug, as it will once that bug is
+   * accepted.
+   */
   readonly acceptsAll: boolean;
 }
 
-/** A failed trial, with as much of its harm as is in question. */
+/** A failed trial. `harm` may be only the part of its harm that one mistake accounts for. */
 export interface SeenHarm {
   readonly bug: string | undefined;
   readonly id?: string | undefined;
@@ -73,7 +76,10 @@ export class Occurrences {
     return { ...found, notes: [note, ...more] };
   }
 
-  /** One race can show the harm of all mistakes of its pair at once. */
+  /**
+   * The entries of the baseline that may cover a failure. For a race these are all race bugs of its
+   * pair, since one race can show the harm of all their mistakes at once.
+   */
   #entriesAbout({ bug, id, race }: SeenHarm): AcceptedFinding[] {
     return entriesOfPair(this.#acceptance.entries, pairOf(race?.names)).filter(
       ({ finding, level }) =>
@@ -82,19 +88,15 @@ export class Occurrences {
   }
 
   /**
-   * The entry that accepts a failure. If either has no marked queries, then only their routes and
-   * columns can be compared.
+   * The entry that accepts a failure. The baseline must know all of its harm, and the ids must
+   * match. But if no experiment has singled out a query, an id is made of the routes alone. If the
+   * failure or the entry has such an id, it is enough that they share a column.
    */
   entryFor(failure: SeenHarm): AcceptedFinding | undefined {
     const { id, race, harm } = failure;
     const entries = this.#entriesAbout(failure);
-    if (
-      unknownColumns(
-        entries.flatMap(({ columns }) => columns),
-        harm,
-      ).length > 0
-    )
-      return undefined;
+    const acceptedColumns = entries.flatMap(({ columns }) => columns);
+    if (unknownColumns(acceptedColumns, harm).length > 0) return undefined;
     const unmarked = idByRoutes(RACE, false, race);
     return (
       entries.find(({ finding }) => finding === id) ??
@@ -106,7 +108,8 @@ export class Occurrences {
   }
 
   /**
-   * The harm for which no bug of the same pair accounts, by itself or by its entry in the baseline.
+   * The part of a failure's harm that is new: no proved bug of the same pair has it, and neither
+   * has the baseline's entry for such a bug.
    */
   newHarmIn(failure: SeenHarm): string[] {
     const { bug, race, harm, harmByOrder = [] } = failure;
@@ -117,12 +120,15 @@ export class Occurrences {
       proved.some(({ id }) => id === finding),
     );
     const known = [...entries, ...proved].flatMap(({ columns }) => columns);
-    // Within one instance the queries of two calls mix, and another order may seem the nearest.
+    // Within one instance the queries of two calls mix, and the wrong serial order may seem the
+    // nearest. So it is enough that the difference from any one order is known.
     const isInOneInstance = race?.first === race?.rival;
     if (isInOneInstance && harmByOrder.some((names) => unknownColumns(known, names).length === 0))
       return [];
-    if (race?.request !== undefined) return unknownColumns(known, harm);
-    // Plain requests at once interleave by chance, and give a known mistake many forms.
+    const hasHeldQuery = race?.request !== undefined;
+    if (hasHeldQuery) return unknownColumns(known, harm);
+    // Without a held query, the calls interleave by chance, and a known mistake can harm other
+    // columns and replies. So only a new table counts.
     const tableOf = (name: string): string => name.replace(/\.\w+$/, '');
     return harm.filter((name) => name !== REPLIES && !known.map(tableOf).includes(tableOf(name)));
   }

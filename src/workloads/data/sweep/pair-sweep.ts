@@ -86,7 +86,10 @@ export class PairSweep {
     return isStickyPair(this.#options.profile, this.pair);
   }
 
-  /** Decides its part of `--shard`. Each part numbers the requests of its own recording. */
+  /**
+   * The name by which `--shard` assigns the pair to a machine. A recorded pair goes by its routes,
+   * since each machine makes its own recording and may number the requests differently.
+   */
   get shardName(): string {
     return this.profile.recorded ? this.route : pairNameOf(this.pair);
   }

@@ -18,10 +18,16 @@ export interface DataSuspicion extends Suspicion<DataCase> {
 export type Replayed = PlayedTrial & { readonly run: LiveRun };
 
 export class PlayedBatch {
-  /** The run that has played it, and any later run of its repeats. Only the last can still be up. */
+  /**
+   * The run that has played the batch, and any later run of its repeats. Only the last can still be
+   * up.
+   */
   readonly runs: [LiveRun, ...LiveRun[]];
   readonly outcomes = new Map<DataCase, PlayedTrial>();
-  /** The races whose probes have left a question. A test that lets the race pass needs its answer. */
+  /**
+   * The races whose probes gave no answer, or showed new harm. They are played again as full trials
+   * if the search of their pair goes on.
+   */
   readonly undecidedProbes: DataCase[] = [];
   readonly #takeRun: (dataCase: DataCase) => Promise<LiveRun>;
 

@@ -74,8 +74,9 @@ export class Prover {
     const isUnexplained =
       this.proofsOf(suspicion).length === 0 || (!openProof() && newHarmIn(failure).length > 0);
     if (isUnexplained) await this.#report(suspicion, confirmed, failure);
-    // A mistake takes other forms outside its window. If all known mistakes are accepted, such a
-    // form may be a new race.
+    // A mistake can do other harm when the call is held elsewhere. That harm is added to a bug that
+    // fails the test anyway. If the baseline accepts all known bugs, it may be a new race instead,
+    // and needs a full trial.
     const owner = openProof();
     for (const { race, outcome } of broken) {
       if (owner) this.occurrences.widen(owner.run, newHarmIn(outcome));

@@ -1,4 +1,7 @@
-/** The last experiments on a finding. They change no verdict. */
+/**
+ * Adds details to a proved finding: its line of code, whether it also shows within one instance,
+ * and which recorded requests have met. These experiments change no verdict.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { CallProfile } from '../../../model/data.ts';
@@ -75,7 +78,7 @@ export class DetailFinder {
     const { cause, at, heldSide: side = 1 } = race.trial.data;
     const notes = notesOnRecording(currentProfile(), race);
     if (!cause) return { notes };
-    // The test cannot choose which instance gets a job.
+    // The test cannot choose which instance gets a job, and a loop makes only one call at a time.
     const mayShareInstance = !at?.worker && !currentProfile().loop && !signal.aborted;
     const passes =
       mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';

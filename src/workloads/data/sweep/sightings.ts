@@ -36,14 +36,14 @@ export class Sightings {
     });
   }
 
-  #of(bug: string): SeenOnce[] {
+  #sightingsOf(bug: string): SeenOnce[] {
     return [...this.#sightings.values()].filter((sighting) => sighting.bug === bug);
   }
 
   /** @param save saves the evidence */
   async add(bug: string, sighting: Sighting, save: () => Promise<RunResult>): Promise<void> {
     const { trial } = sighting;
-    if (this.#sightings.has(trial) || this.#of(bug).length >= MOST_OF_ONE_BUG) return;
+    if (this.#sightings.has(trial) || this.#sightingsOf(bug).length >= MOST_OF_ONE_BUG) return;
     const why = 'the test ended before that could be confirmed';
     const evidence = await save();
     this.#sightings.set(trial, { ...sighting, bug, why, evidence, folder: evidence.folder });
@@ -57,7 +57,7 @@ export class Sightings {
 
   /** The bug has a proof now, which replaces its sightings. */
   drop(bug: string): void {
-    for (const { trial } of this.#of(bug)) this.dismiss(trial);
+    for (const { trial } of this.#sightingsOf(bug)) this.dismiss(trial);
   }
 
   dismiss(trial: string): void {

@@ -17,7 +17,10 @@ interface Experience {
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
 }
 
-/** How long a trial is likely to wait for its job, from the longest such wait so far. */
+/**
+ * How long a trial is likely to wait for its job. A stalled worker may use its whole deadline, and
+ * a kill is estimated by the longest wait so far. Other interruptions count as no wait.
+ */
 const expectedJobTime = (
   { fault, jobDeadline = 0 }: DataTrial,
   { outcomes }: Experience,
@@ -27,14 +30,17 @@ const expectedJobTime = (
   return fault === 'kill' ? Math.min(jobDeadline, Math.max(0, ...waits)) : 0;
 };
 
-/** After a kill, an instance starts again. */
 export const timeOfTrial = (data: DataTrial, experience: Experience): Millis => {
   const { held, rival } = profilesOfTrial(experience.profile, data);
   const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
+  const waitAfterReplies = held.isAsync ? 2 * quietTimeOf(held) : 0;
+  const restartTime = data.fault === 'kill' ? experience.startTime / 2 : 0;
+  const usesUpPatience = held.locks || data.fault === 'delay';
+  const holdTime = data.holdsFor ?? (usesUpPatience ? (data.patience ?? 0) : 0);
   return (
-    (data.rounds ?? 1) * (roundTime + (held.isAsync ? 2 * quietTimeOf(held) : 0)) +
+    (data.rounds ?? 1) * (roundTime + waitAfterReplies) +
     expectedJobTime(data, experience) +
-    (data.fault === 'kill' ? experience.startTime / 2 : 0) +
-    (data.holdsFor ?? (held.locks || data.fault === 'delay' ? (data.patience ?? 0) : 0))
+    restartTime +
+    holdTime
   );
 };

@@ -20,7 +20,10 @@ import { isIdle } from '../calls/readiness.ts';
 
 /** The database is asked about a statement once it has been without a reply for this long. */
 const ASK_AFTER: Millis = 20;
-/** What is allowed on top of a multiple of the longest usual pause, for the machine's jitter. */
+/**
+ * These margins allow for the machine's jitter. Each is added to a multiple of the longest pause in
+ * a usual call (`gap`).
+ */
 const POLLING_MARGIN: Millis = 100;
 const SILENCE_MARGIN: Millis = 500;
 /** How long the instance is watched to see whether it computes. */
@@ -53,7 +56,8 @@ export const compareWithUsual = (
 
 /**
  * Finds the call's last step forward: a query that a usual call has too, or a query that this call
- * has not sent before. `repeats` are the queries since then.
+ * has not sent before. `repeats` are the queries since then. `isUnusual` says that the step has
+ * been answered, and that a usual call has no such query and reply.
  */
 export const lastProgressIn = (
   queries: readonly Exchange[],

@@ -53,7 +53,7 @@ it('plays one step after the other', async () => {
   expect(await play(script, 'c1')).toEqual({ isComplete: true, done });
 });
 
-it('swaps the parts if the other instance has sent the held request, as a worker may', async () => {
+it('swaps the parts if the other instance has sent the held query, as a worker may', async () => {
   const { done } = await play(
     [
       HOLD,
@@ -72,7 +72,7 @@ it('swaps the parts if the other instance has sent the held request, as a worker
   ]);
 });
 
-it('checks nothing if the request to hold back never comes', async () => {
+it('checks nothing if the query to hold back never comes', async () => {
   expect(await play([HOLD, { do: 'check', after: 'trial' }], undefined)).toEqual({
     isComplete: false,
     done: [['startHeld', FIRST, hold]],

@@ -77,7 +77,10 @@ const callOf = ({ on, side }: Extract<ScriptStep, { do: 'start' }>, held: string
   side,
 });
 
-/** The calls that a script makes, without its retries, if each call sends its own queries. */
+/**
+ * The calls that a script makes, without its retries. This assumes that the held query comes from
+ * the instance that has got the call.
+ */
 export const plannedCallsOf = (script: Script): PlannedCall[] => {
   const starts = script.filter((step) => step.do === 'start');
   const held = starts.find(({ hold }) => hold)?.on ?? VICTIM;

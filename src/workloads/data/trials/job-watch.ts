@@ -35,9 +35,10 @@ export class UnfinishedJobError extends Error {
 }
 
 /**
- * The queues whose content differs from that before the request. A key that was there before, and
- * that no usual call names, is taken for the workers' own, such as a list of their heartbeats. A
- * server that the test cannot read, such as RabbitMQ, may have the job too.
+ * Where the job may still be stored: in the queues whose content differs from that before the
+ * request. A key that was there before, and that no usual call names, is taken for the workers'
+ * own, such as a list of their heartbeats. A server that the test cannot read, such as RabbitMQ,
+ * may have the job too.
  */
 export const tracesOfJob = (
   before: StoredParts,

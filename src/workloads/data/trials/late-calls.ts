@@ -11,7 +11,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 import { effectsAmong } from '../serial/work-effects.ts';
 import type { Round } from './round.ts';
 
-/** Resolves when a call has come again, or after `--job-deadline` or else `--settle`. */
+/** Resolves when the work address is called again, or after `--job-deadline` or else `--settle`. */
 export const awaitLateCalls = async (
   bed: DataBed,
   round: Round,
@@ -19,9 +19,11 @@ export const awaitLateCalls = async (
 ): Promise<void> => {
   const { race, made } = round;
   const held = bed.run.traffic.exchange(race?.request);
-  if (!race || !held || !isAsync || race.home || !interruptsCall(race.fault)) return;
+  const hasHitWorker = Boolean(race?.home);
+  if (!race || !held || !isAsync || hasHitWorker || !interruptsCall(race.fault)) return;
   const effectCalls = () => round.workCalls.filter(({ isEffect }) => isEffect);
   const hasHeldAnswer = held.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
+  // A retry can repeat an effect only if the job had one before the fault.
   if (!hasHeldAnswer && effectCalls().every(({ at }) => at > held.at)) return;
 
   const usualCount = places.filter(({ node, writes }) => node === WORK_NODE && writes).length;

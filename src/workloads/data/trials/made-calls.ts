@@ -24,8 +24,8 @@ import { namesIn } from '../learn/data-access.ts';
 import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
 
 /**
- * A call's instance and the workers go on sending queries for later calls, and those are left out.
- * A call that has written nothing has no job either.
+ * The queries of a call, without those that its instance and the workers have sent for later calls.
+ * A call that has written nothing has enqueued no job, so no worker's query is its own.
  */
 const ownQueriesOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   const returnedAt = call.returned()?.at ?? Number.POSITIVE_INFINITY;
@@ -50,11 +50,11 @@ const observedWriteOf = (write: Exchange, call: AppCall): ObservedWrite => {
   return { shape, table: namesItsTable ? targetOf(write) : undefined, by, isOfJob };
 };
 
-/** Whether it may change something in which a difference is a bug. */
+/** Whether the write may change data that the serial check compares. */
 const changesData = (write: Exchange, { options, comparedData }: DataBed): boolean =>
   changesRows(write) || options.state !== undefined || comparedData.areKeysData;
 
-/** A script that takes a lock may have further keys, but those can also be the data. */
+/** Only the lock's own key counts. The other keys of a script that takes it may be data. */
 const lockKeysOf = (queries: readonly Exchange[]): string[] =>
   locksIn(queries).flatMap(({ key }) => (key === undefined ? [] : keyFamilyOf({ keys: [key] })));
 
@@ -66,6 +66,7 @@ export const observedCallsOf = (
   made.map((call) => {
     const { inFull: _, ...reply } = call.returned()?.reply ?? noReply('');
     const queries = ownQueriesOf(call, made);
+    // The first name is the query's target. A successful INSERT does not depend on its rows.
     const reads = queries.flatMap((query) =>
       namesIn(query).slice(query.traits.verb === 'INSERT' && hasSucceeded(query) ? 1 : 0),
     );
@@ -102,8 +103,8 @@ export const hasOnlyUsualWrites = (
 };
 
 /**
- * Whether the call has sent this statement only in another form. Some drivers write a random flag
- * into its text, as `true` or `false`, so another try may meet the usual form.
+ * Whether the first call has sent the statement `at` only in another form. Some drivers write a
+ * random flag into its text, as `true` or `false`, so another try may meet the usual form.
  */
 export const hasSentVariant = ([call]: readonly AppCall[], at: CallQuery | undefined): boolean => {
   const withoutDigest = (shape = ''): string => shape.replace(/ [\da-f]{6}$/, '');

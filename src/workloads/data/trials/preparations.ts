@@ -1,8 +1,8 @@
 /**
  * Decides for each round whether its clients must prepare, or a prepared state will do. A restore
- * brings back no session in an instance's memory, and does not make a token younger. So a state is
- * used only at an age at which a replay has shown that its requests still write the same rows as
- * after a fresh preparation.
+ * brings back no session in an instance's memory, and does not make a token younger. So the test
+ * *replays* a request on its oldest state. If that writes the same rows as after a fresh
+ * preparation, the age of that state is *proven*, and younger states may be used.
  *
  * For example, the first state is 30 s old, and the request does its usual work on it. Later states
  * then serve for 18 s. When one of them gets older, the first state is tried again.
@@ -46,7 +46,7 @@ export class Preparations {
   readonly #lifetimes: Lifetimes;
   #latest: PreparedState | undefined;
 
-  /** @param known the states that the run has made while it learned the requests */
+  /** @param knownStates the states that the run has made while it learned the requests */
   constructor(
     restoring: Restoring,
     profile: CallProfile,

@@ -41,7 +41,10 @@ interface RecordedRoundsOptions {
 
 type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
 
-/** A token is checked by web, so what a worker makes of the job does not count. */
+/**
+ * Whether a call got its usual answer, and web made its usual writes. It is web that checks a
+ * token, so the writes of workers do not count.
+ */
 const hasWorked = (call: AppCall, { requests: places, recorded }: RecordedProfile): boolean => {
   const written = lastingWrites(call.possibleQueries()).map(({ shape }) => shape);
   const ofWeb = usualWritesOf(places, undefined);
@@ -99,7 +102,8 @@ export class RecordedRounds {
       await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
       this.#recording = (await recordings.forRun(bed, isStickyPair(profile, pair))).recording;
     }
-    // A warm-up sends a request as it was learned, which need not be a pair that is raced.
+    // A warm-up pairs a request with itself, and that pair may not be planned. It then uses the
+    // request and the data with which the profile was learned.
     const { recorded } = this.#profileAt(pair[0]);
     const planned = profile.recordedPairs?.find((one) => one.pair.join() === pair.join());
     const [first = recorded.request, second = first] = planned?.requests ?? [];
@@ -125,8 +129,8 @@ export class RecordedRounds {
       instance: HOMES[side],
     });
     const written = writtenIn(replay, NO_BACKGROUND);
-    // A finding may be replayed after a fix, and then the new recording says what the request
-    // writes.
+    // Under `--replay`, this command has learned nothing, and a fix may have removed writes. Then
+    // only the writes that the new recording has too are expected.
     const isLearned = this.#options.recordings.facts !== undefined;
     const expected = isLearned
       ? usual.writes
@@ -154,7 +158,8 @@ export class RecordedRounds {
       this.#knownWrites.get(pair.join()) ??
       new Set(pair.flatMap((index) => this.#profileAt(index).first));
     const { size } = known;
-    for (const side of SIDES.slice(0, new Set(pair).size)) {
+    const distinctRequests = new Set(pair).size;
+    for (const side of SIDES.slice(0, distinctRequests)) {
       for (const write of await this.#replay(`${step}-alone`, pair, side)) known.add(write);
     }
     this.#knownWrites.set(pair.join(), known);

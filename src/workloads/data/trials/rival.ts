@@ -35,14 +35,14 @@ export class Rival {
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
   /** The signatures of the writes that the held call had made for good before the rival came. */
-  readonly #doneByFirst: readonly string[];
+  readonly #writesOfHeldCall: readonly string[];
   /** How many queries of a usual call the first try made before it was kept out. */
-  #firstProgress = 0;
+  #progressOfFirstTry = 0;
 
-  constructor(bed: DataBed, profile: CallProfile, doneByFirst: readonly string[]) {
+  constructor(bed: DataBed, profile: CallProfile, writesOfHeldCall: readonly string[]) {
     this.#bed = bed;
     this.#profile = profile;
-    this.#doneByFirst = doneByFirst;
+    this.#writesOfHeldCall = writesOfHeldCall;
   }
 
   /**
@@ -55,7 +55,7 @@ export class Rival {
     const signatures = call.signatures();
     return (
       call.isOver() &&
-      (doesWorkOf(first, [...signatures, ...this.#doneByFirst]) ||
+      (doesWorkOf(first, [...signatures, ...this.#writesOfHeldCall]) ||
         (repeats && doesWorkOf(second, signatures)))
     );
   }
@@ -70,7 +70,8 @@ export class Rival {
   }
 
   /**
-   * Resolves when the call is over or is kept out. The first such call sets `facts`.
+   * Resolves when the call is over or is kept out. A first try that has not done its work sets
+   * `facts`.
    * @throws TooLateError
    */
   async await(call: AppCall, isFirstTry: boolean): Promise<void> {
@@ -88,7 +89,7 @@ export class Rival {
     const { how, node } = obstacle ?? this.#refusalOf(call);
     const foundDone =
       call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
-    this.#firstProgress = compareWithUsual(call.queries(), this.#profile).usual.length;
+    this.#progressOfFirstTry = compareWithUsual(call.queries(), this.#profile).usual.length;
     this.facts = {
       keptOut: how,
       ...(node !== undefined && { barrier: node }),
@@ -97,9 +98,8 @@ export class Rival {
   }
 
   /**
-   * Whether the call is still kept out after the lease has ended, which it has by the time `since`.
-   * A rival may sleep through that moment. So its last query must have been answered after `since`,
-   * or still be waiting inside a server.
+   * Whether the call is still kept out after `leaseEnd`. A rival may sleep through that moment, so
+   * its last query must have been answered later, or still be waiting inside a server.
    */
   async #hasHadItsChance(call: AppCall, since: Nanos): Promise<boolean> {
     const hasAskedSince = (call.queries().at(-1)?.reply?.at ?? since) >= since;
@@ -127,7 +127,7 @@ export class Rival {
         LOOK_INTERVAL,
       );
       // The first usual query beyond those of the first try shows that the rival has got in.
-      const entry = compareWithUsual(call.queries(), this.#profile).usual[this.#firstProgress];
+      const entry = compareWithUsual(call.queries(), this.#profile).usual[this.#progressOfFirstTry];
       const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
         // The spread comes last, so that the time of an earlier entry stays.

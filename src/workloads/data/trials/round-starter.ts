@@ -95,7 +95,8 @@ export class RoundStarter {
     // A recorded request works only on restored data.
     this.isCold =
       !recordings && (nemesis.settings.cold === true || !profiles.some(({ restores }) => restores));
-    for (const instance of saved && !profile.loop ? WEB_INSTANCES : []) {
+    const warmedByLearning = saved && !profile.loop ? WEB_INSTANCES : [];
+    for (const instance of warmedByLearning) {
       this.#warm.set(instance, {
         life: this.#lifeOf(instance),
         requests: new Set(profiles.keys()),
@@ -166,12 +167,13 @@ export class RoundStarter {
       this.renew();
       await isWarm();
     }
-    // A program that ends after each round of its loop never stays warm.
+    // The instance's life is read again, since a program may end after each round of its loop.
     this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(index) });
   }
 
   /**
-   * Work that begins after `--settle` is taken for no part of its call, so no trial holds it back.
+   * Warns of writes that came between two rounds. Work that begins after `--settle` does not count
+   * as part of its call, so no trial holds it back.
    */
   #noticeLateWrites(): void {
     const bed = this.#bed;

@@ -32,10 +32,10 @@ import { Rival } from './rival.ts';
 import type { Hold } from './script.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
-/** A request whose reply is this much later than usual waits for its job. */
+/** If a reply is this much later than usual, the request is taken to be waiting for its job. */
 const LATE_REPLY: Millis = 3_000;
 const MOST_INSISTING_CALLS = 6;
-/** The pause before each of those calls grows by this much. */
+/** In the step `insist`, the pause before each call grows by this much. */
 const INSISTING_PAUSE: Millis = 300;
 
 /** The nemesis could not confirm that a fault took effect, or that it was healed. */
@@ -89,7 +89,10 @@ export class Round implements Actions {
 
   readonly #context: RoundContext;
   readonly #step: string;
-  /** The name under which the held query is a fault, and with which other faults' names begin. */
+  /**
+   * The nemesis knows the holding of the query as a fault of this name. The round's other faults
+   * add a suffix to it.
+   */
   readonly #name: string;
   readonly #trial: RoundTrial;
   /** When the first call began. */
@@ -117,7 +120,8 @@ export class Round implements Actions {
     if (this.#held) {
       this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, this.#writesSoFar());
     }
-    // Another thread or child of a held worker may do the job of this call.
+    // The queries of a held web instance are not this call's. Those of a held worker may be, since
+    // another of its threads or children can do the job.
     const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
     this.made.push(await this.#context.calls.begin(this.#step, call, ignored));
   }
@@ -176,7 +180,10 @@ export class Round implements Actions {
     return [...done].map((write) => signatureOf(write).replace(/pending$/, 'done'));
   }
 
-  /** A call that returns although its query is held back did not send that query. */
+  /**
+   * If background work sends the held query too, the trap may have caught that one. The sign is
+   * that the call ends although the query is held back.
+   */
   async #noticeBackground(): Promise<void> {
     const { bed, profile } = this.#context;
     if (!this.#held?.hold.at.isShared || profile.isAsync) return;
@@ -209,7 +216,8 @@ export class Round implements Actions {
   async repairWithLatest(limit: Millis): Promise<void> {
     const { bed, profile } = this.#context;
     const { keptOut, enteredAfter } = this.#rival?.facts ?? {};
-    // A call only looks unfinished if the worker of the other instance has taken its job.
+    // A call that has written may have enqueued its job. It then only seems to be kept out, because
+    // the other instance has taken that job.
     const hasHandedOver = profile.isAsync && lastingWrites(this.#latest.queries()).length > 0;
     if (keptOut === undefined || enteredAfter !== undefined || hasHandedOver) return;
     const isMended = async (): Promise<boolean> => {
@@ -388,6 +396,7 @@ export class Round implements Actions {
     while (profile.loop && !settleTime.aborted && failureAmong(await invariants.ask())) {
       for (const instance of WEB_INSTANCES) await calls.make(this.#step, instance);
     }
+    // A probe proves nothing, so it waits for `--settle` only if background work may mend the data.
     const mayBeMended = !this.#trial.isProbe || profile.background.length > 0;
     const patience = mayBeMended && !profile.loop ? invariants.settle : 0;
     const answers = await invariants.settled(patience);
@@ -409,7 +418,10 @@ export class Round implements Actions {
     return observation;
   }
 
-  /** The calls to the work address. Those of a loop's later rounds belong to no call of ours. */
+  /**
+   * The calls to the work address. A self-driven application goes on after the trial's calls have
+   * ended, and what it sends then is left out.
+   */
   get workCalls(): WorkCall[] {
     const { profile, readWorkCalls } = this.#context;
     const until = profile.loop && this.endedAt;

@@ -62,7 +62,7 @@ describe('a trial with only the fields that the first versions stored', () => {
     expect(script(data, spec)).toBe(`${steps}; check trial`);
   });
 
-  it('is the control of its fault if it has no request', () => {
+  it('is the control of its fault if it has no query', () => {
     expect(script({ fault: 'restart' }, KILL_SERVER)).toBe(
       'start c1; finish; inject restart; heal restart; start c2; finish; start c2; finish; check control',
     );

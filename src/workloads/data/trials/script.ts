@@ -56,7 +56,7 @@ export type ScriptStep =
     }
   /** Waits until the latest call is done, or is seen to be kept out. */
   | { readonly do: 'await' }
-  /** Waits for the reply of the latest call. If it waits for the held job, the script ends here. */
+  /** Waits for the latest call's reply. If that call waits for the held job, the script ends. */
   | { readonly do: 'await-reply' }
   /** Repeats the latest call for as long as it is kept out, but no longer than `for`. */
   | { readonly do: 'retry'; readonly for: Millis }
@@ -228,7 +228,7 @@ const stalledJob = (trial: TrialWithSpec, at: CallQuery, limit: Millis): Script 
 
 /**
  * A second call runs while the query is held back. Its first try shows whether anything keeps it
- * out, and the fault comes after that. A plain race has no fault.
+ * out, and the fault comes after that. A race has no fault.
  */
 const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext): Script => {
   const { fault, beforeCommit, oneInstance, holdsFor, heldSide } = trial;
@@ -294,6 +294,11 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
 const waiting = (time: Millis | undefined): Script =>
   time === undefined ? [] : [{ do: 'wait', for: time }];
 
+/**
+ * The script of a serial order. Usually the calls are made in turn, and the data is observed after
+ * each. With `lateJob`, the job of the first call is held back until the second call is over. With
+ * `turns`, the commands begin together, and only their HTTP requests go one at a time.
+ */
 export const scriptOfOrder = (order: SerialOrder): Script => {
   const { calls, turns, lateJob, idleFor, isIdleAtEnd, delay } = order;
   if (lateJob) {

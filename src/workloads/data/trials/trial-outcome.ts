@@ -26,13 +26,15 @@ export type TrialOutcome = {
       readonly output: string;
       /** What has gone wrong: the columns and tables that differ, and the invariant that failed. */
       readonly harm: readonly string[];
-      /** What ends otherwise if the rival comes first. Only the serial check knows that. */
+      /**
+       * The data that ends differently if the rival comes first. Only the serial check knows it.
+       */
       readonly dependentData?: readonly string[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
       /** What differs from each serial order. `harm` is only about the nearest order. */
       readonly harmByOrder?: readonly (readonly string[])[] | undefined;
-      /** Two random values may have been equal. */
+      /** The failure may come from two random values that happened to be equal. */
       readonly mayBeChance?: true | undefined;
       /** The judge's name for the failure, such as `data:race`. Undefined in a control. */
       readonly bug: string | undefined;

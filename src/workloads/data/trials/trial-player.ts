@@ -47,8 +47,7 @@ import type { TrialOutcome } from './trial-outcome.ts';
 import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.ts';
 
 /**
- * How often a trap may catch a query of background work, before the query counts as none of the
- * call's.
+ * After this many wasted rounds, as when the trap catches background work, the trial is given up.
  */
 const MOST_BACKGROUND_CATCHES = 8;
 /** How often a round is played whose call sends the statement to hold in another form. */
@@ -76,7 +75,8 @@ interface EndedRound {
 
 /** The outcome if the query to hold back did not come. */
 const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
-  // A cache may have saved a read, and the trial at the next write covers that place too.
+  // Not every call sends a query that it shares with the background, or a command of a queue. A
+  // cache may have saved a read, and the trial at the next write covers that place too.
   const mayBeMissing = at?.isShared || at?.isQueue || at?.role === 'read' || at?.role === 'other';
   const why = `the request sent no ${at?.followedBy ?? at?.shape}`;
   return { result: mayBeMissing ? 'absent' : 'open', why };
@@ -107,7 +107,7 @@ export class TrialPlayer {
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
   /** The round that is being played. */
-  #latest: Round | undefined;
+  #currentRound: Round | undefined;
   #check: SerialCheck | undefined;
 
   constructor(
@@ -189,9 +189,9 @@ export class TrialPlayer {
       if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();
       return outcome;
     } catch (error) {
-      return outcomeOfError(error, this.#latest?.race);
+      return outcomeOfError(error, this.#currentRound?.race);
     } finally {
-      this.#latest = undefined;
+      this.#currentRound = undefined;
     }
   }
 
@@ -205,10 +205,14 @@ export class TrialPlayer {
     if (!recorded || (fault !== 'race' && outcome.result === 'broken')) return false;
     const isPlainPass =
       outcome.result === 'holds' && !outcome.warnings && !outcome.serial?.unjudged.length;
-    return !(isPlainPass || isProbe) || !recorded.haveWorked(pair, this.#latest?.made ?? []);
+    const mayBeReported = !isPlainPass && !isProbe;
+    return mayBeReported || !recorded.haveWorked(pair, this.#currentRound?.made ?? []);
   }
 
-  /** @returns whether the pair needs new serial orders */
+  /**
+   * Sends each recorded request of the pair alone.
+   * @returns whether one of them now writes more, so that the pair needs new serial orders
+   */
   async #checkReplays(step: string, pair: Pair): Promise<boolean> {
     const hasChanged = (await this.#starter.recorded?.check(step, pair)) === true;
     if (hasChanged) (await this.#serialCheck())?.forget(pair);
@@ -218,8 +222,9 @@ export class TrialPlayer {
   async #playRounds(playing: Playing): Promise<TrialOutcome> {
     let passed: TrialOutcome | undefined;
     for (let round = 1; ; round += 1) {
-      const outcome = await this.#playOnCall(playing);
-      // Without a restore, only the first rounds may have anything to write.
+      const outcome = await this.#playUsefulRound(playing);
+      // A round that has tested nothing does not end the trial. Without a restore, only the first
+      // rounds may have anything to write.
       if (outcome.result !== 'holds' && !('isVacuous' in outcome)) return outcome;
       if (outcome.result === 'holds') passed = { ...passed, ...outcome };
       if (round >= (playing.data.rounds ?? 1)) return passed ?? outcome;
@@ -230,7 +235,7 @@ export class TrialPlayer {
    * Plays one round. It is repeated if the held query was not the call's, but a background job's,
    * or if the held worker has kept the rival's job waiting.
    */
-  async #playOnCall(playing: Playing): Promise<TrialOutcome> {
+  async #playUsefulRound(playing: Playing): Promise<TrialOutcome> {
     let whyWasted = '';
     for (let catches = 0; catches < MOST_BACKGROUND_CATCHES; catches += 1) {
       const ended = await this.#playWithoutStrays(playing);
@@ -256,7 +261,7 @@ export class TrialPlayer {
   async #playWithoutStrays(playing: Playing): Promise<EndedRound | undefined> {
     let ended = await this.#playRound(playing);
     if (playing.data.isProbe) return ended;
-    // A proof repeats a race that has failed already.
+    // A trial with a `cause` repeats a race that has failed already, so it needs no second round.
     const stray = playing.data.cause ? undefined : ended?.serial;
     if (stray?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
       ended = await this.#playRound(playing);
@@ -281,7 +286,7 @@ export class TrialPlayer {
     const { step, data, script, check } = playing;
     const bed = this.#bed;
     const round = await this.#starter.start(step, script, data);
-    this.#latest = round;
+    this.#currentRound = round;
     const beganAt = bed.wallClock();
     const hasCome = await playScript(script, round);
     // After a fault, the application may rightly go on to repair its data.
@@ -323,6 +328,7 @@ export class TrialPlayer {
     // The serial check may have played other rounds since it last observed this one.
     const observation = round.observations.at(-1) ?? (await round.observe());
     const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
+    // This looks for a call to the work address, such as a charge, that has taken effect twice.
     const repeat = await this.#repeatCheck.judge(counted, play);
     if (!repeat) return { round, serial };
     const hasFailedInvariant = round.failure?.result === 'broken';

@@ -50,8 +50,10 @@ const failureInRace = (
   const failed = call
     .possibleQueries()
     .find((query) => query.reply?.error && !usual.includes(signatureOf(query)));
+  // Without the serial check, only a query with an unusual error shows that the race is to blame.
   const hasFailed = outcome === 'unknown' && (failsInTurn === undefined ? failed : !failsInTurn);
-  // `curl -s` exits with 0 on a 500. Without its status, a deadlock that undid its work must do.
+  // `curl -s` exits with 0 on a 500. So if the test has seen no HTTP status, a deadlock that left
+  // the call's work undone counts as a failure.
   const hasGivenUp =
     steps.length === 0 &&
     failed &&
