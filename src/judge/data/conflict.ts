@@ -37,13 +37,14 @@ export const preferring = <Item>(
  * Whether the rows of a read stayed locked until a write that changes them. Another call that wrote
  * the table meanwhile has then written other rows, as two workers do with `SKIP LOCKED`.
  */
-const guards = (read: Exchange, write: Exchange): boolean =>
+const keepsRowsLocked = (read: Exchange, write: Exchange): boolean =>
   locksRows(read) &&
   write.traits.verb !== 'INSERT' &&
   write.reply?.deferred === true &&
   read.connection === write.connection &&
   read.segment === write.segment;
 
+/** The conflicts in which `call` writes last, at most one for each of its writes. */
 export const conflictsOf = (
   call: readonly Exchange[],
   otherCall: readonly Exchange[],
@@ -58,7 +59,7 @@ export const conflictsOf = (
         read.node === write.node &&
         touches(read, target) &&
         read.line < write.line &&
-        !guards(read, write),
+        !keepsRowsLocked(read, write),
     );
     const conflicts = otherWrites
       .filter((otherWrite) => target !== undefined && targetOf(otherWrite) === target)

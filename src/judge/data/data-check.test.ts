@@ -60,7 +60,7 @@ it.each<[string, Send[], Send[], Send]>([
     sql('UPDATE jobs'),
   ],
 ])(
-  'passes a scenario only if the copies still wrote data under its fault: %s',
+  'passes a scenario only if the instances still wrote data under its fault: %s',
   (_, before, idling, write) => {
     expect(
       [[...idling, write], idling].map((underFault) => verdictOf([...before, write], underFault)),

@@ -137,7 +137,7 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
     const broken = failures.filter(
       ({ step, result }) => step === failure.step && result === 'broken',
     );
-    // A repeated call has a remedy of its own.
+    // A repeated call to the work address has a remedy of its own, so it stays a separate finding.
     if (failure.repeat) return failure;
     if (failure.invariant === SERIAL_CHECK) {
       return broken.every(({ invariant }) => invariant === SERIAL_CHECK) ? failure : [];
@@ -238,8 +238,8 @@ export class DataCheck implements Checker {
   }
 
   /**
-   * `asked` counts the answers that can prove something. Discounted failures are in none of
-   * the arguments. A finding with `counts` is a proved bug, and any other is a doubt.
+   * Discounted failures are in none of the arguments. A finding with `counts` is a proved bug, and
+   * any other is a doubt.
    */
   #verdictOf(
     findings: readonly Finding[],

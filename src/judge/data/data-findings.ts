@@ -74,7 +74,7 @@ const findingFor = (
     contenders: [...new Set(proof.map(({ actor }) => actor).filter(isContenderName))],
     from,
     to: at,
-    lines: [...new Set([...proof.map((one) => one.line), line])].toSorted(
+    lines: [...new Set([...proof.map((proofLine) => proofLine.line), line])].toSorted(
       (one, other) => one - other,
     ),
     counts: true,
@@ -208,14 +208,14 @@ export const warningFinding = (
   { profile, starts }: TrialEvidence,
 ): Finding => {
   const calls = interleavingOf(race, run, profile);
-  const { query, ...label } = answer.warning;
+  const { query: queryId, ...label } = answer.warning;
   const { name, happened } = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
-  const failed = run.traffic.exchange(query);
-  const shown = bothCalls(calls).filter((one) =>
-    one.keys?.some((key) => answer.difference?.rows.some(({ what }) => coversKey(what, key))),
+  const failed = run.traffic.exchange(queryId);
+  const shown = bothCalls(calls).filter((query) =>
+    query.keys?.some((key) => answer.difference?.rows.some(({ what }) => coversKey(what, key))),
   );
   const remarks: Remark[] = [
-    ...shown.map((one): Remark => [one, '']),
+    ...shown.map((query): Remark => [query, '']),
     ...(failed ? [[failed, ''] as const] : []),
   ];
   const lines = [
@@ -241,10 +241,10 @@ export const raceFinding = (
   const { held } = calls;
   if (race.request !== undefined && !held) return undefined;
   const differing = answer.difference?.rows.filter((row) => row.inTurn !== row.atOnce) ?? [];
-  const invariant = [answer.invariant, ...differing.map(({ what }) => what)].join(' ');
+  const namesOfHarm = [answer.invariant, ...differing.map(({ what }) => what)].join(' ');
   const diagnosis = answer.repeat
     ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
-    : diagnosisOf(race, calls, run, { invariant, inTurn });
+    : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
   const { name, happened, expiry, remarks: found = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
   const remarks = held ? [...found, remarkOnHeld(held, race, found)] : found;

@@ -68,6 +68,8 @@ const staleHolder = (
     : 'its lock has ended';
   // The late write may be only the release of a lock that is stored in a table.
   const writesData = late !== undefined && isSurelyData(late, calls);
+  // A `burst` is traffic in a protocol that the proxy cannot read.
+  const writesToOtherService = late?.topic === 'burst' && late.node !== barrier;
   // A conditional write, such as one with a fencing token, that the database refused before `late`.
   const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
   return {
@@ -78,7 +80,7 @@ const staleHolder = (
       ...(refused ? [[refused, 'refused, but the request goes on'] as const] : []),
     ],
     ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
-    ...(late?.topic === 'burst' && late.node !== barrier && { advice: OTHER_SERVICE }),
+    ...(writesToOtherService && { advice: OTHER_SERVICE }),
     ...(refused && { advice: HEED_REFUSAL }),
     ...((fault === 'restart' || fault === 'failover') && {
       advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
@@ -171,6 +173,7 @@ const raceInWords = (race: Race, calls: Interleaving): string => {
     : `${rival} got the same request while ${nameOf(held.by, calls)}'s ${query} was under way.`;
 };
 
+/** Tries the bugs of jobs, of an interrupted call and of a delayed call. Any other is a race. */
 export const diagnosisOf = (
   race: Race,
   calls: Interleaving,
@@ -178,7 +181,8 @@ export const diagnosisOf = (
   evidence: ConflictEvidence,
 ): Diagnosis => {
   const { held } = calls;
-  const repeat = held && race.home && race.fault !== 'race' && repeatedJob(race, calls, held);
+  const isFaultInWorker = race.home && race.fault !== 'race';
+  const repeat = held && isFaultInWorker && repeatedJob(race, calls, held);
   if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);

@@ -16,7 +16,10 @@ const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {
   return `${needsFault ? 'fault' : 'race'}-${digest.slice(0, 4)}`;
 };
 
-/** The default name of a request has its query string and the start of its body. */
+/**
+ * Keeps the method and the path, since a default name also has the query string and some of the
+ * body.
+ */
 const routeOf = (name: string): string => withoutIds(/^[A-Z]+ \/[^\s?]*/.exec(name)?.[0] ?? name);
 
 /**
@@ -43,7 +46,10 @@ export const causeQueriesOf = ({ cause }: RaceLine, { traffic }: RunState) => {
 export const dataOf = (query: Exchange | undefined): string | undefined =>
   query && (keyFamilyOf(query) || targetOf(query));
 
-/** A new column changes the text of an ORM's query, but not its verb or its table. */
+/**
+ * A race with a known cause is identified by the verbs and tables of its two queries. Their texts
+ * would not do, because a new column changes the text of an ORM's query.
+ */
 export const idOfBug = (name: string, race: RaceLine, run: RunState): string => {
   const { read, write } = causeQueriesOf(race, run);
   if (name !== 'data:race' || !read) return idByRoutes(name, name !== 'data:race', race);

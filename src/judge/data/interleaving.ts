@@ -48,8 +48,8 @@ export const nameOf = (instance: string, { roles = [] }: Pick<Interleaving, 'rol
   instanceInWords(roles, instance);
 
 /**
- * Both calls went to one instance, and the rival came while the first was held back. If it has
- * waited in the database, it goes on later over the same connection.
+ * Both calls went to one instance, and the rival came while the first was held back. If the rival
+ * has waited in the database, it goes on later over the same connection.
  */
 const splitByTime = (
   queries: readonly Exchange[],
@@ -127,6 +127,7 @@ export const interleavingOf = (
     return sent.filter((query) => query === held || foreground.has(query));
   };
   const isOneInstance = firstInstance === race.rival && !race.job;
+  // A sticky request is accepted by only one instance, so both calls had to go there.
   const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
   const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
   const inWeb = (): Pick<Interleaving, 'first' | 'rival'> => {

@@ -20,6 +20,10 @@ import { queryInWords } from './proof-lines.ts';
 const USE_OUTBOX =
   'A commit and an enqueue on another server cannot be atomic. Write the job into an outbox table in the same transaction, and let a worker take it from there. Or let a periodic task enqueue the jobs of unfinished rows.';
 
+/** If a place has `followedBy`, its `shape` is that of an earlier query, by which it is found. */
+const heldShapeOf = (place: { readonly shape: string; readonly followedBy?: string }): string =>
+  place.followedBy ?? place.shape;
+
 const namesQueue = (query: Exchange, { profile }: Interleaving): boolean =>
   [targetOf(query), ...(query.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }))].some(
     (name) => name !== undefined && profile?.queues?.includes(name),
@@ -32,14 +36,14 @@ const writesOf = (queries: readonly Exchange[], { fault }: Race, { held }: Inter
 /** Web was interrupted after it had committed, and before it had enqueued its usual job. */
 export const missingJob = (race: Race, calls: Interleaving): CallMistake | undefined => {
   const { first, held, profile, roles = [] } = calls;
-  const enqueues = profile?.requests.some(
+  const usuallyEnqueues = profile?.requests.some(
     ({ worker, writes, touches = [] }) =>
       !worker && writes && touches.some((name) => profile.queues?.includes(name)),
   );
   const ofWeb = first.filter(({ by }) => !workerOf(roles, by));
   const writes = writesOf(ofWeb, race, calls);
   const write = writes.findLast(isSqlWork);
-  if (!held || !enqueues || !write || writes.some((one) => namesQueue(one, calls))) {
+  if (!held || !usuallyEnqueues || !write || writes.some((one) => namesQueue(one, calls))) {
     return undefined;
   }
   return {
@@ -62,10 +66,7 @@ export const doubledJob = (held: Exchange, calls: Interleaving): Partial<CallMis
 const usualCountOf = (shape: string, worker: string | undefined, { profile }: Interleaving) =>
   profile?.requests.filter(
     (at) =>
-      at.worker === worker &&
-      at.role !== 'commit' &&
-      !at.isQueue &&
-      (at.followedBy ?? at.shape) === shape,
+      at.worker === worker && at.role !== 'commit' && !at.isQueue && heldShapeOf(at) === shape,
   ).length ?? 0;
 
 /** The held worker's role has made one of its writes more often than all jobs together should. */
@@ -154,10 +155,11 @@ export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange):
       at.writes &&
       at.role !== 'commit' &&
       !at.isQueue &&
-      countOfShape(signatures, at.followedBy ?? at.shape) === 0,
+      countOfShape(signatures, heldShapeOf(at)) === 0,
   );
   // After a kill, only a second try can have acknowledged the job.
-  if (isIncomplete && (doneAfter === undefined || race.fault !== 'kill')) {
+  const wasTriedAgain = race.fault === 'kill' && doneAfter !== undefined;
+  if (isIncomplete && !wasTriedAgain) {
     const fetch = ofJob.findLast((query) => query.listens && doneAt(query) < held.at);
     return {
       name: 'data:lost-job',

@@ -14,11 +14,13 @@ const rivalTestOf = (
   { releasedAt, keptOut, job, fault }: RaceLine,
   held: Exchange | undefined,
 ): ((query: Exchange) => boolean) => {
-  if (job) return () => false;
+  const hasNoRival = job !== undefined;
+  if (hasNoRival) return () => false;
   // A blocking fetch is sent long before its job exists, so its reply says when it happened.
   const timeOf = (query: Exchange): number => (query.listens ? doneAt(query) : query.at);
   const earliest = (candidates: readonly Exchange[]): Exchange | undefined =>
     candidates.toSorted((one, other) => timeOf(one) - timeOf(other))[0];
+  // The calls began at once, so the job that begins first is taken for that of the first call.
   if (!held) {
     const { by, connection } = earliest(queries.filter(({ listens }) => !listens)) ?? {};
     const areInOneWorker = queries.every((query) => query.by === by);
@@ -28,6 +30,9 @@ const rivalTestOf = (
   // The client has retried, so the first call has no job from then on.
   if (fault === 'kill') return (query) => !isBeforeHold(query);
   const duringHold = queries.filter((query) => !isBeforeHold(query) && timeOf(query) < releasedAt);
+  // A worker was held. The rival's job is what the other workers send from then on, and what the
+  // held worker sends on other connections during the delay. If that job was kept out, it goes on
+  // over the same connections afterwards.
   if (queries.includes(held)) {
     const rivalConnections = duringHold.map(({ connection }) => connection);
     return (query) =>
@@ -37,7 +42,8 @@ const rivalTestOf = (
         duringHold.includes(query) ||
         (keptOut !== undefined && rivalConnections.includes(query.connection)));
   }
-  // Web was held. If the rival had to wait for it, both jobs come after the release, in that order.
+  // Web was held. If the rival had to wait, both jobs come after the release, and the rival's is
+  // second.
   const firstWorker = earliest(queries.filter((query) => timeOf(query) >= releasedAt))?.by;
   return (query) =>
     duringHold.includes(query) ||

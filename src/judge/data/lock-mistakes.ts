@@ -38,7 +38,11 @@ export const differentKeys: Rule = (own, other) => {
   const otherLocks = locksIn(other);
   const [lock] = locks;
   const [otherLock] = otherLocks;
-  if (!lock || !otherLock || locks.some(({ key }) => otherLocks.some((one) => one.key === key))) {
+  if (
+    !lock ||
+    !otherLock ||
+    locks.some(({ key }) => otherLocks.some((candidate) => candidate.key === key))
+  ) {
     return [];
   }
   return [

@@ -43,6 +43,9 @@ const despiteRowLocks = ({ first, rival }: Interleaving): CallMistake | undefine
     : { advice: ADVICE_DESPITE_LOCKS, remarks: reads.map((read) => [read, ''] as const) };
 };
 
+/**
+ * Narrows the conflicts down to the one that has caused the failure. Undefined if none stands out.
+ */
 const decisiveConflict = (
   { first, rival, roles = [] }: Interleaving,
   { invariant, inTurn }: ConflictEvidence,
@@ -53,7 +56,7 @@ const decisiveConflict = (
   const writesInTurn = lastingWrites(inTurn);
   const isLeftOutInTurn = ({ write }: Conflict): boolean =>
     inTurn.length > 0 && !writesInTurn.some(({ shape }) => shape === write.shape);
-  // If a second call has no job in turn, then its request has gone wrong before any job began.
+  // If a second call in turn gets no job at all, the race went wrong in web, before any job began.
   const isInJob = ({ by }: Exchange): boolean => workerOf(roles, by) !== undefined;
   const hasJobInTurn = inTurn.length === 0 || writesInTurn.some(isInJob);
   const all = preferring(

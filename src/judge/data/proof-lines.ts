@@ -96,7 +96,8 @@ const readBefore = (write: Exchange, queries: readonly Exchange[]): Exchange | u
 
 /**
  * Adds the read behind the deciding write, unless the diagnosis has named one, so that no proof
- * leaves it out. It decides too if another instance wrote the same data in between.
+ * leaves it out. That read is marked as deciding if another instance wrote the same data in
+ * between.
  */
 const withReadOfDecidingWrite = (
   remarks: readonly Remark[],
@@ -160,7 +161,7 @@ export const queryLines = (
     ]),
   );
   const queries = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(all, remarks);
-  // A release is usually a script, whose hash says nothing.
+  // A release is usually a script, whose hash says nothing, so the proof adds a comment to it.
   const releases = [...grouped(all, ({ by }) => by).values()]
     .flatMap((own) => locksIn(own))
     .flatMap(({ key, release }) => (key === undefined ? [] : (release ?? [])));

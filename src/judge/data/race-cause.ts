@@ -1,6 +1,7 @@
 /**
- * Describes the mistake behind a race from the `cause` in its history, which races on both sides of
- * each query have established. A query that they have not singled out is never marked.
+ * Describes the mistake behind a race, from the `cause` in its history. The workload has found that
+ * cause by letting the rival run just before a query, and just after it. A proof marks only the
+ * queries that those experiments have singled out.
  */
 
 import {
@@ -61,7 +62,10 @@ const writesMissedBy = (
   );
 };
 
-/** The query between the read and the write that takes a lock which the rival takes too. */
+/**
+ * The query between the read and the write that takes a lock which the rival takes too. Undefined
+ * if the call had already taken a common lock when it read.
+ */
 const lateLockOf = ({ read, write }: StaleRead, { first, rival }: Interleaving) => {
   const acquiresIn = (call: readonly Exchange[]): Exchange[] => [
     ...locksIn(call).map(({ acquire }) => acquire),
@@ -127,7 +131,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
   );
   const lock = laterReads.find((read) => locksRows(read) || read.traits.takesLock);
   const snapshot = 'fixes the snapshot of its transaction';
-  // Without a lock, that read would be stale under any isolation level.
+  // Unless a lock comes before it, the read would be stale under any isolation level.
   if (staleRead && !(lock && lock.line < staleRead.line)) {
     const mistake = ofStaleRead({ ...queries, opening: staleRead }, race, calls);
     const advice = mistake.advice && `${mistake.advice} ${OLD_SNAPSHOT}`;
@@ -165,7 +169,10 @@ const readsOfRival = ({ first, rival }: Interleaving): Exchange[] => {
     .slice(0, MOST_READS_SHOWN);
 };
 
-/** A known pattern is named only if the harm begins with the query that the pattern blames. */
+/**
+ * In an exposure, the harm begins with a query that is no stale read, such as the release of a
+ * lock. A known pattern is named only if it blames that same query.
+ */
 const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMistake => {
   const { opening, closing } = queries;
   const pattern =
@@ -181,6 +188,7 @@ const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMi
   }
   const isSingledOut = (query: Exchange): boolean =>
     query === closing || effectOf(query, calls.first) === opening;
+  // The other queries keep their comments, but lose their marks.
   const remarks = pattern.remarks.map(
     (remark): Remark => (isSingledOut(remark[0]) ? remark : [remark[0], remark[1]]),
   );
@@ -204,7 +212,8 @@ export const mistakeShownBy = (
   const { traffic } = run;
   const opening = typeof cause === 'object' && traffic.exchange(cause.opensWith);
   if (!opening) {
-    // A commit is held only after the races before and after its statement have passed.
+    // No query was singled out. But the test holds a commit only after the races before and after
+    // its statement have passed, so that statement is then the suspect.
     const inStatement = race.beforeCommit && checkInOneStatement(calls, calls.held);
     return sharedConnection(race, run) ?? inStatement ?? { advice: NO_REMEDY, remarks: [] };
   }
@@ -215,7 +224,7 @@ export const mistakeShownBy = (
     race,
     calls,
   );
-  // The `groups` of a report join the bugs that have the same title.
+  // A second bug of one request needs its own title, because a report groups bugs by their titles.
   const title = `It also writes ${dataOf(write) ?? 'data'} after a stale read of ${dataOf(opening) ?? 'data'}`;
   return {
     ...mistake,

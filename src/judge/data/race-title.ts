@@ -19,9 +19,10 @@ interface RaceFacts {
   readonly write?: Exchange | undefined;
   /** The writes of the other request. */
   readonly ofRival: readonly Exchange[];
-  readonly hasOtherReplies: boolean;
+  readonly acceptsMoreRequests: boolean;
 }
 
+/** Matches a cell that counts new rows, removed rows, or calls to the work address. */
 const COUNT = /^(\d+) (new|removed|call)/;
 
 const grave = (title: string): Title => ({ title, isGrave: true });
@@ -50,9 +51,9 @@ const replacesValue = ({ text, traits }: Exchange): boolean =>
   !/(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);
 
 const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
-  const { read, write, ofRival, hasOtherReplies } = facts;
+  const { read, write, ofRival, acceptsMoreRequests } = facts;
   if (inTurn === ALL_DIFFERENT && atOnce !== inTurn) return grave(`Two rows get the same ${what}`);
-  if (hasOtherReplies) return grave(`${what} is changed by a request that should be refused`);
+  if (acceptsMoreRequests) return grave(`${what} is changed by a request that should be refused`);
   const isLost =
     write !== undefined &&
     read !== undefined &&
@@ -67,7 +68,10 @@ const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts
 const isCount = ({ inTurn, atOnce }: DifferenceRow): boolean =>
   COUNT.test(inTurn) && COUNT.test(atOnce);
 
-/** The row that the marked write can have spoiled, or else one of the table that was read. */
+/**
+ * Chooses the row of the difference that the title is about. It prefers what the marked write can
+ * have spoiled, and then the table that was read. An UPDATE cannot spoil a count of rows.
+ */
 const mainRowOf = (rows: readonly DifferenceRow[], { read, write }: RaceFacts) =>
   rows.find(
     (row) =>
@@ -95,7 +99,7 @@ export const titleUnderFault = (difference: Difference | undefined, mistake: str
 /** @param difference undefined if only an invariant was checked */
 export const titleOfRace = (
   difference: Difference | undefined,
-  queries: Omit<RaceFacts, 'hasOtherReplies'>,
+  queries: Omit<RaceFacts, 'acceptsMoreRequests'>,
 ): Title => {
   const { write } = queries;
   const [replies, ...rows] = difference?.rows ?? [];
@@ -105,7 +109,7 @@ export const titleOfRace = (
   }
   const facts = {
     ...queries,
-    hasOtherReplies: acceptedIn(replies.atOnce) > acceptedIn(replies.inTurn),
+    acceptsMoreRequests: acceptedIn(replies.atOnce) > acceptedIn(replies.inTurn),
   };
   const differing = rows.filter(({ inTurn, atOnce }) => inTurn !== atOnce);
   const row = mainRowOf(differing, facts);

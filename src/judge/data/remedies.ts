@@ -87,13 +87,17 @@ export const remedyOf = (staleRead: StaleRead, calls: Interleaving): string | un
   if (!isSqlWork(read)) return remedyOnKey(staleRead, calls);
   const usuallyChangesNothing = calls.usual.includes(signatureOf(write));
   if (isSqlWork(write) && write.reply?.refused && !usuallyChangesNothing) return UNCHECKED_WRITE;
-  if (!read.reply?.refused) return remedyOnRows(staleRead);
+  const hasFoundRows = !read.reply?.refused;
+  if (hasFoundRows) return remedyOnRows(staleRead);
   const isDoubled = missed.some(
     (other) => [other, write].every(hasVerb('INSERT')) && targetOf(other) === targetOf(write),
   );
   return isDoubled ? DOUBLED_ROW : MISSED_ROW;
 };
 
-/** The queries alone do not show whether the request has heeded a write that changed no row. */
+/**
+ * Corrects the remedy if the service has refused one of the requests. That request has then noticed
+ * that its write changed no row, which the queries alone do not show.
+ */
 export const remedyAfterRefusal = (remedy: string): string =>
   remedy.replace(UNCHECKED_WRITE, REFUSED_WRITER);

@@ -22,7 +22,10 @@ const CHANGING_KEY =
 export const bugOfRepeat = (fault: DataFault): DataBreach =>
   fault === 'race' ? 'data:race' : 'data:repeated-call';
 
-/** The recorded calls that took effect. A call is recorded just before it arrives. */
+/**
+ * The recorded calls to the work address that took effect. The proxy records a call just before it
+ * arrives, so each effect belongs to the last call before it.
+ */
 const effectsIn = ({ route, effects }: RepeatedCall, { from }: Race, run: RunState): Exchange[] => {
   const found: Exchange[] = [];
   for (const { copy: instance, at } of effects) {
@@ -72,7 +75,8 @@ export const repeatedCallDiagnosisOf = (
     ...(title && { title }),
   };
   if (race.fault !== 'race' || !race.cause) return diagnosis;
-  // In a race, the second call is only a consequence of the mistake.
+  // In a race, the repeated call to the API is only a consequence of the mistake, and loses its
+  // mark.
   const mistake = mistakeShownBy(race, calls, run, []);
   const consequences = diagnosis.remarks.map(([call, comment]): Remark => [call, comment]);
   return { ...diagnosis, ...mistake, remarks: [...consequences, ...mistake.remarks] };

@@ -20,7 +20,8 @@ import { bothCalls, countOfShape, type Interleaving, isUsual, type Race } from '
 
 /** One connection got a second BEGIN while its transaction was still open. */
 export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
-  if (race.first !== race.rival) return undefined;
+  const isOneInstance = race.first === race.rival;
+  if (!isOneInstance) return undefined;
   const open = new Map<number, Exchange>();
   for (const query of traffic.sentBy(race.rival, race.from, race.at)) {
     const { traits, connection, commits } = query;
@@ -88,6 +89,7 @@ export const announcedBeforeCommit = (
 ): CallMistake | undefined => {
   const queries = bothCalls(calls);
   const writes = lastingWrites(queries);
+  // A signature ends with the kind of reply, which is `empty` here and `done` in a usual call.
   const usuallyFinds = (read: Exchange): boolean =>
     !calls.usual.includes(signatureOf(read)) &&
     calls.usual.includes(signatureOf(read).replace(/empty$/, 'done'));
@@ -133,7 +135,8 @@ export const announcedBeforeCommit = (
  * to do so.
  */
 export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake | undefined => {
-  const writes = lastingWrites(first, held?.reply ? undefined : held);
+  const unanswered = held?.reply ? undefined : held;
+  const writes = lastingWrites(first, unanswered);
   const write = writes.findLast((one) => effectOf(one, first) === held);
   if (!held || !write) return undefined;
   const alike = writes.filter(({ shape }) => shape === write.shape);

@@ -16,7 +16,7 @@ const withoutWrapper = (frames: Frames, control: Frames): Frames => {
   const first = frames.findIndex(
     ({ file, line }, index) => file !== control[index]?.file || line !== control[index].line,
   );
-  // One line can send both queries, as `get_or_create` does.
+  // If no frame differs, all are kept. One line can send both queries, as `get_or_create` does.
   return frames.slice(Math.max(first, 0));
 };
 

@@ -8,7 +8,7 @@ export interface Frame {
   /** It is 0 for native and generated code. */
   readonly line: number;
   readonly function?: string | undefined;
-  /** Undefined in a comment. */
+  /** Undefined if the frame comes from the comment of a query. */
   readonly runtime?: Runtime;
 }
 

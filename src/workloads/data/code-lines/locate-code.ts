@@ -19,8 +19,8 @@ interface Run {
 }
 
 /**
- * A query on other data is least likely to come from the same line. And a read goes through the
- * same wrappers as another read.
+ * Prefers a query on other data, which is least likely to come from the same line. Among those, it
+ * prefers a read for a read and a write for a write, which go through the same wrappers.
  */
 const controlFor = (
   marked: CallQuery,
@@ -28,6 +28,8 @@ const controlFor = (
 ): CallQuery | undefined => {
   const isApart = ({ touches = [] }: CallQuery): boolean =>
     touches.length > 0 && !touches.some((name) => marked.touches?.includes(name));
+  // The control must be a query that every call sends from its own code. That rules out commits,
+  // and the queries of background work, of a queue and of a cold instance.
   const others = places
     .filter(({ node, worker }) => node === marked.node && worker === marked.worker)
     .filter(

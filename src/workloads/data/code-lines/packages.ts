@@ -10,8 +10,9 @@ const INSTALLED = /^(?:.*\/)?(?:site-packages|dist-packages|node_modules|gems)\/
 const OF_RUNTIME = /^(?:node:|<)|\/lib(?:64)?\/(?:python\d[\d.]*|ruby)\//;
 
 /**
- * Two queries take different ways through an ORM, so comparing their stacks does not show where it
- * ends. A library that is missing here only adds true frames that say little.
+ * The libraries must be listed, because two queries take different ways through an ORM, and so
+ * their stacks do not show where the ORM ends. If a library is missing here, a finding shows some
+ * of its frames, which are correct but say little.
  */
 const LIBRARIES =
   `django rest_framework sqlalchemy sqlmodel peewee tortoise psycopg psycopg2 asyncpg

@@ -25,7 +25,10 @@ const stringsIn = (value: unknown): string[] => {
   return typeof value === 'object' && value ? Object.values(value).flatMap(stringsIn) : [];
 };
 
-/** A record may have the error's message in any field, so that is moved in front of its frames. */
+/**
+ * Reads a line of a JSON log, and returns undefined for any other line. The error's message may be
+ * in any field, so it is moved in front of the frames.
+ */
 const linesOfRecord = (line: string, marker: string): string[] | undefined => {
   const start = line.search(/\{\s*"/);
   if (start === -1) return undefined;

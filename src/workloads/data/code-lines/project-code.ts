@@ -40,7 +40,8 @@ export class ProjectCode {
       });
     }
     if (this.#files.has(path)) return [path];
-    // Marginalia leaves a slash in front of a relative path.
+    // A frame without a runtime is from a query's comment, where Marginalia puts a slash in front
+    // of a relative path.
     return this.#endingWith(runtime ? path : path.replace(/^\//, ''));
   }
 
@@ -55,7 +56,8 @@ export class ProjectCode {
 
   /** The frames that may be worth showing, in the project or outside it. */
   framesOf(stack: Stack): CodeFrame[] {
-    // An error that the application has made from ours shows where that was caught, and no query.
+    // If the application has thrown a new error in place of ours, the stack leads to its handler,
+    // and not to the query.
     if (stack[0]?.runtime && MAKES_ERROR.test(this.#sourceOf(stack[0])?.text ?? '')) return [];
     return stack.flatMap((frame): CodeFrame[] => {
       const place = { line: frame.line, ...(frame.function && { function: frame.function }) };

@@ -21,13 +21,19 @@ import { holdsAnything, mayBeRetried, mayHaveLeaked } from './recovery.ts';
 
 /** No excerpt is about this step, so no proof has its queries. */
 const STEP = 'line-of-code';
-/** A handler that has lost its error never replies. An error page may be this much slower. */
+/**
+ * How much later than usual an error page may come. A handler that has lost its error never
+ * replies.
+ */
 const LATE_REPLY: Millis = 5_000;
-/** A log may come after the reply, and nothing shows that none will come. */
+/** How long to wait for a log after the reply. Nothing shows that none will come. */
 const LATE_LOG: Millis = 1_000;
 const LOG_INTERVAL: Millis = 50;
 const MOST_LOG_BYTES = 2_000_000;
-/** A pool may hand out its other connections first. These calls are much quicker than a new run. */
+/**
+ * How many calls may pass until the failed connection is used again, since a pool may hand out its
+ * other connections first. These calls are much quicker than a new run.
+ */
 const MOST_CALLS_TO_RECOVER = 8;
 
 export interface QueryToFail {
@@ -78,6 +84,7 @@ export class QueryFailer {
     const bed = this.#bed;
     const { at, profile, side } = query;
     const begin = await this.#prepare(query);
+    // A query of a job may come from any instance of its role.
     const senders =
       profile.isAsync || at.worker
         ? bed.instances.filter((instance) => bed.workerOf(instance) === at.worker)
@@ -164,7 +171,8 @@ export class QueryFailer {
     if (!caught) return { location: unknown, hasRecovered: call.isOver() };
     const react = await this.#reject(caught, call);
     await bed.until(call.isOver, replyLimitOf(profile));
-    // A background job sends the same query from another line, and its failure spares the call.
+    // Background jobs send this query too. If the call has still done its work, the trap has caught
+    // a job's query, which comes from another line.
     if (at.isShared && doesWorkOf(profile.first, call.signatures())) {
       return { location: unknown, hasRecovered: false };
     }

@@ -9,7 +9,7 @@ import { stacksIn, unmarkedStacksIn } from './stacks.ts';
 
 export interface Reaction {
   readonly marker: string;
-  /** What the instance has printed since, and the body of its reply. */
+  /** What the instance has printed since the query failed, and the body of its reply. */
   readonly texts: readonly string[];
   readonly comments: readonly string[];
   /** Whether the query has failed, and whether any other query of the instance has. */
@@ -22,6 +22,7 @@ export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation 
   const { marker, texts, comments, failed, isSwallowed } = reaction;
   const stacks = [
     ...texts.flatMap((text) => stacksIn(text, marker)),
+    // A stack without the marker can be attributed to our query only if no other query has failed.
     ...(failed === 'alone' ? texts.flatMap((text) => unmarkedStacksIn(text, marker)) : []),
   ];
   const candidates = [

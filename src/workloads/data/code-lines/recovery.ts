@@ -10,8 +10,9 @@ import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
 /**
- * A job may be retried at any later time, from a timer that no restore reaches. If the client has
- * got an error, the query was that of the request itself.
+ * Whether the failed query may belong to a job. A job may be retried at any later time, from a
+ * timer that no restore reaches. In a web instance that runs jobs too, the reply decides: if the
+ * client has got an error, the query was that of the request itself.
  */
 export const mayBeRetried = (
   bed: DataBed,

@@ -24,7 +24,10 @@ const HIDES_MESSAGE = /node_modules\/(?:sequelize|@sequelize|drizzle-orm)\//;
 
 const isPython = ({ frames }: Block): boolean => frames[0]?.runtime === 'python';
 
-/** Only Python prints other lines between its frames, which quote the source. */
+/**
+ * Whether the next frame still belongs to this block. Only Python prints other lines between its
+ * frames, which quote the source.
+ */
 const goesOn = (block: Block): boolean =>
   isPython(block)
     ? !block.after.some((line) => line.includes('Traceback (') || PYTHON_CHAIN.test(line))
@@ -44,12 +47,16 @@ const blocksIn = (lines: readonly string[], marker: string): Block[] => {
     if (frame.runtime === 'python') block.frames.unshift(frame);
     else block.frames.push(frame);
     between = [];
+    // Both share one array, so the lines that follow are added to `after` too.
     block.after = between;
   }
   return blocks;
 };
 
-/** The nearest message counts, since an error that was only logged may be followed by another. */
+/**
+ * Python prints the message after the frames, and the other runtimes before them. The nearest
+ * message counts, since an error that was only logged may be followed by another.
+ */
 const messageOf = (block: Block, marker: string): string =>
   (isPython(block) ? block.after : block.before.toReversed())
     .slice(0, MESSAGE_LINES)

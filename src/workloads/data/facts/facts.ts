@@ -61,7 +61,7 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Peri
 
 const digests = new WeakMap<TableRow, string>();
 
-/** Each of the thousands of leaves of a document may need to name its row. */
+/** The digest is cached, because each of the thousands of leaves of a document may need it. */
 const digestOfRow = (row: TableRow): string => {
   const digest = digests.get(row) ?? createHash('sha1').update(textOfRow(row)).digest('base64');
   digests.set(row, digest);
@@ -70,14 +70,14 @@ const digestOfRow = (row: TableRow): string => {
 
 const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
   const described = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
-  const factsOf = (row: Row) => described.get(row) as ReturnType<typeof factsOfRow>;
+  const rowFactsOf = (row: Row) => described.get(row) as ReturnType<typeof factsOfRow>;
   const originOf = (field: Field) => rules.ruleOf(field).origin;
   const ofKind = (wanted: Row['kind']): Row[] => rows.filter(({ kind }) => kind === wanted);
   // A row that was replaced by one with another id or time has not changed. A new token is a
   // change.
   const contentOf = (row: Row): string => {
     const tokens = valuesIn(row.fields.filter((field) => originOf(field) === 'token'));
-    return `${row.table} ${textOfRow(factsOf(row).values)} ${tokens}`;
+    return `${row.table} ${textOfRow(rowFactsOf(row).values)} ${tokens}`;
   };
   const changed = [
     ...ofKind('changed'),
@@ -85,13 +85,13 @@ const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
     ...without(ofKind('removed'), ofKind('new'), contentOf),
   ];
   return {
-    changes: withoutEmpty(changed.map(factsOf)),
+    changes: withoutEmpty(changed.map(rowFactsOf)),
     relations: relationsIn(
       { rows: [...changed, ...ofKind('prepared')] },
       {
         originOf,
         isSureRenewal: (field) => isRenewal(field, now) && rules.showsEveryRenewal(field),
-        describe: (row, parts) => parts.map((part) => digestOfRow(factsOf(row)[part])).join(),
+        describe: (row, parts) => parts.map((part) => digestOfRow(rowFactsOf(row)[part])).join(),
       },
     ),
   };

@@ -69,6 +69,7 @@ export const namePartsIn = ({ changes, prepared = [] }: Effects): string[] =>
     ),
   ]);
 
+/** What the stars stand for. For example, `task-7f` with the pattern `task-*` gives `7f`. */
 const generatedIn = (parts: readonly string[], patterns: readonly string[]): string =>
   parts
     .flatMap((part, at) => (part === patterns[at] ? [] : part.slice(patterns[at]?.indexOf('*'))))
@@ -117,6 +118,7 @@ const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Ro
   if (kind === 'prepared') return row;
   for (const [column, leaves] of leavesByColumn(id, vocabulary)) add('id', column, leaves);
   const later = leavesByColumn(values, vocabulary);
+  // A document that was written anew may have lost some leaves, which is a change too.
   const rewritten = [...earlier.keys()].filter((column) => splitColumn(column).root in values);
   for (const column of new Set([...later.keys(), ...rewritten])) {
     const leaves = later.get(column) ?? [];
@@ -146,7 +148,6 @@ export const repeatOf = (effects: Effects, vocabulary: Vocabulary): Repeat => {
   return { rows, fields: grouped(fields, ({ place }) => place) };
 };
 
-/** The repeats of each serial order. */
 export type Groups = readonly (readonly Repeat[])[];
 
 /** Each place, with its fields in all repeats. */

@@ -9,7 +9,10 @@ import { hasTime, type Period } from './times.ts';
 
 /** Some numbers of a sequence lie this close together, even if instances take them in blocks. */
 const NEIGHBOURS = 100;
-/** Runs count their ids alike, so a few repeats may share a generated value. */
+/**
+ * A place counts as generated if it has this many distinct values per repeat. It is below 1 because
+ * runs count their ids alike, so a few repeats may share a generated value.
+ */
 const SHARE_OF_NEW_VALUES = 0.75;
 
 export type Origin = 'counter' | 'token';
@@ -32,6 +35,7 @@ export const mayBeReference = (field: Field): boolean => {
   return !isCountedId(field) && (targetTableOf(field) !== undefined || ID.test(name));
 };
 
+/** Whether the values differ only in their digits, and are small numbers or lie close together. */
 const isCounted = (values: readonly string[]): boolean => {
   const distinct = [...new Set(values)];
   const forms = new Set(distinct.map((value) => value.replaceAll(/\d+/g, '')));
@@ -94,5 +98,6 @@ export const mayFollowNewIds = (
           ),
         ),
     );
-  return findings.includes(true) && (table !== undefined || !findings.includes(false));
+  // One match is enough for a declared foreign key. Otherwise every value must match a new id.
+  return findings.includes(true) && (table !== undefined || findings.every(Boolean));
 };

@@ -13,7 +13,10 @@ export interface Rule {
 
 export interface PlaceRules {
   ruleOf(field: Field): Rule;
-  /** A time in whole seconds stays the same if it is renewed just after the preparation. */
+  /**
+   * Whether a renewal always changes the value. It may not if a time has whole seconds, and is
+   * renewed just after the preparation.
+   */
   showsEveryRenewal(field: Field): boolean;
   /** One field of each place that the requests write, and whose values are not compared. */
   readonly varying: readonly Field[];
@@ -54,6 +57,8 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
       const reading = readings.get(place) as Reading;
       if (varies(all[0]))
         return [place, { reading, origin: originOf(all, groups, preparedIn, now) }];
+      // The repeats may agree on the ids of a sequence, but two requests at once draw them in any
+      // order.
       const isCounted = all.some((one) => one.row.kind === 'new' && isCountedId(one));
       return [place, isCounted || mayFollowNewIds(all, groups, newIdsIn) ? COUNTED : { reading }];
     }),
@@ -64,6 +69,8 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
       .filter(([, [field]]) => varies(field))
       .map(([place]) => [place, steadyRowsAt(place, groups, now)]),
   );
+  // A changed row that gets the same value in all repeats is compared exactly, even if its place
+  // varies in other rows.
   const isSteady = (field: Field): boolean =>
     field.old !== undefined &&
     steadyRows.get(field.place)?.(field) === true &&

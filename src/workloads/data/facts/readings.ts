@@ -14,7 +14,9 @@ import {
   type Period,
 } from './times.ts';
 
-/** It begins a text that describes a value, and so can never be equal to one. */
+/**
+ * The prefix of a text that describes a value. It keeps that text from being equal to a real value.
+ */
 export const DESCRIBED = '\0';
 export const ANY_VALUE = `${DESCRIBED}some value`;
 const NOW = `${DESCRIBED}the present time`;
@@ -47,7 +49,10 @@ const textOfLeaves = (leaves: readonly Leaf[], reading: Reading, now: Period): s
   return texts.length > 1 ? texts.map(String).sort().join(', ') : (texts[0] ?? null);
 };
 
-/** Whether a time has only moved with the clock, as `updated_at` does. */
+/**
+ * Whether some leaf has changed, and each changed leaf is a time that has only moved with the
+ * clock.
+ */
 export const isRenewal = ({ leaves, old }: Field, now: Period): boolean =>
   old?.length === leaves.length &&
   leaves.every(({ value }, at) => {
@@ -99,6 +104,8 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
   if (lists.some((one) => lists.some((other) => lacksAny(one, other) && lacksAny(other, one)))) {
     return false;
   }
+  // Some repeats only have more values than others. That is tolerated if a single repeat differs in
+  // a change, or if the repeats also differ in their numbers of rows.
   if (field.row.kind === 'changed') return field.part !== 'values' || oddOnes < 2;
   return new Set(group.map((repeat) => rowCountIn(repeat, field))).size > 1;
 };
@@ -108,7 +115,7 @@ export const readingOf = (fields: readonly Field[], groups: Groups, now: Period)
   const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
   const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
   const suits = (reading: Reading): boolean => {
-    // Two ids are always equally far apart, until a rollback leaves a gap.
+    // A step is not used for ids, which move by the same amount only until a rollback leaves a gap.
     if (reading === 'step')
       return fields.every((one) => !mayBeReference(one) && !Number.isNaN(stepOf(one)));
     if (reading === 'hours') return fields[0]?.part === 'values' && hasTimes();

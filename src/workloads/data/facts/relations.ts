@@ -10,7 +10,7 @@ export interface Relation {
   /** Equal for the same relation in another repeat. */
   readonly name: string;
   /**
-   * - `twins`: how many values of the place are equal to each.
+   * - `twins`: for each written value, how often it occurs in its column.
    * - `copy`: the rows that have the same token.
    * - `reference`: the rows to which a number may point. Several tables may fit by chance, and the
    *   number may be a constant, so one of a place's references is enough.
@@ -21,7 +21,7 @@ export interface Relation {
   readonly column: string;
   /** The other table, or else `table` again. */
   readonly target: string;
-  /** Sorted. None has a generated value. */
+  /** What is compared, with one text for each occurrence, sorted. None has a generated value. */
   readonly items: readonly string[];
 }
 
@@ -64,6 +64,10 @@ const twinsAmong = (generated: readonly Field[]): RelationItem[] => {
 const descriptionOf = ({ row, part }: Field, { describe }: Knowledge): string =>
   describe(row, part === 'before' ? ['before'] : ['id', 'values']);
 
+/**
+ * Whether it means something that both fields have the same value. Equal tokens always do. Numbers
+ * are often equal by chance, so one must look like a reference, and the other be a row's id.
+ */
 const mayLink = (field: Field, target: Field, knowledge: Knowledge): boolean => {
   if (field.place === target.place || target.part === 'id') return false;
   if (knowledge.originOf(field) === 'token') return true;
@@ -80,7 +84,7 @@ const linksAmong = (equals: readonly Field[], knowledge: Knowledge): RelationIte
       (field) => field.part !== 'before' && mayLink(field, target, knowledge),
     );
     if (sources.length === 0) return [];
-    // Thousands of rows may share a token, and each item would then list them all.
+    // Thousands of rows may share a token, so an item has their digest instead of listing them all.
     const rows = new Set(targets.map((one) => descriptionOf(one, knowledge)));
     const all = [...rows].sort().join();
     const digest = rows.size > 1 ? createHash('sha1').update(all).digest('base64') : all;
@@ -150,7 +154,8 @@ export const disputedAmong = (groups: readonly (readonly (readonly Relation[])[]
 
 /**
  * The relations of a sample that do not hold in the trial.
- * @param differing the tables whose rows differ anyway, so that they cannot be recognised
+ * @param differing the tables whose rows differ anyway, so that a relation cannot find its rows
+ * again
  */
 export const brokenRelations = (
   sample: readonly Relation[],

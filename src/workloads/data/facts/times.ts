@@ -9,7 +9,9 @@ import type { Millis } from '../../../model/time.ts';
 const CLOCK_MARGIN: Millis = 60_000;
 const HOUR: Millis = 3_600_000;
 const YEAR_AND_MORE: Millis = 400 * 24 * HOUR;
-/** Hardly any deadline is 23 minutes past a whole hour, so the rounding changes there. */
+/**
+ * Makes hours round up from 23 minutes on, instead of 30. Hardly any deadline lies near that point.
+ */
 const ROUNDING_SHIFT: Millis = 7 * 60_000;
 
 const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\d\d)?|Z| UTC)?$/;
@@ -35,8 +37,8 @@ export const isClockReading = (value: string | null, { from, to }: Period): bool
   momentsIn(value).some((at) => at >= from - CLOCK_MARGIN && at <= to + CLOCK_MARGIN);
 
 /**
- * A session's expiry, for example, is set a little later by each request. A large amount of money
- * looks like a Unix time too, so only the coming year counts.
+ * Whether a deadline has moved by no more than the margin, as a session's expiry does with each
+ * request. A large amount of money looks like a Unix time too, so only the coming year counts.
  */
 export const isRefreshed = (
   value: string | null,

@@ -52,9 +52,11 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
 };
 
 /**
+ * The position of the write that depends on `read`, within the transaction of `member`.
+ *
  * A transaction's writes all take effect at its commit, so no race can come between them. The write
- * that counts is one whose result changes once the read is fresh. A write that is merely left out
- * then, like an audit entry, must also concern the rival.
+ * that counts is one whose result changes once the read is fresh. A write that a fresh read merely
+ * prevents, like an audit entry, must also concern the rival.
  */
 const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;
@@ -88,6 +90,7 @@ const dependentWriteOf = (
   const query = evidence.harmful.queries.get(closing.position);
   if (!query) return undefined;
   // The harm also ends at a write that merely locks the rival out, such as the update of a counter.
+  // So an earlier write to the table that was read is preferred.
   if (closing.place.role === 'write' && targetOf(query) !== targetOf(read)) {
     const within = writeWithin(query, read, evidence) ?? closing.position;
     const write = evidence.harmful.queries.get(within) ?? query;
@@ -107,7 +110,8 @@ export const causeOf = (
 ): RaceCause | undefined => {
   const { harmless, harmful } = evidence;
   const opening = harmful.queries.get(opensWith);
-  // With parallel queries, a further read may have changed sides between the two races.
+  // With parallel queries, a further read may come before the rival in one race, and after it in
+  // the other.
   const hasOtherSuspect = harmful.overtaking.some(
     (position) => !harmless.overtaking.includes(position) && isStale(position, evidence),
   );

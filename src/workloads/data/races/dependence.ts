@@ -22,7 +22,10 @@ export type Dependence = 'conflict' | 'latent' | 'none';
 /** The name of an advisory lock is a value, so all of them count as one. */
 const ADVISORY_LOCKS = 'advisory locks';
 
-/** WATCH always gets the same answer, and yet a later write to its key fails the transaction. */
+/**
+ * WATCH counts as a lock: its answer never changes, but a later write to its key fails the
+ * transaction.
+ */
 const locks = ({ traits }: Exchange): boolean =>
   Boolean(traits.rowLock ?? traits.takesLock ?? traits.releasesLock) || traits.verb === 'WATCH';
 
@@ -31,7 +34,7 @@ export const isPlainRead = (query: Exchange): boolean =>
 
 const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || locks(query);
 
-/** The tables, keys and locks that it uses. Undefined if it may use any. */
+/** The tables, keys and locks that the query uses. Undefined if it may use any. */
 const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[] | undefined => {
   const { traits, keys = [] } = query;
   if (useOf(query) === 'commit') return [];
@@ -55,7 +58,7 @@ export const onlyAdds = ({ traits }: Exchange): boolean =>
 export const meets = (query: Exchange, others: readonly Exchange[], trace: RaceTrace): boolean => {
   const names = dataOf(query, trace);
   return others.some((other) => {
-    // A primary and its replica are two servers with the same data.
+    // Only the kinds of store are compared, because a primary and its replica have the same data.
     if (isSqlWork(other) !== isSqlWork(query) || useOf(other) === 'commit') return false;
     const otherNames = dataOf(other, trace);
     if (!names || !otherNames) return true;
@@ -90,8 +93,10 @@ const endsSharedTransaction = (query: Exchange, trace: RaceTrace): boolean => {
 const ofWriteOrLock = (query: Exchange, trace: RaceTrace): Dependence => {
   const { meanwhile, waiting } = trace;
   const isDeferred = query.reply?.deferred || commitAfter(query, trace.own) !== undefined;
+  // Redis only queues this command, and carries it out at the end of the transaction.
   if (isDeferred && !isSqlWork(query)) return 'none';
   const showsAtOnce = (mayWrite(query) && !isDeferred) || query.traits.releasesLock;
+  // Until its commit, a write can affect only the queries that write or lock too.
   const affected = showsAtOnce ? [...meanwhile, ...waiting] : meanwhile.filter(writesOrLocks);
   if (meets(query, affected, trace)) return 'conflict';
   return showsAtOnce ? 'none' : 'latent';
@@ -108,7 +113,8 @@ export const dependenceAt = (
   trace: RaceTrace,
   undisturbed: RaceTrace | undefined,
 ): Dependence => {
-  // Several jobs are dealt to the workers by chance, so a place may have another number this time.
+  // Jobs go to the workers by chance, so counting may miss a worker's place. Any query of the same
+  // shape then stands for it.
   const alike = ({ shape }: Exchange): boolean =>
     place.worker !== undefined && !place.followedBy && shape === place.shape;
   const query = trace.queries.get(position) ?? trace.own.find(alike);
@@ -119,12 +125,13 @@ export const dependenceAt = (
   if (!isPlainRead(query)) return ofWriteOrLock(query, trace);
   // The answer at a shared place may belong to a background job.
   const isUnchanged = !place.isShared && hasSameAnswer(position, trace, undisturbed);
-  // An answer may also vary by itself, as the id of a new row does.
+  // Another answer is no conflict unless the rival wrote that data. An answer may also vary by
+  // itself, as the id of a new row does.
   if (!isUnchanged && meets(query, visibleWritesIn(trace), trace)) return 'conflict';
   return mayFixSnapshot(query, trace) ? 'latent' : 'none';
 };
 
-/** What the others have changed during the hold, including the keys of their locks. */
+/** What the rival and any jobs have changed during the hold, including the keys of their locks. */
 export const visibleWritesIn = ({ meanwhile }: RaceTrace): Exchange[] =>
   meanwhile.filter(
     (write) => mayWrite(write) && (!write.reply?.deferred || commitAfter(write, meanwhile)),

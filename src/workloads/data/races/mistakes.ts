@@ -26,7 +26,7 @@ interface Candidate {
   readonly control: DataCase;
   readonly cause: RaceCause;
   readonly harm: readonly string[];
-  /** How directly the cause accounts for the harm, from 0. */
+  /** How directly the cause accounts for the harm, from 0 to 3. Higher is clearer. */
   readonly clarity: number;
 }
 
@@ -40,9 +40,11 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   if (!harmless || failure?.result !== 'broken' || !failure.trace) return [];
   const { trace: harmful, dependentData = harm } = failure;
   const evidence = { harmless, harmful, dependentData };
-  const cause = causeOf(stops[opensWith] as Stop, stops[closesWith ?? -1], evidence);
+  const closing = closesWith === undefined ? undefined : stops[closesWith];
+  const cause = causeOf(stops[opensWith] as Stop, closing, evidence);
   if (!cause) return [];
-  // A proof that holds the write needs no third query. But the rival must still get through there.
+  // The clearest proof holds the call at the dependent write. That stop may have had no race, so
+  // the last race up to it must show that the rival still gets through, and does the same harm.
   const last = Math.max(
     inside,
     stops.findIndex(({ position }) => position === (cause.write ?? cause.closesWith)),
@@ -69,7 +71,10 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   ];
 };
 
-/** Two stale reads that feed one write are mended together, and so are two views of one harm. */
+/**
+ * Whether `one` is a mistake of its own. In one walk, two stale reads that feed the same write are
+ * mended together. In two walks, windows with a common harm are two views of one mistake.
+ */
 const isApartFrom = (one: Candidate, other: Candidate): boolean =>
   one.cause.write !== undefined &&
   (one.walk === other.walk

@@ -32,8 +32,9 @@ export interface PairRacesOptions {
 const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'every-query';
 
 /**
- * The rival may be another user, who lacks one of the usual writes in any case. It was not kept
- * out if it has made the same writes as when it came before the first query.
+ * A rival that lacks one of the usual writes looks refused. But it may be another user, who never
+ * makes that write. So the refusal is dropped if the rival has made the same writes as when it came
+ * before the first query.
  */
 const withoutFalseRefusal = (outcome: TrialOutcome, walk: Walk): TrialOutcome => {
   const { race, trace } = outcome;
@@ -54,7 +55,7 @@ export class PairRaces {
   readonly fresh: readonly DataCase[];
   readonly #options: PairRacesOptions;
   readonly #walks: readonly { readonly side: Side; readonly walk: Walk }[];
-  readonly #further: readonly DataCase[];
+  readonly #withoutCause: readonly DataCase[];
   readonly #freshLeftOut: number;
 
   constructor(options: PairRacesOptions) {
@@ -62,7 +63,8 @@ export class PairRaces {
     this.#options = options;
     const isSelf = pair[0] === pair[1];
     this.sides = isSelf ? [1] : [1, 2];
-    // A race in the request itself is quicker to play, since it need not wait for a job to begin.
+    // Web (`undefined`) is walked before the workers, since its races need not wait for a job to
+    // begin.
     const workers = rolesOf(service.source).slice(1);
     this.#walks = [undefined, ...workers.map(({ name }) => name)].flatMap((worker) =>
       this.sides.map((side) => ({ side, walk: this.#walkOf(side, worker) })),
@@ -74,7 +76,7 @@ export class PairRaces {
       ),
     );
     const plain = plainRaces(held, rival, service.source.service ?? {}, isSelf);
-    this.#further = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
+    this.#withoutCause = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
     const { cases, leftOut } = isSelf ? racesOfFirstCall(held) : { cases: [], leftOut: 0 };
     this.fresh = cases.map((race) => this.#aimed(race, 1));
     this.#freshLeftOut = leftOut;
@@ -105,7 +107,7 @@ export class PairRaces {
     return this.#walks.flatMap(({ walk }) => walk.races);
   }
 
-  /** A statement may check and write in one, and the rival then has to come before its commit. */
+  /** One statement may both check and write, and the rival then has to come before its commit. */
   get #withinStatements(): DataCase[] {
     return this.#walks.flatMap(({ side, walk }) => {
       const { held } = this.#profilesOf(side);
@@ -117,7 +119,7 @@ export class PairRaces {
 
   /** The races that are known to be needed. The list grows as the walks go on. */
   get cases(): DataCase[] {
-    return [...this.#ofWalks, ...this.#withinStatements, ...this.#further, ...this.fresh];
+    return [...this.#ofWalks, ...this.#withinStatements, ...this.#withoutCause, ...this.fresh];
   }
 
   /** How many places get no race, because there are too many. */

@@ -23,7 +23,10 @@ export const placesToWalk = (
   );
 };
 
-/** The effects of web that may start the call's job, which then races with the rest of the call. */
+/**
+ * The effects of web that may start the call's job, which then races with the rest of the call.
+ * Those are the effects that write to a known queue, or all effects if none does.
+ */
 export const jobStartsIn = (profile: CallProfile): CallQuery[] => {
   const { requests: places, isAsync, queues = [] } = ofRole(profile, undefined);
   if (!isAsync) return [];

@@ -12,7 +12,9 @@ import { keyFamilyOf } from '../../../model/trap.ts';
 import { workerOf } from '../../../model/workers.ts';
 
 export interface RaceTrace {
-  /** Identifies the run. Answers are numbered in each run, so only its own can be compared. */
+  /**
+   * Identifies the run. Answers are numbered in each run, so only those of one run can be compared.
+   */
   readonly run: symbol;
   /** What the held role has sent for the held call. */
   readonly own: readonly Exchange[];
@@ -57,9 +59,10 @@ export const traceOf = (
   const worker = workerOf(roles, held.by);
   const own = first.filter(({ by }) => workerOf(roles, by) === worker);
   // A trap counts in each instance, and the jobs of one call may have gone to several.
-  const byInstance = [true, false].map((isHeld) =>
-    own.filter(({ by }) => (by === held.by) === isHeld),
-  );
+  const byInstance = [
+    own.filter(({ by }) => by === held.by),
+    own.filter(({ by }) => by !== held.by),
+  ];
   const queries = profile.requests.flatMap((place, position) => {
     const [query] =
       place.worker === worker ? byInstance.flatMap((sent) => queryAt(place, sent) ?? []) : [];
@@ -99,7 +102,10 @@ export const hasSameAnswer = (
   return answers[0] === answers[1];
 };
 
-/** The cause with the ids of this race's queries. A replay may meet code that sends other ones. */
+/**
+ * Replaces the positions in a cause by the ids of this race's queries. The result is `unknown` if
+ * the opening query is missing, as when a replay meets code that has changed.
+ */
 export const causeIn = (
   queries: RaceTrace['queries'] | undefined,
   cause: RaceCause | undefined,

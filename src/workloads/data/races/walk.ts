@@ -38,7 +38,7 @@ export class Walk {
    * shows the undisturbed answers of all earlier queries.
    */
   readonly #lastWrite: number;
-  /** A cache, because the progress display asks for the route many times a second. */
+  /** A cache, because the progress display asks for the itinerary many times a second. */
   readonly #nextStops = new Map<number, { outcome: TrialOutcome; next: number }>();
 
   constructor(options: WalkOptions) {
@@ -96,6 +96,8 @@ export class Walk {
       const { role, writes } = (this.stops[stop] as Stop).place;
       const dependence = this.#dependenceAt(stop, outcome);
       if (dependence === 'conflict') {
+        // The next race usually comes just after the conflict. But an earlier latent query may have
+        // changed what this write or lock meets, so the race then comes just before it.
         return hasLatent && (writes || role === 'lock') ? stop : stop + 1;
       }
       hasLatent ||= dependence === 'latent';
@@ -106,11 +108,11 @@ export class Walk {
   /**
    * The stops that need a race, up to `reach`, which is the first whose race has not been played.
    */
-  #route(): { route: number[]; reach: number } {
-    const route: number[] = [];
+  #itinerary(): { raceStops: number[]; reach: number } {
+    const raceStops: number[] = [];
     let reach = 0;
-    while (reach < this.stops.length && route.length < MOST_RACES) {
-      route.push(reach);
+    while (reach < this.stops.length && raceStops.length < MOST_RACES) {
+      raceStops.push(reach);
       const outcome = this.outcomeAt(reach);
       if (!outcome) break;
       const known = this.#nextStops.get(reach);
@@ -118,7 +120,7 @@ export class Walk {
       this.#nextStops.set(reach, { outcome, next });
       reach = next;
     }
-    return { route, reach };
+    return { raceStops, reach };
   }
 
   /** The races that are known to be needed, in the order in which they are played. */
@@ -128,26 +130,26 @@ export class Walk {
     const needed = new Set([
       this.#lastWrite,
       ...commits.slice(-MOST_RACES).reverse(),
-      ...this.#route().route,
+      ...this.#itinerary().raceStops,
     ]);
     return [...needed].flatMap((stop) => this.stops[stop]?.race ?? []);
   }
 
   /** How many places the walk has not reached. */
   get placesAhead(): number {
-    return this.stops.length - this.#route().reach;
+    return this.stops.length - this.#itinerary().reach;
   }
 
   /** How many places the walk will never reach, because it has had too many races. */
   get leftOut(): number {
-    return this.#route().route.length < MOST_RACES ? 0 : this.placesAhead;
+    return this.#itinerary().raceStops.length < MOST_RACES ? 0 : this.placesAhead;
   }
 
   /** Each place, with the outcome of its own race or of the race that stands for it. */
   get covered(): { stop: number; place: CallQuery; outcome: TrialOutcome }[] {
-    const { route, reach } = this.#route();
+    const { raceStops, reach } = this.#itinerary();
     return this.stops.slice(0, this.#lastWrite + 1).flatMap(({ place }, stop) => {
-      const standIn = stop < reach ? route.findLast((earlier) => earlier <= stop) : undefined;
+      const standIn = stop < reach ? raceStops.findLast((earlier) => earlier <= stop) : undefined;
       const outcome = this.outcomeAt(stop) ?? this.outcomeAt(standIn ?? stop);
       return outcome ? { stop, place, outcome } : [];
     });

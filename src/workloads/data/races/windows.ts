@@ -16,7 +16,7 @@ export interface HarmWindow {
   readonly opensWith: number;
   /** The first stop at which the rival does this harm. */
   readonly inside: number;
-  /** Undefined if the races on both sides of its end have not both given an answer. */
+  /** Undefined unless the races on both sides of the window's end have given an answer. */
   readonly closesWith: number | undefined;
   /** What goes wrong in it, such as `stock.units`. */
   readonly harm: readonly string[];
@@ -33,7 +33,7 @@ export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | u
   return outcome?.result === 'broken' && outcome.bug === 'data:race' ? outcome.harm : undefined;
 };
 
-/** Whether the call has not stopped there: it did not send that query, or went on to write. */
+/** The call did not send the query of that stop, or went on to write while that read was held. */
 const isPassed = (walk: Played, stop: number): boolean => {
   const { result, trace } = walk.outcomeAt(stop) ?? {};
   const nextWrite = walk.stops.slice(stop + 1).find(({ place }) => place.writes);
@@ -63,8 +63,11 @@ const stopsBetween = (walk: Played, before: HarmAtStop, after: HarmAtStop): numb
   [...walk.stops.keys()].slice(before.stop + 1, after.stop).filter((stop) => !isPassed(walk, stop));
 
 /**
- * The next race that narrows a change of the harm down to a single query. The walk has chosen the
- * later race because of the query just before it, so that query is tried first.
+ * The next race that narrows a change of the harm down to a single query. Between two races with
+ * different harm, it chooses:
+ * - the last stop, if the walk chose the later race, because it did so for the query at that stop;
+ * - the first stop, if there is no later race;
+ * - otherwise the stop in the middle.
  * @param chosen the races of the walk itself
  */
 export const narrowingRaceOf = (
@@ -84,8 +87,8 @@ export const narrowingRaceOf = (
 };
 
 /**
- * Follows some harm until a part of it ends. A further stale read may only change its form, as when
- * a wrong total becomes a missing row, and the window then goes on.
+ * The stop at which a part of this harm ends. A further stale read may only change its form, as
+ * when a wrong total becomes a missing row, and the window then goes on.
  */
 const closingOf = (walk: Played, opensWith: number, harm: readonly string[]) => {
   let followed = harm;

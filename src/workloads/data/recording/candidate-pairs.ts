@@ -96,7 +96,9 @@ const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): 
       return one.from < other.from ? members : [members[1], members[0]];
     });
 
-/** How promising a pair is. A shared table counts for more if few requests write it. */
+/**
+ * A higher score means a likelier race. A shared table counts for more if few requests write it.
+ */
 const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): number => {
   const weightOf = (writer: Variant, { profile: { access } }: Variant): number =>
     writer.profile.recorded.writes

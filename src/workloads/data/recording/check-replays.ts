@@ -90,10 +90,15 @@ export class ReplayCheck {
     return distinctShapesOf(writes);
   }
 
+  /**
+   * A replay must repeat the recorded answer and writes, except for writes that may belong to other
+   * requests. If that leaves no write, the writes of this replay are expected.
+   */
   #expectationOf(attempt: Attempt): Expectation {
     const { request, replay } = attempt;
     const replayed = this.#replayer.writtenBy(attempt, replay);
-    // A long poll rightly gets another answer when nothing happens, but no refusal.
+    // A long poll rightly gets another answer when nothing happens, so only a refusal counts
+    // against it.
     const isTurnedAway = request.hasWaited
       ? replay.reply.outcome === 'refused'
       : !hasUsualAnswer(replay.reply, request);
@@ -133,8 +138,9 @@ export class ReplayCheck {
   }
 
   /**
-   * An instance may write a table only once, as when it reserves a block of ids. Then the client's
-   * later requests lack that write too, and the other instance makes it in its own first replay.
+   * The expectation, without the tables that an instance writes only once, as when it reserves a
+   * block of ids. Two signs must show that: another recorded request of the route lacks those
+   * writes too, and the other instance makes them in its own first replay.
    */
   async #withoutFirstWrites(group: Group, attempt: Attempt): Promise<Expectation> {
     const replayer = this.#replayer;
@@ -168,7 +174,8 @@ export class ReplayCheck {
 
   async #learn(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
     const { route, hasWaited } = attempt.request;
-    if (hasWaited && !attempt.replay.reply.looks) return { route, why: words.IS_LONG_POLL };
+    const hasReply = Boolean(attempt.replay.reply.looks);
+    if (hasWaited && !hasReply) return { route, why: words.IS_LONG_POLL };
     const usual = await this.#withoutFirstWrites(group, attempt);
     if (usual.writes.length === 0)
       return { route, why: hasWaited ? words.IS_LONG_POLL : words.CHANGES_NOTHING };
@@ -178,7 +185,10 @@ export class ReplayCheck {
     return typeof result === 'string' ? { route, why: result, isBroken: true } : result;
   }
 
-  /** The last request of a group has the youngest token, and its session has not been replaced. */
+  /**
+   * If the replay is broken, this tries the last request of the group. That one has the youngest
+   * token, and its session has not been replaced.
+   */
   async #learnAny(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
     const result = await this.#learn(group, attempt);
     const last = group.at(-1) as RecordedRequest;
@@ -205,7 +215,7 @@ export class ReplayCheck {
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
-    // The first watch shows the background.
+    // The first group is always watched, because that shows the background.
     for (const group of groups)
       await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
     await this.#watchBeforeMissingWrites();

@@ -20,7 +20,8 @@ export const groupsOf = (
   requests: readonly RecordedRequest[],
 ): { groups: Group[]; refused: RouteLeftOut[]; overLimit: RouteLeftOut[] } => {
   const waiting = requests.filter(({ hasWaited }) => hasWaited);
-  // A state may have half of the work of a waiting request, so the first of a group should have none.
+  // If another request was waiting, the saved state may have half of its work. A request with such
+  // a state goes to the end of its group, since the first one is replayed.
   const rankOf = (request: RecordedRequest): number =>
     Number(waiting.some((other) => overlap(request, other) && other.from < request.from));
   const all = [...grouped(requests, ({ kind }) => kind).values()].map((group) =>

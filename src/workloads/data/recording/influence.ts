@@ -29,12 +29,14 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
   if (alone.queries.map(signatureOf).join() !== after.queries.map(signatureOf).join()) return true;
   const allWrites = lastingWrites(writer.queries);
   const writes = allWrites.filter(({ shape }) => !routine.includes(shape));
+  // A trigger or a cascade changes tables that no query names.
   const unnamed = writer.tables.filter((table) => !allWrites.flatMap(namesIn).includes(table));
   const written = [...writes.flatMap(namesIn), ...unnamed];
   const hasCommonRow = [...writer.oldRows].some(
     ([row, table]) => written.includes(table) && alone.oldRows.has(row),
   );
-  // No serial order shows what is there only between two commits, or who waits for whose lock.
+  // Replays one after the other cannot show what is there only between two commits, or who waits
+  // for whose lock. So both count as an influence.
   const isWrittenInSteps = (name: string): boolean =>
     new Set(
       writes

@@ -21,9 +21,13 @@ const IDLE_WATCH: Millis = 1_200;
 const QUIET: Millis = 20;
 const QUIET_AFTER_JOB: Millis = 250;
 const WORKER_SAMPLE: Millis = 100;
-/** The client's next request waits meanwhile. A worker's first job may have much code to load. */
+/**
+ * How long a job may keep the client's next request waiting. A worker's first job may have much
+ * code to load.
+ */
 const LONGEST_JOB: Millis = 10_000;
 
+/** A query is a job's if it comes after the reply, or from another instance than the client's. */
 export const isOfJob = ({ by, at }: Exchange, repliedAt: Nanos): boolean =>
   by !== VICTIM || at > repliedAt;
 
@@ -36,7 +40,8 @@ export class JobFollower {
 
   private constructor(bed: DataBed, idleQueries: readonly Exchange[]) {
     this.#bed = bed;
-    this.#polled = new Set(idleQueries.filter(({ reply }) => reply?.refused).flatMap(namesIn));
+    const emptyPolls = idleQueries.filter(({ reply }) => reply?.refused);
+    this.#polled = new Set(emptyPolls.flatMap(namesIn));
     this.background = {
       background: [...new Set(idleQueries.map(signatureOf))],
       idleKeys: [...new Set(idleQueries.map(keyFamilyOf))],

@@ -28,7 +28,9 @@ import { Replayer, type Variant } from './replayer.ts';
 /** An invariant has failed, although the requests came one after the other. */
 class BrokenInTurnError extends Error {}
 
-/** If no request can be replayed, the test still gives its answer, which names them all. */
+/**
+ * The profile if no request can be replayed. The test then still gives an answer, which lists them.
+ */
 const WITHOUT_REQUESTS: CallProfile = {
   requests: [],
   first: [],
@@ -122,7 +124,7 @@ export const learnRecording = async (
   const { variants, pairs } = chosen.plan;
   const profile =
     variants.length > 0 ? joinedProfiles(profilesOf(variants, replayer, calls)) : WITHOUT_REQUESTS;
-  // More profiles may follow, so even a single one is tested as one of several.
+  // `others` is set even for a single profile, because more profiles may follow.
   return { profile: { others: [], ...profile, recordedPairs: pairs }, saved: recording.end };
 };
 

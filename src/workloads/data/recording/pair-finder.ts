@@ -85,7 +85,10 @@ export class PairFinder {
     return learned;
   }
 
-  /** The first click may insert a row, and only further ones update it. */
+  /**
+   * Learns the variant of a request that is sent a second time. The first click may insert a row,
+   * and only further ones update it.
+   */
   async addRepeat(variant: Variant): Promise<void> {
     const { request, profile } = variant;
     if (!profile.repeats || areEqual(profile.first, profile.second)) return;
@@ -94,8 +97,10 @@ export class PairFinder {
   }
 
   /**
-   * Of 100 units, a client takes 10 and then 80. Both requests send the same queries, but only a
-   * double click on the second meets the limit.
+   * Looks for a request of the group that works once but not twice, and races it with itself.
+   *
+   * For example, a client takes 10 of 100 units, and then 80. Both requests send the same queries,
+   * but only a double click on the second meets the limit.
    */
   async addLimit({ requests, variant }: ReplayedGroup): Promise<void> {
     const { repeats, recorded } = variant.profile;
@@ -148,7 +153,10 @@ export class PairFinder {
     return 'raced';
   }
 
-  /** Data on which the guest writes exactly its usual tables comes first. */
+  /**
+   * Yields each host on whose data the other request works, with that guest's replay. Data on which
+   * the guest writes exactly its usual tables comes first.
+   */
   async *#meetingsOf([earlier, later]: Candidate): AsyncGenerator<[Member, Working]> {
     const unusual: [Member, Working][] = [];
     for (const [host, guest] of [

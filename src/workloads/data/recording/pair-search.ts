@@ -75,7 +75,8 @@ export class PairSearch {
       if (choicesWith('raced').length < PORTION.raced)
         fates.set(choice, await finder.addAny(choice));
     }
-    // A request whose token has expired works on no data at all.
+    // A request whose token has expired works on no data at all. So if a pair has found no data,
+    // check that its requests still work on their own.
     const failed = choicesWith('without-data');
     let stillReplays = true;
     for (const variant of new Set(failed.flatMap(variantsIn))) {
@@ -86,7 +87,9 @@ export class PairSearch {
       );
       if (why !== undefined && onBreak(variant.request.route, why)) stillReplays = false;
     }
-    for (const choice of stillReplays ? [] : failed) fates.delete(choice);
+    if (!stillReplays) {
+      for (const choice of failed) fates.delete(choice);
+    }
     this.#fates.push(...fates.values());
     this.#waiting = this.#waiting.filter((choice) => !fates.has(choice));
     return stillReplays;

@@ -7,7 +7,6 @@ import { isPageView, routineWritesOf } from './candidate-pairs.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { Variant } from './replayer.ts';
 
-/** Their order makes no difference. */
 export const areEqual = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && missingFrom(one, other).length === 0;
 
@@ -34,8 +33,9 @@ export class RacePlan {
   }
 
   /**
-   * Every route gets its turn before any gets a second. A route that writes only what most others
-   * write too, such as a session, seldom has a race that matters.
+   * The pairs in the order of their races. The first variant of every route comes before any
+   * further variant. Among those, a route comes late if it writes only what most others write too,
+   * such as a session, because it seldom has a race that matters.
    */
   get pairs(): RecordedPair[] {
     const isCommon = (shape: string): boolean =>
@@ -76,7 +76,10 @@ export class RacePlan {
     else this.variants.push(variant);
   }
 
-  /** A pair is known by the positions of its variants, so a variant may need a second position. */
+  /**
+   * A pair is identified by the positions of its variants. If those already identify another pair,
+   * the second variant is listed once more, at a new position.
+   */
   addPair(first: Variant, second: Variant, meeting: Omit<RecordedPair, 'pair'>): void {
     const one = this.variants.indexOf(first);
     const other = this.variants.indexOf(second);

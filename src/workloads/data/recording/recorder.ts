@@ -1,4 +1,7 @@
-/** Makes one recording: it lets the client talk to the first instance, and sorts its requests. */
+/**
+ * Makes one recording: it lets the client talk to the first instance, and keeps the requests that
+ * can be raced.
+ */
 
 import { stripVTControlCharacters } from 'node:util';
 import { withoutBackground } from '../../../history/background.ts';
@@ -64,13 +67,14 @@ class Recorder {
     else this.#hasOtherProtocol = true;
   }
 
-  #sort(handled: HandledRequest, port: number): void {
+  #keepOrLeaveOut(handled: HandledRequest, port: number): void {
     const { head, body = Buffer.alloc(0), answer, isStream, ...request } = handled;
     const { before, after, sent, hasWaited, repliedAt } = request;
     const { background } = this.#jobs;
     const changes = before === after ? [] : this.#bed.stores.changesBetween(before, after);
     const tables = changes.map(({ table }) => plainName(table));
-    // It may have waited for a request to its own address, which a replay must lead to the instance.
+    // The application may have waited for a request to its own address. That address has the port
+    // of the recording, so a replay must replace it with the instance's.
     const message = { head, body, ...(hasWaited && { replacedPort: port }) };
     const route = this.#routes.routeOf(message, changes);
     const unfit = whyUnfit(handled);
@@ -81,7 +85,8 @@ class Recorder {
       this.#counts.writing += 1;
       if (this.#bed.options.record) this.#terminal.say(`  ${route} changed data`);
     }
-    // A request with another method may write after its turn, or on other data.
+    // An unsafe method is kept even without a write, since it may write after its turn, or on other
+    // data.
     if (isSafeMethod(head.method) && !hasWritten && !isStream) return;
     if (why !== undefined) {
       this.#list.leaveOut(route, why, hasWritten && why === words.IS_TOO_LARGE);
@@ -129,7 +134,7 @@ class Recorder {
       saved,
       jobs: this.#jobs,
       instancePort: portOf(bed.shell),
-      onHandled: (handled) => this.#sort(handled, proxy.port),
+      onHandled: (handled) => this.#keepOrLeaveOut(handled, proxy.port),
       onUnread: (head) => this.#noteUnread(head),
       onError: (error) => stop.abort(error),
     }).catch((cause: unknown) => {

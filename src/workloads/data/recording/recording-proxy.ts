@@ -21,7 +21,10 @@ import { TurnQueue } from './turn-queue.ts';
 
 /** A request keeps others waiting for at most this long, even if its instance is busy. */
 const LONGEST_TURN: Millis = 2_000;
-/** Most replies come sooner, and looking at an instance's processes takes time. */
+/**
+ * Until then, the proxy does not check whether the instance is idle. That takes time, and most
+ * replies come sooner.
+ */
 const PROMPT_REPLY: Millis = 50;
 
 export interface HandledRequest
@@ -96,7 +99,10 @@ export class RecordingProxy implements AsyncDisposable {
     return bed.queriesOf(bed.instances, from).filter(({ at }) => at >= from);
   }
 
-  /** An application that knows its own port would send the client past the proxy. */
+  /**
+   * Points redirects at the proxy. An application that knows its own port would send the client
+   * past it.
+   */
   #headersFor({ rawHeaders }: IncomingMessage): string[] {
     const instance = new RegExp(
       `^http://(?:localhost|127\\.0\\.0\\.1):${this.#options.instancePort}\\b`,
@@ -108,7 +114,8 @@ export class RecordingProxy implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the request is over, or keeps others waiting for something that may need them.
+   * Resolves when the request is over, or must give way to the requests behind it. It must if it
+   * takes too long, or if its instance is idle, since it may then be waiting for one of them.
    */
   async #endOfTurn(from: Nanos, isOver: () => boolean): Promise<void> {
     const { bed } = this.#options;
@@ -163,6 +170,7 @@ export class RecordingProxy implements AsyncDisposable {
       turn[Symbol.dispose]();
     }
     const answer = await answered;
+    // A request that has given up its turn needs a new one to save the data.
     using _ = hasWaited ? await this.#turns.take() : undefined;
     await bed.testbed.proxy.catchUp();
     const times = { from, repliedAt: repliedAt ?? from };

@@ -64,7 +64,10 @@ export const locatorOf = ({ route, queries, position }: RequestLocator): Request
   position,
 });
 
-/** A fix may have changed the queries, and then the position decides alone. */
+/**
+ * Finds the request of this route that has the same writes, and the nearest position. A fix may
+ * have changed the writes, and then the position decides alone.
+ */
 export const located = <Request extends RequestLocator>(
   requests: readonly Request[],
   { route, queries, position }: RequestLocator,

@@ -43,7 +43,10 @@ export class Recordings {
   readonly #terminal: RecordingTerminal;
   readonly #shard: ShardPart | undefined;
   readonly #ofRuns = new WeakMap<DataBed, RecordingOfRun>();
-  /** Two runs of one client may get in each other's way, as with their files of results. */
+  /**
+   * The client runs only once at a time, because two of its processes may disturb each other, for
+   * example by writing the same files.
+   */
   readonly #turns = new TurnQueue();
   readonly #breaks = new Map<string, number>();
   readonly #givenUp = new Map<string, string>();
@@ -81,6 +84,7 @@ export class Recordings {
     await endOfLoadingAll(bed);
     using _ = await this.#turns.take();
     const recording = this.#usable;
+    // With `--record`, the client is a person, who is not asked to record again for the sessions.
     if (recording && (!needsSessions || bed.options.record)) {
       await bed.stores.advanceGenerators(recording.generators);
       await bed.stores.restore(recording.end);
@@ -116,7 +120,8 @@ export class Recordings {
   noteBreak(bed: DataBed, route: string, why: string): boolean {
     const breaks = (this.#breaks.get(route) ?? 0) + 1;
     this.#breaks.set(route, breaks);
-    // Nobody wants to click through the application again in the middle of a test.
+    // With `--record`, there is no second recording: nobody wants to click through the application
+    // again in the middle of a test.
     if (breaks < MOST_BREAKS && !bed.options.record) {
       if (this.#usable === this.#ofRuns.get(bed)?.recording) this.#usable = undefined;
       this.#terminal.say(`${route} no longer replays, so the test runs your client again.`);

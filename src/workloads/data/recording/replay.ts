@@ -16,8 +16,9 @@ import type { PlannedCall } from '../serial/observation.ts';
 import type { Activity, RecordedRequest } from './recording.ts';
 import { leadsTo, RouteNamer } from './routes.ts';
 
-/** A cold instance may need this long. A request that has waited before may wait for ever. */
+/** A cold instance may need this long. */
 const REPLY_LIMIT: Millis = 60_000;
+/** This limit is shorter, because a request that waited when it was recorded may never reply. */
 const LIMIT_AFTER_WAIT: Millis = 10_000;
 
 export interface Replay extends FinishedCall, Activity {

@@ -22,7 +22,7 @@ import {
 import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from './replay.ts';
 import { writtenIn } from './written-names.ts';
 
-/** `Calls` has the background at position 0, and the request that is being replayed at this one. */
+/** `calls.rhythms` has the background at position 0, and the replayed request at this position. */
 const CURRENT = 1;
 const NO_BACKGROUND = { background: [] };
 
@@ -83,12 +83,12 @@ export class Replayer {
     this.#options = options;
   }
 
-  #current(request: RecordedRequest): RecordedRequest {
+  #inThisRecording(request: RecordedRequest): RecordedRequest {
     return located(this.#options.recording.requests, request) ?? request;
   }
 
   #dataOf({ state }: RequestOnData): SavedData {
-    return this.#current(state.request)[state.moment];
+    return this.#inThisRecording(state.request)[state.moment];
   }
 
   /** All that is known of the background, as the rhythm of a request that ends with its reply. */
@@ -110,7 +110,7 @@ export class Replayer {
     afterReply?: (call: AppCall) => Promise<void>,
   ): Promise<Replay> {
     const { bed, calls, step, afterEach } = this.#options;
-    const request = this.#current(sending.request);
+    const request = this.#inThisRecording(sending.request);
     calls.rhythms[CURRENT] = this.#rhythmOf(sending);
     calls.assign([CURRENT, CURRENT], sessionsOf(request));
     const options = { step, request, state: this.#dataOf(sending), instance, afterReply };
@@ -152,7 +152,10 @@ export class Replayer {
     return { replay, rhythm: rhythms[CURRENT] };
   }
 
-  /** A request's only write may be one that a background job makes too. */
+  /**
+   * What a replay has written. If an unsafe method seems to write nothing, its only write may look
+   * like one of a background job, and so all writes before the reply count.
+   */
   writtenBy({ request }: RequestOnData, replay: Replay): string[] {
     const written = writtenIn(replay, this.background);
     if (written.length > 0 || isSafeMethod(request.message.head.method)) return written;
@@ -180,8 +183,9 @@ export class Replayer {
   }
 
   /**
+   * Replays the request a few more times, and makes its profile.
    * @param earlier a replay on the first instance that has met the expectation
-   * @returns the reason, if a further replay has not
+   * @returns the variant, or else the reason why a further replay is broken
    */
   async learn(
     sending: RequestOnData,

@@ -84,6 +84,7 @@ export class RequestList {
   add(request: Omit<RecordedRequest, 'position'>): void {
     this.requests.push({ ...request, position: countIn(this.#ofRoute, request.route) });
     this.#repeats = countIn(this.#ofKind, request.kind) < FIRST_OF_KIND ? 0 : this.#repeats + 1;
+    // Of a long stretch of repeats, only the first and the last `NEIGHBOURS` stay.
     const [dropped] =
       this.#repeats > 2 * NEIGHBOURS ? this.requests.splice(-NEIGHBOURS - 1, 1) : [];
     this.#added += 1;

@@ -65,7 +65,10 @@ export class RouteNamer {
     }
   }
 
-  /** A plain word such as `admin` may be stored by chance, so it must follow a collection's name. */
+  /**
+   * A stem is an id by its form, or because a row has that value. A plain word such as `admin` may
+   * be stored by chance, so it must also follow the name of a collection, such as `users`.
+   */
   #isId(stem: string, previous: string): boolean {
     if (FORMS_OF_IDS.some((form) => form.test(stem))) return true;
     const table = this.#values.get(stem);
@@ -90,6 +93,8 @@ export class RouteNamer {
 
   /** @param changes what the request has done to the rows */
   routeOf({ head, body }: RawRequest, changes: readonly TableChanges[] = []): string {
+    // Only values that existed before the request can be ids in its path, so new rows are noted
+    // later.
     for (const { table, removed } of changes) this.#note(table, removed);
     const pattern = this.patternOf(head.url);
     for (const word of stemsOf(pattern)) this.#words.add(word);

@@ -35,7 +35,8 @@ export const writtenIn = ({ sent, tables }: Activity, background: Background): s
 };
 
 /**
- * Beside a table, keys are mostly those of caches and queues, which a replay need not write again.
+ * The tables, or the keys if there is no table. Beside a table, keys mostly belong to caches and
+ * queues, which a replay need not write again.
  */
 export const essentialAmong = (names: readonly string[]): string[] => {
   const tables = names.filter((name) => !name.startsWith(KEYS));

@@ -41,7 +41,10 @@ const withoutRowsOf = (habit: Habit) => {
     marks.every(({ column, known }) => known.has(change.values[column])) ? [] : [change];
 };
 
-/** A job that was seen to move from row to row may write any but the rows of the requests. */
+/**
+ * Leaves out the cells that a job was seen to change. If the job moves from row to row, its columns
+ * are left out in all rows, except for the cells that the requests change.
+ */
 const withoutUpdatesOf = (habit: Habit, ofRequests: ReadonlySet<string>) => {
   const seen = new Set(cellsOf(habit.flat()));
   const moving = keepsChanging(habit, rowNameOf) ? habit.flat() : [];
@@ -63,6 +66,7 @@ export const withoutJobsOf = (
   watches: readonly (readonly RowChange[])[],
   orders: readonly (readonly (readonly RowChange[])[])[] = [],
 ): ((changes: readonly RowChange[]) => RowChange[]) => {
+  // A cell belongs to the requests if every repeat of an order changes it.
   const ofRequests = new Set(
     orders.flatMap((repeats) =>
       [...grouped(repeats.flatMap(cellsOf), String)].flatMap(([cell, { length }]) =>

@@ -29,7 +29,10 @@ export class StateError extends UsageError {}
 /** A double keeps any two numbers with this many significant digits apart. */
 const EXACT_DIGITS = 15;
 
-/** Equal numbers must get equal texts, so zeros at the end of a fraction are dropped. */
+/**
+ * Keeps a number as text if a double would round it. Equal numbers must get equal texts, so zeros
+ * at the end of a fraction are dropped.
+ */
 const digitsIfRounded = (written: string): string | undefined => {
   const significant = written.replaceAll(/e.*|\D/gi, '').replaceAll(/^0+|0+$/g, '');
   if (significant.length <= EXACT_DIGITS) return undefined;
@@ -111,9 +114,8 @@ export class ComparedData {
   }
 
   /**
-   * Whether Redis is the only store, so that a difference in its keys is a bug. A user who has
-   * accepted a part of `--state` has said there what counts, and must not get the same difference
-   * as a key.
+   * Whether Redis is the only store, so that a difference in its keys is a bug. It is false if the
+   * user ignores a part of `--state`, because the same difference would then come back as a key.
    */
   get areKeysData(): boolean {
     const { options, stores } = this.#options;
@@ -128,7 +130,9 @@ export class ComparedData {
     return this.areKeysData && !hasOtherCheck(options);
   }
 
-  /** Beside another store, a Redis that cannot be read is only named in the answer. */
+  /**
+   * If the keys are not the data, an unreadable Redis is no error, and the answer only mentions it.
+   */
   async watchKeys(): Promise<ReadKeys> {
     const asUnread = (error: unknown): undefined => {
       if (this.areKeysData || !(error instanceof StoreError)) throw error;

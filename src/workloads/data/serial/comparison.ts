@@ -33,6 +33,7 @@ export interface Mismatch {
   readonly hasOtherReplies: boolean;
 }
 
+/** The sample may accept more calls than the trial, but only in place of unknown outcomes. */
 const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean =>
   [...trial.calls, ...sample.calls].map(clientOf).every((client) => {
     const count = ({ calls }: Result, outcome?: RequestOutcome): number =>
@@ -86,9 +87,9 @@ export const mismatchOf = (
   if (fitting.length > 0 && candidates.some(({ differing }) => differing.length === 0)) {
     return undefined;
   }
-  // A failed call that has written is best compared with an order in which it takes part. And if
-  // the calls decide alike in some order, what differs from that order is what the race has
-  // spoiled.
+  // The number of effects counts first, so that a failed call that has written is compared with an
+  // order in which it takes part. Then the paths count: if the calls decide alike in some order,
+  // the difference from that order is what the race has spoiled.
   const [closest] = candidates.toSorted(
     (one, other) =>
       one.missingEffects - other.missingEffects ||
@@ -125,7 +126,10 @@ export const mayBeStray = (
   return !hasOtherReplies && tables.every(isForeign);
 };
 
-/** Whether the only difference is that tokens are no longer equal, as those of two seconds are. */
+/**
+ * Whether the rows agree, but tokens that were equal in the sample differ in the trial. Tokens that
+ * are made from the clock are equal only within one second.
+ */
 export const mayBeSameSecond = ({ nearest, trial }: Mismatch): boolean => {
   const { changes, relations } = differingFacts(nearest, trial);
   const wereEqual = ({ kind, items }: Relation): boolean =>

@@ -49,7 +49,9 @@ const subjectOf = (table: string, column?: string): Pick<Line, 'what' | 'ignorab
   return { what: `${table}.${root}`, ignorable: `column:${table}.${root}`.toLowerCase() };
 };
 
-/** Two long values may begin alike, so both are shown from shortly before they part. */
+/**
+ * Two long values may begin alike, so both are shown from shortly before their first difference.
+ */
 const valuesInWords = (values: readonly (string | null | undefined)[], path: string): string[] => {
   const texts = values.map(
     (value) => (value ?? 'null').replaceAll(DESCRIBED, '').replaceAll(/\s+/g, ' ') || "''",

@@ -33,7 +33,7 @@ const cellsOf = ({ changes }: Result) =>
 
 type Cell = ReturnType<typeof cellsOf>[number];
 
-/** A key that is counted up need not exist before. */
+/** A counter is a whole number that had a value before. A key of Redis need not have had one. */
 const isCounter = ({ row, column, value, old }: Cell): boolean =>
   /^\d+$/.test(value) && (isKeyName(row.table) ? column === 'value' : Boolean(old));
 
@@ -71,7 +71,8 @@ const areConsecutive = (draws: readonly Draw[]): boolean =>
   );
 
 /**
- * The counters that have given the numbers every time, and have moved by one for each in a sample.
+ * The counters that have given the numbers in the trial and in every sample. In at least one
+ * sample, such a counter must have moved by exactly as many numbers as were stored.
  */
 const sourcesOf = (atOnce: Draw, inTurn: readonly Draw[]): Column[] =>
   atOnce.counters
@@ -112,7 +113,13 @@ export interface DrawnNumbers {
   readonly counters: ReadonlySet<Column>;
 }
 
-/** Pass the results with their keys, since the counter is often in Redis. */
+/**
+ * Finds the columns whose numbers are consecutive in every sample, and begin no lower in the trial.
+ * For example, the samples store `INV-008` and `INV-009`, and a counter moves from 7 to 9. The
+ * trial may then store only `INV-009`, if a refused request has drawn the 8.
+ *
+ * Pass the results with their keys, since the counter is often in Redis.
+ */
 export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): DrawnNumbers => {
   const results = [trial, ...samples].map(cellsOf).map((cells) => ({
     counters: cells.filter(isCounter),
@@ -127,7 +134,8 @@ export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): Drawn
       .flatMap(({ newCells }) => newCells.get(name) ?? [])
       .map(({ value }) => value);
     const numberIn = numberReaderOf(texts);
-    // Too many things are 1 in a small test, such as a quantity and the id of the only user.
+    // A mere 1 shows no counter unless it is padded with zeros. Too many things are 1 in a small
+    // test, such as a quantity and the id of the only user.
     const isOnlyOne = (text: string): boolean => numberIn?.(text) === 1 && !/001/.test(text);
     if (!numberIn || texts.every(isOnlyOne)) return [];
     const draws = having.map(({ newCells, counters }): Draw => {

@@ -57,8 +57,9 @@ const surplusOf = (trial: Result, sample: Result, blur: Blur): RowChange[] | und
 };
 
 /**
- * Many frameworks write an encrypted session anew with every reply. If no serial order ends a
- * request in this way, then nothing shows that it does not always do so.
+ * Whether only values that vary anyway have changed, as when a framework encrypts the session anew
+ * with every reply. That is excused only if no sample has a call with the same outcome, which would
+ * show whether such a call usually writes them.
  */
 const isOnlyResealed = (
   { kind, values }: RowChange,
@@ -71,11 +72,14 @@ const isOnlyResealed = (
     calls.some(({ side, outcome }) => side === call.side && outcome === call.outcome),
   );
 
-/** A key that is counted up is a balance, whether or not it was there before. */
+/**
+ * A new key counts as an added row, unless the call has moved it by an amount, as with INCRBY. It
+ * is a balance then, whether or not it was there before.
+ */
 const isAddedRow = ({ kind, table }: RowChange, { increments = [] }: ObservedCall): boolean =>
   kind === 'new' && !increments.some(({ key, verb }) => verb !== 'INCR' && coversKey(table, key));
 
-/** An unfinished call, if such calls can have left all of these rows. */
+/** If unfinished calls can have left all of these rows, this is the call that left the first. */
 const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly Result[]) => {
   const unfinished = trial.calls.filter((call) => isUnfinished(call, samples));
   // A trigger writes to a table that no query names.
@@ -129,6 +133,8 @@ const excuseBeside = (
   const others = broken.filter((relation) => !isOfTakenRow(relation));
   if (!others.every((relation) => isMarkOfWorker(relation, trial, samples))) return undefined;
   const numbers = [...drawn.columns, ...drawn.counters];
+  // Each blur hides more than the one before. The first that makes the results fit names the
+  // excuse.
   const blurs = [
     {
       kind: others.length > 0 ? 'other-batches' : 'other-rows',

@@ -31,7 +31,10 @@ const writtenIn = ({ changes }: Result) =>
     ({ table, column }) => nameOfColumn(table, column),
   );
 
-/** The columns that have only what tells the taken rows apart, such as a voucher's code. */
+/**
+ * The columns into which a value was copied that identifies the taken row, such as a voucher's
+ * code.
+ */
 const copiesFrom = (pool: string, results: readonly Result[]): string[] => {
   const taken = results.map((result) => oldRowsIn(result, pool).map(formerOf));
   const written = results.map(writtenIn);
@@ -55,9 +58,9 @@ export interface FreeRows {
 const skippedIn = ({ calls }: Result): string[] => calls.flatMap(({ skipped = [] }) => skipped);
 
 /**
- * A stale read leads to another row too, as when a deposit goes to a closed wallet. A correct
- * request does that only if it passes over a busy row, or over a row that the other request gives
- * back.
+ * Whether a correct request had a reason to take another row: it has skipped busy rows, or the
+ * other request was not accepted, and so gave its row back. Otherwise a stale read may have led to
+ * that row, as when a deposit goes to a closed wallet.
  */
 const mayPassOver = (table: string, trial: Result): boolean =>
   skippedIn(trial).includes(plainName(table)) ||
@@ -66,16 +69,18 @@ const mayPassOver = (table: string, trial: Result): boolean =>
 const isPool = (table: string, trial: Result, sample: Result): boolean => {
   const atOnce = oldRowsIn(trial, table);
   const both = [...atOnce, ...oldRowsIn(sample, table)];
-  const { size } = new Set(both.map((change) => textOfRow(formerOf(change))));
+  const { size: distinctRows } = new Set(both.map((change) => textOfRow(formerOf(change))));
   const areAlike = both.length === 2 * atOnce.length && new Set(both.map(stateOf)).size === 1;
-  const haveOnlySwapped = size === atOnce.length;
-  return areAlike && size > 1 && (haveOnlySwapped || mayPassOver(table, trial));
+  const haveOnlySwapped = distinctRows === atOnce.length;
+  return areAlike && distinctRows > 1 && (haveOnlySwapped || mayPassOver(table, trial));
 };
 
 /** A row may be taken by locking it and referring to it, without any change to the row itself. */
 const referencesToSkipped = (trial: Result): string[] =>
   trial.changes.flatMap(({ table, values, references = {} }) =>
     Object.keys(values).flatMap((column) => {
+      // Without a foreign key, the name suggests the table: `category_id` gives `categor`, which
+      // also fits `categories`.
       const target = references[column] ?? /^(.+?)y?_?id$/i.exec(column)?.[1]?.toLowerCase();
       const isSkipped = target && skippedIn(trial).some((name) => name.includes(plainName(target)));
       return isSkipped ? nameOfColumn(table, column) : [];

@@ -11,6 +11,9 @@ import type { Reference } from './reference.ts';
 /** A shorter key may be in a cookie by chance. */
 const SHORTEST_SESSION_ID = 16;
 
+/**
+ * A table keeps the call's session if a changed row has a value that is also in the call's cookies.
+ */
 const sessionTablesOf = (
   { sentCookies = '' }: ObservedCall,
   results: readonly Result[],

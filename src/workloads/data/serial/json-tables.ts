@@ -18,7 +18,8 @@ const ROOT = 'state';
 const ONLY_ROW = '#';
 /** The column by which a row of a nested list names the row that it belongs to. */
 const PARENT = '(parent)';
-const KEYS = [ONLY_ROW, 'id', '_id', '_id.$oid', 'key'];
+const ID_COLUMNS = ['id', '_id', '_id.$oid', 'key'];
+const KEYS = [ONLY_ROW, ...ID_COLUMNS];
 
 export type JsonTables = ReadonlyMap<string, readonly TableRow[]>;
 
@@ -47,9 +48,7 @@ const rowsIn = (table: string, value: unknown, more: TableRow): Found[] => {
   const leaves = leavesOf(value, []);
   const columns = leaves.flatMap(([name, leaf]) => (isList(leaf) ? [] : [[name, textOf(leaf)]]));
   const row: TableRow = { ...Object.fromEntries(columns), ...more };
-  const parent = KEYS.slice(1)
-    .map((key) => row[key])
-    .find(Boolean);
+  const parent = ID_COLUMNS.map((key) => row[key]).find(Boolean);
   const nested = leaves.flatMap(([name, leaf]) => {
     const nestedTable = table === ROOT ? name : `${table}.${name}`;
     const reference = parent ? { [PARENT]: parent } : {};

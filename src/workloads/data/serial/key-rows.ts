@@ -17,7 +17,7 @@ const KEYS_OF_LIBRARY = 3;
  * The key patterns of job queues, and of keys that an idle instance writes, such as a heartbeat.
  */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
-  // A worker within the web process has no queues in the profile, but it waits at one.
+  // A worker within the web process has no queues in the profile, but its blocking reads name them.
   const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);
   const isOnlyRead = (pattern: string): boolean => {
     const idle = sent.filter(

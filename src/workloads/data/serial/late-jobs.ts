@@ -15,7 +15,10 @@ const startsOfJobs = ({ requests: places }: CallProfile): CallQuery[] => {
   return [...grouped(work, ({ worker }) => worker).values()].map(([first]) => first);
 };
 
-/** A poll of a table that requests change is itself a read of the data, so its job has begun. */
+/**
+ * Whether the first request updates a table in which the jobs of the second wait. The worker's poll
+ * then reads the data itself, so a job that waits after the poll has already begun.
+ */
 const changesPolledRows = (
   { requests: places }: CallProfile,
   { queues = [] }: CallProfile,

@@ -37,21 +37,24 @@ const comparerOf = (
   );
   const lacksAnything = (call: ObservedCall): boolean =>
     ofEverySuccess.some((feature) => !has(call, feature));
-  const isLikeOthers = (call: ObservedCall): boolean =>
+  const isLikeFailures = (call: ObservedCall): boolean =>
     ofOthersOnly.some((feature) => has(call, feature));
   const hasNews = (call: ObservedCall): boolean =>
     !isRandom && featuresOf(call).some((feature) => !ofAnySuccess.has(feature));
   return {
-    isLikeOthers,
+    isLikeFailures,
     differs: (call: ObservedCall): boolean =>
-      lacksAnything(call) || isLikeOthers(call) || hasNews(call),
+      lacksAnything(call) || isLikeFailures(call) || hasNews(call),
   };
 };
 
 const targetsOf = ({ writes }: ObservedCall): string[] =>
   writes.flatMap(({ table, shape, isOfJob }) => (isOfJob ? [] : (table ?? shape)));
 
-/** What the serial orders show about the replies to one request. */
+/**
+ * What the serial orders show about the replies to one request.
+ * @param firstCalls the calls that came first in their order, and so did their work
+ */
 const lessonFrom = (firsts: readonly ObservedCall[], all: readonly ObservedCall[]) => {
   const usualTargets = [...new Set(firsts.flatMap(targetsOf))].filter((target) =>
     firsts.every((call) => targetsOf(call).includes(target)),
@@ -71,10 +74,11 @@ const lessonFrom = (firsts: readonly ObservedCall[], all: readonly ObservedCall[
     hasVainWrite: ({ vainWrites = [] }: ObservedCall): boolean =>
       firsts.some(({ writes }) => writes.some(({ shape }) => vainWrites.includes(shape))),
     refusesVisibly: all.some((call) => !hasWorked(call) && parts.head.differs(call)),
-    // A page also has other words after a success, as when a cart then says "items".
+    // The words of a page count only if the call has made none of its usual writes. They also
+    // differ after a success, as when a cart then says "items".
     isRefusal: (call: ObservedCall): boolean =>
       !hasWorked(call) &&
-      (parts.head.differs(call) || (writesOf(call) === 0 && parts.words.isLikeOthers(call))),
+      (parts.head.differs(call) || (writesOf(call) === 0 && parts.words.isLikeFailures(call))),
     isUnlikeSuccess: (call: ObservedCall): boolean =>
       Object.values(parts).some(({ differs }) => differs(call)),
   };
@@ -90,7 +94,7 @@ const asRefused = (call: ObservedCall): ObservedCall => ({
 });
 
 /**
- * Returns two functions that correct the outcomes of calls.
+ * Returns two functions that correct the outcome of a call: one for samples, and one for trials.
  * @param isOneRequest both sides send the same request
  */
 export const refusalsLearnedFrom = (samples: readonly Observation[], isOneRequest: boolean) => {
@@ -108,10 +112,13 @@ export const refusalsLearnedFrom = (samples: readonly Observation[], isOneReques
     const lesson = call.side === 1 ? ofFirstSide : ofSecondSide;
     return mayBeRefusal(call) ? lesson : undefined;
   };
-  // An API that answers a repeat with another body may mean "done already", which is no refusal.
+  // Only replies to a browser are corrected. An API that answers a second request with another body
+  // may mean "done already", which is no refusal.
   const inTurn = (call: ObservedCall): ObservedCall =>
     call.looks?.isForBrowser && lessonOf(call)?.isRefusal(call) ? asRefused(call) : call;
-  // Some refusals occur only in a race, as that of an optimistic lock does.
+  // Some refusals occur only in a race, as that of an optimistic lock does, so no sample shows
+  // them. If a call may lack a write, any reply that is unlike a success gets the outcome
+  // `unknown`.
   const atOnce = (call: ObservedCall, _: number, calls: readonly ObservedCall[]): ObservedCall => {
     const lesson = lessonOf(call);
     const mayHaveWritesOfOther = calls.some(

@@ -1,7 +1,7 @@
 /**
  * Keeps what the runs of a test have learned about how long a prepared state serves each request.
- * A quote that has expired may only change a price. In the serial orders, that column would seem to
- * vary by itself, and its races would go unnoticed.
+ * An expired state need not cause a refusal: an expired quote may merely change a price. In the
+ * serial orders, that column would seem to vary by itself, and its races would go unnoticed.
  */
 
 import type { Millis } from '../../../model/time.ts';
@@ -9,9 +9,11 @@ import { agreementOf } from '../facts/facts.ts';
 import { differingChanges, type RowChange } from '../facts/row-changes.ts';
 
 class Lifetime {
-  /** The greatest age at which a replay has gone as after a fresh preparation. */
+  /**
+   * The greatest age of a prepared state at which the request still did the same as on a fresh one.
+   */
   proven: Millis = 0;
-  /** A replay has gone otherwise. */
+  /** The request has done something else on an old state than on a fresh one. */
   hasEnded = false;
   /** What the request has changed after each of some fresh preparations. */
   readonly fresh: RowChange[][] = [];

@@ -32,7 +32,10 @@ export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   readonly writes: readonly ObservedWrite[];
   /** The shapes of its writes that have failed, or have changed nothing. */
   readonly vainWrites?: readonly string[];
-  /** It has left out a write, and its redirect does not tell whether it has said so. */
+  /**
+   * It has left out a write and redirected as usual, so the next page may tell the user of a
+   * refusal.
+   */
   readonly mayHideRefusal?: true;
   /** The tables on whose rows its queries depend, which leaves out a plain INSERT. */
   readonly reads: readonly string[];

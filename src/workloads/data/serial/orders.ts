@@ -8,7 +8,8 @@ export const MOST_ORDERS = 40;
 
 /**
  * Lists the ways to merge several queues into one sequence, as the position of each item's queue.
- * It stops after `MOST_ORDERS` and one more.
+ * For example, `[[a, b], [c]]` gives `[0, 0, 1]`, `[0, 1, 0]` and `[1, 0, 0]`. It lists at most one
+ * more than `MOST_ORDERS`, by which a caller sees that there are too many.
  * @param choicesAmong gets the front of each queue, and says which queues may come next
  */
 const mergesOf = <Item>(

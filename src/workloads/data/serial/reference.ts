@@ -112,7 +112,10 @@ const hasNewStatus = (call: ObservedCall, samples: readonly Result[]): boolean =
     calls.some(({ side, inShort }) => side === call.side && inShort === call.inShort),
   );
 
-/** A script that runs twice can look like a lock and its release, but it leaves its key behind. */
+/**
+ * The patterns of the keys of locks. A key that stays changed is no lock: a script that runs twice
+ * can look like a lock and its release too.
+ */
 const lockKeysIn = ({ calls, keys = [] }: Observation): string[] =>
   calls
     .flatMap(({ lockKeys = [] }) => lockKeys)
@@ -185,7 +188,8 @@ export const referenceFrom = (taken: readonly Sample[], setting: Setting): Refer
   const irregularities = [...grouped(all.filter(isSerial), ({ kind }) => kind).values()].flatMap(
     irregularitiesIn,
   );
-  // Keys come and go for many reasons, and must not keep the rest of the data from being judged.
+  // Irregular keys and reply bodies are not compared. Keys come and go for many reasons, and must
+  // not keep the rest of the data from being judged.
   const leftOut = irregularities
     .filter(({ what, oddSamples }) => !isData(what) || (isKeyName(what) && oddSamples > 1))
     .map(({ what }) => what);

@@ -53,6 +53,8 @@ const warningOf = ({ repeat, trial: { fault }, hitsWork }: RepeatEvidence): stri
 
 const differenceOf = ({ repeat, trial, options }: RepeatEvidence): Difference => {
   const { effects, inTurn, nearest } = repeat;
+  // A self-driven application gets no requests, so its table has no row of replies.
+  const hasReplies = appRequestsOf(options).length > 0;
   const requests = trial.pair.map((index) => appRequestsOf(options)[index]);
   return {
     rows: [
@@ -66,7 +68,7 @@ const differenceOf = ({ repeat, trial, options }: RepeatEvidence): Difference =>
         inTurn: plural(inTurn, 'call'),
         atOnce: plural(effects.length, 'call'),
       },
-    ].slice(appRequestsOf(options).length > 0 ? 0 : 1),
+    ].slice(hasReplies ? 0 : 1),
     order: nearest.calls.flatMap(({ side }) => requests[side - 1]?.name ?? []),
     ignorable: trial.fault === 'race' ? [`table:${WORK_NODE}`] : [],
     ...(trial.fault !== 'race' && { hasFault: true }),

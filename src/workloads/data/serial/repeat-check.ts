@@ -25,7 +25,7 @@ import {
   surplusIn,
 } from './work-effects.ts';
 
-/** A call that depends on chance will hardly stay away from this many samples. */
+/** A work call that depends on chance will very likely show in one of this many samples. */
 const LEAST_SAMPLES = 6;
 /** Data that guards a call, such as a marker with a time to live, may expire in a longer trial. */
 const SHORT_TRIAL: Millis = 1_000;
@@ -111,7 +111,8 @@ export class RepeatCheck {
     const workCalls = this.#countedCallsOf(observation);
     const routes = effectsAmong(workCalls).map(({ route }) => route);
     const isIgnored = this.#options.ignoredData?.includes(`table:${WORK_NODE}`);
-    if (isIgnored || new Set(routes).size === routes.length) return undefined;
+    const isEachRouteCalledOnce = new Set(routes).size === routes.length;
+    if (isIgnored || isEachRouteCalledOnce) return undefined;
 
     // A refused request may have called the API too, and must then stay in the orders.
     const withoutRefusals = withoutRepeatedRefusals(observation.calls);

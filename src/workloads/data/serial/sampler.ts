@@ -25,7 +25,7 @@ export const LONGEST_WATCH: Millis = 30_000;
 /** The search for a rare value ends after this time. */
 const LONGEST_SAMPLING: Millis = 15_000;
 
-/** How far the slow experiments go. Each is left out without its figure. */
+/** How far the slow experiments go. An experiment is skipped if its field is absent or 0. */
 export interface Effort {
   /** How many samples the nearest order should have. */
   readonly repeats?: number;
@@ -61,6 +61,7 @@ export class Sampler {
 
   #ordersOf(calls: readonly PlannedCall[]): SerialOrder[] {
     const { pair, samples, profile } = this.#options;
+    // A sticky request is accepted only by the instance that has served the recorded client.
     const onlyInstance = isStickyPair(profile, pair) ? HOMES[1] : undefined;
     const planned = calls.map(({ side, instance }) => ({
       side,
@@ -136,7 +137,8 @@ export class Sampler {
     );
     for (const order of orders) await this.#playUntil(1, order);
     // Only a second preparation shows which values, such as ids, come from the preparation.
-    for (const [index, order] of isFirstTrial ? orders.entries() : []) {
+    const ordersToRepeat = isFirstTrial ? orders : [];
+    for (const [index, order] of ordersToRepeat.entries()) {
       await this.#playUntil(SAMPLES_OF_ORDER, order, index === 0 ? { isPreparedAnew: true } : {});
     }
     await this.examineIrregularities();
@@ -174,12 +176,13 @@ export class Sampler {
       await experiment;
       if (!remaining()) return;
     }
-    // An order with a late job may write a token that no other has, and one sample cannot show
-    // that.
+    // Repeat the nearest order. One with a late job may write a token that no other order has, and
+    // a single sample cannot show that this value varies.
     const order = remaining()?.nearest.order;
     if (order && effort.repeats) await this.#playUntil(SAMPLES_OF_ORDER, order);
   }
 
+  /** Starts one experiment at a time, so that the caller can stop when the trial is explained. */
   *#experimentsOn(mismatch: Mismatch, effort: Effort): Generator<Promise<void>> {
     const { pair, profile } = this.#options;
     const { repeats = 0, samples = 0, period = 0 } = effort;
@@ -205,7 +208,9 @@ export class Sampler {
     yield* this.#searchForRareValue(orders, samples);
 
     const idleFor = effort.pauseFor || (mayBeSameSecond(mismatch) ? ANOTHER_SECOND : 0);
-    for (const order of idleFor > 0 ? orders : []) yield this.#playUntil(1, { ...order, idleFor });
+    if (idleFor > 0) {
+      for (const order of orders) yield this.#playUntil(1, { ...order, idleFor });
+    }
     if (this.#jobTime + period > 0) yield this.#watchJobs(Math.max(this.#jobTime, period));
     // A job may write only when it finds the rows of a request.
     if (period > 0) yield this.#playUntil(1, { ...nearest, idleFor: period, isIdleAtEnd: true });

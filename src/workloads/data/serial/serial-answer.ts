@@ -88,8 +88,8 @@ const mismatchInData = (evidence: Evidence, samples: readonly Result[]): Mismatc
 };
 
 /**
- * Undefined if a serial order explains the trial, also one of interleaved HTTP requests. A fault
- * may rightly change a cache or a reply, so only its data is compared.
+ * Undefined if a sample explains the trial, even a sample with interleaved HTTP requests. A fault
+ * may rightly change a cache or a reply, so after a fault only the data is compared.
  */
 export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
   const { trial, reference, fault } = evidence;
@@ -110,7 +110,7 @@ const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => ({
 const described = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
   warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));
 
-/** The answer if the pair cannot pass, whatever its trials show. */
+/** The answer if the serial orders are too irregular to judge by. Undefined if they are not. */
 const answerIfUnjudged = (
   evidence: Evidence,
   leastOddSamples: number,
@@ -122,6 +122,7 @@ const answerIfUnjudged = (
   return { result: 'error', output: unjudged, unjudged };
 };
 
+/** The trial passes, with a warning if only interleaved HTTP requests or a late job explain it. */
 const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const passed = { result: 'holds', output: words.AS_IN_TURN } as const;
   const withWholeCalls = mismatchInData(evidence, evidence.reference.serial);
@@ -203,7 +204,8 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const inQueue = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
   const ofFault = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
-  // If a web instance has died, a missing job is work that is half done.
+  // A fault in web comes before the queue: if a web instance has died, a missing job is half-done
+  // work, and no mere bookkeeping.
   return (
     (worker ? (inQueue ?? ofFault) : (ofFault ?? inQueue)) ??
     warningOnData(evidence, mismatch, what, excuse)

@@ -168,13 +168,15 @@ export class SerialCheck {
     const first = await trial.observe();
     const evidence = this.#evidenceOf(trial, profile, first);
     const atFirstSight = answerOn(evidence);
+    // A probe only narrows down the cause of a confirmed failure, and needs no experiments.
     if (isProbe) return atFirstSight;
     this.#rounds.set(pair.join(), (this.#rounds.get(pair.join()) ?? 0) + 1);
     const namesOf = ({ harm = [] }: SerialAnswer): string[] =>
       fault === 'race' ? harm.map((name) => `${pair} ${name}`) : [];
     const counts = namesOf(atFirstSight).map((name) => this.#harmCounts.get(name) ?? 0);
     const mismatch = mismatchIn(evidence);
-    if (!mismatch || (counts.length > 0 && Math.min(...counts) >= 2)) return atFirstSight;
+    const isHarmFullyExamined = counts.length > 0 && Math.min(...counts) >= 2;
+    if (!mismatch || isHarmFullyExamined) return atFirstSight;
     const answer = await this.#examine(trial, { first, mismatch }, profile, play);
     for (const name of namesOf(answer)) {
       this.#harmCounts.set(name, (this.#harmCounts.get(name) ?? 0) + 1);
@@ -203,8 +205,8 @@ export class SerialCheck {
     ].join(';');
     const earlier = this.#unexplained.get(kind);
     let last = first;
-    // There is no need to wait for a reply, or if the same mismatch has outlasted `--settle`
-    // before.
+    // Wait for late work, unless a reply differs, which cannot change any more, or the same
+    // mismatch has outlasted `--settle` before.
     if (!earlier && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
         last = await trial.observe();
@@ -221,7 +223,8 @@ export class SerialCheck {
       ? effortForWarning(fault)
       : this.#effortFor(kind, trial, lasted, sighting);
     const sampler = this.#samplerOf(pair, profile, play);
-    if (!isWarning || !earlier)
+    const isKnownWarning = isWarning && earlier !== undefined;
+    if (!isKnownWarning)
       await sampler.experiment(
         remaining,
         effort,
@@ -265,7 +268,8 @@ export class SerialCheck {
   /** What the check has compared for this pair, and what it has left out. */
   factsFor(pair: Pair): SerialFacts {
     const { serial, varying, keysLeftOut, hasChanges } = this.#samples.referenceOf(pair);
-    // Many recorded requests only set a time, and the answer names that column anyway.
+    // For a recorded client, any change counts, even one that is not compared. Many recorded
+    // requests only set a time, and the answer names that column anyway.
     const isChecked =
       hasInvariant(this.#options) ||
       (hasChanges && recordsClient(this.#options)) ||

@@ -42,7 +42,8 @@ export class SerialChecks {
 
   /**
    * Call it only if the serial check is on.
-   * @param data is the same for runs that restore the same data. Undefined on fresh servers.
+   * @param data a key that is the same for runs that restore the same data. Undefined on fresh
+   * servers.
    */
   checkFor(data: unknown, create: () => SerialCheck): SerialCheck {
     const check = this.#checks.get(data) ?? create();

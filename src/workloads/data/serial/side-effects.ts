@@ -47,7 +47,7 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
       samples.map((sample) => partOf(sample, tables)),
       clientOf,
     );
-  // Each cache is filled by itself, so its keys may come from another order than the next one's.
+  // Each cache is filled independently, so each pattern of keys may match another serial order.
   const wrongKeys = names
     .filter(isKeyName)
     .filter(

@@ -10,9 +10,10 @@ const failedStepsOf = ({ steps }: ObservedCall): number =>
 
 /**
  * Whether the call has made exactly the writes of a successful call, once or several times over.
- * Its failure then came afterwards, as when the release of an expired lock raises an error. A
- * command that has sent more HTTP requests than usual may rightly have had its effect several
- * times.
+ * Its failure then came afterwards, as when the release of an expired lock raises an error.
+ *
+ * If a command has sent more HTTP requests than usual, it may rightly have had its effect several
+ * times. The result is then false, so that the call counts as unfinished, and can be excused.
  */
 const hasFullEffect = (call: ObservedCall, usual: ObservedCall): boolean => {
   const times = call.writes.length / usual.writes.length;

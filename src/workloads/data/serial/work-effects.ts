@@ -90,7 +90,7 @@ export const precautionIn = (
     ({ isEffect, route }) => isEffect && !samples.flat().some((call) => call.route === route),
   );
   if (undoing) return { kind: 'undoing', route: undoing.route };
-  // A read that comes just before the repeat. A read that follows each effect only checks its
+  // A lookup is a read just before the repeat. A read that follows each effect only checks its
   // result.
   const previous = later
     .slice(0, later.indexOf(last))
@@ -102,7 +102,7 @@ export const precautionIn = (
   return isLookup ? { kind: 'lookup', route: previous.route } : undefined;
 };
 
-/** Whether the samples read from this route only after the effect, and never before it. */
+/** Whether some sample reads from this route after the effect, and not before it. */
 const isCheckOfResult = (
   read: string,
   effect: string,

@@ -13,7 +13,8 @@ export const workTraitsOf = (
   profile: CallProfile,
 ): Pick<CallProfile, 'callsWork' | 'repeatsWork'> => {
   const subjects = effectsAmong(calls).map(({ subject }) => subject);
-  // The same subject also recurs after each restore of the data, so that alone says nothing.
+  // The same subject, such as an order, also recurs after each restore of the data. So the work
+  // counts as repeated only if a second request, without a restore, calls the work address too.
   const callsAgain = profilesIn(profile).some(({ second }) =>
     second.some((signature) => signature.startsWith(`write ${WORK_NODE} `)),
   );
