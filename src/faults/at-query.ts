@@ -23,6 +23,9 @@ export interface SprungTrap {
 export const isServerError = (fault: unknown): fault is ServerError =>
   SERVER_ERRORS.some((error) => error === fault);
 
+/**
+ * Whether the trap must hold back the query itself, or let it be applied and hold back its reply.
+ */
 export const heldFor = (fault: QueryFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 

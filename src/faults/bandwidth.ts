@@ -59,8 +59,7 @@ export const bandwidth = defineFault({
         direction: stream,
         attributes: { rate },
       }));
-      // An echo counts as slow once it takes half of the expected time. `floor` is the delay that
-      // other faults on this link already cause.
+      // An echo counts as slow once it takes half of the expected time.
       const slowing = { usual, slow: floor + (toxics.length * PAYLOAD_TIME) / 2 };
       // The proof needs a large payload, since a PING passes any limit.
       return withToxics([link], toxics, () =>

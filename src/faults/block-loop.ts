@@ -15,7 +15,9 @@ import { contenderSelector } from './target.ts';
  * late.
  */
 const EXTRA_WAIT: Millis = 5_000;
-/** The gap may exceed one and a half times the block by this much. */
+/**
+ * A block counts as proved only if its gap is no longer than 1.5 times the block plus this time.
+ */
 const MAX_LATE_END: Millis = 250;
 
 const parameters = z.strictObject({

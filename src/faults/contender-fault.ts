@@ -37,9 +37,10 @@ export const aimAtContenders = (
  * ended. Some contenders have a supervisor, which starts the user's program. It must have confirmed
  * the stop too, or it could still start a new process.
  */
-export const isStopped = ({ contenders }: FaultContext, name: string): boolean =>
-  contenders.supervisionOf?.(name)?.isSuspended !== false &&
-  contenders.states(name).every((state) => state === 'T');
+export const isStopped = ({ contenders }: FaultContext, name: string): boolean => {
+  const awaitsSupervisor = contenders.supervisionOf?.(name)?.isSuspended === false;
+  return !awaitsSupervisor && contenders.states(name).every((state) => state === 'T');
+};
 
 /**
  * A guard for faults whose effect can only be seen in a running contender.

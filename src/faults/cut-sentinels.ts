@@ -37,6 +37,7 @@ export const cutSentinels = defineFault({
         }
         const prove = async (): Promise<Proof> => {
           const silent = await successionOf(context).isIsolated(node.name, context.signal);
+          // A dead node would be silent too, so it must still answer its admin link.
           const answers = await node.server.answers();
           return {
             proved: silent && answers,

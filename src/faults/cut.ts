@@ -36,7 +36,8 @@ export const cut = defineFault({
         // Silence proves nothing on a connection that was closed.
         const isStillConnected = seen.isSameConnection;
         const shouldArrive = spec.direction === 'downstream';
-        // Undefined if the server cannot tell, which is only allowed for a cut of both directions.
+        // Some servers cannot tell whether a command has arrived. `needs` admits them only for a
+        // cut of both directions, which the missing answer proves by itself.
         const hasArrived = seen.arrived ?? false;
         return {
           proved: isStillConnected && !seen.answered && hasArrived === shouldArrive,

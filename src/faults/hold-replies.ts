@@ -1,7 +1,7 @@
 /**
- * The `hold-replies` fault holds back every reply of a node until it is healed. Their commands
- * still arrive and are applied. So another fault can be placed in the middle of a lock's operation,
- * such as after the server has set the key and before the client knows it.
+ * The `hold-replies` fault holds back every reply of a node until it is healed. The contenders'
+ * commands still arrive and are applied. So another fault can be placed in the middle of a lock's
+ * operation, such as after the server has set the key and before the client knows it.
  *
  * It works as a very long latency on the link. As proof, a probe sends a command, which must arrive
  * and stay unanswered.

@@ -42,7 +42,7 @@ export const isolatePrimary = defineFault({
       const silent = await successionOf(context).isIsolated(primary.name, context.signal);
       const answers = await primary.server.answers();
       return {
-        proved: cut?.proved !== false && silent && answers,
+        proved: (cut === undefined || cut.proved) && silent && answers,
         detail: `${cut ? `${cut.detail}; ` : ''}${observers} ${silent ? 'hear nothing of' : 'still hear'} it; ${primary.name} ${answers ? 'answers' : 'does not answer'} its admin link`,
       };
     };

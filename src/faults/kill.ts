@@ -43,8 +43,9 @@ const parameters = z.strictObject({
 });
 
 /**
- * Closes the contenders' links to the node during `work`, if the node is independent. A replica
- * gets its keys from the primary, so counting them would prove nothing.
+ * Keeps the contenders away from an independent node during `restart`, so that they write no key
+ * before its keys are counted. The links of any other node stay open: a replica gets its keys from
+ * the primary, so counting them would prove nothing.
  */
 const behindClosedLinks = async (
   context: FaultContext,
@@ -128,9 +129,10 @@ const endNode = async (
       };
     },
     async heal(): Promise<void> {
-      // `stopped` is a paused process, which has not ended either.
+      // The state `stopped` means paused, so that process is alive too.
       wasAlreadyRunning =
         !started && ['running', 'stopped'].includes(await runtime.state(node.name));
+      // There is nothing to restart, and `proveHealed` reports that as a failed proof.
       if (wasAlreadyRunning) return;
       if (lose && !started) lossInWords = `, ${await node.server.loseData?.(runtime, lose)}`;
       await behindClosedLinks(context, node, async () => {

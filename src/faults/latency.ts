@@ -37,7 +37,7 @@ type LatencyParameters = z.infer<typeof parameters>;
 /**
  * What the proof should expect. `late` is the delay, for each direction, from which an answer
  * counts as slowed. `percent` is the share of answers that will be that slow, since jitter lets
- * some through early.
+ * some through early. It stays below 100, or one quick answer would rule the fault out.
  */
 const lateness = (
   { latency, jitter }: LatencyParameters,
@@ -64,8 +64,6 @@ const slowDown = (
 ): LinkFaultActions => {
   const { direction: way, latency, jitter } = spec;
   const ways = way === 'both' ? 2 : 1;
-  // `usual` has the round trips from before the fault. `floor` is the delay that other faults
-  // cause.
   const { link, usual, floor } = probed;
   const limit = Math.max(...usual) + ways * (latency + jitter) + SLACK;
   const { late, percent } = lateness(spec, ways);

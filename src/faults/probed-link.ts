@@ -118,6 +118,7 @@ export const probeLink = async (
  */
 export const proveLinkHealed = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
   const otherFaults = await otherFaultsOn(link);
+  // Another fault may block the link, so the wait for an answer is short then.
   const works =
     (await node.runs()) &&
     (await isAnsweredWithin(probe, otherFaults.length > 0 ? MIN_SILENCE : CONNECT_LIMIT));

@@ -26,7 +26,6 @@ export const COMMON_FAULTS: readonly FaultSpec[] = [
 /** These faults find their target themselves, and take no `nodes`. */
 const OF_THE_PRIMARY = ['cut-replication', 'isolate-primary', 'planned-failover'];
 
-/** True, or else the detail, so that a failing test shows what was seen. */
 const seenIn = ({ proved, detail }: Proof): true | string => proved || detail;
 
 /** `nodes` selects the target of the faults that need one. */

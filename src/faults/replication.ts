@@ -34,6 +34,7 @@ const ask = async <T>(
   if (!replication) {
     throw new UsageError(`${name} sends nothing to replicas, so that cannot be cut`);
   }
+  // The value is wrapped, since `until` takes undefined to mean that it must try again.
   const answer = async (): Promise<{ readonly value: T } | undefined> =>
     question(replication).then(
       (value) => ({ value }),

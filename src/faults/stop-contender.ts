@@ -12,7 +12,7 @@ import { contenderSelector } from './target.ts';
 
 /** How long the processes may take to stop, or to continue. A busy Docker engine needs seconds. */
 const STOP_LIMIT: Millis = 6_000;
-/** What a process sent before it stopped has been read by then. */
+/** Within this time, the test has read all that a process sent before it was stopped. */
 const IN_FLIGHT: Millis = 250;
 /** The state of a stopped process in proc(5). */
 const STOPPED = 'T';
@@ -25,7 +25,9 @@ const parameters = z.strictObject({
 const statesInWords = (name: string, states: readonly string[]): string =>
   `processes of ${name}: ${states.join(' ') || 'none'}`;
 
-/** Waits a moment for a condition. The caller then looks for itself, and reports what it sees. */
+/**
+ * Does not throw if the time runs out, because the caller's proof reports what was seen instead.
+ */
 const waitFor = (name: string, isMet: () => boolean): Promise<unknown> =>
   until(STOP_LIMIT, name, async () => isMet() || undefined).catch(() => {});
 

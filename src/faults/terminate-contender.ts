@@ -60,7 +60,8 @@ export const terminateContender = defineFault({
       return {
         inject: () => process.terminate(),
         prove: async () => ({ proved: true, detail: `${process.name} has the signal` }),
-        // A program that exits in time is started again without our help.
+        // Only a program that had to be killed is restarted here. One that exits in time is started
+        // again automatically.
         async heal() {
           const exitedInTime = await until(
             exitWithin,

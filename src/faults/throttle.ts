@@ -39,8 +39,8 @@ const throttleNode = (
     runtime.throttle(node.name, Math.min(1, ...shares)),
   );
   /**
-   * Makes the node work. `took` is the elapsed time, which a loaded machine lengthens. `used` is
-   * the CPU time, which it does not.
+   * Makes the node work. `took` is the elapsed time, which grows on a loaded machine. `used` is the
+   * CPU time, which stays the same.
    */
   const work = async (): Promise<{ readonly took: Millis; readonly used: Millis }> => {
     const began = clock.now();

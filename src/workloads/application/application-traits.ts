@@ -52,18 +52,19 @@ const ofMeasuredApplication = (
   { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
   { topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
-  // A measured application has stories of its own, so the question is read from this story, and not
-  // from the scenario's usual story.
+  // `asked` is the situation that this run tests. It is read from this run's story, because a
+  // measured application does not get the scenario's usual one.
   const asked = askedBy(story, topology);
   const keepsHolders = keepsHoldersInside(story, service);
   // How long a job may stay undone, unless the user has stated a deadline in `jobs`.
   const jobDeadline = applicationOf(traits)?.takeoverLimit ?? WORK_LIMIT;
   return {
     ...(asked && { asked }),
-    // The judge must not look for the lock on the servers.
+    // The experiments do not depend on seeing the lock on the servers, so the judge must not
+    // either.
     unseen: true,
-    // A number is a measured lease, and `null` means that none was found. The judge calls a lease
-    // whose end it cannot see a `session`.
+    // The judge calls a lease whose end it cannot see a `session`. That applies to every measured
+    // lease.
     ...(typeof traits.ownTtl === 'number' && { session: story.workload.ttl }),
     ...(traits.renews && { renewed: true }),
     application: {
@@ -78,7 +79,10 @@ const ofMeasuredApplication = (
   };
 };
 
-/** Whether the story makes a holder stay in its critical section for longer than its work takes. */
+/**
+ * Whether the story makes an instance take longer than it would by itself, either inside or on its
+ * way there.
+ */
 const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean =>
   story.steps.some(({ detain }) => detain) ||
   // A fault delays one of the application's queries before it takes its lock.

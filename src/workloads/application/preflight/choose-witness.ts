@@ -44,7 +44,8 @@ const NEXT_HOLD_LIMIT: Millis = 65_000;
  * many holds.
  */
 const HANDOVER_HOLDS = 12;
-const HANDOVER_LIMIT = 15_000;
+const HANDOVER_LIMIT: Millis = 15_000;
+const HANDOVER_POLL_INTERVAL: Millis = 500;
 
 /**
  * A program is first assumed to be a small test program, which prints `try` and waits for the
@@ -67,12 +68,14 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
 };
 
 type Choice =
+  // The queries are about one family of keys on Redis, and have shown all traits already.
   | { readonly lockSeenInQueries: LockTraits }
+  // Only the witness is known. The lock has yet to be read from the servers, or measured.
   | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
 
 /**
- * Describes the log for later runs. Its names for locks are used as keys, without a prefix or
- * suffix.
+ * Describes the log for later runs. They use the logged name of a lock as its key, so the prefix
+ * and the suffix are empty.
  */
 const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean): ServiceLog => {
   const log = { sample, prefix: '', suffix: '' };
@@ -126,10 +129,10 @@ const isReleasedByOtherInstance = async (
   for (
     let waited = 0;
     waited < HANDOVER_LIMIT && usesSince(since).length < HANDOVER_HOLDS;
-    waited += 500
+    waited += HANDOVER_POLL_INTERVAL
   ) {
     if (usesSince(since).some(isHandedOver)) break;
-    await bed.rest(500, 'a second instance to release the lock');
+    await bed.rest(HANDOVER_POLL_INTERVAL, 'a second instance to release the lock');
   }
   return usesSince(since).some(isHandedOver);
 };
@@ -169,7 +172,9 @@ const observeOnRedis = async (
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
   const isLockNamed = logNamesKeys || options.key !== undefined;
   const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, sighting.uses);
-  // Under `--load`, it is the test that makes the service ask several times in a period.
+  // The period serves to rule out keys that are taken too often to be the job's lock. That is not
+  // needed if the log names the keys. And under `--load`, it is the test that makes the service ask
+  // several times in a period.
   const period = logNamesKeys || options.load !== undefined ? undefined : contract?.oncePer;
   const isPossibleLock = (one: KeyFamily): boolean => whyNoPeriodicJob(one, period) === undefined;
   if (otherLocks.some(isPossibleLock))
@@ -203,8 +208,8 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     if (processOf(firstEnter.writer) !== FIRST_INSTANCE) {
       throw wrongName(name, processOf(firstEnter.writer), FIRST_INSTANCE);
     }
-    // A program that calls the work address always gets the experiments, which can keep its holder
-    // inside. So does one on `other` servers, whose protocol the test does not know.
+    // The lock is measured, and not read, in two cases. With the work address, the experiments can
+    // keep a holder inside. On `other` servers, the test does not know the protocol.
     return {
       service: { hasOwnWork, ...(bed.hasCalls && { callsWork: true }) },
       mayServersShowLock: !bed.hasCalls && topology !== 'other',

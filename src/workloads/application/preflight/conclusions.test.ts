@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { millisToNanos } from '../../../model/time.ts';
 import { conclude, measuredInWords, type Results } from './conclusions.ts';
-import type { SeenLock } from './find-lock.ts';
+import type { SeenLock } from './describe-lock.ts';
 
 const pace = {
   interval: 100,

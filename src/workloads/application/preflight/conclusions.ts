@@ -16,10 +16,12 @@ import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { LONGEST_LEASE } from '../../lock/preflight/lease-experiments.ts';
-import type { SeenLock } from './find-lock.ts';
+import type { SeenLock } from './describe-lock.ts';
 import type { Pace } from './pace.ts';
 
-/** A takeover that is this much later than the next attempt shows a lease. */
+/**
+ * A takeover shows a lease only if it comes this much later than the heir's next attempt was due.
+ */
 const LEASE_MARGIN: Millis = 500;
 /** The instances that do not lead are assumed to ask for the lock at least this often. */
 const FOLLOWER_INTERVAL: Millis = 2_000;
@@ -32,7 +34,10 @@ export type LongWork =
   /** The holder kept its lock. `wasSilent`: it sent no query meanwhile. */
   | { readonly wasSilent: boolean };
 
-/** An experiment that was not made has no result. */
+/**
+ * What the experiments have shown about the application. A field is absent if its experiment was
+ * not made.
+ */
 export interface Results {
   readonly service: ServiceTraits;
   /** Its work is done only once on the same servers, as a migration is. */
@@ -54,7 +59,6 @@ export interface Results {
   readonly longWork?: LongWork | undefined;
 }
 
-/** `ownTtl` is the length of the lease, or `null` if there is none. */
 type Lease = Pick<LockTraits, 'ownTtl' | 'renews'>;
 
 export type Measured = Lease & {
@@ -70,10 +74,6 @@ export const intervalOf = (results: Results): Millis =>
   results.pace?.interval ??
   (isLeader(results) ? FOLLOWER_INTERVAL : SHORTEST_LEASE);
 
-/**
- * How long one piece of work takes. `USUAL_WORK` is the time that the test lets a call to WORK_URL
- * last.
- */
 const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Millis => {
   // Such work has no length of its own: the test ends a call, and a leader stays inside for good.
   if (callsWork || log?.leader) return USUAL_WORK;
@@ -86,12 +86,15 @@ const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Mi
  * holder. The time must be longer than the wait for that instance's next attempt. For example, with
  * an attempt every 3 s, a takeover after 3.2 s shows no lease, and one after 10 s does.
  */
-const isLease = (time: Millis, results: Results): boolean =>
-  time > Math.max(SHORTEST_LEASE, (isLeader(results) ? 0 : intervalOf(results)) + LEASE_MARGIN);
+const isLease = (time: Millis, results: Results): boolean => {
+  // A leader's interval is only assumed, so it is not counted.
+  const untilNextAttempt = isLeader(results) ? 0 : intervalOf(results);
+  return time > Math.max(SHORTEST_LEASE, untilNextAttempt + LEASE_MARGIN);
+};
 
 /**
- * When the dead holder's key expired. That is ignored for a queue, which hands the job out again
- * much later.
+ * When the dead holder's key expired. Undefined for a queue, which hands the job out again only
+ * long after its key has expired.
  */
 const expiryOf = ({ seen }: Results): Nanos | undefined =>
   seen?.lock.isQueue ? undefined : seen?.expiredAt;
@@ -125,6 +128,7 @@ const leaseAfterLoss = (
   results: Results,
 ): Millis | null => {
   const keptFor = ofTakeover === null ? lostAfter - alone : lostAfter;
+  // Either time may include a wait for the next attempt, so the shorter one is nearer the lease.
   return isLease(keptFor, results) ? Math.min(lostAfter, ofTakeover ?? lostAfter) : null;
 };
 
@@ -201,7 +205,7 @@ export const witnessInWords = ({ log, callsWork }: ServiceTraits): string => {
   return callsWork ? 'it calls $WORK_URL' : 'it writes to $REDLOCK_CHAOS_EVENTS';
 };
 
-/** By how long an instance keeps the lock: for one piece of work, beyond it, or for many. */
+/** What to add about a lock that outlasts one piece of work. */
 const TENURE_WORDS: Readonly<Record<Tenure, string>> = {
   work: '',
   period: ' It stays taken after the work.',

@@ -28,12 +28,14 @@ const customLockOf = (
   facts: LockFacts,
 ): CustomLock => {
   const { usersServers } = settings.deployment;
+  // On `other` servers, the names and links come from the user's definition, not from a topology.
   const serverFacts = on === 'other' && {
     serverNames: serverNamesOf(usersServers),
     ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
   };
   return {
-    // A program that reports its own holds, and whose lock was read, is not run as a service.
+    // The options of a service are passed on only if later runs need a witness. A program that
+    // writes the events file, and whose lock was read, needs none.
     source: facts.service ? { ...program, service: options } : program,
     on,
     traits: { ...UNUSED_TRAITS, ...facts, ...serverFacts },
@@ -62,6 +64,10 @@ const checkUsesProxies = async ({ bed, name, settings, say }: Session): Promise<
   checkBytesWereSent(bed, name, settings);
 };
 
+/**
+ * Tells the user if the program ignores SIGTERM. For a measured application it also stores the
+ * reason as `deafness`, so that the scenarios of a deploy are skipped.
+ */
 const withIgnoredSigterm = async (
   { bed: { contenders }, name, say }: Session,
   facts: LockFacts,
@@ -93,7 +99,10 @@ export const describeFromFacts = async (
   return { kind: 'described', customLock: customLockOf(session, allFacts), servers };
 };
 
-/** @throws StoppedWorkError if the work has stopped with some left, UsageError if it has run out */
+/**
+ * @throws StoppedWorkError if the application has stopped although work was left, UsageError if it
+ * has run out of work
+ */
 export const describeFromExperiments = async (
   session: Session,
   results: Results,
@@ -109,7 +118,9 @@ export const describeFromExperiments = async (
   }
   for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
   const workTraits = workTraitsOf(results, session);
-  if (workTraits.jobs && session.options.delivery === undefined && !results.worksOnce) {
+  const areJobsInferred =
+    workTraits.jobs && session.options.delivery === undefined && !results.worksOnce;
+  if (areJobsInferred) {
     say(
       'No key recurs, so each counts as a job. Add --delivery to fail the test if one is lost or repeated. If its instances should compete for a key, use one that recurs.',
     );
@@ -127,7 +138,7 @@ export const forecast = async (session: Session, results: Results): Promise<void
     await checkUsesProxies({ ...session, say: () => {} });
     onForecast(customLockOf(session, factsOf(session, results, workTraitsOf(results, session))));
   } catch (error) {
-    // Only the final results can refuse the program.
+    // A failed forecast is dropped, since only the final results may refuse the program.
     if (!(error instanceof RedlockChaosError)) throw error;
   }
 };

@@ -33,15 +33,19 @@ import type { ServiceContext } from './watch-service.ts';
 
 type Enter = EventOf<'enter'>;
 
-/** The pace is measured over this many holds, or for this time, and then over two more holds. */
+/**
+ * The pace is watched until this many holds have begun or `PACE_TIME` has passed, and then for two
+ * more holds.
+ */
 const PACE_HOLDS = 5;
 const PACE_TIME = 4_000;
 /** How long running instances may take until one of them holds the lock. */
 const HOLDER_LIMIT: Millis = 120_000;
 
 /**
- * During the long work, the preflight forecasts its result so that runs can start early. They load
- * the machine, so it does that only from this lease on: a shorter one might not be renewed in time.
+ * During the long work, the preflight forecasts its result so that runs can start early. Those runs
+ * load the machine, so there is no forecast for a lease below this, which might then not be renewed
+ * in time.
  */
 const LEAST_FORECAST_LEASE: Millis = 4_000;
 /** If nobody has taken over by then, and no lease is running out, most likely nobody will. */
@@ -129,13 +133,14 @@ export class ApplicationExperiments {
     const kill = { victimAt: victim.at, heirAt: heir?.at };
     const afterKill = await this.#withLock({ ...beforeKill, kill });
     if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
+    // The long work needs a lock that can be taken again, and a call that can be left unanswered.
     if (!heir || !service.callsWork) return measured(afterKill);
 
     const timing = await this.#restartAsRival(victim, afterKill);
     return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
   }
 
-  /** Both instances start together. The heir is the last holder, so it also does the long work. */
+  /** Both instances start together. Nobody works after the heir, so it also does the long work. */
   async measureOneTimeWork(): Promise<Results> {
     const { bed, witness, service, options } = this.#options;
     const beforeKill = { service, worksOnce: true };
@@ -158,7 +163,10 @@ export class ApplicationExperiments {
     return this.#withRerunsAndSleep(await this.#watchLongWork(afterKill, heir, timing, timeAlone));
   }
 
-  /** Makes up for the experiment that this kill has prevented on earlier servers. */
+  /**
+   * Runs only the long work, on fresh servers. `kill` is the result from the earlier servers, where
+   * the dead holder's lock blocked that experiment.
+   */
   async measureLongWork(kill: Kill): Promise<Results> {
     const known = { service: this.#options.service, worksOnce: false };
     if (!(await this.#worksAgain())) return this.#withStoppedWork(known);
@@ -206,7 +214,6 @@ export class ApplicationExperiments {
     return { ...results, seen: findLock(bed.history.watch.run, { pattern: options.key }) };
   }
 
-  /** Undefined if none comes within the limit. */
   async #nextEnter(
     what: string,
     matches: (event: Enter) => boolean,
@@ -273,7 +280,8 @@ export class ApplicationExperiments {
 
   async #killAndAwaitHeir(victim: Enter, before: Results): Promise<Enter | undefined> {
     const { bed, scout, askedTtl, options, onForecast } = this.#options;
-    // By itself, the scout looks only at work that has recurred, which this work never does.
+    // The scout looks by itself only at work that is entered a second time. That does not happen
+    // with one-time work, or with a leader.
     if (before.worksOnce || before.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(instanceOf(victim), 'the preflight killed it');
@@ -283,13 +291,17 @@ export class ApplicationExperiments {
     const promptHeir = await this.#nextEnter(what, isHeir, USUAL_TAKEOVER);
     if (promptHeir) return promptHeir;
 
+    // The takeover is late. The wait goes on up to the full limit, but if none of the victim's keys
+    // expires by then, runs may start on the forecast that nobody takes over.
     const limit =
       Math.max(takeoverLimitOf(askedTtl), timeIn('--job-deadline', options.jobDeadline) ?? 0) +
       intervalOf(before);
     const expiresInTime = bed.history.watch.run.entries
       .ofProcess(instanceOf(victim), bed.now)
       .some((entry) => expiryOf(entry) < victim.at + millisToNanos(limit));
-    if (!expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim)) {
+    const isResultPredictable =
+      !expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim);
+    if (isResultPredictable) {
       const kill = { victimAt: victim.at, heirAt: undefined };
       await onForecast(this.#withRerunsAndSleep(await this.#withLock({ ...before, kill })));
     }
@@ -312,6 +324,7 @@ export class ApplicationExperiments {
 
   /**
    * Waits until a rival enters, the holder gives up its call, or the lock has outlasted any lease.
+   * @param alone how long the holder had worked before the rival started
    */
   async #watchLongWork(
     before: Results,
@@ -320,7 +333,8 @@ export class ApplicationExperiments {
     alone = 0,
   ): Promise<Results> {
     const { bed, onForecast } = this.#options;
-    // What the rival did beside a working holder may confirm the lock, or refute it.
+    // The lock is searched for again, since what the rival did during the long work may confirm a
+    // key, or refute it.
     const resultsWith = (longWork: LongWork | undefined): Promise<Results> =>
       this.#withLock({ ...before, longWork });
     if (!holder) return resultsWith(undefined);

@@ -2,38 +2,41 @@ import { describe, expect, it } from 'vitest';
 import { CREATED, DELETED, Talk } from '../../../judge/duties/talk.fixture.ts';
 import { findLock } from './find-lock.ts';
 
-class Copies extends Talk {
-  create(copy: string, key: string, shape = 'SET NX'): this {
-    return this.send(copy, shape, 'OK', { ...CREATED, key });
+class Instances extends Talk {
+  create(instance: string, key: string, shape = 'SET NX'): this {
+    return this.send(instance, shape, 'OK', { ...CREATED, key });
   }
 
-  work(copy: string, key = 'report'): this {
+  work(instance: string, key = 'report'): this {
     const hold = { op: this.events.length, key };
-    return this.line(`${copy}/1`, { type: 'enter', ...hold })
+    return this.line(`${instance}/1`, { type: 'enter', ...hold })
       .wait(200)
-      .line(`${copy}/1`, { type: 'exit', ...hold });
+      .line(`${instance}/1`, { type: 'exit', ...hold });
   }
 
-  remove(copy: string, key: string): this {
-    return this.send(copy, 'DEL', '1', { ...DELETED, key }).wait(100);
+  remove(instance: string, key: string): this {
+    return this.send(instance, 'DEL', '1', { ...DELETED, key }).wait(100);
   }
 }
 
 const lockOf = (
-  turn: (talk: Copies, copy: string, round: number) => unknown,
-  copies = ['c1', 'c2', 'c1', 'c2'],
+  turn: (talk: Instances, instance: string, round: number) => unknown,
+  instances = ['c1', 'c2', 'c1', 'c2'],
 ) => {
-  const talk = new Copies({ work: true });
-  for (const [round, copy] of copies.entries()) turn(talk, copy, round);
+  const talk = new Instances({ work: true });
+  for (const [round, instance] of instances.entries()) turn(talk, instance, round);
   // These records have no experiment, so only the choice among the keys is tested.
   return findLock(talk.run, { isAlone: true });
 };
-const job = (talk: Copies, copy: string, key: string, work?: string) =>
-  talk.create(copy, key).work(copy, work).remove(copy, key);
+const job = (talk: Instances, instance: string, key: string, work?: string) =>
+  talk.create(instance, key).work(instance, work).remove(instance, key);
 
 it('finds a key that is not named after the work, beside a status that is', () => {
-  const seen = lockOf((talk, copy) =>
-    job(talk.create(copy, 'status:report', 'SET'), copy, 'mutex').remove(copy, 'status:report'),
+  const seen = lockOf((talk, instance) =>
+    job(talk.create(instance, 'status:report', 'SET'), instance, 'mutex').remove(
+      instance,
+      'status:report',
+    ),
   );
   expect(seen).toMatchObject({
     lock: { keys: [['report', 'mutex']], acquires: ['SET NX'], tenure: 'work' },
@@ -42,14 +45,16 @@ it('finds a key that is not named after the work, beside a status that is', () =
 });
 
 it('finds a lock that a rival has once overwritten before the work began', () => {
-  const race = (talk: Copies) =>
+  const race = (talk: Instances) =>
     talk
       .create('c1', 'mutex')
       .send('c2', 'SET', 'OK', { ...CREATED, what: 'overwritten', key: 'mutex' })
       .wait(20)
       .work('c1')
       .remove('c2', 'mutex');
-  const seen = lockOf((talk, copy, round) => (round === 2 ? race(talk) : job(talk, copy, 'mutex')));
+  const seen = lockOf((talk, instance, round) =>
+    round === 2 ? race(talk) : job(talk, instance, 'mutex'),
+  );
   expect(seen?.name).toBe('mutex');
 });
 
@@ -59,61 +64,62 @@ it.each([
 ])(
   'takes a key that ends early for the lock of %s only if it explains an overlap of most',
   (_, jobs, name) => {
-    const turn = (talk: Copies, copy: string, op: number) => {
+    const turn = (talk: Instances, instance: string, op: number) => {
       const hold = { op, key: `job-${jobs[op]}` };
       talk
-        .create(copy, 'brief')
-        .line(`${copy}/1`, { type: 'enter', ...hold })
+        .create(instance, 'brief')
+        .line(`${instance}/1`, { type: 'enter', ...hold })
         .wait(10)
-        .remove(copy, 'brief')
+        .remove(instance, 'brief')
         .wait(200);
-      if (op < 3) talk.line(`${copy}/1`, { type: 'exit', ...hold });
+      if (op < 3) talk.line(`${instance}/1`, { type: 'exit', ...hold });
     };
     expect(lockOf(turn, ['c1', 'c2', 'c1', 'c2', 'c1'])?.name).toBe(name);
   },
 );
 
 it('needs two holds', () => {
-  expect(lockOf((talk, copy) => job(talk, copy, 'mutex'), ['c1'])).toBeUndefined();
+  expect(lockOf((talk, instance) => job(talk, instance, 'mutex'), ['c1'])).toBeUndefined();
 });
 
-it("takes no copy's own key for the lock", () => {
-  expect(lockOf((talk, copy) => job(talk, copy, `worker:${copy}`))).toBeUndefined();
+it("takes no instance's own key for the lock", () => {
+  expect(lockOf((talk, instance) => job(talk, instance, `worker:${instance}`))).toBeUndefined();
 });
 
-it('finds none if one copy works under the key of another', () => {
+it('finds none if one instance works under the key of another', () => {
   expect(
-    lockOf((talk, copy, round) =>
+    lockOf((talk, instance, round) =>
       talk
-        .create(round < 3 ? copy : 'c1', 'once')
-        .work(copy)
-        .remove(copy, 'once'),
+        .create(round < 3 ? instance : 'c1', 'once')
+        .work(instance)
+        .remove(instance, 'once'),
     ),
   ).toBeUndefined();
 });
 
 it('finds the pattern of a queue whose keys are numbered', () => {
-  const seen = lockOf((talk, copy, round) =>
-    job(talk, copy, `jobs:${round}:lock`, `invoice-${'wxyz'[round]}`),
+  const seen = lockOf((talk, instance, round) =>
+    job(talk, instance, `jobs:${round}:lock`, `invoice-${'wxyz'[round]}`),
   );
   expect(seen?.lock).toMatchObject({ keys: [], pattern: 'jobs:*:lock', isQueue: true });
 });
 
 it('tells a term from a period', () => {
   const leader = lockOf(
-    (talk, copy, round) => (round === 0 ? talk.create(copy, 'leader') : talk).work(copy),
+    (talk, instance, round) =>
+      (round === 0 ? talk.create(instance, 'leader') : talk).work(instance),
     ['c1', 'c1', 'c1'],
   );
-  const period = lockOf((talk, copy) =>
-    talk.create(copy, 'done').work(copy).wait(800).change({ what: 'expired', key: 'done' }),
+  const period = lockOf((talk, instance) =>
+    talk.create(instance, 'done').work(instance).wait(800).change({ what: 'expired', key: 'done' }),
   );
   expect([leader?.lock.tenure, period?.lock.tenure]).toEqual(['term', 'period']);
 });
 
 it.each([[['c1-0']], [['c1-0', 'c1-1']]])(
-  "derives the keys of other copies from one copy's work on %s",
+  "derives the keys of other instances from one instance's work on %s",
   (orders) => {
-    const talk = new Copies({ work: true });
+    const talk = new Instances({ work: true });
     for (const order of orders) job(talk, 'c1', `lock:${order}`, order);
     expect(findLock(talk.run, { isAlone: true, trustsNames: true })?.lock).toMatchObject({
       pattern: 'lock:*',
@@ -123,16 +129,18 @@ it.each([[['c1-0']], [['c1-0', 'c1-1']]])(
 );
 
 it('takes no signal for the lock, which a holder sets and a rival consumes at once', () => {
-  const signal = (talk: Copies, copy: string, round: number) => {
+  const signal = (talk: Instances, instance: string, round: number) => {
     const hold = { op: round, key: `invoice-${round}` };
-    talk.create(copy, 'marker').line(`${copy}/1`, { type: 'enter', ...hold });
-    talk.remove(copy === 'c1' ? 'c2' : 'c1', 'marker').line(`${copy}/1`, { type: 'exit', ...hold });
+    talk.create(instance, 'marker').line(`${instance}/1`, { type: 'enter', ...hold });
+    talk
+      .remove(instance === 'c1' ? 'c2' : 'c1', 'marker')
+      .line(`${instance}/1`, { type: 'exit', ...hold });
   };
   expect(lockOf(signal)).toBeUndefined();
 });
 
-it("takes no queue's timer for the lock of one copy", () => {
-  const talk = new Copies({ work: true });
+it("takes no queue's timer for the lock of one instance", () => {
+  const talk = new Instances({ work: true });
   for (const order of ['a', 'b']) {
     talk
       .create('c1', 'check')
@@ -143,18 +151,19 @@ it("takes no queue's timer for the lock of one copy", () => {
   expect(findLock(talk.run, { isAlone: true, trustsNames: true })).toBeUndefined();
 });
 
-it.each<[string, (talk: Copies, copy: string) => Copies]>([
-  ['a second call', (talk, copy) => talk.work(copy)],
+it.each<[string, (talk: Instances, instance: string) => Instances]>([
+  ['a second call', (talk, instance) => talk.work(instance)],
   ['slow work after its call', (talk) => talk.wait(2_500)],
 ])('expects a release after %s', (_, more) => {
   expect(
-    lockOf((talk, copy) => more(talk.create(copy, 'mutex').work(copy), copy).remove(copy, 'mutex'))
-      ?.lock.tenure,
+    lockOf((talk, instance) =>
+      more(talk.create(instance, 'mutex').work(instance), instance).remove(instance, 'mutex'),
+    )?.lock.tenure,
   ).toBe('work');
 });
 
 it('prefers the lock to a marker that is set under it, and is named after the work', () => {
-  const talk = new Copies({ work: true });
+  const talk = new Instances({ work: true });
   for (const order of ['o-1', 'o-2']) {
     talk
       .create('c1', 'mutex')
@@ -166,43 +175,46 @@ it('prefers the lock to a marker that is set under it, and is named after the wo
 });
 
 it("takes no finished job's record for the lock of later jobs", () => {
-  const record = (talk: Copies, copy: string, round: number) => {
+  const record = (talk: Instances, instance: string, round: number) => {
     const key = `job:mail-${round}-eu`;
     talk
-      .send(copy, 'SET NX', 'OK', { what: 'created', key })
-      .work(copy, `mail-${round}-eu`)
+      .send(instance, 'SET NX', 'OK', { what: 'created', key })
+      .work(instance, `mail-${round}-eu`)
       .wait(5);
-    talk.send(copy, 'EXPIRE', '1', { what: 'renewed', ttl: 600_000, key }).wait(400);
+    talk.send(instance, 'EXPIRE', '1', { what: 'renewed', ttl: 600_000, key }).wait(400);
   };
   expect(lockOf(record, Array(6).fill('c1'))).toBeUndefined();
 });
 
 it("takes no job's record for its lock", () => {
-  const record = (talk: Copies, copy: string, round: number) => {
+  const record = (talk: Instances, instance: string, round: number) => {
     const key = `job:${round}`;
-    talk.send(copy, 'SET NX', 'OK', { what: 'created', key }).work(copy, `${round}`).wait(5);
-    talk.send(copy, 'SETEX', 'OK', { what: 'overwritten', ttl: 600_000, key });
+    talk
+      .send(instance, 'SET NX', 'OK', { what: 'created', key })
+      .work(instance, `${round}`)
+      .wait(5);
+    talk.send(instance, 'SETEX', 'OK', { what: 'overwritten', ttl: 600_000, key });
   };
   expect(lockOf(record)).toBeUndefined();
 });
 
-describe('with two copies', () => {
-  class Experiment extends Copies {
-    /** The copy begins the work, and is killed. */
-    killAt(copy: string, key: string): this {
-      this.line(`${copy}/1`, { type: 'enter', op: this.events.length, key }).wait(50);
+describe('with two instances', () => {
+  class Experiment extends Instances {
+    /** The instance begins the work, and is killed. */
+    killAt(instance: string, key: string): this {
+      this.line(`${instance}/1`, { type: 'enter', op: this.events.length, key }).wait(50);
       return this.line('conductor', {
         type: 'death',
-        contender: copy,
+        contender: instance,
         of: 1,
         code: null,
         signal: 'SIGKILL',
       }).wait(900);
     }
 
-    /** A request about the key that changes nothing. */
-    askFor(copy: string, key: string, shape = 'SET NX'): this {
-      return this.send(copy, shape, 'nil', undefined, { text: `${shape} ${key}` });
+    /** A query about the key that changes nothing. */
+    askFor(instance: string, key: string, shape = 'SET NX'): this {
+      return this.send(instance, shape, 'nil', undefined, { text: `${shape} ${key}` });
     }
   }
   const found = (play: (talk: Experiment) => unknown) => {
@@ -211,7 +223,7 @@ describe('with two copies', () => {
     return findLock(talk.run);
   };
 
-  it('takes no key of a clean-up task for the lock, under which the last copy goes on', () => {
+  it('takes no key of a clean-up task for the lock, under which the last instance goes on', () => {
     const seen = found((talk) =>
       talk.killAt('c2', 'a').create('c1', 'cleanup').work('c1', 'b').work('c1', 'c'),
     );
@@ -273,12 +285,12 @@ describe('with two copies', () => {
 
   it('keeps a key that is released too early, without saying that it guards the work', () => {
     const seen = found((talk) => {
-      for (const [op, copy] of ['c1', 'c2'].entries()) {
-        talk.create(copy, 'mutex').line(`${copy}/1`, { type: 'enter', op, key: 'report' });
-        talk.wait(10).remove(copy, 'mutex');
+      for (const [op, instance] of ['c1', 'c2'].entries()) {
+        talk.create(instance, 'mutex').line(`${instance}/1`, { type: 'enter', op, key: 'report' });
+        talk.wait(10).remove(instance, 'mutex');
       }
-      for (const [op, copy] of ['c1', 'c2'].entries()) {
-        talk.line(`${copy}/1`, { type: 'exit', op, key: 'report' });
+      for (const [op, instance] of ['c1', 'c2'].entries()) {
+        talk.line(`${instance}/1`, { type: 'exit', op, key: 'report' });
       }
     });
     expect(seen).toMatchObject({ name: 'mutex', guardsWork: false });

@@ -18,7 +18,6 @@ import type { Nanos } from '../../../model/time.ts';
 import { BACKOFF, RECORDING_LAG, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { FIRST_INSTANCE, SECOND_INSTANCE } from '../../lock/preflight/preflight-bed.ts';
 
-/** An entry that a holder had at the start of its hold. */
 export interface Sighting {
   readonly hold: HeldTurn;
   readonly entry: Entry;
@@ -63,7 +62,10 @@ const wasTurnedAway = ({ at, changes }: Exchange, key: string): boolean =>
       (change.what === 'created' && change.at - at > ROUND_TRIP),
   );
 
-/** The holder's last entry of the key. A recording that was restarted lists it anew. */
+/**
+ * The holder's last entry of the key. There may be several, because the key is listed anew whenever
+ * the recording of its server restarts.
+ */
 const lastEntryOf = ({ hold, entry }: Sighting, { entries }: RunState): Entry =>
   entries
     .ofKey(entry.key, hold.from, hold.to)
@@ -79,6 +81,10 @@ interface Keys {
   readonly isCommon: boolean;
 }
 
+/**
+ * Whether the rival's work has waited for this sighting's key. In the plain case, c2 is refused
+ * `lock:report` while c1 has it, and works only after it has got that key itself.
+ */
 const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean => {
   const { hold, entry } = sighting;
   const { ended, to: freedAt } = lastEntryOf(sighting, run);
@@ -91,7 +97,8 @@ const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean 
     ({ process, key, from }) =>
       process !== hold.process && from > hold.from && (keys.isCommon || key === hold.key),
   );
-  // The key is never freed, and the rival is still waiting.
+  // The rival never did this work. That shows a wait only if it was refused, and the key is still
+  // taken.
   if (!rivalsHold) return wasRefused && !ended;
   const hasWorkedOnlyWithKey =
     keys.holds.has(rivalsHold) && rivalsHold.from > freedAt - RECORDING_LAG;
@@ -100,7 +107,7 @@ const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean 
   // A rival that simply writes over the key of unfinished work has not waited for that key. This is
   // how the record of a job passes from a dead worker to the next one.
   const wasFreed = ended !== undefined && ended.by !== rivalsHold.process;
-  // The rival may look at the key before it tries to take it.
+  // The rival may have waited by reading the key, and tried to take it only once it was free.
   if (queries.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
   // A queue's worker asks for no key in particular. It gets the job of a dead worker only when that
   // worker's key has ended.

@@ -76,7 +76,7 @@ it('counts the GET before a DEL as the start of the release, and no renewal', ()
   });
 });
 
-it('finds one holder at a time if a release overtakes an earlier request of another thread', () => {
+it('finds one holder at a time if a release overtakes an earlier query of another thread', () => {
   const lines = new ProxyLines()
     .takes('c1', 'a')
     .wait(100)
@@ -145,7 +145,7 @@ it('finds a second lock that the user may mean, and no brief one', () => {
   ]);
 });
 
-it('sees that another copy has released a key', () => {
+it('sees that another instance has released a key', () => {
   const lines = new ProxyLines()
     .takes('c1', 'job:7')
     .wait(100)

@@ -19,7 +19,6 @@ const MAY_REMOVE = /^(?:DEL|DELEX|DELIFEQ|UNLINK|script|function)\b/;
 /** The queries of one release, or of one grant, follow each other within this time. */
 const ONE_OPERATION: Nanos = millisToNanos(50);
 
-/** One use of a key, from its creation to its release. */
 export interface KeyUse {
   readonly key: string;
   readonly from: Nanos;
@@ -52,7 +51,7 @@ const finishedUse = ({ created, acquire, changes, queries }: OpenUse, last: Quer
   );
   const nonReleaseShapes = [
     acquire,
-    ...queries.filter(({ id }) => renewals.some(({ request: query }) => query === id)),
+    ...queries.filter(({ id }) => renewals.some(({ request: queryId }) => queryId === id)),
   ].map(({ shape }) => shape);
   // A release may take several queries, such as GET and then DEL. So it includes the queries just
   // before the last one, unless they belong to the grant or look like an acquire or a renewal.
@@ -173,7 +172,6 @@ export const keyUsesIn = (events: readonly HistoryEvent[], pattern?: string): Ke
 export const looksLikeLock = ({ acquire: { shape }, lease, isOverwritten }: KeyUse): boolean =>
   mayExclude(shape, lease !== undefined) && !isOverwritten;
 
-/** The uses of keys that belong to the same lock in the code, such as all of `order:*`. */
 export interface KeyFamily {
   readonly pattern: string;
   readonly uses: readonly KeyUse[];

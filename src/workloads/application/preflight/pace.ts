@@ -44,6 +44,7 @@ export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
     restingSince = event.at;
   }
   const medianLength = upperMedian(lengths) ?? 0;
+  // This counts the holds before `since` too.
   const holders = new Set(
     events.flatMap(({ type, writer }) => (type === 'enter' ? processOf(writer) : [])),
   );

@@ -5,8 +5,8 @@
  * 2. If the servers show its lock and its lease, they are read there. The program then gets the
  *    usual stories, adapted to it.
  * 3. Otherwise experiments on two instances measure them, and it gets the stories for applications.
- * 4. If the servers are used up before the experiments are complete, the rest is made on fresh
- *    ones.
+ * 4. The experiments go on with fresh servers if the work is done only once, or if a killed holder
+ *    has left a lock that blocks them.
  */
 
 import { JOB } from '../../../model/delivery.ts';
@@ -35,7 +35,7 @@ import { watchService } from './watch-service.ts';
 
 /**
  * @throws UsageError if the application shows no hold that can be judged, InfrastructureError if it
- *   does not run, StoppedWorkError
+ * does not run, StoppedWorkError if it stops working without a fault
  */
 export const preflightOfApplication = async (
   subject: PreflightSubject,
@@ -55,6 +55,7 @@ const examineApplication = async (
   session: Session,
 ): Promise<DescribedApplication | OneTimeWork | BlockedTakeover> => {
   const { bed, name, options, contract, say } = session;
+  // Jobs are counted only for a measured application, so this rules out reading the lock.
   const mustCountJobs = options.delivery !== undefined || hasPlaceholder(options.load, JOB);
 
   const choice = await chooseWitness(session);
@@ -64,6 +65,7 @@ const examineApplication = async (
   }
 
   const { service, mayServersShowLock } = choice;
+  // The session began with the work address as its witness. A log needs a witness of its own.
   using logWitness = service.log && (await openWitnessOn(bed, service, options));
   const witness = logWitness ?? session.witness;
   using scout = new RowScout(bed, witness);
@@ -72,6 +74,7 @@ const examineApplication = async (
     if (facts) return await describeFromFacts(session, facts);
   }
 
+  // The experiments assume one holder at a time.
   const hasSeveralHolders = contract?.permits || contract?.readWrite;
   if (hasSeveralHolders) throw needsClaims();
   say(`${name} is judged by its work: ${witnessInWords(service)}.`);
@@ -91,6 +94,7 @@ const readLockFromServers = async (
   scout: RowScout,
 ): Promise<LockFacts | undefined> => {
   const { bed, name, say } = session;
+  // The witness of a log has only just been opened, so only the holds from now on are used.
   const witnessOpenedAt = service.log ? bed.now : 0;
   const facts = await readLock(session, scout, witnessOpenedAt);
   if (!facts || !service.log) return facts;
@@ -120,6 +124,7 @@ const measureLongWork = (
   { service, kill }: BlockedTakeover,
 ): Promise<DescribedApplication> =>
   onFreshServers(subject, ONE_INSTANCE, async (session) => {
+    // The witness is known already. This only starts the work, and waits for its first hold.
     await watchService(session);
     using scout = new RowScout(session.bed, session.witness);
     const results = await experimentsIn(session, service, scout).measureLongWork(kill);

@@ -27,7 +27,9 @@ type Enter = EventOf<'enter'>;
 
 const HOLD_LIMIT: Millis = 120_000;
 const NEXT_HOLD_LIMIT: Millis = 5_000;
-/** Lines with less time between them may have been buffered and written together. */
+/**
+ * An `enter` and an `exit` with less time between them may have been buffered and written together.
+ */
 const SHORTEST_HOLD: Millis = 20;
 const MOST_READINGS = 5;
 /**
@@ -177,7 +179,7 @@ const isFromQueue = (
 ): boolean => {
   const next = events.find(({ type, at }) => type === 'enter' && at >= exitAt);
   const stored = data.flatMap((ofNode) => [...ofNode]);
-  // The name of a member is its key, a space, and the member itself.
+  // A member of a list or set is stored under its key, a space, and the member itself.
   const isMember = (name: string): boolean => stored.some(([place]) => place.endsWith(` ${name}`));
   const isStored = (name: string): boolean =>
     isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));

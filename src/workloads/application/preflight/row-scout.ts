@@ -10,8 +10,8 @@ import type { PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
 
 /**
- * Both are limited, since each watched name costs a query at every poll, and a row also costs a
- * trigger.
+ * Looks and keys are limited, since each watched name costs a query at every poll, and a row also
+ * costs a trigger.
  */
 const MOST_LOOKS = 12;
 const MOST_KEYS = 16;
@@ -49,7 +49,7 @@ export class RowScout implements Disposable {
    */
   async look({ key, op }: EventOf<'enter'>): Promise<void> {
     const { servers, history } = this.#bed;
-    // `hasRecords`: a lock may hide among ordinary rows on these servers, as on PostgreSQL.
+    // Scouting is needed only on servers where a lock may hide among ordinary rows.
     if (!servers.hasRecords || this.#scouted.has(key)) return;
     this.#looks += 1;
     if (this.#looks > MOST_LOOKS) return;

@@ -94,8 +94,8 @@ const pairMessages = (
       enteredAt.set(holder, since ?? loggedAt);
     } else if (since !== undefined) {
       enteredAt.delete(holder);
-      // The message may instead say that the instance does not lead, which does not show when its
-      // term ended.
+      // Only a message about the end gives a complete hold. One that merely says that the instance
+      // does not lead leaves open when its term ended.
       if (isEnd(type)) holds.push({ key, length: loggedAt - since });
     }
   }

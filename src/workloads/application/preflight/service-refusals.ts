@@ -18,7 +18,7 @@ const WORK_HINT =
 const LINES_SHOWN = 3;
 const LONGEST_LINE = 160;
 
-/** All that one instance has shown so far. */
+/** What the first instance has shown, as far as it helps to explain why no hold was seen. */
 export interface Observation {
   readonly options: ServiceOptions;
   /** The command, a variable or `--call` mentions the work address. */
@@ -168,9 +168,10 @@ export const noHoldSeen = (name: string, observation: Observation): UsageError =
 };
 
 /**
- * Suggests a value for `--call`. It takes the last route, since calls at start-up come first. The
- * last part of its path with a digit is taken for the key, unless it is a version such as `v2`. So
- * `POST /v2/orders/17/charge` becomes `POST /v2/orders/{key}/charge`.
+ * Suggests a value for `--call`. It takes the last route, and prefers one that is no GET. The last
+ * is best because calls at start-up come first. The last part of its path with a digit is taken for
+ * the key, unless it is a version such as `v2`. So `POST /v2/orders/17/charge` becomes
+ * `POST /v2/orders/{key}/charge`.
  */
 const proposedCall = (calls: readonly SeenCall[]): string => {
   const { route = '', fields = [] } =
@@ -201,7 +202,7 @@ export const whichLock = (name: string, lockFamilies: readonly KeyFamily[]): Usa
     choices: lockFamilies.map(({ pattern }) => `--key '${pattern}'`),
   });
 
-/** Its queries show a lock, but cannot show who is working under it. */
+/** For an application whose queries show a lock, but not who is working under it. */
 export const needsWitness = (name: string, reason: string): UsageError =>
   new UsageError(`${name} ${reason}`, {
     hint: `${WORK_HINT} Or name its log messages for the start and the end of the work: --enter 'BEGIN {key}' --exit 'END {key}'.`,

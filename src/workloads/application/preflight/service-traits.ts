@@ -28,11 +28,9 @@ import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
 const REPEATS = 3;
-/**
- * How long the preflight waits for one of several keys to recur. It waits for the longer time if it
- * has seen only one key, or only one or two uses.
- */
+/** How long the preflight waits for one of several keys to recur. */
 const REPEAT_LIMIT = millisToNanos(3_000);
+/** The wait if the preflight has seen only one key, or fewer than three uses. */
 const RARE_LIMIT = millisToNanos(10_000);
 /**
  * A lease is rounded to this, since a server reports only what is left a moment after the grant.
@@ -113,10 +111,6 @@ export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): bo
   return now - first.to > limit + 2 * (first.to - first.from);
 };
 
-/**
- * `ownTtl` is absent if the lease is the one that the preflight asked for, and `null` if there is
- * none.
- */
 const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
   const leases = uses.flatMap(({ lease }) => lease ?? []);
   if (leases.length === 0) return { ownTtl: null };

@@ -19,7 +19,7 @@ export interface PreflightSubject {
   readonly program: Extract<Source, { readonly kind: 'program' }>;
   readonly on: TopologyKind;
   readonly settings: PreflightOptions;
-  /** It is already known to report its holds in the events file. */
+  /** An earlier start has shown that the program reports its holds in the events file. */
   readonly writesEvents: boolean;
 }
 
@@ -29,6 +29,7 @@ export interface Session extends PreflightSubject, ServiceContext {
 
 interface Launch {
   readonly instances: 1 | 2;
+  /** Decides which witness is opened before the first instance starts. */
   readonly witnessedAs: ServiceTraits;
 }
 
@@ -56,7 +57,10 @@ export const openWitnessOn = (
     quorum: 1,
   });
 
-/** If the steps refuse the program, its output is kept for the user. */
+/**
+ * Runs `examine` on a new test bed. If that refuses the program, the program's output is kept for
+ * the user.
+ */
 export const onFreshServers = async <Result>(
   subject: PreflightSubject,
   { instances, witnessedAs }: Launch,

@@ -73,7 +73,7 @@ const eventOfTest = (body: Body, at: Nanos): HistoryEvent => ({
 });
 
 /**
- * Turns the preflight's events into the text of a history file that ends with `last`.
+ * Turns the preflight's events into the text of a history file that ends with `standstill`.
  *
  * A preflight records the changes of every key, and no values. The judge could take other data for
  * the lock, so those events (`watch` and `change`) are left out. So are the two fields of the first

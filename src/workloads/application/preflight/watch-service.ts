@@ -30,8 +30,8 @@ import { chooseKeyFamily, hasSeenEnough, otherLockFamiliesOf } from './service-t
 const LOOK_INTERVAL: Millis = 200;
 const READ_INTERVAL: Millis = 10;
 /**
- * `--load` starts this long after the service listens. If it takes no lock until then, it has no
- * work of its own.
+ * `--load` starts this long after the service listens. A service that takes no lock until then has
+ * no work of its own.
  */
 const BEFORE_LOAD: Millis = 600;
 /**
@@ -45,9 +45,11 @@ const LATE_JOB: Millis = 3_000;
 const STARTING_SHARE = 0.1;
 /** A possible leader that has stayed inside for this long is taken to be one. */
 const SHORTEST_TERM: Millis = 3_000;
-/** Before the error that lists the calls to an API, further calls have this long to come. */
+/**
+ * The error for a client of an API lists its calls. Further calls get this long to join that list.
+ */
 const CALLS_WAIT: Millis = 1_500;
-/** The latest lines are kept, since a banner may be long. */
+/** Only this many lines are kept. They are the latest ones, since the first may all be a banner. */
 const MOST_LINES = 5_000;
 
 /** What the steps of an application's preflight share. */
@@ -195,7 +197,10 @@ class WatchDeadline {
     return Math.min(this.#context.contract?.oncePer?.length ?? 0, LIMITS.idle);
   }
 
-  /** This is no error, because a busy program that never takes a lock looks the same. */
+  /**
+   * Tells the user if the instance still seems to be starting. This is only a remark, because a
+   * busy program that never takes a lock looks the same.
+   */
   sayIfStarting(): void {
     if (!this.isStarting) return;
     const { bed, name, options, say } = this.#context;
@@ -203,22 +208,21 @@ class WatchDeadline {
     say(lateStartError({ instance: name, limit, output: bed.serviceOutput }).sentence);
   }
 
-  /** @param lines how many lines the instance has printed */
-  isOver(lines: number, sighting: Sighting): boolean {
+  isOver(lineCount: number, sighting: Sighting): boolean {
     const { bed, options, writesEvents } = this.#context;
     const { now } = bed;
     const isStartLate = nanosToMillis(now - this.#began) > startLimitOf(options);
     // A program that is known to write the events file gets the whole time for a start.
     if (writesEvents) return isStartLate;
     if (this.#readyAt === undefined && nanosToMillis(now - this.#last.at) > 1_000) {
-      this.#checkReadiness(now, lines);
+      this.#checkReadiness(now, lineCount);
     }
     if (this.#readyAt === undefined) return isStartLate;
-    return nanosToMillis(now - this.#readyAt) > this.#limit(lines, sighting);
+    return nanosToMillis(now - this.#readyAt) > this.#limit(lineCount, sighting);
   }
 
   /** The instance has started once it rests, its command has ended, or it has answered its load. */
-  #checkReadiness(now: Nanos, lines: number): void {
+  #checkReadiness(now: Nanos, lineCount: number): void {
     const { bed, options } = this.#context;
     const cpu = bed.contenders.cpu(FIRST_INSTANCE);
     const isResting =
@@ -227,21 +231,20 @@ class WatchDeadline {
     const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_INSTANCE) !== undefined;
     if (rerunsIn(bed) > 0 || isResting || hasAnswered) this.#readyAt = now;
     this.#last = { at: now, cpu };
-    this.#linesWhenReady = lines;
+    this.#linesWhenReady = lineCount;
   }
 
   /** The short limit is for an instance that visibly works, and yet is in no hold. */
-  #limit(lines: number, { uses, log }: Sighting): Millis {
+  #limit(lineCount: number, { uses, log }: Sighting): Millis {
     const { bed, options } = this.#context;
     // A hold that has begun and not ended may just be a long one.
-    const isInHold =
-      (log !== undefined && log.holds.length === 0 && !log.repeatsEntry) ||
-      (uses.length === 0 && this.#holdsKey);
+    const isInLoggedHold = log !== undefined && log.holds.length === 0 && !log.repeatsEntry;
+    const isInHold = isInLoggedHold || (uses.length === 0 && this.#holdsKey);
     const isAtWork =
       options.load !== undefined ||
       rerunsIn(bed) > 1 ||
       uses.length > 1 ||
-      lines - this.#linesWhenReady > 5;
+      lineCount - this.#linesWhenReady > 5;
     return Math.max(this.#period + LIMITS.atWork, isAtWork && !isInHold ? 0 : LIMITS.idle);
   }
 
@@ -277,7 +280,8 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
       `${name} sent WORK_URL a request with a wrong header: ${bed.work.wrongHeader}`,
     );
   }
-  if (hasEntered || awaitsReport(context) || options.enter || !hasAbility(on, 'redis')) return;
+  const hasOtherWitness = hasEntered || awaitsReport(context) || options.enter;
+  if (hasOtherWitness || !hasAbility(on, 'redis')) return;
   // Such an event says that the proxy cannot follow the instance's queries or their effects.
   const blindness = bed.events.find(isBlindness);
   if (blindness) throw new BlindProxyError(blindnessInWords(blindness));
@@ -303,6 +307,8 @@ const hasEnoughHolds = (
   if (family !== undefined && (!options.enter || loggedHolds > 0)) {
     return isOver || hasSeenEnough(family, began, bed.now);
   }
+  // Two logged holds are wanted. One must do if the next is a period away, or if the command has
+  // ended three times without another.
   const expectsNoFurtherHold = isOver || contract?.oncePer !== undefined || rerunsIn(bed) > 2;
   const neededHolds = expectsNoFurtherHold ? 1 : 2;
   return loggedHolds >= neededHolds;

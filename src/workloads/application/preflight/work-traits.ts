@@ -5,7 +5,7 @@
  * SQL statement belongs to the work, so that a scenario can make that fail?
  */
 
-import { releaseOf } from '../../../history/entries.ts';
+import { type Entry, releaseOf } from '../../../history/entries.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { ApplicationTraits } from '../../../model/application.ts';
 import { JOB } from '../../../model/delivery.ts';
@@ -38,9 +38,9 @@ const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): 
 };
 
 /**
- * The "approach": the last queries that an instance sent before its first work. For a periodic job
- * they count from when its timer fires, and for a command from its latest start (`rerun`). Each is
- * given as the `count`-th query of its shape.
+ * The last queries that an instance sent before its first work. For a periodic job they count from
+ * when its timer fires, and for a command from its latest start (`rerun`). Each is given as the
+ * `count`-th query of its shape.
  */
 const approachOf = (
   {
@@ -86,21 +86,19 @@ const workStatementOf = (
       event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
     ),
   );
-  // A statement is about the lock if it changes the lock, or names it.
+  const statementsUnder = ({ owner = '', key, created, ended, to }: Entry): string[] =>
+    traffic
+      .sentBy(owner, created.earliestAt, ended?.earliestAt ?? to)
+      .flatMap(({ shape, changes }) => {
+        if (!canFail.has(shape)) return [];
+        const isAboutLock =
+          changes.length > 0 || shape.toLowerCase().includes(wordOfLock(key) ?? '');
+        return isAboutLock ? [] : shape;
+      });
   const [earlier = [], later = []] = entries.all
     .filter((entry) => exactKeysOf(lock).includes(entry.key) && releaseOf(entry))
     .slice(-2)
-    .map(({ owner = '', key, created, ended, to }) =>
-      traffic
-        .sentBy(owner, created.earliestAt, ended?.earliestAt ?? to)
-        .flatMap(({ shape, changes }) =>
-          canFail.has(shape) &&
-          changes.length === 0 &&
-          !shape.toLowerCase().includes(wordOfLock(key) ?? '')
-            ? shape
-            : [],
-        ),
-    );
+    .map(statementsUnder);
   return earlier.find((shape) => later.includes(shape));
 };
 
@@ -136,10 +134,9 @@ export const workTraitsOf = (
   const { events } = bed;
   const { run } = bed.history.watch;
   const { attempts, submissions } = run.work;
-  if (
-    hasPlaceholder(options.load, JOB) &&
-    !submissions.some(({ job }) => attempts.some(({ key }) => key.includes(job)))
-  ) {
+  const hasWorkedOnSubmittedJob = (): boolean =>
+    submissions.some(({ job }) => attempts.some(({ key }) => key.includes(job)));
+  if (hasPlaceholder(options.load, JOB) && !hasWorkedOnSubmittedJob()) {
     throw new UsageError(
       submissions.length > 0
         ? `--load submitted a number as ${JOB}, but no request to $WORK_URL had that number in its key`

@@ -123,8 +123,8 @@ export const applicationStage = ({
       };
     },
     async noteStandstill() {
-      // Without a standstill, nothing is overdue. Otherwise two usual pauses between holds are
-      // allowed.
+      // Without a standstill, `from` is now, and nothing is overdue. In a standstill, work is
+      // overdue once two intervals have passed.
       const { from = clock.now() } = workProgress.standstillAt(clock.now()) ?? {};
       const overdue = nanosToMillis(clock.now() - from) - 2 * (application?.interval ?? 0);
       if (overdue < OVERDUE.suspect) return false;

@@ -28,8 +28,8 @@ const LOOK_INTERVAL: Millis = 400;
  */
 const RESTING_SHARE = 0.04;
 /**
- * Some libraries for leader election log that an instance follows the leader. Such an instance is
- * waited for this long.
+ * Some libraries for leader election log that an instance follows the leader. The test waits this
+ * long for that line.
  */
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
@@ -102,8 +102,8 @@ export class Readiness {
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
-      // Until some instance has worked, an idle instance is not taken to be ready. Under a load
-      // that would wait forever, since no instance works before all are ready.
+      // Normally an idle instance counts as ready only after some instance has worked. But `--load`
+      // begins only when all are ready, so there is no work to wait for then.
       const mayBeReady = hasLoad || this.#startCost !== undefined;
       starting = starting.filter(
         (instance, index) =>

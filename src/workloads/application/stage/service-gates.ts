@@ -262,7 +262,8 @@ export class ServiceGates implements Disposable {
       // `locks` is undefined on other servers than Redis.
       const { locks } = this.#options.service;
       const f = locks && isRelease(locks, event, key) ? 'release' : 'acquire';
-      // A rival's threads may all wait for other keys of the detained instance.
+      // Queries for any key of a detained instance count too, since a rival's threads may all be
+      // waiting for those.
       const heldKeys = [...this.#detained.keys()].flatMap((instance) =>
         this.#options.witness.holds.of(instance).map((hold) => hold.key),
       );
@@ -290,13 +291,9 @@ export class ServiceGates implements Disposable {
     if (this.#shownHolds.has(instance) || this.#detained.has(instance)) return;
     const atMost = this.#exitGates.get(instance);
     if (atMost !== undefined && !(await this.#detain(instance, writer, atMost))) return;
-    if (
-      this.#options.service.log &&
-      this.#stoppedByFault.size > 0 &&
-      this.#detained.has(instance)
-    ) {
-      await pause(OVERLAP_TIME);
-    }
+    const mustProlongOverlap =
+      this.#options.service.log && this.#stoppedByFault.size > 0 && this.#detained.has(instance);
+    if (mustProlongOverlap) await pause(OVERLAP_TIME);
     this.#shownHolds.set(instance, op);
     this.#showAs(instance, { type: 'ok', op, f: 'acquire', key });
     this.#showAs(instance, { type: 'enter', op, key });

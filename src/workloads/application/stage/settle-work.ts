@@ -76,9 +76,9 @@ export const settleWork = async ({
   // The time within which another instance takes over a lock that has ended.
   const patience = patienceOf({ interval: 0, ...application, lease });
   const failure = run.work.failures.at(-1);
-  // No other instance has worked since the failure (`successorOf`), although work must have been
-  // due by now. The kill is not needed if the servers show the lock, or the work consists of jobs:
-  // the judge then has other evidence.
+  // No other instance has worked since the failure, although work must have been due by now. The
+  // kill is not needed if the servers show the lock, or the work consists of jobs: the judge then
+  // has other evidence.
   const mayHaveKeptLock =
     failure &&
     !jobs &&

@@ -45,8 +45,8 @@ export class WorkProgress {
   see(event: HistoryEvent): void {
     if (event.type === 'rerun') this.#reruns.push(event);
     if (event.type === 'request') this.#firstQueryAt ??= event.at;
-    // In a run with `longWork`, the test detains a holder for longer than its lease. That can cost
-    // it its lock, as a fault can.
+    // In a story whose work outlasts the lease, detaining a holder can cost it its lock, as a fault
+    // can.
     const isKeptTooLong = event.type === 'kept' && this.#run.begin.longWork;
     if (event.type === 'fault' || event.type === 'death' || isKeptTooLong) this.#isDisturbed = true;
   }
@@ -71,7 +71,8 @@ export class WorkProgress {
   #signOfWork(from: Nanos, to: Nanos): Standstill['sign'] | undefined {
     const { worksOnce, hasNewServers } = this.#work;
     const isUnstarted = hasNewServers && this.#run.turns.held.length === 0;
-    // Such work has been done, in this run or an earlier one, so silence is normal.
+    // Work that is due only once has been done, in this run or an earlier one, so silence is
+    // normal.
     if (worksOnce && !isUnstarted) return undefined;
     if (this.#isLockedOut(from, to)) return 'locked';
     const ends = this.#reruns.filter(({ at }) => at >= from);

@@ -32,8 +32,9 @@ export const SHORT_PERIOD = 10_000;
 const BEFORE_TIMERS = 3_000;
 
 /**
- * How long a holder may be kept inside without a fault. The test itself must make it outlast
- * neither a lease that is not renewed, nor its client's timeout.
+ * How long a holder may be kept inside without a fault. It must leave before its client's timeout,
+ * and before its lease ends unless that is renewed. Otherwise the test itself would cause a
+ * failure.
  */
 export const safeHoldTimeOf = (application: Application): number => {
   const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
@@ -178,8 +179,9 @@ const headStartOf = (application: Application, hasTakenOver: boolean): number =>
 };
 
 /**
- * A story in which a holder is kept inside through a fault, but not beyond its lease. `holder`
- * replaces the trigger that waits for any instance to enter.
+ * A story in which a holder is kept inside through a fault, but not beyond its lease. Normally that
+ * is the next instance to enter. `holder` has another trigger, for a story that waits for an
+ * instance which takes over from a killed one.
  */
 export const faultDuringHold = (
   application: Application,

@@ -77,7 +77,7 @@ it('keeps the server of a queue down for longer than its clients retry', () => {
   ]);
 });
 
-it('lets the slow copy of a frequent job go on within its period', () => {
+it('lets the slow instance of a frequent job go on within its period', () => {
   const story = slowInstanceStory('slow-copy-1', {
     ...FREQUENT,
     approach: [{ shape: 'SET NX', count: 1 }],
@@ -144,7 +144,7 @@ it('lets the rival ask before the holder renews, where the servers lose the lock
 });
 
 it.each(['kill-holder', 'pause-holder', 'cut-off-holder'])(
-  'hits both copies of a frequent job in %s, since either may schedule it',
+  'hits both instances of a frequent job in %s, since either may schedule it',
   (name) => {
     const stepsOf = (application: Application) =>
       storiesOf(application, 'single').find((one) => one.name === name)?.story.steps;

@@ -230,8 +230,8 @@ const TIME_TO_RECONNECT = 3_000;
 /**
  * A consumer that reconnects sets itself up again while its old connections are torn down. A
  * mistake there shows only now and then, so the workers of a busy queue go through it several
- * times. Each loss hits a worker that has just begun a job, because a further one could revive a
- * hung worker.
+ * times. Each loss hits a worker that has just begun a job, and so is known to work. A loss that
+ * hit a hung worker could revive it, and hide the bug.
  */
 const earlierLosses = (application: Application): Step[] => {
   const { jobs, callsWork, interval } = application;
@@ -386,7 +386,7 @@ const faultOnServers = (
     return whyCannotHold(application, USEFUL_HOLD) ?? faultDuringHold(application, fault, around);
   }
   // Stopping an instance (LATE_TIMER) may repeat a job by itself. If the servers keep their locks,
-  // they would wrongly get the blame for that.
+  // they would wrongly get the blame for that, so only a query is made late.
   if (!allowsViolation(around.expect)) {
     return withLateInstances(application, { late: [LATE_QUERY], fault }, around);
   }
@@ -411,8 +411,8 @@ const crashRestart: ForApplication = (application, topology) => {
     ? holds('PostgreSQL keeps its rows')
     : afterLossOfServer(topology, 'the server restarted without the lock');
   const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
-  // Redis comes back empty unless a replica takes over. On a busy machine, that takes most of a
-  // lease.
+  // Redis comes back empty unless a replica takes over. On a busy machine its restart takes most of
+  // a lease, so a head start within the lease would be too short.
   const losesLock = hasAbility(topology, 'redis') && nodes === 'all' && !application.isLeader;
   const headStart = losesLock
     ? ({ headStart: 'to-the-end' } as const)
@@ -462,7 +462,8 @@ const failover: ForApplication = (application, topology) => {
     unhealed: true,
   } as const;
   const cutsReplication = around.before.length > 0;
-  if (!cutsReplication || lease === undefined || period !== undefined) {
+  const canStageTakeover = cutsReplication && lease !== undefined && period === undefined;
+  if (!canStageTakeover) {
     return faultOnServers(application, crash, around);
   }
   // If replication were cut at just any moment, the replicas might keep an earlier holder's lock,
@@ -486,8 +487,8 @@ const failover: ForApplication = (application, topology) => {
  * down until the work has gone on without it, or could have.
  */
 const eachInTurn: ForApplication = (application, topology) => {
-  // `other` stands for the user's own servers. Only work that keeps coming can be tested once for
-  // each.
+  // `other` stands for the user's own servers. Each server needs a new hold, so the work must keep
+  // coming.
   if (topology !== 'other' || application.worksOnce || application.period !== undefined) {
     return undefined;
   }

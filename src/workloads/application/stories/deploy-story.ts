@@ -69,7 +69,8 @@ export const deployStory = (
     exitWithin: isInTime ? EXIT_LIMIT : untilKill,
   } as const;
   const steps: Step[] = [
-    // The next holder gets SIGTERM. It is kept at work for `holdTime`, or else until after SIGKILL.
+    // The next holder gets SIGTERM. Its work lasts for `holdTime` if it is to end within the grace
+    // period, and otherwise until after SIGKILL.
     { ...onHolder(application, 'sigterm', isInTime ? holdTime : untilKill + SLACK), inject },
     // c3 is the new instance. It must not get the lock while the old holder still works.
     { name: 'new-copy', when: NOW, let: ['c3'] },

@@ -40,6 +40,8 @@ export const failingWorkStory = (application: Application): Story | Objection =>
           },
         ]
       : [];
+  // Work that is rare, or is done only once, gets only the reset. Each further failure would need
+  // another hold.
   const isRareOrOnce = startsWithStory(application);
   const sequel: Step[] = isRareOrOnce
     ? [

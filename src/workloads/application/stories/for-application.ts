@@ -43,7 +43,8 @@ const ownStoryOf = (
 ): ApplicationStory | Objection | undefined => {
   // Undefined if the lock is not a measured application.
   const application = applicationOf(lock.customLock?.traits);
-  // The usual story of this scenario decides who waits, so no self-driven program can play it.
+  // The usual story of `late-turn` decides who waits, so it cannot be adapted. It is therefore the
+  // one scenario with a separate story for a lock that was read, too.
   const storyOfReadLock =
     name === 'late-turn' && lock.customLock ? waiterStoryOfReadLock(lock.customLock) : undefined;
   for (const topology of lock.topologies.toReversed()) {
@@ -80,10 +81,11 @@ const applicationStoryOf = (
   if (ownStory && 'story' in ownStory) return ownStory;
   if (!application && ownStory) throw new UnfitError(scenario.name, ownStory);
   if (!application) return undefined;
-  // The usual story is the fallback if there is no story for applications. It also is if that story
-  // was refused for an application that does not call WORK_URL.
+  // The usual story is the fallback in two cases: there is no story for applications, or that story
+  // does not fit an application that does not call WORK_URL.
   const canFallBack = ownStory === undefined || !application.callsWork;
-  // Such a run often proves nothing, so it is made only if the user has named the scenario.
+  // An adapted story often proves nothing about a measured application, so it is run only if the
+  // user has named the scenario.
   if (chosen === 'by-name' && canFallBack) return undefined;
   throw new UnfitError(scenario.name, ownStory ?? NEEDS_PROGRAM);
 };

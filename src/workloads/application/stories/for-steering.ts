@@ -21,9 +21,10 @@ import {
 } from '../../../run/planning/story-steps.ts';
 import { holdsAwaited, withLongerLimits } from '../../lock/planning/limits.ts';
 
-/** @param story it must already have the lock's lease */
+/** @param story must already have been given the lock's lease */
 export const forSteering = (story: Story, lock: LockProfile): Story => {
-  // Such a program decides its own timing and threads, so it cannot be given behaviours.
+  // A self-driven program decides its own timing and threads, so the behaviours (`roles`) are
+  // dropped.
   const { roles: _, ...workload } = story.workload;
   const withoutBehaviours = { ...story, workload };
   return lock.steering === 'gates'

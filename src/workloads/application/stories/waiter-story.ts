@@ -65,7 +65,9 @@ const whyUnfit = (application: Application, topology: TopologyKind): Objection |
       inShort: 'its waiters keep nothing on the servers',
     };
   }
-  if (typeof takeover !== 'number' || (callsWork && !renews)) {
+  const endsAfterKill = typeof takeover === 'number';
+  const endsUnderWorkingHolder = callsWork && !renews;
+  if (!endsAfterKill || endsUnderWorkingHolder) {
     return {
       why: 'needs a lock that lasts while its holder works, and ends when its holder dies',
       inShort: 'needs a lock that is renewed, and ends with its holder',
@@ -74,7 +76,11 @@ const whyUnfit = (application: Application, topology: TopologyKind): Objection |
   return undefined;
 };
 
-/** A pause does not end a session that belongs to a connection, so the connection is reset. */
+/**
+ * The fault that ends the waiters' sessions, and its length. Normally they are paused until their
+ * sessions expire. A session that belongs to a connection survives a pause, so its connection is
+ * closed instead.
+ */
 const lossOfSessions = (application: Application) =>
   endsWithHolder(application)
     ? ({ inject: { kind: 'refuse', nodes: 'all', from: 'its rivals' }, length: REFUSAL } as const)
@@ -119,8 +125,9 @@ export const waiterStory = (
     },
     ...takeoverSteps(application),
   ];
-  // A waiter may have another key, or get this one if work that the test cannot prolong ends early.
-  // It is then a paused holder, whose overlap is no bug. Entering without a place still is one.
+  // The fault may hit a holder by accident. A waiter may hold another key, or may get this one if
+  // work that the test cannot prolong ends early. The overlap of a paused holder is no bug.
+  // Entering without a place in the queue still is one.
   const mayEndEarly = Number.isFinite(longestHold);
   const mayHitHolder = hasSeveralKeys || mayEndEarly;
   const expect = mayHitHolder
@@ -154,6 +161,7 @@ export const waiterStoryOfReadLock = (customLock: CustomLock): Story | Objection
     return undefined;
   if (!hasSessions(on)) return undefined;
   const lease = fixedLease(traits) ?? REQUESTED_LEASE;
+  // `waiterStory` needs the traits of a measured application, so they are assumed from the lease.
   const application: Application = {
     callsWork: false,
     interval: SHORTEST_LEASE,

@@ -97,14 +97,16 @@ export class ApplicationMoves implements Moves {
     // The holder works until it must have sent a renewal.
     if (phase === 'holding') return instances.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
     if (phase === 'waiting') {
-      // It works until the waiter has asked again, or for a whole lease if the trial aims at a
-      // heartbeat.
+      // The holder works until the waiter has asked again, or for a whole lease if the trial aims
+      // at a heartbeat.
       await instances.letWork(
         requestedLength ?? Math.max(instances.attemptInterval, heartbeat ? ttl : 0),
       );
     }
     if (requestedLength !== undefined) return;
-    // A waiter that blocks has sent its queries already, and repeats them only after its next hold.
+    // The holder is let go, unless `prepare` has done that. A victim that releases then needs one
+    // more hold. Any other gets two: a waiter that blocks has sent its queries already, and repeats
+    // them only after its next hold.
     if (phase !== 'acquiring') await detainer.release(this.#hold);
     await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
   }

@@ -92,13 +92,14 @@ export class Instances {
     // A key that blocks everyone for longer is proof of a bug.
     const proofTime = aftermath.patience + 2 * this.attemptInterval;
     const promptHold = await this.keepEntering(proofTime);
-    // If such a key will never go, a short margin is enough. Otherwise an instance may still take
-    // over.
+    // If a suspect key will never go, a short margin is enough. Otherwise an instance may still
+    // take over.
     const limit = suspectKeys.some(staysForGood)
       ? proofTime + nanosToMillis(BUSY_DELAY)
       : Math.max(proofTime, this.patience);
     let hold = promptHold ?? (await this.keepEntering(limit - proofTime));
     let waited = limit;
+    // A client that doubles its sleep after each refusal may still come back, so it gets overtime.
     if (hold === undefined) {
       await aftermath.overtime.extend(async (overtime) => {
         waited += overtime;

@@ -165,6 +165,7 @@ export class LogWitness implements Disposable {
       // Its reply, and so this message, may have been delayed.
       const releasedAt =
         !locks && type === 'released' ? (this.#lastQueryAt.get(instance) ?? at) : at;
+      // A query from before the hold cannot be its release.
       const endedAt = releasedAt > ownHold.since ? Math.min(at, releasedAt) : at;
       holds.exit(ownHold, Math.max(ownHold.since, endedAt));
     }

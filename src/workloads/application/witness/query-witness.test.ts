@@ -20,7 +20,7 @@ const holdsIn = ({ events }: ProxyLines, quorum = 1): string[] => {
   return written;
 };
 
-it('ends a hold with its release request, also after its key has expired', () => {
+it('ends a hold with its release query, also after its key has expired', () => {
   const lines = new ProxyLines()
     .takes('c1', KEY)
     .wait(1_000)

@@ -12,8 +12,8 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
 /**
- * How many releases without a hold are kept. The creation of their key, if it is recorded late,
- * comes within that many.
+ * A grant may be recorded after its release. So this many releases that found no hold are kept, to
+ * be matched with a late grant.
  */
 const RELEASES_REMEMBERED = 200;
 /**
@@ -29,9 +29,8 @@ interface Vote {
   readonly node: string | undefined;
   readonly value: string | undefined;
   /** The ID of the query that created it. IDs grow with time. */
-  readonly query: number;
-  /** When the key expires. */
-  readonly end: Nanos;
+  readonly queryId: number;
+  readonly expiresAt: Nanos;
 }
 
 export const isRelease = (
@@ -69,7 +68,7 @@ export class QueryWitness {
    * unseen.
    */
   readonly #interrupted = new WeakSet<ServiceHold>();
-  /** When the instance last asked for the key of such a hold again. */
+  /** For each interrupted hold, when its instance last asked for the key again. */
   readonly #askedAgainAt = new WeakMap<ServiceHold, Nanos>();
   /** This lock was seen to send a release after failed attempts too. */
   #releasesAfterFailure = false;
@@ -108,7 +107,7 @@ export class QueryWitness {
     key,
     value,
     by,
-    request: query,
+    request: queryId,
     replicated,
     ttl,
     at,
@@ -116,31 +115,31 @@ export class QueryWitness {
     if (what === 'deleted' || what === 'expired' || what === 'dropped') {
       this.#forgetVotes(key, (vote) => vote.node === node);
     }
-    if (by === undefined || query === undefined || replicated) return;
-    if (!this.#acquires.has(query) || !isLockKey(this.#locks, key)) return;
+    if (by === undefined || queryId === undefined || replicated) return;
+    if (!this.#acquires.has(queryId) || !isLockKey(this.#locks, key)) return;
     // Overwriting a key that the instance does not hold takes it from its previous owner.
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
-    const vote = this.#unanswered.get(query);
-    const end = ttl === undefined ? Number.POSITIVE_INFINITY : at + millisToNanos(ttl);
+    const vote = this.#unanswered.get(queryId);
+    const expiresAt = ttl === undefined ? Number.POSITIVE_INFINITY : at + millisToNanos(ttl);
     // A script may create the key, and then give it a lease.
-    if (what === 'renewed' && vote) this.#unanswered.set(query, { ...vote, end });
+    if (what === 'renewed' && vote) this.#unanswered.set(queryId, { ...vote, expiresAt });
     if (what !== 'created' && !isTakeover) return;
-    const answeredAt = this.#replies.get(query);
+    const answeredAt = this.#replies.get(queryId);
     if (answeredAt === undefined) {
-      this.#unanswered.set(query, { instance: by, key, node, value, query, end });
+      this.#unanswered.set(queryId, { instance: by, key, node, value, queryId, expiresAt });
     } else {
-      this.#delivered({ instance: by, key, node, value, query, end }, answeredAt);
+      this.#delivered({ instance: by, key, node, value, queryId, expiresAt }, answeredAt);
     }
   }
 
   /** The instance has received the reply that grants it the key. */
   #delivered(vote: Vote, at: Nanos): void {
-    const { instance, key, query, end } = vote;
-    this.#unanswered.delete(query);
-    // A careful lock rejects a grant that comes after its lease. The queries do not show whether
-    // this one does.
-    if (at >= end || !this.#completesQuorum(vote, at)) return;
+    const { instance, key, queryId, expiresAt } = vote;
+    this.#unanswered.delete(queryId);
+    // A grant that comes after its lease begins no hold. A careful lock rejects it, and the queries
+    // do not show whether this lock does.
+    if (at >= expiresAt || !this.#completesQuorum(vote, at)) return;
     // If the instance has this key already, the next release could belong to either hold.
     for (const hold of this.#holds.of(instance)) {
       if (hold.key === key) this.#holds.abandon(hold);
@@ -150,7 +149,7 @@ export class QueryWitness {
     this.#holds.enter(instance, key, thread, at);
     // If the grant was recorded late, its release may have come already.
     const release = this.#earlyReleases.find(
-      (early) => early.by === instance && early.id > query && namesKey(early, key),
+      (early) => early.by === instance && early.id > queryId && namesKey(early, key),
     );
     if (release) this.#released(release);
   }
@@ -161,15 +160,15 @@ export class QueryWitness {
    */
   #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;
-    const { instance, key, node, value, query } = vote;
+    const { instance, key, node, value, queryId } = vote;
     const isReleased = (release: EventOf<'request'>): boolean =>
       release.by === instance &&
       release.node === node &&
-      release.id > query &&
+      release.id > queryId &&
       namesKey(release, key);
     if (this.#earlyReleases.some(isReleased)) return false;
     const others = (this.#votes.get(key) ?? []).filter(
-      (other) => other.node !== node && other.end > at,
+      (other) => other.node !== node && other.expiresAt > at,
     );
     this.#votes.set(key, [...others, vote]);
     return (

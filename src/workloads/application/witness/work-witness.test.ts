@@ -23,8 +23,8 @@ const witnessed = async (options: ServiceOptions = {}) => {
     clock: clockFrom(newOrigin()),
     onChange: () => changes.emit('change'),
   });
-  const request = (copy: string, path: string, init?: RequestInit) =>
-    fetch(`${addresses.variablesOf(copy)['WORK_URL']}${path}`, init);
+  const request = (instance: string, path: string, init?: RequestInit) =>
+    fetch(`${addresses.variablesOf(instance)['WORK_URL']}${path}`, init);
   return {
     lines,
     holds,
@@ -32,11 +32,11 @@ const witnessed = async (options: ServiceOptions = {}) => {
     request,
     changed: () => once(changes, 'change'),
     /** Resolves when the call has arrived. It stays open. */
-    async keep(copy: string, path: string, init?: RequestInit) {
+    async keep(instance: string, path: string, init?: RequestInit) {
       const arrived = once(changes, 'change');
-      const answer = request(copy, path, init).catch(() => undefined);
+      const answer = request(instance, path, init).catch(() => undefined);
       await arrived;
-      for (const hold of holds.of(copy)) witness.keep(hold);
+      for (const hold of holds.of(instance)) witness.keep(hold);
       return { answer };
     },
     [Symbol.dispose]() {
@@ -70,7 +70,7 @@ it('proves nothing of a hold whose caller hangs up, unless it has outlasted the 
   expect(work.lines.slice(3)).toEqual(['c1/1 inside', 'c1/1 left 7']);
 });
 
-it("takes a copy's parallel calls to an API for one hold, and answers other calls at once", async () => {
+it("takes an instance's parallel calls to an API for one hold, and answers other calls at once", async () => {
   using work = await witnessed({ call: '/charge/{key}' });
   await work.keep('c1', '/charge/7');
   await work.keep('c1', '/charge/7');
@@ -112,11 +112,11 @@ it.each([
   ['status', 500],
   ['reset', undefined],
 ] as const)(
-  'fails a call and its retries by %s, until another copy has the key',
+  'fails a call and its retries by %s, until another instance has the key',
   async (how, status) => {
     using work = await witnessed();
-    const statusOf = async (copy: string, path: string) =>
-      (await work.request(copy, path).catch(() => undefined))?.status;
+    const statusOf = async (instance: string, path: string) =>
+      (await work.request(instance, path).catch(() => undefined))?.status;
     const kept = await work.keep('c1', '/7');
     using _ = work.witness.fail('c1', how);
     expect([

@@ -42,7 +42,9 @@ export class WorkWitness implements Disposable {
   readonly #work = new Map<ServiceHold, Work>();
   /** The highest fencing token that each key has had. */
   readonly #highestTokens = new Map<string, bigint>();
-  /** The hold that the test has last prolonged with `keep`. A failure is aimed at it first. */
+  /**
+   * A failure is aimed at this hold, if it is still open, rather than at the instance's latest one.
+   */
   #lastKept: ServiceHold | undefined;
   /** The calls of this instance for this key fail. */
   #failing:
