@@ -5,7 +5,7 @@
 import { effectsOf } from '../model/fault-kinds.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
-import { BUSY_DELAY } from '../model/tolerances.ts';
+import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import { isRedis } from './quorum.ts';
 import type { RunState } from './run-state.ts';
@@ -56,6 +56,22 @@ export const dataLossIn = (
     // On a busy machine, the effect may come a little after the fault has ended.
     return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
+
+/**
+ * Whether an instance broke the attempt off although it lived on and had met no fault. It does so
+ * when the job's own timeout ends, because the test or a busy machine has drawn the work out.
+ */
+export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState): boolean => {
+  const { instance, began, ended, outcome } = attempt;
+  if (!ended || outcome !== 'interrupted') return false;
+  // The end of a call may be recorded before the death that has caused it.
+  const hasDied = turns.deaths.some(
+    ({ contender, at }) => contender === instance && at > began.at && at < ended.at + BUSY_DELAY,
+  );
+  // A worker may notice a fault only when it next tries to reach its server.
+  const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
+  return !hasDied && recentFaults.length === 0;
+};
 
 /**
  * The time in which a job waited for its next try, as of `now`. Undefined if the job needs no

@@ -24,7 +24,7 @@ class Queue extends Talk {
   }
 
   brokenOff(): this {
-    return this.job('c1', 'a', {}, { left: true });
+    return this.during('c1', () => this.job('c1', 'a', {}, { left: true }));
   }
 
   submit(...jobs: string[]): this {
@@ -51,6 +51,11 @@ class Queue extends Talk {
 
 const X = { idempotency: 'x' };
 const Y = { idempotency: 'y' };
+
+it('only warns of a job that its worker gave up without a fault', () => {
+  const queue = new Queue('at-least-once').job('c1', 'a', {}, { left: true });
+  expect(queue.wait(11_000).findings).toEqual(['job overdue']);
+});
 
 it.each([
   [undefined, ['job overdue', 'job repeated']],

@@ -8,7 +8,14 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../history/jobs.ts';
+import {
+  dataLossIn,
+  hasOutcome,
+  jobsOf,
+  mayHaveTimedOut,
+  type QueuedJob,
+  waitOf,
+} from '../../history/jobs.ts';
 import { resentInWords, resentQueryBefore } from '../../history/resent-query.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { type JobAttempt, withEffect } from '../../history/work-record.ts';
@@ -29,6 +36,8 @@ interface DeliveryViolation extends Accusation {
   readonly dataLoss?: FaultSpan | undefined;
   /** Set if the job was repeated because its instance never got the answer to its call. */
   readonly isUnanswered?: true;
+  /** The job may have ended with an error of its own, after which a queue need not repeat it. */
+  readonly mayHaveFailed?: boolean;
 }
 
 /** For each kind of harm: its label as a caveat, and the weakest promise that forbids it. */
@@ -103,6 +112,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       name: 'delivery:overdue',
       harm: 'loss',
       dataLoss,
+      mayHaveFailed: lastTry !== undefined && mayHaveTimedOut(lastTry, run),
       key,
       contenders: [lastTry?.instance ?? begin.contenders[0] ?? ''],
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
@@ -189,7 +199,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
 
 /** Turns a violation that happened to `count` jobs into a failure, a caveat, or nothing. */
 const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
-  const { name, harm, dataLoss, isUnanswered } = violation;
+  const { name, harm, dataLoss, isUnanswered, mayHaveFailed } = violation;
   const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];
   const promise = run.begin.jobs?.promise;
   const isAboutIdempotencyKey = name.endsWith('-key');
@@ -200,7 +210,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
     },
     run,
   );
-  if (isForbiddenBy(promise) && !dataLoss) return [finding];
+  if (isForbiddenBy(promise) && !dataLoss && !mayHaveFailed) return [finding];
   // What the stated promise allows is not reported, with three exceptions: an idempotency key that
   // does not work, a call that lacks one when it is needed, and a run that finished no job at all.
   const isAllowedByPromise = promise !== undefined && !isForbiddenBy(promise);
@@ -212,6 +222,10 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   if (dataLoss) {
     const why = 'the servers may have lost data in a restart or failover';
     return [{ ...plainFinding, counts: false, why, caveat: 'limit' }];
+  }
+  if (mayHaveFailed) {
+    const why = 'no fault had hit its worker, so the job may have failed by its own timeout';
+    return [{ ...plainFinding, counts: false, why, caveat }];
   }
   return [
     {
@@ -276,7 +290,8 @@ export class DeliveryCheck implements Checker {
     // apart.
     const violationsByKind = grouped(
       [...overdue, ...repeats, ...sharedKeyViolations(run)],
-      ({ name, dataLoss }) => `${name} ${dataLoss !== undefined}`,
+      ({ name, dataLoss, mayHaveFailed }) =>
+        `${name} ${dataLoss !== undefined} ${!dataLoss && mayHaveFailed}`,
     );
     const findings = [...violationsByKind.values()].flatMap((same) =>
       findingsFor(same[0], same.length, run),
