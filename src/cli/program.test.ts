@@ -41,7 +41,7 @@ describe.each(COMMANDS.map((command) => [command.name(), command] as const))(
 
     it('has none of the private words of the code', () => {
       expect(helpOf(command)).not.toMatch(
-        /\b(cop(y|ies)|rival|victim|stor(y|ies)|questions?|dut(y|ies)|breach|proxy|sweep)\b/i,
+        /\b(cop(y|ies)|rival|victim|stor(y|ies)|questions?|dut(y|ies)|breach|tap|sweep)\b/i,
       );
     });
   },

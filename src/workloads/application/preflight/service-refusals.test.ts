@@ -21,7 +21,7 @@ it('shows the output that --enter does not match', () => {
 });
 
 it.each([
-  [{ hasRequests: false }, /sent nothing to its servers/],
+  [{ hasQueries: false }, /sent nothing to its servers/],
   [{ namesWork: true }, /sent no request to \$WORK_URL/],
   [{ namesWork: true, hasForeignClient: true }, /plain HTTP/],
 ])('names the reason for %o', (more, reason) => {

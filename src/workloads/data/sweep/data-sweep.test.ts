@@ -316,12 +316,12 @@ describe('a proved race', () => {
   });
 
   it('leaves the races under a lock, so that a stale holder is still found', async () => {
-    const calls = profileOf(['command', place('command', { isLocked: true })]);
+    const profile = profileOf(['command', place('command', { isLocked: true })]);
     const play: Play = (trial, name) => {
       if (trial.fault === 'pause') return breaking('data:stale-holder');
       return trial.at?.isLocked ? HOLDS : everyRace(trial, name);
     };
-    const { finds } = await sweepWith(play, { profile: calls });
+    const { finds } = await sweepWith(play, { profile });
     expect(finds).toEqual(['race-at-1-command', 'pause-at-2-command']);
   });
 });
@@ -352,8 +352,8 @@ describe('the timing of a takeover', () => {
 
   it('says that the lock outlasts the wait if the second call stays out', async () => {
     const race = { barrier: 'redis-1', keptOut: 'refused' } as RaceLine;
-    const calls = { ...PROFILE, locks: true } as const;
-    const { facts } = await sweepWith(() => ({ result: 'holds', race }), { profile: calls });
+    const profile = { ...PROFILE, locks: true } as const;
+    const { facts } = await sweepWith(() => ({ result: 'holds', race }), { profile });
     expect(facts.faults['pause']?.skipped).toContain('lasted longer than the test waits');
     expect(verdictOf(facts).exitCode).toBe(0);
   });
@@ -490,7 +490,7 @@ describe('several requests', () => {
     profileOf([place('command', { shape: table, touches: [table] })], {
       access: { reads: [], writes: [table] },
     });
-  const calls = { ...writing('orders'), others: [writing('orders'), writing('reviews')] };
+  const profile = { ...writing('orders'), others: [writing('orders'), writing('reviews')] };
   const PAIRS = ['1-with-1', '1-with-2', '2-with-2', '3-with-3'];
   const PARTS = [1, 2, 3].map((index) => ({ index, total: 3 }));
 
@@ -501,7 +501,7 @@ describe('several requests', () => {
       fault === 'race' && !inTurn && pairs.includes(pairNameOf(pair)) ? RACE : HOLDS;
 
   it('are raced in both directions wherever they share a table', async () => {
-    const { facts, trialsOf } = await sweepWith(() => HOLDS, { profile: calls });
+    const { facts, trialsOf } = await sweepWith(() => HOLDS, { profile });
     expect(
       trialsOf('race')
         .filter((name) => /^race-at-1-\w+-of/.test(name))
@@ -520,7 +520,7 @@ describe('several requests', () => {
   it.each([true, false])(
     'are each raced with itself, then with the others, and then get faults (restores: %s)',
     async (restores) => {
-      const { played } = await sweepWith(() => HOLDS, { profile: { ...calls, restores } });
+      const { played } = await sweepWith(() => HOLDS, { profile: { ...profile, restores } });
       const stages = played.map(({ trial: { fault, pair } }) => {
         if (fault !== 'race') return 'faults';
         return pair?.[0] === pair?.[1] ? 'itself' : 'others';
@@ -535,7 +535,7 @@ describe('several requests', () => {
 
   it('are raced pair by pair, also if a failure interrupts one', async () => {
     const play = withOutcomes('race-at-1-orders-of-1-with-1', RACE);
-    const { played } = await sweepWith(play, { profile: calls, isRacesOnly: true });
+    const { played } = await sweepWith(play, { profile, isRacesOnly: true });
     const pairs = played.map(({ trial }) => pairNameOf(trial.pair));
     expect(pairs.filter((pair, index) => pair !== pairs[index - 1])).toEqual([
       '1-with-1',
@@ -547,7 +547,7 @@ describe('several requests', () => {
   });
 
   it('give one finding for each pair that races, although the bug has one name', async () => {
-    const { finds, kept } = await sweepWith(racingIn(...PAIRS), { profile: calls });
+    const { finds, kept } = await sweepWith(racingIn(...PAIRS), { profile });
     expect(finds.map((name) => name.split('-of-')[1]).sort()).toEqual(PAIRS);
     expect(kept).toHaveLength(PAIRS.length);
   });
@@ -555,7 +555,7 @@ describe('several requests', () => {
   it('keep all trials of the other pairs after a finding', async () => {
     const trialsWith = async (play: Play) =>
       namesOf(
-        (await sweepWith(play, { profile: calls })).played.filter(
+        (await sweepWith(play, { profile })).played.filter(
           ({ trial }) =>
             pairNameOf(trial.pair) === '3-with-3' &&
             ['race', 'kill', 'delay'].includes(trial.fault),
@@ -567,7 +567,7 @@ describe('several requests', () => {
   });
 
   it('confirm a finding with the same two requests in turn', async () => {
-    const { played } = await sweepWith(racingIn('1-with-2'), { profile: calls });
+    const { played } = await sweepWith(racingIn('1-with-2'), { profile });
     expect(played.flatMap(({ trial }) => (trial.inTurn ? trial : []))).toMatchObject([
       { pair: [0, 1], sides: [1, 2] },
       { pair: [0, 1], sides: [2, 1] },
@@ -580,16 +580,16 @@ describe('several requests', () => {
       if (name === 'race-plain-of-3-with-3') return RUN_FAILS;
       return trial.pair?.[1] === 0 ? seenOnce(trial, name) : racingIn('1-with-2')(trial, name);
     };
-    const { facts } = await sweepWith(play, { profile: calls });
+    const { facts } = await sweepWith(play, { profile });
     expect(facts.faults['race']).toMatchObject({ isBroken: true, left: 2 });
     expect(facts.seenOnce).toMatchObject([{ trial: 'race-plain-of-1-with-1' }]);
   });
 
   it('are divided by --shard, whose parts add up to the whole test', async () => {
     const play = racingIn('1-with-2', '3-with-3');
-    const whole = await sweepWith(play, { profile: calls });
+    const whole = await sweepWith(play, { profile });
     const parts = await Promise.all(
-      PARTS.map((shard) => sweepWith(play, { profile: calls, shard })),
+      PARTS.map((shard) => sweepWith(play, { profile, shard })),
     );
     expect(parts.filter(({ played }) => played.length > 0).length).toBeGreaterThan(1);
     expect(parts.flatMap(({ played }) => namesOf(played)).sort()).toEqual(
@@ -613,7 +613,7 @@ describe('several requests', () => {
         : HOLDS;
     const parts = await Promise.all(
       [1, 2, 3, 4, 5].map((index) =>
-        sweepWith(play, { profile: calls, service, shard: { index, total: 5 } }),
+        sweepWith(play, { profile, service, shard: { index, total: 5 } }),
       ),
     );
     expect(verdictOf(...parts.map(({ facts }) => facts)).exitCode).toBe(exitCode);
@@ -626,13 +626,13 @@ describe('an application with a worker', () => {
     source: { ...SERVICE.source, roles: [{ name: 'web' }, { name: 'worker' }] },
   };
   const worker = 'worker';
-  const calls = profileOf([
+  const profile = profileOf([
     place('command', { shape: 'enqueue' }),
     place('statement', { shape: 'bill', worker }),
     place('command', { shape: 'acknowledge', worker, isQueue: true }),
   ]);
   const sweepOfRoles = (play: Play, options = {}) =>
-    sweepWith(play, { service, profile: calls, ...options });
+    sweepWith(play, { service, profile, ...options });
   const killsWorker = ({ fault, at }: DataTrial): boolean =>
     fault === 'kill' && at?.worker === worker;
 
@@ -681,8 +681,8 @@ describe('an application with a worker', () => {
   });
 
   it('has no answer for a deploy of the whole if one role ignores SIGTERM', async () => {
-    const deaf = { ...calls, deafRoles: { worker: 'sh swallows it' } };
-    const { facts, trialsOf } = await sweepOfRoles(() => HOLDS, { calls: deaf });
+    const deaf = { ...profile, deafRoles: { worker: 'sh swallows it' } };
+    const { facts, trialsOf } = await sweepOfRoles(() => HOLDS, { profile: deaf });
     expect(trialsOf('deploy')).toEqual(['deploy-at-1-enqueue']);
     expect(facts.faults['deploy']?.skipped).toBe('it ignores SIGTERM, because sh swallows it');
   });

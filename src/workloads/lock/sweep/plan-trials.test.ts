@@ -66,7 +66,7 @@ describe('the trials of a sweep', () => {
     const learned = {
       ...LEARNED,
       renews: true,
-      requests: [{ ...query('releasing', 'DEL', 'deleted'), victim: 'c2' }],
+      queries: [{ ...query('releasing', 'DEL', 'deleted'), victim: 'c2' }],
     };
     const late = singleFaults(learned, profile).filter(
       ({ trial }) => trial.fault === 'late-request' && trial.lasts === 'lease',
@@ -105,8 +105,8 @@ describe('the trials of a sweep', () => {
       isApplication: true,
     };
     const queries = [
-      { ...query('working', 'take'), roles: ['holder' as const] },
-      { ...query('working', 'add'), roles: [] },
+      { ...query('working', 'take'), senders: ['holder' as const] },
+      { ...query('working', 'add'), senders: [] },
     ];
     const namesIn = (plan: typeof singleFaults) =>
       plan({ ...LEARNED, queries }, profile).flatMap(({ name, trial }) =>

@@ -3,7 +3,7 @@ import type { HistoryEvent } from '../../../model/event.ts';
 import { sendersByShape } from './query-senders.ts';
 
 /** Each word is `instance:line`. A query in capitals concerns the lock. */
-const rolesIn = (story: string, isLockKnown = true) => {
+const sendersIn = (story: string, isLockKnown = true) => {
   const events = story.split(' ').map((word, at) => {
     const [by = '', shape = ''] = word.split(':');
     const query = { type: 'request', by, shape, topic: /[A-Z]/.test(shape) ? 'lock' : 'other' };
@@ -27,7 +27,7 @@ const QUEUE =
   'c1:kept c2:add c2:TAKE c2:enter c1:RENEW c2:exit c2:ack c2:FREE c1:exit c1:ack c1:FREE c1:add';
 
 it('finds no waiter in a queue, and no sender for a query that adds a job', () => {
-  expect(rolesIn(QUEUE)).toEqual({
+  expect(sendersIn(QUEUE)).toEqual({
     add: '',
     TAKE: 'holder',
     RENEW: 'holder',
@@ -37,11 +37,11 @@ it('finds no waiter in a queue, and no sender for a query that adds a job', () =
 });
 
 it('keeps every query if the lock is not known', () => {
-  expect(rolesIn(QUEUE, false)).toMatchObject({ add: 'holder' });
+  expect(sendersIn(QUEUE, false)).toMatchObject({ add: 'holder' });
 });
 
 it('gives a waiter the queries that it sends while it is kept out', () => {
-  expect(rolesIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({
+  expect(sendersIn('c1:kept c2:SET c2:PTTL c1:exit c1:DEL c2:SET c2:enter')).toEqual({
     SET: 'holder,waiter',
     PTTL: 'waiter',
     DEL: 'holder',
