@@ -36,6 +36,7 @@ interface Settings {
   readonly ignored?: string[];
   readonly places?: number;
   readonly signal?: AbortSignal;
+  readonly onInternalError?: () => void;
 }
 
 const searchWith = async (trials: FakeTrial[], settings: Settings = {}) => {
@@ -85,7 +86,7 @@ const searchWith = async (trials: FakeTrial[], settings: Settings = {}) => {
       signal,
       ignored,
       discard() {},
-      onInternalError: (error) => expect.unreachable(error.message),
+      onInternalError: settings.onInternalError ?? ((error) => expect.unreachable(error.message)),
       onNoAnswer: (_, reason) => reasons.push(reason),
       onDecision: ({ blamed }, decision) => decisions.push(`${blamed?.name} ${decision}`),
     },
@@ -190,4 +191,13 @@ it.each([1, 2])('confirms within its %i places, without a deadlock', async (plac
     confirmed: ['theft', 'stall'],
     mostRuns: places,
   });
+});
+
+it('does not count a bug as confirmed if its confirmation has crashed', async () => {
+  const confirm = vi.fn().mockRejectedValueOnce(new TypeError('a defect')).mockResolvedValue(false);
+  const { decisions } = await searchWith(trialsOf('a:theft b:theft'), {
+    rules: { confirm },
+    onInternalError() {},
+  });
+  expect(decisions).toEqual(['b not-repeated']);
 });

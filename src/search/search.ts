@@ -277,15 +277,23 @@ export class Search<
     if (control === undefined) return 'undecided';
     if (control === 'fails') return 'control-failed';
 
-    const finding = findingOf(suspicion);
-    if (this.#isNew(finding)) {
-      this.#knownBugs.add(finding);
-      if (!(await this.#rules.confirm(suspicion, firstRun))) {
-        this.#knownBugs.delete(finding);
-        return this.#options.signal.aborted ? 'undecided' : 'not-repeated';
-      }
+    if (this.#isNew(findingOf(suspicion)) && !(await this.#confirm(suspicion, firstRun))) {
+      return this.#options.signal.aborted ? 'undecided' : 'not-repeated';
     }
     return this.#isIgnored(bug) || this.#rules.isAccepted?.(suspicion) ? 'ignored-bug' : 'bug';
+  }
+
+  /** The bug counts as known meanwhile, so that no other batch is ended for it. */
+  async #confirm(suspicion: Suspected, firstRun: Run): Promise<boolean> {
+    const finding = findingOf(suspicion);
+    let isConfirmed = false;
+    this.#knownBugs.add(finding);
+    try {
+      isConfirmed = await this.#rules.confirm(suspicion, firstRun);
+      return isConfirmed;
+    } finally {
+      if (!isConfirmed) this.#knownBugs.delete(finding);
+    }
   }
 
   async #control(suspicion: Suspected, firstRun: Run): Promise<'passes' | 'fails' | undefined> {

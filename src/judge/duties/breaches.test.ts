@@ -5,6 +5,7 @@ import { KEY } from '../../history/history-builder.fixture.ts';
 import type { Begin } from '../../model/event.ts';
 import { millisToNanos } from '../../model/time.ts';
 import { breachesIn } from './breaches.ts';
+import { sharedSession } from './connection-locks.ts';
 import { CREATED, DELETED, RENEWED, Talk } from './talk.fixture.ts';
 
 type Case = readonly [what: string, talk: () => Talk, breach?: string];
@@ -785,4 +786,31 @@ it('lets a notified waiter back off after an error', () => {
   expect(talk.wait(1_800).send('c1', 'SET', 'OK', CREATED).enter('c1').give('c1').breaches).toEqual(
     [],
   );
+});
+
+it('reports a breach although a wrong clock has excused an earlier one of its kind', () => {
+  const enterWhenRefused = (talk: Talk, name: string) =>
+    talk.ask(name).send(name, 'SET', 'nil').enter(name).exit(name).wait(1_000);
+  const talk = new Talk().during(
+    'c1',
+    (skewed) => enterWhenRefused(skewed, 'c1'),
+    'step-contender-clock',
+  );
+  expect(breachesIn(enterWhenRefused(talk, 'c2').run)).toMatchObject([{ contenders: ['c2'] }]);
+});
+
+it.each([
+  ['advisory lock 1', 1],
+  ['advisory lock 2', 0],
+])('sees a shared session behind PgBouncer only on the same lock: %s', (secondKey, count) => {
+  const talk = new Talk({ topology: 'postgresql-pooled' });
+  const holds = Object.entries({ c1: 'advisory lock 1', c2: secondKey });
+  for (const [name, key] of holds) {
+    talk
+      .line(name, { type: 'invoke', op: 1, f: 'acquire', key })
+      .send(name, 'SELECT pg_advisory_lock 3f2a1b', '1 row')
+      .line(name, { type: 'enter', op: 1, key });
+  }
+  for (const [name, key] of holds) talk.line(name, { type: 'exit', op: 1, key });
+  expect([...sharedSession(talk.run)]).toHaveLength(count);
 });

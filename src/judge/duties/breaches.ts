@@ -95,14 +95,12 @@ const findingsOf = (duties: readonly DutyResults[], run: RunState): Finding[] =>
   const findings = new Map<string, Finding>();
   for (const duty of duties) {
     for (const accusation of duty) {
-      if (accusation && !findings.has(accusation.name)) {
-        findings.set(accusation.name, findingOf(accusation, run));
-      }
+      if (!accusation || findings.has(accusation.name)) continue;
+      const finding = findingOf(accusation, run);
+      if (!hasWrongClock(finding, run)) findings.set(accusation.name, finding);
     }
   }
-  return [...findings.values()]
-    .filter((finding) => !hasWrongClock(finding, run))
-    .toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
+  return [...findings.values()].toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));
 };
 
 /** Fails the check if any breach belongs to it, and puts those breaches before its own findings. */

@@ -161,8 +161,10 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
   const held = run.turns.held
     .filter(({ key }) => lockNameOf(key)?.form === 'advisory')
     .toSorted((one, other) => one.entered.line - other.entered.line);
-  for (const [index, later] of held.entries()) {
-    const earlier = held[index - 1];
+  const latestByKey = new Map<string, HeldTurn>();
+  for (const later of held) {
+    const earlier = latestByKey.get(later.key);
+    latestByKey.set(later.key, later);
     // The earlier holder must be another process, which finished its work after the later entered.
     if (
       earlier?.exited?.how !== 'done' ||
