@@ -42,7 +42,7 @@ export type LogEventType = (typeof EVENT_TYPES)[number];
 
 export interface LogMoment {
   readonly line: number;
-  /** Since the first time of all logs. 0 without a time. */
+  /** The time since the earliest timestamp of all logs, or 0 if the line has none. */
   readonly at: Nanos;
 }
 

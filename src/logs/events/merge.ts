@@ -42,7 +42,7 @@ export const mergeEvents = async (
   }
   while (cursors.length > 0) {
     const [first, second] = earliestTwo(cursors);
-    // Up to the next event of another log, nothing has to be compared.
+    // The earliest log can pass on all its events up to the next event of any other log.
     emitUntil(second?.at ?? Number.POSITIVE_INFINITY, first, see);
     if (first.next < first.batch.events.count) continue;
     // The batch is used up. The cursor moves to the next one, or is dropped at the end of its log.

@@ -63,8 +63,8 @@ export class TimeOrder {
   /** The first line that is older than an earlier line of the same worker by `LATE` or more. */
   late: LateLine | undefined;
   /**
-   * A line that is older than one above it, whichever workers wrote them. This is the first such
-   * line that is older by `LATE` or more, or else the last such line.
+   * Where the time goes backwards, whichever workers wrote the lines. It is the first jump of
+   * `LATE` or more, or the last jump if all are smaller.
    */
   backwards: Omit<LateLine, 'who'> | undefined;
   /**
@@ -110,8 +110,8 @@ export class TimeOrder {
   }
 
   /**
-   * Hands on the older half of a full window, which no later line may precede. Undefined until the
-   * window is full.
+   * Hands on the older half of the events once `WINDOW_EVENTS` have gathered, and returns undefined
+   * until then. The newer half stays, so that further lines can be sorted into it.
    */
   take(): EventBatch | undefined {
     return this.#events.count < WINDOW_EVENTS ? undefined : this.#takeFirst(WINDOW_EVENTS / 2);
@@ -191,7 +191,7 @@ export class TimeOrder {
     }
   }
 
-  /** Turns the event at `place`, which is older than the one at `before`, into an `interrupt`. */
+  /** Turns the event at `index`, which is older than the one at `before`, into an `interrupt`. */
   #interrupt(place: number, before: number, by: Nanos): void {
     const { who, at, line, types } = this.#events;
     this.late ??= {

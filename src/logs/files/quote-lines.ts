@@ -10,7 +10,7 @@ import type { LogLine } from '../time/chronology.ts';
 import type { LogFile } from './log-files.ts';
 
 const LONGEST_QUOTE_BYTES = 400;
-/** A quote of a JSON object that spans lines ends after this many. */
+/** The quote of a JSON object is cut after this many lines. */
 const MOST_LINES = 25;
 
 /** Reads these lines, and resolves to a function that returns the quote of any of them. */
@@ -19,7 +19,7 @@ export const quoteLines = async (
   lines: Iterable<LogLine>,
 ): Promise<(line: LogLine) => Quote> => {
   const texts = new Map<string, string>();
-  // For each log, the numbers of its wanted lines. A line's `log` is an index into `sources`.
+  // For each log, the numbers of its wanted lines. A line's `log` is an index into `files`.
   const wanted = sources.map(() => new Set<number>());
   for (const { log, line } of lines) wanted[log]?.add(line);
   for (const [log, source] of sources.entries()) {

@@ -17,10 +17,8 @@ const CLOSE = 0x7d;
 const OPEN_LIST = 0x5b;
 const SPACE = 0x20;
 const RETURN = 0x0d;
-/** The first letter of `null`. */
 const NULL = 0x6e;
 
-/** The bit that makes an ASCII letter lower case. */
 const LOWER = 0x20;
 
 /**

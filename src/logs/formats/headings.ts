@@ -19,7 +19,7 @@ const MARKED_HEADINGS = [
 ];
 /** After an empty line, a few words without any marks count as a heading. */
 const BARE_HEADING = /^[A-Za-z][\w.()#-]*(?: [\w.()#-]+){0,4}$/;
-/** Times and the parts of a stack trace, which often look like headings. */
+/** These lines often look like headings, as `Traceback (most recent call last):` does. */
 const NO_HEADING = /\d:\d\d|call last|exception|caused by|stack ?trace|^goroutine |\.\w+:\d/i;
 /** In a log without times, a short line after an empty one may be a message. */
 const LOOKS_LIKE_MESSAGE = /lock|lead(?:er|ing)\b.* |start|finish|done|acquir|releas/i;

@@ -40,6 +40,10 @@ const UNUSUAL = /[^\t -~]/;
 export const asSeen = (text: string): string =>
   UNUSUAL.test(text) ? text.replace(INVISIBLE, '').replace(OTHER_SPACE, ' ') : text;
 
+const CARRIAGE_RETURN = 0x0d;
+
 /** A line as a person sees it, without its line end. */
 export const lineIn = (bytes: Buffer, from: number, to: number): string =>
-  asSeen(textOf(bytes.subarray(from, to > from && bytes[to - 1] === 0x0d ? to - 1 : to)));
+  asSeen(
+    textOf(bytes.subarray(from, to > from && bytes[to - 1] === CARRIAGE_RETURN ? to - 1 : to)),
+  );

@@ -15,7 +15,7 @@ export type LogRecord = Record<string, string>;
 export const ADDED = {
   /** The innermost message of the entry, or else its line. */
   text: 'its text',
-  /** The field that has this message, if any. */
+  /** The name of the field that has the `text`, if any. */
   textField: 'the field of its text',
   time: 'its time',
   /**

@@ -59,7 +59,7 @@ const stepIn = (line: string): Step | undefined => {
 
 export class JepsenReader implements LineReader {
   readonly #output: ReaderOutput;
-  /** Releases without an answer yet, by process. */
+  /** The key is the process. */
   readonly #releases = new Map<string, Step & LogMoment>();
   #line = 0;
 

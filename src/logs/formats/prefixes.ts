@@ -35,7 +35,8 @@ const PREFIXES = [
   // syslog and journalctl: Mar  4 10:15:02 web-1 app[7]:
   `(?<time>${SYSLOG}|${ISO}) ${NO_LEVEL}(?<name>${HOST}) [\\w./-]{1,80}\\[(?<pid>\\d+)\\]: `,
   `(?<time>${SYSLOG}) ${NO_LEVEL}(?<name>${HOST}) [\\w./-]{1,80}: `,
-  // --timestamps of Docker and kubectl, which always has nine digits, and before another prefix
+  // The option --timestamps of Docker and kubectl. We tell its time from a program's own by its
+  // nine decimals, or by another prefix that follows it.
   '(?<time>\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{9}Z) ',
   `(?<time>${ISO}) (?=${NO_LEVEL}${NAME} +\\| |\\[pod/)`,
   // stern: web-7d4b9c6f5-x2k8p app

@@ -31,7 +31,6 @@ const LABELLED =
 const BEFORE_OWN_TIME = /^\W*(?:(?:at|time)\W+)?$/i;
 /** Matches text that ends with the name of a time field, such as `ts=`. */
 const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
-/** Matches text that ends with two words of a sentence. */
 const AFTER_WORDS = /[a-z] [a-z]+ $/i;
 /** A weekday belongs to the date after it, and names no worker. */
 const WEEKDAY = /\b(?:Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun)(?:day)?,? $/;
@@ -137,10 +136,7 @@ const noteHeadWords = (head: string, time: Span | undefined, record: LogRecord):
 export class RecordMaker {
   readonly #times: LogTimes;
   readonly #findStatement: FindStatement;
-  /**
-   * By source: the worker that it named last. Later messages that name no worker are attributed to
-   * that worker.
-   */
+  /** A message that names no worker is attributed to the worker that its source named last. */
   readonly #lastWorkerOfProgram = new Map<string, string>();
 
   constructor(times: LogTimes, find: FindStatement) {
@@ -237,8 +233,8 @@ export class RecordMaker {
     // A message nested in the object or in a pair may have supplied the statement already.
     const statement = hasStatement(record) ? undefined : this.#findStatement(text);
     const isLineOfFile = path === '';
-    // Where the message proper begins, after any time and level. A field such as `msg` is all
-    // message, so only a time at its very start is the entry's own.
+    // A field such as `msg` is all message, so only a time at its very start is the entry's own. In
+    // a line of the file, the message begins after any time and level.
     const isAllMessage = !embedded && !isLineOfFile;
     const messageFrom = statement?.from ?? (isAllMessage ? 1 : firstPair);
     const time = this.#ownTime(text, messageFrom, statement);
@@ -339,7 +335,8 @@ export class RecordMaker {
     const labelled = LABELLED.exec(text)?.[1];
     if (labelled !== undefined) record[ADDED.labelled] = labelled;
     if (tail === '') return;
-    // `lock acquired by worker-2`. For a known program, the template names the worker instead.
+    // `lock acquired by worker-2`. In the message of a source, the template names the worker
+    // instead.
     const by =
       record[ADDED.source] === undefined
         ? /\bby\s+["'`[(]?([^\s"'`\]),;]+)/i.exec(tail)?.[1]

@@ -148,9 +148,10 @@ export const hasTable = (lines: readonly string[]): boolean =>
     const delimiter = delimiterOf(header);
     if (delimiter === undefined) return false;
     const width = cellsOf(header, delimiter).filter((name) => name.trim() !== '').length;
-    // A quote that stays open begins a cell of several lines.
+    // A row may have too few cells on its first line if a quoted cell goes on in the next.
+    const hasOpenQuote = (line: string): boolean => line.split('"').length % 2 === 0;
     const isRow = (line: string): boolean =>
-      cellsOf(line, delimiter).length >= width || line.split('"').length % 2 === 0;
+      cellsOf(line, delimiter).length >= width || hasOpenQuote(line);
     const rows = lines.slice(at + 1);
     // The next line is a row, or most lines are. A header without any further line counts as a
     // table.

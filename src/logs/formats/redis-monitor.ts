@@ -25,9 +25,7 @@ interface Holder {
   until: Nanos;
 }
 
-/**
- * A conditional SET: if the key has `token`, it gets the token `next` and the expiry in `options`.
- */
+/** A conditional SET: if the key has `token`, it gets `newToken` and the expiry in `options`. */
 interface Renewal {
   readonly token: string;
   readonly next: string;
@@ -192,7 +190,8 @@ export class MonitorLogReader implements LineReader {
       this.#holders.delete(key);
       this.#report('exit', key, holder.who, moment);
     } else if (holder && !this.#recentTokens.has(token)) {
-      // A holder from before the first line had the key, or has lost it. No reply says which.
+      // We saw no attempt with this token, so its client acquired before the log began. Without the
+      // reply, we cannot tell whether it still had the key.
       this.#output.unknown(key, moment.line);
     }
     this.#endFormerHolds(key, (former) => former.token === token, moment);
@@ -295,7 +294,10 @@ export class MonitorLogReader implements LineReader {
     }
   }
 
-  /** A script has deleted the key. `hasCompared`: it read the token first. */
+  /**
+   * Applies a script that has deleted the key.
+   * @param hasCompared Whether the script read the key's token first.
+   */
   #releaseByScript(key: string, { client, moment, tokens }: Script, hasCompared: boolean): void {
     const isReleased = ({ token }: Holder): boolean => tokens.includes(token);
     const holder = this.#holders.get(key);
@@ -335,13 +337,6 @@ export class MonitorLogReader implements LineReader {
     else this.#formerHolders.delete(key);
   }
 
-  /**
-   * Reports the end of a client's time with the lock.
-   * - `exit`: it has released the lock.
-   * - `left`: it has finished, after it had already lost the key.
-   * - `undo`: the grant that was reported for it never happened.
-   * - `abandon`: it has finished at an unknown time.
-   */
   #report(
     type: 'exit' | 'left' | 'undo' | 'abandon',
     key: string,

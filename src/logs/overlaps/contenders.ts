@@ -4,7 +4,6 @@
  * that was refused, or that lost an election, wanted the lock too.
  */
 export class LoggedContenders {
-  /** By lock: the first worker with a line about it. */
   readonly #firstOf = new Map<string, string>();
   /** By worker: whether one of its lines names a lock. */
   readonly #namesLock = new Map<string, boolean>();

@@ -10,15 +10,12 @@ import type { LogLine } from '../time/chronology.ts';
 export class Deliveries {
   /** For each job, the lines of its deliveries and the number of its failures. */
   readonly #jobs = new Map<string, { readonly lines: LogLine[]; failures: number }>();
-  /**
-   * By worker: the job that was last delivered to it. A failure is counted for that job if its line
-   * names no job that we know.
-   */
+  /** A failure whose line names no known job is counted for the worker's last job. */
   readonly #latest = new Map<string, string>();
 
   /**
-   * Notes an event of the job `key`. There is no type of event for a delivery. The descriptions of
-   * these programs list it under `refused`, which does not count as the start of any work.
+   * Notes an event of the job `key`. Deliveries have no event type of their own. They arrive as
+   * `refused`, since that type does not count as the start of any work.
    */
   see(type: LogEventType, who: string, key: string, line: LogLine): void {
     if (type === 'refused') {

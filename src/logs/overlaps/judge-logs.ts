@@ -42,7 +42,7 @@ export interface JudgeLogsOptions extends ReadingOptions {
   readonly clockError?: Nanos;
   /** The calendar period, such as a day, in which each job may run only once. */
   readonly oncePer?: Period;
-  /** How many may be inside at once. Default: 1. */
+  /** How many workers may hold one lock at once. Default: 1. */
   readonly permits?: number;
   /** How long a lease lasts. */
   readonly ttl?: Nanos;
@@ -52,7 +52,7 @@ export interface JudgeLogsOptions extends ReadingOptions {
 export interface SomeNames {
   readonly first: readonly string[];
   readonly count: number;
-  /** There are more than were counted. */
+  /** Whether there are more names than `count`, since the counting stops at a limit. */
   readonly isCut: boolean;
 }
 
@@ -87,7 +87,7 @@ export interface JudgedLogs {
   readonly calendar: Calendar;
   /** Set if the lines cannot be put in order, so that no overlap is certain. */
   readonly disorder?: Disorder;
-  /** How many may be inside at once. */
+  /** How many workers may hold one lock at once. */
   readonly permits: number;
   /**
    * Signs that a whole worker was overlooked. For each log, the first line that looks like a lock
@@ -118,7 +118,8 @@ const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
 const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
   const [reading] = readings;
   if (!reading || readings.length > 1) return 'at';
-  // Porcupine has one entry for both the call and the reply of an operation.
+  // Porcupine has one entry for both the call and the reply of an operation, so its lines cannot
+  // give the order.
   if (reading.format === 'operations') return 'at';
   if (reading.format !== 'records') return 'line';
   const hasClockTimes = reading.epoch !== undefined && reading.epoch !== 'unknown';
@@ -127,7 +128,6 @@ const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
 
 /** The first reason why the lines of these logs cannot be put in order, if there is one. */
 const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
-  // Only logs with at least one lock event matter.
   const used = all.filter(({ matched }) => matched > 0);
   const logs = used.map(({ name }) => name);
   if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) {
@@ -153,6 +153,7 @@ const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
       ),
     ),
   ];
+  // Plain numbers, such as uptimes, can be compared only if they come from one clock.
   if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) {
     return { why: 'incomparable-logs', logs, epochs };
   }
@@ -269,7 +270,7 @@ const judgeInOrder = async (
     }),
     ...(ttl !== undefined && { ttl }),
   });
-  // All readings have the same sources.
+  // All logs are read with the same sources, so the first log stands for all.
   const programs = readings[0]?.wording.sources ?? [];
   const analysis = new EventAnalysis(finder, programs, options, calendar, clockError);
   await mergeEvents(
@@ -328,8 +329,8 @@ class EventAnalysis {
   ) {
     this.#finder = finder;
     this.#logsResults = programs.some(({ logsResults }) => logsResults);
-    // Such a program gives each job an ID of its own, so a job may succeed only once ever. With
-    // both `--key` and `--once-per`, the user's period applies instead.
+    // A program that logs only results gives each job an ID of its own, so a job may succeed only
+    // once ever. With both `--key` and `--once-per`, the user's period applies instead.
     const period = this.#logsResults && (key === undefined || !oncePer) ? EVER : oncePer;
     this.repeats = period && new RepeatFinder(period, calendar, clockError);
     this.deliveries = period === EVER && key === undefined ? new Deliveries() : undefined;
@@ -418,13 +419,13 @@ class NameList {
   }
 
   get names(): SomeNames {
-    const all = [...this.#names].toSorted((one, other) =>
+    const sorted = [...this.#names].toSorted((one, other) =>
       one.localeCompare(other, 'en', { numeric: true }),
     );
     return {
-      first: all.slice(0, 100),
-      count: Math.min(all.length, MOST_NAMES_COUNTED),
-      isCut: all.length > MOST_NAMES_COUNTED,
+      first: sorted.slice(0, 100),
+      count: Math.min(sorted.length, MOST_NAMES_COUNTED),
+      isCut: sorted.length > MOST_NAMES_COUNTED,
     };
   }
 }

@@ -14,10 +14,10 @@ import { VagueHolds } from './vague-holds.ts';
 export interface LoggedHold {
   readonly who: string;
   readonly key: string;
-  /** Absent if the log does not say when it entered. */
+  /** Absent if the log does not say when the worker entered. */
   readonly enter?: LogLine;
   readonly exit?: LogLine;
-  /** Without an exit: the last line that shows it inside. */
+  /** The last line that shows the worker inside. Only a hold without an exit has it. */
   readonly seen?: LogLine;
   /** When its lease ended, if that is known. */
   readonly leaseEnd?: Nanos;
@@ -74,7 +74,7 @@ interface OpenHold {
   readonly shared: boolean;
   readonly enter: LogLine;
   leaseEnd: Nanos;
-  /** The last line that shows it inside. */
+  /** The last line that shows the worker inside. */
   seen: LogLine;
   exit: LogLine | undefined;
   hasEnded: boolean;
@@ -97,7 +97,7 @@ interface Encounter {
 
 interface KeyState {
   readonly open: OpenHold[];
-  /** The number of entries into the critical section. */
+  /** How many holds of this lock have begun. */
   enters: number;
   /** The last hold that ended with an exit. */
   latest: OpenHold | undefined;
@@ -107,19 +107,25 @@ interface KeyState {
    * Workers whose last line announced a release. The next holder may enter before they confirm it.
    */
   releasing: Set<string> | undefined;
-  /** A job failed since the last entry. */
+  /** Whether a job has failed since the last hold began. */
   hasFailed: boolean;
 }
 
 const UNKNOWN_LEASE_END = Number.POSITIVE_INFINITY;
 
 const OVERLAPS_KEPT = 100;
-/** A worker that never leaves would otherwise collect everybody who comes later. */
+/**
+ * The limit for one hold. A hold that never ends would otherwise get an encounter with every later
+ * one.
+ */
 const ENCOUNTERS_KEPT = 1_000;
 /** How many holds before and after the first overlap are kept for the report's timeline. */
 const EXCERPT_BEFORE = 300;
 const EXCERPT_AFTER = 50;
-/** Locks that nobody has are forgotten from this number on: some logs have one for each order. */
+/**
+ * Once there are this many locks, those that nobody holds are forgotten. Some logs have a lock for
+ * each purchase.
+ */
 const KEYS_KEPT = 50_000;
 
 export interface OverlapFinderOptions {
@@ -443,8 +449,9 @@ export class OverlapFinder {
   }
 
   /**
-   * Whether others were inside since this worker last left. A log may begin while one worker is
-   * inside, and not while two are.
+   * Whether a hold whose `enter` is missing may have overlapped another, because others were inside
+   * since this worker last left. The very first exit is harmless, since a log may begin while one
+   * worker is inside.
    */
   #mayHaveMet({ open, enters, entersAtExit }: KeyState, who: string): boolean {
     const entersAtLastExit = entersAtExit.get(who);

@@ -1,7 +1,7 @@
 /**
  * Finds a job that ran twice in one period of the calendar, for `--once-per`, whether or not the
  * runs overlapped. For example, with `1d`, starts at 03:00 and at 03:01 of the same day are a
- * repeat. A turn is one run of a job, known by the log line of its start.
+ * repeat.
  *
  * It also measures the gaps between starts, from which a period can be proposed to the user.
  */
@@ -12,6 +12,7 @@ import type { LogEventType } from '../events/event-columns.ts';
 import type { Calendar } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 
+/** A run of a job, known by the log line of its start. */
 export interface LoggedTurn {
   readonly who: string;
   readonly enter: LogLine;
@@ -46,7 +47,7 @@ const NEAR_SHARE_OF_PERIOD = 0.25;
  * Starts that are closer may be duplicates of one scheduled run, and say nothing about the
  * schedule.
  */
-const BURST_GAP: Nanos = 4e9;
+const BURST_GAP: Nanos = millisToNanos(4_000);
 
 export class RepeatFinder {
   readonly #calendar: Calendar;
@@ -102,8 +103,8 @@ export class RepeatFinder {
   }
 
   /**
-   * The longest gap of the most frequent job, which is the job whose longest gap is the smallest.
-   * Only jobs with at least `fewestGaps` gaps count. Undefined if there is none.
+   * The most frequent job is the one whose longest gap is the smallest. Only jobs with at least
+   * `fewestGaps` gaps count. Undefined if there is none.
    */
   longestGap(fewestGaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;

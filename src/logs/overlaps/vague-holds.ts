@@ -7,7 +7,6 @@
 import { blockersOf, type Claim, type Contract } from '../../model/contract.ts';
 import type { LogLine } from '../time/chronology.ts';
 
-/** The start of a hold. */
 interface HoldStart extends Claim {
   readonly who: string;
   readonly key: string;
@@ -17,7 +16,10 @@ interface HoldStart extends Claim {
 /** A complete vague hold, and another hold that was open at the same time. */
 type VagueOverlap = readonly [vague: HoldStart & { readonly exit: LogLine }, other: HoldStart];
 
-/** Most vague lines, such as `got 4711`, never get a second one. The oldest are forgotten. */
+/**
+ * Most vague lines, such as `got 4711`, are never followed by an exit, so the oldest open holds are
+ * forgotten.
+ */
 const KEYS_KEPT = 10_000;
 const WORKERS_KEPT = 100;
 
@@ -27,7 +29,7 @@ export class VagueHolds {
    * For each name, the vague holds that have not ended, each with the first hold that it
    * overlapped.
    */
-  #open = new Map<string, { readonly entry: HoldStart; overlapped?: HoldStart | undefined }[]>();
+  #open = new Map<string, { readonly start: HoldStart; overlapped?: HoldStart | undefined }[]>();
   /**
    * For each name, the first vague hold that overlapped another hold. The name may turn out not to
    * be that of a lock.
@@ -42,14 +44,14 @@ export class VagueHolds {
    * Begins a vague hold. `holders` are the workers that certainly have this lock. A vague line of
    * one of them only describes its work, and is ignored.
    */
-  enter(entry: HoldStart, holders: readonly HoldStart[]): void {
-    const { who, key } = entry;
+  enter(start: HoldStart, holders: readonly HoldStart[]): void {
+    const { who, key } = start;
     const open = this.#open.get(key) ?? [];
-    if (holders.some((hold) => hold.who === who) || open.some((hold) => hold.entry.who === who)) {
+    if (holders.some((hold) => hold.who === who) || open.some((hold) => hold.start.who === who)) {
       return;
     }
     if (this.#open.size >= 2 * KEYS_KEPT) this.#open = new Map([...this.#open].slice(KEYS_KEPT));
-    this.#open.set(key, [...open.slice(-WORKERS_KEPT), { entry }]);
+    this.#open.set(key, [...open.slice(-WORKERS_KEPT), { start }]);
     this.#noteOverlaps(key, holders);
   }
 
@@ -68,22 +70,22 @@ export class VagueHolds {
   exit(who: string, key: string, exit: LogLine): void {
     const own = this.#removeOpenHold(who, key);
     if (own?.overlapped && !this.meetings.has(key)) {
-      this.meetings.set(key, [{ ...own.entry, exit }, own.overlapped]);
+      this.meetings.set(key, [{ ...own.start, exit }, own.overlapped]);
     }
   }
 
   #noteOverlaps(key: string, holders: readonly HoldStart[]): void {
     const open = this.#open.get(key);
     if (!open) return;
-    const everyone = [...holders, ...open.map(({ entry }) => entry)];
+    const everyone = [...holders, ...open.map(({ start }) => start)];
     for (const hold of open) {
-      hold.overlapped ??= blockersOf(this.#contractOf(key), hold.entry, everyone)[0];
+      hold.overlapped ??= blockersOf(this.#contractOf(key), hold.start, everyone)[0];
     }
   }
 
   #removeOpenHold(who: string, key: string) {
     const open = this.#open.get(key) ?? [];
-    const index = open.findIndex(({ entry }) => entry.who === who);
+    const index = open.findIndex(({ start }) => start.who === who);
     return index === -1 ? undefined : open.splice(index, 1)[0];
   }
 }

@@ -16,8 +16,8 @@ import { doublingIn } from './periods.ts';
 import { hintsOf, isWorkerAt, optionOf } from './picked-messages.ts';
 
 /**
- * Trying a message costs a few readings of the logs, so few messages are tried, and only in small
- * logs.
+ * Trying a message means judging the logs several times, so few messages are tried, and only in
+ * small logs.
  */
 const MOST_TRIED = 6;
 const MOST_BYTES = 8 << 20;
@@ -99,7 +99,7 @@ const suggestionFor = async (
 ): Promise<RepeatSuggestion | undefined> => {
   const enter = enterOptionFor(shape);
   if (enter === undefined) return undefined;
-  // Any period would do here. This reading is needed for the gaps between starts.
+  // Any period would do here, since we only need the gaps between starts.
   const first = await judgeWithAnswer(files, options, { enter, oncePer: '1d' });
   // A text that also fits other messages would take the steps of one run for several runs.
   const matchesOtherMessages = first !== undefined && first.finder.holds > shape.count;
@@ -107,7 +107,7 @@ const suggestionFor = async (
   const hasPossibleKey = possibleKeyOf(first) !== undefined;
   for (const choice of jobNameChoices(enter, first)) {
     const answer = { enter, ...choice.answer };
-    // A choice that adds `--key` divides the starts among jobs differently, so the logs are read
+    // A choice that adds `--key` divides the starts among jobs differently, so the logs are judged
     // again.
     const byDay = hasPossibleKey
       ? await judgeWithAnswer(files, options, { ...answer, oncePer: '1d' })
@@ -153,7 +153,8 @@ export const doubledMessages = async (
     // Without a visible schedule, the words must suggest a job. The example is a whole line, so a
     // word such as `task` counts even in a variable part.
     const mentionsWork = hintsIn(shape.example).topic === 'work';
-    // Every instance logs a message about a service, such as `server listening`.
+    // A message about a service, such as `server listening`, is doubled only because every instance
+    // logs it.
     const isOneOfFew = messages.length <= FEW_MESSAGES && hintsOf(shape).topic !== 'service';
     if (suggestion && (suggestion.hasRhythm || mentionsWork || isOneOfFew)) {
       found.push({

@@ -51,9 +51,10 @@ const questionToSettle = async (
   // `--key`, we can suggest judging them by the field that groups them, such as their class.
   const group = sources.find(({ logsResults }) => logsResults)?.group;
   if (group !== undefined && options.key === undefined) {
-    // A job was handed out twice. Only more lines can settle that, and no option.
+    // A job was delivered twice. Only further log lines can show whether it ran twice, so no option
+    // helps.
     if (judged.redelivery) return onlySuggesting([]);
-    // Of these suggestions, the one to keep judging by ID would not settle the verdict.
+    // `sentTwice` also offers to keep judging by ID, which would not settle the verdict.
     const { suggestions } = await sentTwice(files, options, group);
     return onlySuggesting(suggestions.filter(({ answer }) => answer.key === group));
   }
@@ -61,7 +62,7 @@ const questionToSettle = async (
   // or the starts that `--once-per` counts.
   const hasComparison = judged.finder.exits > 0 || judged.repeats !== undefined;
   const settling = hasComparison ? settlingSuggestions(judged, options) : [];
-  // For a scheduler, `--once-per` is suggested if some job began more than once (`matters`), or if
+  // For a scheduler, `--once-per` is suggested if some job began more than once, or if
   // there is nothing else to suggest.
   const isSchedule = sources.some(({ kind }) => kind === 'schedule');
   const periods = isSchedule ? await tryPeriods(files, options) : undefined;

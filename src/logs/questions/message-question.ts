@@ -7,6 +7,7 @@
 import type { LogFile } from '../files/log-files.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import { ASKED_CHANGES, namesMessages } from '../reading/asked-options.ts';
+import { judgesKnownProgram } from '../reading/entries.ts';
 import { judgeWithAnswer, type SuggestedOptions, type Suggestion, withAnswer } from './answers.ts';
 import { doubledMessages } from './doubled-messages.ts';
 import { hintsIn } from './hints.ts';
@@ -23,8 +24,8 @@ import {
 /** What the report asks the user, if anything. */
 export interface Question {
   /**
-   * The messages of the logs, those likeliest to be lock events first. Empty if the question is not
-   * which lines count.
+   * The messages of the logs, those likeliest to be lock events first. Empty if the user is not
+   * asked to pick any.
    */
   readonly messages: readonly MessageShape[];
   /** The number of messages that are not listed. Infinite if some lines were not looked at. */
@@ -78,9 +79,9 @@ const messageQuestion = async (
     moreMessages: isPartial ? Number.POSITIVE_INFINITY : shapes.length - messages.length,
   };
   // If the holds come from a known program, such as Sidekiq, its messages need no guessing.
-  // `plainLocks` is set exactly if such a program is being judged.
   const isKnownProgram =
-    judged.finder.holds > 0 && judged.logs.some(({ reading }) => reading.wording.plainLocks);
+    judged.finder.holds > 0 &&
+    judged.logs.some(({ reading }) => judgesKnownProgram(reading.wording));
   const proposed = isKnownProgram ? undefined : proposedPicks(messages);
   // Unless a proposed `enter` has words about a lock, the log is taken to be about jobs.
   const isWork = (proposed?.enter ?? []).every(({ example }) => hintsIn(example).topic !== 'lock');
@@ -127,8 +128,8 @@ const messageQuestion = async (
 };
 
 /**
- * Asks which lines count. If the words of the messages suggest no complete command, the timing of a
- * message may.
+ * Asks which lines are lock events. If the words of the messages suggest no complete command, the
+ * timing of a message may.
  */
 export const questionAboutLines = async (
   files: readonly LogFile[],
@@ -152,7 +153,7 @@ export const questionAboutLines = async (
 
 /**
  * Tries a proposal on the logs, and adds whatever else it needs to settle the verdict. Empty if it
- * finds no holds. `isWork` says that the messages are about jobs, and not about a lock.
+ * finds no holds.
  */
 const verifiedSuggestions = async (
   files: readonly LogFile[],

@@ -61,19 +61,21 @@ const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p
  * there to the end of the line's header.
  */
 const messageWords = (text: string, time: string | undefined): string[] => {
-  const place = time === undefined ? -1 : text.indexOf(time);
+  const timeFrom = time === undefined ? -1 : text.indexOf(time);
+  const timeTo = timeFrom + (time?.length ?? 0);
   // The time belongs to the header if it stands near the start, and no prose precedes it. All up to
   // its end is then cut off.
   const isTimeInHeader =
-    place !== -1 &&
-    (place < 40 || place + (time?.length ?? 0) < text.length / 2) &&
-    !/[a-z] [a-z]+ /.test(text.slice(0, place));
-  const words = text.slice(isTimeInHeader ? place + (time?.length ?? 0) : 0).match(PART) ?? [];
+    timeFrom !== -1 &&
+    (timeFrom < 40 || timeTo < text.length / 2) &&
+    !/[a-z] [a-z]+ /.test(text.slice(0, timeFrom));
+  const words = text.slice(isTimeInHeader ? timeTo : 0).match(PART) ?? [];
   const isWord = (at: number): boolean =>
     WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
   const pair = words.findIndex((word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'));
   const hint = words.findIndex((word, at) => isWord(at) && isHint(word));
-  // The earlier of the two, or if there is neither, the last word of the line.
+  // The earlier of these two places lies in the message. If the line has neither, its last word
+  // does.
   const [inMessage = words.findLastIndex((_, at) => isWord(at))] = [pair, hint]
     .filter((at) => at !== -1)
     .toSorted((one, other) => one - other);
@@ -231,7 +233,7 @@ const surveyLog = async (
   counter: ShapeCounter,
 ): Promise<boolean> => {
   const { layout, wording } = reading;
-  // The reader normally skips lines without words about locks. `mayBePlain` lets every line
+  // The reader normally skips lines without words about locks. This `mayBePlain` lets every line
   // through.
   const reader = entryReader(
     file,

@@ -79,8 +79,9 @@ export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | 
   const isShort = (gap: Nanos | undefined): gap is Nanos =>
     gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
   const longestShortGap = sorted.findLast(isShort);
-  // Three workers that each start one scheduled run make only two short gaps in a row. So three in
-  // a row are the job's normal pace, unless the first is a second or less.
+  // Three workers that each start the same scheduled run make only two short gaps in a row. So as
+  // many short gaps in a row as there are workers show the job's normal pace, unless the first gap
+  // is a second or less.
   const paceLength = Math.max(2, workers);
   const hasPace = gaps.some(
     (gap, at) =>
@@ -92,7 +93,7 @@ export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | 
     return { periods: [periodWithin(pause + longestShortGap)], hasRhythm: true };
   }
   // Without a pause, the logs show at most one scheduled run. Its starts must be nearly
-  // simultaneous, or close together and no more than the workers.
+  // simultaneous, or else less than a minute apart and no more numerous than the workers.
   const isOneBurst =
     longestShortGap < MINUTE && (longestShortGap <= SECOND || gaps.length < paceLength);
   // Two starts may lie on either side of a full minute, so an hour is tried too.

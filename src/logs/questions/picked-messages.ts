@@ -67,6 +67,9 @@ const partsWith = (shape: MessageShape, values: ReadonlySet<string>): number[] =
     .toSorted((one, other) => countAt(other) - countAt(one));
 };
 
+const isAboutLeadership = (shape: MessageShape): boolean =>
+  hintsOf(shape).words.some((word) => /^(?:lead|master|primary|elected)/.test(word));
+
 const allValues = (shapes: readonly MessageShape[]): Set<string> =>
   new Set(shapes.flatMap(({ parts }) => parts.flatMap(valuesOf)));
 
@@ -80,15 +83,8 @@ const possibleNames = (picks: Picks): Set<string>[] => {
   const others = ASKED_CHANGES.flatMap((change) =>
     picks[change]?.includes(first as MessageShape) ? [] : (picks[change] ?? []),
   );
-  if (
-    !first ||
-    [first, ...others].some((shape) =>
-      hintsOf(shape).words.some((word) => /^(?:lead|master|primary|elected)/.test(word)),
-    )
-  ) {
-    return [];
-  }
-  // Without an end to compare with, only a part without digits is taken for a name.
+  if (!first || [first, ...others].some(isAboutLeadership)) return [];
+  // Without another picked message to compare with, only a part without digits is taken for a name.
   const values =
     others.length > 0
       ? allValues(others)
@@ -102,21 +98,17 @@ const possibleNames = (picks: Picks): Set<string>[] => {
 const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): AskedOptions =>
   Object.fromEntries(
     ASKED_CHANGES.flatMap((change) => {
-      const others = allValues(
+      const otherValues = allValues(
         ASKED_CHANGES.flatMap((other) => (other === change ? [] : (picks[other] ?? []))),
       );
       const options = (picks[change] ?? []).map((shape) => {
-        // A part becomes `{who}` only if its values recur in the other picked messages. The index
-        // -1 stands for no part.
-        const who = partsWith(shape, others).find((at) => isWorkerAt(shape, at));
+        // A part becomes `{who}` only if its values recur in the other picked messages.
+        const who = partsWith(shape, otherValues).find((at) => isWorkerAt(shape, at));
         const key = partsWith(shape, names).find((at) => !isWorkerAt(shape, at));
-        return optionOf(
-          shape,
-          new Map([
-            [who ?? -1, '{who}'],
-            [key ?? -1, '{key}'],
-          ]),
-        );
+        const slots = new Map<number, string>();
+        if (who !== undefined) slots.set(who, '{who}');
+        if (key !== undefined) slots.set(key, '{key}');
+        return optionOf(shape, slots);
       });
       return options.length === 0 ? [] : [[change, options]];
     }),

@@ -105,9 +105,8 @@ const possibleRepeats = (finder: RepeatFinder | undefined): Repeat[] => [
 const isByTwoWorkers = ({ turns: [first, second] }: Repeat): boolean => first.who !== second.who;
 
 /**
- * Looks for several jobs with the same value in the field `group`, such as their class. A job that
- * was sent twice has two IDs, but so have two different jobs of one class, and only the user can
- * tell.
+ * Looks for several jobs with the same value in `groupField`, such as their class. A job that was
+ * sent twice has two IDs, but so have two different jobs of one class, and only the user can tell.
  */
 export const sentTwice = async (
   files: readonly LogFile[],
@@ -137,9 +136,9 @@ export const sentTwice = async (
 };
 
 /**
- * Judges the logs as if all lines were about one lock. If no two workers had the same lock, a pass
- * would rest on `--key` alone, which may have picked a name that differs for each hold. For jobs
- * that is normal, so an overlap of jobs does not prevent the pass.
+ * Judges the logs as if all lines were about one lock. The user's `--key` may have picked a name
+ * that differs for each hold, and then nothing can overlap. Jobs do have a name each and may run
+ * side by side, so their overlap gets a suggestion, but does not prevent the pass.
  */
 const asOneLock = async (
   files: readonly LogFile[],

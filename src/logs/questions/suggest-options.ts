@@ -7,6 +7,7 @@ import type { LogFile } from '../files/log-files.ts';
 import { ADDED } from '../formats/log-record.ts';
 import type { JudgedLogs, JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import type { LoggedHold } from '../overlaps/overlap-finder.ts';
+import { judgesKnownProgram } from '../reading/entries.ts';
 import { possibleKeyOf } from '../verdict/log-verdict.ts';
 import { hasOnlyCopies } from '../verdict/one-sided-logs.ts';
 import { judgeWithAnswer, ONE_LOCK, type SuggestedOptions, type Suggestion } from './answers.ts';
@@ -29,7 +30,7 @@ export const tryPeriods = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
 ): Promise<PeriodTrial | undefined> => {
-  // A first reading with an arbitrary period measures the gaps between starts.
+  // The logs are first judged with an arbitrary period, to measure the gaps between starts.
   const byMinute = options.oncePer
     ? undefined
     : await judgeWithAnswer(files, options, { oncePer: '1m' });
@@ -73,8 +74,8 @@ const EACH_LOG_IS_A_WORKER: Suggestion = {
 };
 
 /**
- * Suggests both readings of these names, the likelier first: as one lock, and as several. `answer`
- * has the options that keep them apart.
+ * Suggests both ways to understand these names, the likelier first: as one lock, and as several.
+ * `answer` has the options that keep them apart.
  */
 const oneOrSeveralLocks = (names: readonly string[], answer: SuggestedOptions): Suggestion[] => {
   const several = {
@@ -91,8 +92,8 @@ const oneOrSeveralLocks = (names: readonly string[], answer: SuggestedOptions): 
 const mayBeHandover = ([earlier, later]: readonly LoggedHold[]): boolean => {
   const from = earlier?.enter?.at ?? 0;
   const to = earlier?.exit?.at ?? 0;
-  const next = later?.enter?.at ?? 0;
-  return to - next < (to - from) / 2;
+  const laterFrom = later?.enter?.at ?? 0;
+  return to - laterFrom < (to - from) / 2;
 };
 
 /** Whether the lines seem not to tell the workers apart, so that several runs share one name. */
@@ -127,9 +128,11 @@ export const settlingSuggestions = (
   if (hasOnlyCopies(judged) && options.who === undefined) return [EACH_LOG_IS_A_WORKER];
   if (lacksWorkerNames(judged) && options.who === undefined) return [EACH_ENTER_IS_A_RUN];
   // The field that was taken for the lock's name. It is beyond doubt in the logs of a known
-  // program, for which `plainLocks` is set.
+  // program.
   const [keyField] = logs.flatMap(({ reading }) =>
-    reading.wording.plainLocks ? [] : reading.fieldMaps.flatMap((fieldMap) => fieldMap.key ?? []),
+    judgesKnownProgram(reading.wording)
+      ? []
+      : reading.fieldMaps.flatMap((fieldMap) => fieldMap.key ?? []),
   );
   // If no two workers had the same lock, the field that was taken for its name may be a token.
   const noLockWasShared =
@@ -154,7 +157,7 @@ export const settlingSuggestions = (
     : [];
 };
 
-/** Joins `first` with each of the `next` suggestions. If there are none, it stands alone. */
+/** Joins `first` with each of the `followUps`. If there are none, it stands alone. */
 export const combineWithEach = (first: Suggestion, next: readonly Suggestion[]): Suggestion[] =>
   next.length === 0
     ? [first]
@@ -164,8 +167,8 @@ export const combineWithEach = (first: Suggestion, next: readonly Suggestion[]):
       }));
 
 /**
- * Like `settlingSuggestions`, but for a log of jobs. That may show work that was done twice, even
- * if it has no ends or no overlap, so `--once-per` is suggested too.
+ * Like `settlingSuggestions`, but for a log of jobs. A log of jobs may show work that was done
+ * twice, even if it has no ends or no overlap, so `--once-per` is suggested too.
  */
 export const repeatOrSettlingSuggestions = async (
   files: readonly LogFile[],

@@ -56,7 +56,7 @@ interface Condition {
   readonly field?: { readonly name: string; readonly value: string };
 }
 
-/** Where a condition matched in an entry, and what its named groups captured. */
+/** Where a matcher matched in an entry, and what its named groups captured. */
 interface Match extends Span {
   readonly condition: Condition;
   readonly groups: Readonly<Record<string, string | undefined>>;
@@ -102,7 +102,7 @@ export class AskedLines {
   /**
    * Adds to a record what the options say about it.
    * @param text The entry as it stands in the log.
-   * @param place Returns its file and line, for an error.
+   * @param fileAndLine Called only for an error message.
    * @returns whether `--enter`, `--exit` or `--holds` matches
    * @throws UsageError if two of them match, and mean different things
    */
@@ -125,7 +125,7 @@ export class AskedLines {
   }
 
   /**
-   * If conditions with different meanings match, the one whose match contains the other wins, as
+   * If matchers with different meanings match, the one whose match contains the other wins, as
    * `unlocked` does over `locked`. Any other pair is a contradiction.
    */
   #bestMatch(record: LogRecord, text: string, place: () => string): Match | undefined {
@@ -215,9 +215,8 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
 };
 
 /**
- * Matches a condition against an entry. `event=acquired` compares a field if the entry has one of
- * that name. A template is tried on the decoded message first, since the raw entry may escape its
- * quotes.
+ * Tries a matcher on an entry. `event=acquired` compares a field if the entry has one of that name.
+ * A template is tried on the decoded message first, since the raw entry may escape its quotes.
  */
 const matchIn = (condition: Condition, record: LogRecord, text: string): Match | undefined => {
   const { option, pattern, field } = condition;
@@ -228,7 +227,7 @@ const matchIn = (condition: Condition, record: LogRecord, text: string): Match |
       : undefined;
   }
   const message = record[ADDED.text] ?? text;
-  // The message is the decoded part of the entry, such as the value of `msg` in a line of JSON.
+  // `message` is the decoded part of the entry, such as the value of `msg` in a line of JSON.
   const [first, second] = condition.isTemplate ? [message, text] : [text, message];
   const match =
     matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));

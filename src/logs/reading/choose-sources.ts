@@ -59,9 +59,9 @@ export const chooseSources = (
   const withHolder = recognised.filter(({ name }) =>
     logs.some((log) => log.sources.get(name)?.hasHolds),
   );
-  // Failing that, a queue such as Celery counts, which logs only when a job is delivered and when
-  // it has succeeded. Otherwise, if no job has succeeded, its deliveries would be proposed to the
-  // user as runs.
+  // If no source shows a holder, a queue such as Celery still counts. Its only `enter` is the
+  // success of a job, and perhaps none has succeeded yet. If we dropped the source, its deliveries
+  // would be proposed to the user as runs.
   const candidates =
     withHolder.length > 0 ? withHolder : recognised.filter(({ logsResults }) => logsResults);
   const matchesUserPattern = ({ name }: LogSource): boolean =>

@@ -14,7 +14,7 @@ const FEWEST_COMMON_LINES = 3;
 const SMALLEST_COMMON_SHARE = 0.9;
 
 /**
- * If one log repeats the lines of another, returns the logs with each record only once, and without
+ * If one log copies the lines of another, returns the logs with each record only once, and without
  * the field that names its file. Returns undefined if no log does.
  */
 export const withoutCopies = <Log extends Records>(
@@ -25,14 +25,16 @@ export const withoutCopies = <Log extends Records>(
     records.map(({ [ADDED.file]: _, ...record }) => JSON.stringify(record)),
   );
   const isCopied = texts.some((lines, index) =>
-    texts.some((otherLines, place) => place !== index && isContainedIn(lines, new Set(otherLines))),
+    texts.some(
+      (otherLines, otherIndex) => otherIndex !== index && isContainedIn(lines, new Set(otherLines)),
+    ),
   );
   if (!isCopied) return undefined;
   const seen = new Set<string>();
   return logs.map((log, index) => ({
     ...log,
-    records: log.records.flatMap(({ [ADDED.file]: _, ...record }, place) => {
-      const text = texts[index]?.[place] ?? '';
+    records: log.records.flatMap(({ [ADDED.file]: _, ...record }, recordIndex) => {
+      const text = texts[index]?.[recordIndex] ?? '';
       if (seen.has(text)) return [];
       seen.add(text);
       return [record];

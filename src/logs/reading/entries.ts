@@ -35,6 +35,9 @@ export interface Wording {
   readonly plainLocks?: readonly string[];
 }
 
+/** Whether the verdict is about the messages of a source, such as Patroni. */
+export const judgesKnownProgram = ({ plainLocks }: Wording): boolean => plainLocks !== undefined;
+
 export interface EntryOptions {
   readonly layout: LogLayout;
   readonly times: LogTimes;
@@ -85,8 +88,8 @@ const plainOrAskedStatement = (
   if (plainLocks && plain?.isLeading && plain.change === 'exit') {
     return { ...plain, isIfHeld: true };
   }
-  // No lock is called `\n`, so a statement without a name is never among `plainLocks`.
-  const isRelevant = plain && (!plainLocks || plainLocks.includes(plain.key ?? '\n'));
+  const isRelevant =
+    plain && (!plainLocks || (plain.key !== undefined && plainLocks.includes(plain.key)));
   if (isRelevant && !plain.isVague) return plain;
   // A vague statement, such as `acquired orders`, gives way to a pattern that matches elsewhere.
   const userMatch = asked.spanIn(message);

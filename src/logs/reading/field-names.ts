@@ -29,7 +29,7 @@ const rankIn = (names: readonly string[], field: string): number => {
 
 const words = (text: string): readonly string[] => text.split(' ');
 
-/** The usual names of fields for a worker, a host, a process and a thread, the likeliest first. */
+/** Each of these lists has the likeliest name first. */
 export const WORKERS = words(
   'worker workerid workername who owner holder holderidentity client clientid consumer instance instanceid replica node nodeid nodename',
 );
@@ -53,9 +53,8 @@ export const isOutcome = (field: string): boolean =>
   !field.includes(' ') && rankIn(OUTCOME_FIELDS, field) !== -1;
 
 /**
- * Whether another field says that nothing has changed: `"event":"acquire","ok":false`.
- * `ADDED.ifHeld` counts too. It marks an exit that a worker without the lock may also log, such as
- * a failed release.
+ * Whether the entry's acquire or release may have had no effect. Either an outcome field says so
+ * (`"event":"acquire","ok":false`), or it is an exit that a worker without the lock may also log.
  */
 export const isRefused = (record: LogRecord): boolean =>
   record[ADDED.ifHeld] !== undefined ||

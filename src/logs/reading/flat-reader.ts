@@ -36,7 +36,6 @@ export interface FlatReaderOptions {
   readonly hasDates: boolean;
   /** Called for each lock event. */
   readonly onMatch: (line: number, hasTime: boolean) => void;
-  /** The general reader, for all other lines. */
   readonly rest: LineReader;
 }
 
@@ -58,9 +57,11 @@ const QUALIFIERS = [...OUTCOME_FIELDS, ...CLAIM_FIELDS];
 const QUALIFIER_IN_TEXT = new RegExp(`\\b(?:${QUALIFIERS.join('|')})=`, 'i');
 
 /**
- * The kinds of message that have no index in `EVENT_TYPES`. A qualified message has one of
- * `QUALIFIERS` in its text, or is too long. A vague one, such as `got request`, may not be about a
- * lock. Any other is no lock event.
+ * The types of message that yield no event here. Their numbers lie above all indexes of
+ * `EVENT_TYPES`.
+ * - `QUALIFIED`: it has one of `QUALIFIERS` in its text, or is too long.
+ * - `VAGUE`: it may not be about a lock, as with `got request`.
+ * - `OTHER`: it is no lock event.
  */
 const QUALIFIED = 253;
 const VAGUE = 254;
@@ -72,6 +73,12 @@ const OTHER = 255;
 const MESSAGES_KEPT = 10_000;
 const DIGITS_OF_EPOCH_MILLIS = 13;
 const UNKNOWN_LEASE_END = Number.POSITIVE_INFINITY;
+
+// The index of each field in the offsets that a scan yields.
+const CHANGE = 0;
+const KEY = 1;
+const WHO = 2;
+const TIME = 3;
 
 export class FlatReader implements LineReader {
   readonly #options: FlatReaderOptions;
@@ -85,8 +92,6 @@ export class FlatReader implements LineReader {
   constructor(options: FlatReaderOptions) {
     this.#options = options;
     const { change, key = '', who, time = '' } = options.fieldMap;
-    // A scan leaves the offsets of the values in this order: 0 is the change, 1 the lock, 2 the
-    // worker, 3 the time.
     this.#json = new FlatJson([change, key, who[0] ?? '', time], QUALIFIERS);
   }
 
@@ -96,35 +101,35 @@ export class FlatReader implements LineReader {
     const isFlatJson = this.#json.scan(data, begin, end);
     // The offsets are not destructured, since an iterator for each line would take a tenth of the
     // time.
-    const change = from[0] ?? -1;
+    const change = from[CHANGE] ?? -1;
     if (!isFlatJson || change === -1) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
-    const type = this.#cachedTypeOf(data, change, to[0] ?? 0);
-    const hasKey = from[1] !== -1;
+    const type = this.#cachedTypeOf(data, change, to[CHANGE] ?? 0);
+    const hasKey = from[KEY] !== -1;
     if (this.#needsRecord(type, hasKey)) {
       this.#options.rest.see(data, begin, end, lineEnd);
       return;
     }
     // The general reader must still count the line, to keep its line numbers right.
     this.#options.rest.skip?.();
-    const isLockEvent = type < VAGUE;
+    const isLockEvent = type < QUALIFIED;
     if (isLockEvent) this.#addEvent(type, data);
   }
 
   /** Adds the event of the line that was scanned last. */
   #addEvent(type: number, data: Buffer): void {
     const { from, to } = this.#json;
-    const key = from[1] ?? -1;
-    const who = from[2] ?? -1;
-    const time = from[3] ?? -1;
+    const key = from[KEY] ?? -1;
+    const who = from[WHO] ?? -1;
+    const time = from[TIME] ?? -1;
     const { order, onMatch } = this.#options;
-    const at = time === -1 ? undefined : this.#timeIn(data, time, to[3] ?? 0);
+    const at = time === -1 ? undefined : this.#timeIn(data, time, to[TIME] ?? 0);
     order.put(
       type,
-      who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[2] ?? 0),
-      key === -1 ? order.key.idOf('') : order.key.idIn(data, key, to[1] ?? 0),
+      who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[WHO] ?? 0),
+      key === -1 ? order.key.idOf('') : order.key.idIn(data, key, to[KEY] ?? 0),
       at ?? 0,
       this.#line,
       UNKNOWN_LEASE_END,

@@ -62,17 +62,17 @@ export const keyField = (samples: readonly Sample[], change: string): string | u
 };
 
 /**
- * Decides whether the words after a lock's name belong to it, as `4711` may in
+ * Decides whether the words after a lock's name (the rest) belong to it, as `4711` may in
  * `lock for order 4711`. There `ADDED.key` is `order`, and `ADDED.wholeKey` is `order 4711`.
- * @returns `is one` if two workers have had a lock of the same whole name; `may be one` if the rest
- *   could also be a token or the number of a turn; undefined if the rest is no part of the name
+ * @returns `certain` if two workers have had a lock of the same whole name; `possible` if the rest
+ * could also be a token or the number of a turn; undefined if the rest is no part of the name
  */
 export const wholeKey = (
   samples: readonly Sample[],
   change: string,
   who: readonly string[],
   key: string | undefined,
-): 'is one' | 'may be one' | undefined => {
+): 'certain' | 'possible' | undefined => {
   const enters = samples.filter(
     ({ record }) => changeIn(record, change) === 'enter' && record[ADDED.wholeKey] !== undefined,
   );
@@ -94,12 +94,12 @@ export const wholeKey = (
     ({ record }) => changeIn(record, change) === 'exit' && record[ADDED.key] !== undefined,
   );
   if (!restTellsLocksApart) return undefined;
-  // A part of the name would be repeated when the lock is released.
+  // If the rest were part of the name, the release would have it too.
   if (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, change)) return undefined;
   // A rest that never changes for a worker describes the worker.
   if (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, who)) return undefined;
   const isSharedByWorkers = [...workersByWholeName.values()].some(({ size }) => size > 1);
-  return isSharedByWorkers && !countsOwnTurns(enters, who) ? 'is one' : 'may be one';
+  return isSharedByWorkers && !countsOwnTurns(enters, who) ? 'certain' : 'possible';
 };
 
 /** Whether each worker numbers its own turns: `lock for run 1`, `lock for run 2`. */
@@ -245,7 +245,8 @@ export const possibleKeyField = (
       (field) =>
         WORD_FIELDS.includes(field) && enters.every(({ record }) => record[field] === record[name]),
     );
-    // That was a guess too: in `import: lock acquired`, the first word may name the lock instead.
+    // Taking this word for the worker was only a guess. In `import: lock acquired`, the first word
+    // may name the lock instead.
     if (wasTakenForWorker) return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
     // One hold of each worker does not show whether a word belongs to the lock or to the worker.
     return (
@@ -257,7 +258,7 @@ export const possibleKeyField = (
   );
   const onlyStarts = countsStarts && exits.length === 0;
   return [...fields, ...WORD_FIELDS].find((name) => {
-    // In a sentence, the name may stand elsewhere when the worker leaves.
+    // An `exit` line may have the name at another position than the `enter` line.
     const places = WORD_FIELDS.includes(name) ? WORD_FIELDS : [name];
     const exitValues = new Set(exits.flatMap(({ record }) => places.map((place) => record[place])));
     const values = new Set(enters.flatMap(({ record }) => record[name] ?? []));

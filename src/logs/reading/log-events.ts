@@ -22,7 +22,7 @@ import { announcesRelease, isCount, mentionsLock } from '../wording/field-values
 import type { LoggedChange } from '../wording/statement.ts';
 import { namesMessages } from './asked-options.ts';
 import { changeIn, lockChangeIn } from './change-field.ts';
-import { entryReader, hasPatterns, type SeeEntry } from './entries.ts';
+import { entryReader, hasPatterns, judgesKnownProgram, type SeeEntry } from './entries.ts';
 import { type FieldMap, whoIn } from './field-map.ts';
 import { isOutcome, isRefused } from './field-names.ts';
 import { FlatReader, isFlat } from './flat-reader.ts';
@@ -57,13 +57,11 @@ export interface LogSummary {
    * none.
    */
   readonly otherZone?: string;
-  /** It has dates such as 03/04/2026, and may mean another month than was read. */
+  /** Whether the log has dates such as 03/04/2026, in which day and month may be swapped. */
   readonly hasAmbiguousDates: boolean;
-  /**
-   * The first line, in a log whose lines are in order, with a time before that of an earlier line.
-   */
+  /** A line whose time is before that of a line above it, whichever workers wrote them. */
   readonly backwards?: Omit<LateLine, 'who'>;
-  /** The first lock event without a time, and the first one with a time. */
+  /** The line numbers of the first lock event without a time, and of the first one with a time. */
   readonly untimed?: number;
   readonly timed?: number;
   /**
@@ -310,7 +308,7 @@ export class LogEvents implements LogStream {
     const areMessagesKnown =
       wording.asked.enter !== undefined ||
       wording.asked.exit !== undefined ||
-      wording.plainLocks !== undefined;
+      judgesKnownProgram(wording);
     const event =
       fieldMaps[0] && !areMessagesKnown ? vagueEventIn(record, fieldMaps[0]) : undefined;
     if (!event) return;
@@ -352,9 +350,9 @@ export class LogEvents implements LogStream {
     }
     const { type, who, key, time } = event;
     // Beside a known program, another library may log without times, or with another kind of time.
-    // That would make the whole log unsortable, so its optional events are skipped. At most, one
-    // would have ended a hold early.
-    const isKnownProgram = this.#reading.wording.plainLocks !== undefined;
+    // That would make the whole log unsortable, so its optional events are skipped. The only loss
+    // is that a skipped event might have ended a hold earlier.
+    const isKnownProgram = judgesKnownProgram(this.#reading.wording);
     if (
       isKnownProgram &&
       OPTIONAL_EVENTS.includes(type) &&

@@ -51,7 +51,7 @@ export interface LogReading {
    * that need none.
    */
   readonly fieldMaps: readonly FieldMap[];
-  /** Whether some logs repeat the lines of others. */
+  /** Whether some logs copy the lines of others. */
   readonly hasCopies: boolean;
   readonly wording: ChosenWording;
   readonly zone?: string;
@@ -140,7 +140,7 @@ export const readingsOf = async (
     namesWorker: asked.who !== undefined,
     isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
   };
-  // Undefined unless one log repeats the lines of another, as a combined log of all workers does.
+  // Undefined unless one log copies the lines of another, as a combined log of all workers does.
   const logsWithoutCopies = withoutCopies(logs);
   const commonFieldMaps = fieldMapsOf(logsWithoutCopies ?? logs, context);
   const isOneFormat = logs.every(
@@ -191,7 +191,6 @@ interface Context {
   readonly countsStarts: boolean;
   /** A known source says that a whole process has the lock. */
   readonly isLeader: boolean;
-  /** `--who` is given. */
   readonly namesWorker: boolean;
 }
 
@@ -327,17 +326,17 @@ const fieldMapOf = (
     hasField(all, asked.who) &&
     (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
   const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
-  // In `lock for order 4711`, the name may be `order` or the whole of `order 4711`. The whole name
-  // is used if it certainly `is one`. If it only `may be one`, the user is asked.
+  // In `lock for order 4711`, the name may be `order` or the whole of `order 4711`. If that is not
+  // certain, the short name is used, and the user is asked.
   const whole = wholeKey(inOrder, change, who, firstKey);
-  const key = whole === 'is one' ? ADDED.wholeKey : firstKey;
+  const key = whole === 'certain' ? ADDED.wholeKey : firstKey;
   const whoPrefix = sharedPrefix(inOrder.map(({ record }) => whoIn(record, { who })));
   // If the log does not clearly name its locks, some other field may tell them apart.
   const otherCandidate =
     !isKnownProgram && isVaguelyNamed(inOrder, key)
       ? possibleKeyField(inOrder, { change, who, countsStarts })
       : undefined;
-  const possibleKey = whole === 'may be one' ? ADDED.wholeKey : otherCandidate;
+  const possibleKey = whole === 'possible' ? ADDED.wholeKey : otherCandidate;
   return {
     change,
     explicit,

@@ -24,12 +24,8 @@ export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
 /** The format is recognised from this many lines. */
 const HEAD_LINES = 40;
-/** This many entries are kept of each kind of wording (see `wordingOf`). */
 const SAMPLES = 400;
-/**
- * After this many vague entries, such as `got request`, or entries of known sources, the search for
- * plain ones ends.
- */
+/** The search for explicit entries ends after this many others. */
 const MOST_OTHERS = 20_000;
 
 interface Recognised {

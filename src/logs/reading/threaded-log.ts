@@ -78,7 +78,6 @@ export class ThreadedLog implements LogStream {
     const worker = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
     const failed = new AbortController();
     worker.once('error', (error) => failed.abort(error));
-    // The names of the workers and of the locks so far.
     let who: readonly string[] = [];
     let key: readonly string[] = [];
     try {

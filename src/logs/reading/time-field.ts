@@ -15,8 +15,8 @@ const TIME_FIELD_NAMES =
     ' ',
   );
 /**
- * Such a field may have the time at which a job was created. That is also earlier than the line's
- * time, so it must not be taken for the time of writing.
+ * A field such as `created_at` may say when a job was created. That time is earlier than the line's
+ * too, and so could be mistaken for the time of writing.
  */
 const CREATION_FIELD = /creat/i;
 
@@ -52,9 +52,9 @@ export const timeField = (samples: readonly Sample[]): string | undefined => {
 };
 
 /**
- * Whether `field` has the time of writing, and `received` that of a shipper. Then `field` advances
- * with `received` from line to line, and is a little earlier. An expiry or the date of a run does
- * not behave so.
+ * Whether `field` has the time of writing, while `shipperField` has the time of arrival. The two
+ * then advance together from line to line, and `field` is a little earlier. An expiry or the date
+ * of a run does not behave so.
  */
 const isTimeOfWriting = (samples: readonly Sample[], field: string, received: string): boolean => {
   const own = new LogTimes();
@@ -65,7 +65,7 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
     return written && arrived && isAsComplete(written, arrived) ? [{ written, arrived }] : [];
   });
   if (pairs.length < USUAL_SHARE * samples.length) return false;
-  // The resolution of `field` in milliseconds, such as 1000 for whole seconds.
+  // In milliseconds, such as 1000 for whole seconds.
   const step = Math.max(
     1,
     nanosToMillis(Math.min(...pairs.map(({ written }) => written.precision))),

@@ -9,8 +9,8 @@ import { type FieldMap, whoIn } from './field-map.ts';
 const MONTH = '(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]{0,6}';
 const CLOCK = '\\d\\d?:\\d\\d:\\d\\d';
 /**
- * What a date may look like right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`,
- * `260304`, or any digits that are joined to it.
+ * These count as dates only right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`,
+ * `260304`, or any digits that are joined to the time.
  */
 const BEFORE_TIME = [
   '\\d\\d?[-/.]\\d\\d?\\.?',
@@ -20,8 +20,9 @@ const BEFORE_TIME = [
   '(?:0[1-9]|[12]\\d|3[01])(?:0[1-9]|1[0-2])[0-3]\\d|0[1-9][0-3]\\d',
   '\\d{3,8}(?=[T_+@/-])',
 ];
-/** `26/03/04`, `4-3-2026` or `04.03.26` anywhere, and no part of an address or of a name. */
+/** A date such as `26/03/04`, `4-3-2026` or `04.03.26`. */
 const ANYWHERE = '\\d{1,4}(?:-\\d\\d?-|/\\d\\d?/)\\d{1,4}|\\d\\d\\.\\d\\d\\.\\d{2,4}';
+/** A date that is no part of a longer name or number, such as an IP address. */
 const DATE = new RegExp(
   `(?<![\\w./-])(?:(?:${ANYWHERE})(?![\\d./-])|(?:${ANYWHERE}|${BEFORE_TIME.join('|')})(?=[\\W_T]{1,3}${CLOCK}))`,
   'u',

@@ -84,13 +84,13 @@ export const whoFields = (
   const inText = [...WORDS, ADDED.by, ADDED.labelled].filter(isInAll);
   const words = inText.filter(varies);
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
-  // A second word may be part of the worker's name if its values recur. The numbers of orders
-  // seldom do.
+  // A second word may be part of the worker's name if its values recur. An ID, such as that of a
+  // purchase, seldom recurs.
   const secondWord = words
     .slice(1)
     .find((field) => field !== ADDED.labelled && countOf(field) < enters / 2);
   const fileOrHeading = [ADDED.file, ADDED.heading].filter(varies);
-  // Where a line comes from.
+  // The place of a line is where it comes from: its host, or else its file or heading.
   const place = varies(host) ? [host] : fileOrHeading;
   // The names that the messages of a known program give their worker.
   const speakers = [

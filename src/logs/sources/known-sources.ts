@@ -174,7 +174,8 @@ export const KNOWN_SOURCES: readonly LogSource[] = [
     kind: 'leader',
     origin:
       'hashicorp/terraform internal/backend/local/backend_local.go, internal/states/statemgr/filesystem_lock_unix.go',
-    // The first step after the lock is granted. Only the local backend always logs the release.
+    // We take the first step after the grant for the `enter`. Only the local backend always logs
+    // the release.
     enter: ['backend/local: reading remote state for workspace "{key}"'],
     exitIfHeld: ['statemgr.Filesystem: unlocking'],
     outside: ['backend/local: requesting state lock for workspace "{key}"'],

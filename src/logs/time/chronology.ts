@@ -71,13 +71,13 @@ export class Chronology {
       return false;
     }
     const precision = Math.max(this.precisionOf(one), this.precisionOf(other));
-    // A resolution that is finer than the clock error is not what makes the order uncertain.
+    // The times count as too coarse only if their resolution is worse than the clock error.
     return precision > this.clockError && Math.abs(other.at - one.at) < precision;
   }
 
   /**
-   * The resolution of a line's time. In a log with both kinds of time, a time on a full second gets
-   * the coarser one.
+   * The resolution of a line's time. If only some workers of a log write fractions, a time on a
+   * full second may come from the others, and so gets the coarser resolution.
    */
   precisionOf({ log, at }: LogLine): Nanos {
     const timed = this.#logs[log];

@@ -41,7 +41,7 @@ const SECOND: Nanos = 1e9;
 const MILLI: Nanos = 1e6;
 
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
-const MONTH = `(?<name>${MONTHS.join('|')})[a-z]*`;
+const MONTH = `(?<monthName>${MONTHS.join('|')})[a-z]*`;
 const HOURS = '(?<hour>\\d{1,2}):(?<minute>\\d\\d)';
 const SECONDS = ':(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?';
 const AM_OR_PM = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
@@ -73,8 +73,8 @@ const OFFSET =
   '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
 const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
 /**
- * The name of any zone, in capitals only. It includes the names with a certain offset, since times
- * without a year take no offset even from those.
+ * The name of any zone, in capitals only. Even a clear name such as CET may stay unresolved, since
+ * the forms without a year do not parse a zone.
  */
 const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
 const ZONE_AFTER_TIME = new RegExp(`^ ?${ANY_ZONE}`);
@@ -100,13 +100,13 @@ const FORMS: readonly RegExp[] = [
   `${MONTH}\\s+(?<day>\\d{1,2})\\s+${CLOCK}${ZONE}(?:\\s+[A-Z]{3,4})?\\s+(?<year>(?:19|20)\\d\\d)\\b`,
   // Mar  4 10:15:02
   `${MONTH}\\s+(?<day>\\d{1,2})\\s+${CLOCK}`,
-  // 04.03.2026 10:15:02, as it is written where dots are
+  // 04.03.2026 10:15:02. In a date with dots, the day comes first.
   `(?<day>\\d{1,2})\\.(?<month>\\d{1,2})\\.(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
-  // 3/4/2026 10:15:02, in which either `one` or `other` is the month
-  `(?<one>\\d{1,2})/(?<other>\\d{1,2})/(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
+  // 3/4/2026 10:15:02, in which either number may be the month
+  `(?<firstNumber>\\d{1,2})/(?<secondNumber>\\d{1,2})/(?<year>\\d{4})[, ]+${CLOCK}${ZONE}`,
   // I0304 10:15:02.120000, as Kubernetes writes it
   `\\b[IWEF](?<month>[01]\\d)(?<day>[0-3]\\d) ${CLOCK}`,
-  // 0304+10:15:02. Before a space, a bar or a comma, four digits are more often a process.
+  // 0304+10:15:02. Before a space, a bar or a comma, four digits are more often a process ID.
   `(?<![\\w-])${MONTH_AND_DAY}[T_+-]${HOURS}${SECONDS}`,
   // 10:15:02
   `${HOURS}${SECONDS}${AM_OR_PM}`,
@@ -213,7 +213,7 @@ export class LogTimes {
     if (Number.isNaN(wall)) return undefined;
     const millis = Number(fraction.slice(0, 3).padEnd(3, '0'));
     const rest = Number(fraction.slice(3).padEnd(6, '0'));
-    const isDated = parts['day'] !== undefined || parts['one'] !== undefined;
+    const isDated = parts['day'] !== undefined || parts['firstNumber'] !== undefined;
     const zoneOffset = offsetOf(parts);
     // A date that names no zone is in that of `--zone`, if given.
     const offset =
@@ -280,25 +280,28 @@ export class LogTimes {
   }
 
   /**
-   * The month counts from 0, and the day from 1. `one` and `other` are the numbers of a date such
-   * as 3/4/2026. Their order is remembered once a number above 12 shows it, and until then the
-   * month is taken to come first.
+   * The month counts from 0, and the day from 1. In a date such as 3/4/2026, the month is taken to
+   * come first, until a number above 12 shows the order of this log.
    */
   #monthAndDay({
-    name,
+    monthName,
     month,
     day,
-    one,
-    other,
+    firstNumber,
+    secondNumber,
   }: Readonly<Record<string, string | undefined>>): readonly [month: number, day: number] {
-    if (one !== undefined && other !== undefined) {
-      if (Number(one) > 12) this.#dayFirst = true;
-      else if (Number(other) > 12) this.#dayFirst = false;
-      this.#hasGuessedMonth ||= this.#dayFirst === undefined && one !== other;
-      return this.#dayFirst ? [Number(other) - 1, Number(one)] : [Number(one) - 1, Number(other)];
+    if (firstNumber !== undefined && secondNumber !== undefined) {
+      if (Number(firstNumber) > 12) this.#dayFirst = true;
+      else if (Number(secondNumber) > 12) this.#dayFirst = false;
+      this.#hasGuessedMonth ||= this.#dayFirst === undefined && firstNumber !== secondNumber;
+      return this.#dayFirst
+        ? [Number(secondNumber) - 1, Number(firstNumber)]
+        : [Number(firstNumber) - 1, Number(secondNumber)];
     }
     return [
-      name === undefined ? Number(month ?? 1) - 1 : MONTHS.indexOf(name.toLowerCase().slice(0, 3)),
+      monthName === undefined
+        ? Number(month ?? 1) - 1
+        : MONTHS.indexOf(monthName.toLowerCase().slice(0, 3)),
       Number(day ?? 1),
     ];
   }

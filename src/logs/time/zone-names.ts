@@ -5,8 +5,8 @@
  */
 
 /**
- * The hours east of Greenwich that each name may mean. Some are shared by several zones, and others
- * may be the name of a worker.
+ * The hours east of Greenwich that each name may mean. Even a name with one offset is uncertain,
+ * since a word such as WEST may name a worker instead.
  */
 const MEANINGS: Readonly<Record<string, readonly number[]>> = {
   ACDT: [10.5],

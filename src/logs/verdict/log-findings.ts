@@ -28,7 +28,7 @@ export class LogWords {
     const later = holds[holds.length - 1];
     const inside = `${names} were ${holds.length === 2 ? 'both' : 'all'} in the critical section${ofKey(later?.key)}`;
     const when = later?.enter && this.#hasTimes ? `, from ${this.at(later.enter)}` : '';
-    // `at` formats the time of a line, so the end of the lease is passed as if it were one.
+    // `this.at` formats the time of a line, so the end of the lease is passed as if it were one.
     const leaseEnd =
       earlier?.leaseEnd !== undefined && later?.enter && (isOverrun || this.#hasTimes)
         ? this.at({ ...later.enter, at: earlier.leaseEnd })

@@ -25,7 +25,7 @@ export interface LogVerdictOptions {
   readonly quoteOf: (line: LogLine) => Quote;
   /** Which violations, if any, the user expects. It decides the exit code. */
   readonly expectation: Expectation;
-  /** What a second reading of the logs leaves open. It prevents a pass. */
+  /** What `secondLook` left open when it judged the logs with other options. It prevents a pass. */
   readonly openQuestion?: string;
   /** The version of redlock-chaos. */
   readonly version: string;
@@ -61,7 +61,7 @@ const unknownCommands = (
     [...all].slice(0, 3).map(([key, line]) => ({ key, line: { log, line, at: 0 } })),
   );
 
-/** Where only the place of a line matters, as here, its time `at` is given as 0. */
+/** Only the position of the line is needed to quote it, so its time is left at 0. */
 const lateLine = (log: number, { line }: { readonly line: number }): LogLine => ({
   log,
   line,
@@ -154,7 +154,7 @@ export const logVerdict = ({
 };
 
 /**
- * Makes a finding that quotes these lines. It is a violation only if `rest` sets `counts`, and
+ * Makes a finding that quotes these lines. It is a violation only if `overrides` sets `counts`, and
  * otherwise a doubt.
  */
 type MakeFinding = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
@@ -292,8 +292,8 @@ const REDELIVERED =
   'A job was handed out again, and no line says that it had failed. It ran twice unless the first worker dropped it. Add the lines up to the end of both runs.';
 
 /**
- * All that leaves the verdict open. A problem with the order of lines or the name of the lock may
- * have caused all other doubts, so it is reported alone.
+ * All that leaves the verdict open. Some problems may have caused all other doubts, and so are
+ * reported alone: an uncertain order of the lines, or a missing name of the lock or the worker.
  */
 const doubtsOf = (
   judged: JudgedLogs,
@@ -362,7 +362,9 @@ const doubtsOf = (
   ];
 };
 
-/** A log without a lock event may be of a program that has other words for them. */
+/**
+ * A log without lock events may come from a program that words them in a way that we do not know.
+ */
 const unreadLogDoubts = ({ logs }: JudgedLogs): string[] => {
   const understood = new Set(
     logs.flatMap(({ name, matched }) => (matched > 0 ? writerOf(name) : [])),

@@ -9,11 +9,11 @@ import { list } from '../../model/phrases.ts';
 import { writerOf } from '../files/log-files.ts';
 import { ADDED } from '../formats/log-record.ts';
 import type { JudgedLogs } from '../overlaps/judge-logs.ts';
+import { judgesKnownProgram } from '../reading/entries.ts';
 import type { LogReading } from '../reading/log-reading.ts';
 import { isThreadName, namesProcess } from '../reading/workers.ts';
 
-/** Whether the log is from a program whose messages we recognise, such as Patroni. */
-const isOfKnownProgram = ({ wording }: LogReading): boolean => wording.plainLocks !== undefined;
+const isOfKnownProgram = ({ wording }: LogReading): boolean => judgesKnownProgram(wording);
 
 const whoOptionOf = ({ wording }: LogReading): string | undefined => wording.asked.who;
 
@@ -95,8 +95,8 @@ const hasStandby = ({ logs }: JudgedLogs): boolean => {
 };
 
 /**
- * For `--once-per`: says why the logs may lack the starts of other workers, which a repeat would
- * show in. Undefined if they seem complete.
+ * For `--once-per`: says why the logs may lack the starts of other workers, and so may hide a
+ * repeat. Undefined if they seem complete.
  */
 const whyNoOtherStarts = (judged: JudgedLogs): string | undefined => {
   const { workers, repeats, finder, logs } = judged;

@@ -140,7 +140,7 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   const names = nameAfter(tokens, first);
   const verb = skipWords(tokens, endOf(tokens, names[0], first) + 1, AUXILIARIES);
   const change = changeOf(wordAt(tokens, verb), wordAt(tokens, first));
-  // `lock is locked` describes the lock, and `lock took 3 ms` the wait.
+  // Neither `lock is locked` nor `lock took 3 ms` says that this worker got the lock.
   if (
     !change ||
     wordAt(tokens, verb) === 'took' ||
@@ -148,7 +148,8 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   ) {
     return undefined;
   }
-  // A bare number after the verb is as likely a thread or a token.
+  // A bare number right after the verb is not taken for a name, since it may as well be a thread or
+  // a fencing token.
   const after = nameAfter(tokens, verb).filter(
     (at) => at > verb + 1 || !/^\d+$/.test(wordAt(tokens, at)),
   );
@@ -175,11 +176,15 @@ const verbAlone = (tokens: Tokens, first: number): Phrase | undefined => {
 const FAILURES = wordSet("not cannot can't couldn't failed failure unable error");
 const RELEASES = wordSet('release releasing free unlock unlocking');
 
-/** `could not release lock orders`: the work is over, so it lasted until here. */
+/**
+ * `could not release lock orders`. The worker has finished its work, so its hold ends even though
+ * the release failed.
+ */
 const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
   if (!FAILURES.has(wordAt(tokens, first))) return undefined;
   const verb = first + (['to', 'while'].includes(wordAt(tokens, first + 1)) ? 2 : 1);
-  // `Not releasing` is a decision, and `ERROR Releasing` a level.
+  // Neither of these is a failure: `Not releasing` is a decision, and the `ERROR` of
+  // `ERROR Releasing` is a log level.
   const isOtherUse =
     wordAt(tokens, verb).endsWith('ing') &&
     (wordAt(tokens, first) === 'not' || tokens[first]?.text === 'ERROR');
@@ -343,6 +348,7 @@ const statementInQuotes = (tokens: Tokens): Statement | undefined => {
   for (const { isQuoted, text, from } of tokens) {
     const inner = isQuoted && text.includes(' ') ? readStatement(text) : undefined;
     if (inner && !inner.isVague) {
+      // The offsets of `inner` count from after the opening quote.
       return { ...inner, from: from + 1 + inner.from, to: from + 1 + inner.to };
     }
   }

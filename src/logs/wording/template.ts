@@ -50,7 +50,10 @@ const valuePattern = (name: string, before: string, after: string): string => {
   return `${wordStart}\\S+${lazy}`;
 };
 
-/** A slot that is repeated gets no group, since a name may stand for only one group. */
+/**
+ * Only the first slot of a name captures its value, since a regular expression cannot have two
+ * groups of one name.
+ */
 const slotPattern = (name: string, before: string, after: string, isRepeated: boolean): string => {
   if (name === '*') return '.*?';
   if (name === '$') return '\\s*$';
