@@ -55,8 +55,9 @@ export interface InstanceContainer {
   /** Sends the stop signal of its service or image to its first process. */
   terminate(): Promise<void>;
   /**
-   * Why the first process drops the stop signal, as a clause. Undefined if it has a handler.
-   * @param mayEnd whether the signal may be sent to find out
+   * Why the container's first process drops the stop signal, as a clause for a message. Undefined
+   * if it has a handler.
+   * @param mayEnd whether we may send the signal to find out, which can end the instance
    */
   whyDeaf(mayEnd: boolean): Promise<string | undefined>;
   /** The processor time that it has used since its start. It lags about a second behind. */
@@ -101,7 +102,10 @@ export interface StackServices {
   readonly hasStateOutsideServers: boolean;
   /** The service whose container has this name, in the user's own project or in the copy. */
   serviceNamed(container: string): string | undefined;
-  /** The name of the copy's container. Undefined unless it is a server or a support service. */
+  /**
+   * The name of the service's container in the copy. Only a server or a support service has one
+   * that runs throughout, so for a role or a setup the result is undefined.
+   */
   lastingContainerOf(service: string): string | undefined;
   /**
    * Runs a command in the run's own copy of a service.

@@ -67,8 +67,8 @@ export class ChildProgram implements AsyncDisposable {
         resolve();
       };
       this.#child.once('error', ({ message }) => end(`could not be started: ${message}`));
-      // `close` comes when all its output has been read. After our own `disconnect`, Node never
-      // emits it.
+      // `close` comes when all of the child's output has been read. Node never emits it after
+      // `release` has disconnected, so in that case we go by `exit`.
       this.#child.once('close', (code, signal) =>
         end(`has ended (${signal ?? `exit ${code}`}): ${output.trim() || 'it printed nothing'}`),
       );

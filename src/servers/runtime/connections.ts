@@ -137,7 +137,10 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
   );
 };
 
-/** `n127.0.0.1:50000->127.0.0.1:6379`, `n[::1]:50000->[::1]:6379` */
+/**
+ * The remote host and port in a line of `lsof`, such as `n127.0.0.1:50000->127.0.0.1:6379` or
+ * `n[::1]:50000->[::1]:6379`.
+ */
 const REMOTE = /->\[?(?:::ffff:)?(.*?)\]?(:\d+)$/;
 
 /** Asks `lsof` where there is no /proc. Undefined if `lsof` is not installed. */
@@ -146,7 +149,8 @@ export const fromLsof = async (
 ): Promise<GroupConnections | undefined> => {
   const connected = new Map(leaders.map((leader) => [leader, new Set<string>()]));
   if (leaders.length === 0) return connected;
-  // A line for each process (p), its group (g), and each connection (n).
+  // With `-Fpgn`, each line begins with a letter: `p` for a process, `g` for its group, and `n` for
+  // each of its connections.
   const words = ['-nP', '-a', '-g', leaders.join(), '-iTCP', '-sTCP:ESTABLISHED', '-Fpgn'];
   const lines = await new Promise<string[] | undefined>((resolve) => {
     // `lsof` also fails if there is no connection, so only its absence counts as an error.

@@ -77,8 +77,8 @@ export const withHostsFile = (
 /** Tries whether this machine allows the namespaces and mounts. */
 export const canReplaceHostsFile = (): Promise<boolean> => {
   const [program, ...words] = withHostsFile('', ['true']);
-  // Node.js connects a child by sockets. Without SHLVL, bash takes that for a remote login, and
-  // runs ~/.bashrc.
+  // Node.js uses sockets for a child's standard streams. Without SHLVL, bash takes those for a sign
+  // of a remote login, and runs ~/.bashrc.
   return promisify(execFile)(program, words, { env: { ...process.env, SHLVL: '1' } }).then(
     () => true,
     () => false,

@@ -1,7 +1,7 @@
 /**
  * Finds and removes the leftovers of runs: contenders, temporary folders, and Docker's containers,
- * networks and volumes. Each has a mark in its command line, name or labels, which names the run
- * and its owner. A leftover is removed only if its owner is certainly dead.
+ * networks and volumes. The command line, name or labels of each tell its run and its owner. A
+ * leftover is removed only if its owner is certainly dead.
  */
 import { until } from '../../model/deadline.ts';
 import type { Millis } from '../../model/time.ts';
@@ -54,9 +54,10 @@ export const endServerHost = async ({ owner }: Leftover): Promise<void> => {
 };
 
 /**
- * Three kinds of process have the mark of their run as their last argument: a contender, the
- * supervisor, and the shell around each of the user's programs, whose script uses
- * REDLOCK_CHAOS_START and ends in `exit $?`.
+ * Reads the owner mark from a command line. Three kinds of process have one as their last argument:
+ * - a contender (`contender/main.js`)
+ * - the supervisor of a user's program (`contender/supervisor.js`)
+ * - the shell around a user's program, whose script uses REDLOCK_CHAOS_START and ends in `exit $?`
  */
 const markOfContender = (command: string): OwnerMark | undefined =>
   readMark(
@@ -117,9 +118,10 @@ export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
   const dead = (await findLeftovers(mode)).filter(
     ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
   );
-  // First kill the user's programs that these owners started, which have inherited a family mark.
-  // No owner is missed, because a run keeps its folder for as long as its programs may run.
-  const startedSinceBoot = 0; // by default, only processes younger than this one are searched
+  // A dead run's programs may be older than this process, so the search goes back to the boot.
+  const startedSinceBoot = 0;
+  // First kill the user's programs that these owners started. No owner is missed, because a run
+  // keeps its folder for as long as its programs may run.
   for (const owner of new Set(dead.map(({ owner }) => owner))) {
     endFamily({ mark: marksOf(owner) }, startedSinceBoot);
   }

@@ -77,7 +77,6 @@ export const ownerInWords = (owner: string): string => {
   return pid === undefined ? 'a process unknown' : `process ${pid} on ${host}`;
 };
 
-/** What the name of a folder, or the command line of a process, says about its run. */
 export interface OwnerMark {
   readonly project: string;
   readonly owner: string;

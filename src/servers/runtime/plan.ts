@@ -18,14 +18,17 @@ export interface NamespacePlan {
   readonly name: string;
   /** Its host names for other namespaces: its own, and those of the namespaces merged into it. */
   readonly aliases: readonly string[];
-  /** Host names for the processes of this namespace only (`extra_hosts`). Values are templates. */
+  /**
+   * Host names for the processes of this namespace only (`extra_hosts`). The addresses may contain
+   * variables.
+   */
   readonly hosts: Readonly<Record<string, string>>;
   /** Ports that this machine must reach. */
   readonly ports: readonly number[];
   readonly links: readonly LinkPlan[];
   /**
-   * Proxies that no fault touches. They carry our own admin connections to servers from the user's
-   * compose file.
+   * Ports that Toxiproxy passes on without any fault. They carry the admin links to the servers of
+   * a stack.
    */
   readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
   /** The namespace's idle container. Local mode needs none. */
@@ -50,8 +53,8 @@ export interface LinkPlan {
 }
 
 /**
- * A container, or a process in local mode. Strings are templates: `${NAME:-default}` is filled in
- * for each namespace.
+ * A container, or a process in local mode. Its strings may contain variables such as
+ * `${NAME:-default}`, which are filled in for each namespace.
  */
 export interface ServicePlan {
   readonly name: string;
@@ -97,11 +100,11 @@ export interface NodePlan {
    * `service` only provides the image for the idle containers.
    */
   readonly stack?: Stack;
-  /** The name of its service in that stack. */
+  /** The name of its service in `stack`. */
   readonly stackService?: string;
   /** The login that the test's own connections need. */
   readonly access?: Credentials;
-  /** How to wait for the setups of that stack. */
+  /** How to wait for the setups of `stack`. */
   readonly setupWait?: SetupWait;
 }
 

@@ -24,7 +24,10 @@ export const FAMILY_VARIABLE = 'REDLOCK_CHAOS_FAMILY';
 const MOST_SEARCHES = 20;
 
 export interface Family {
-  /** A whole mark from `newMark`, or a prefix from `marksOf`, which stands for several families. */
+  /**
+   * A whole mark from `newMark`, or a prefix from `markPrefixOf`, which stands for several
+   * families.
+   */
   readonly mark?: string | undefined;
   /** The id of its process group. */
   readonly group?: number | undefined;
@@ -95,8 +98,8 @@ const straysOf = ({ mark, group }: Family, since: number): number[] => {
       if (entry.parent === pid) members.add(entry);
     }
   }
-  // If the group is that of this process, a signal to it would hit this process too. Its members
-  // are then listed one by one.
+  // If this process leads the group, a signal to the group would hit this process too. All other
+  // members then count as strays.
   const canSignalGroup = group !== process.pid;
   return [...members].flatMap((entry) => {
     const isReachedByGroup = canSignalGroup && entry.group === group;
@@ -134,8 +137,8 @@ export const stopFamily = (family: Family, since = OWN_START): number[] => {
 };
 
 /**
- * The states of a group's processes and of these processes outside it, one letter each as in
- * proc(5). Ended processes are left out.
+ * The states of a group's processes and of its strays, one letter each as in proc(5). Ended
+ * processes are left out.
  */
 export const statesOf = (group: number | undefined, strays: readonly number[]): string[] => [
   ...(group === undefined ? [] : processTable.statesOfGroup(group)),

@@ -81,8 +81,8 @@ export const fromProc: ProcessTable = {
 
 /**
  * Runs `ps` with these columns, and returns for each line its first column and the rest. The
- * environment keeps times independent of the user's language and time zone. Each column has an
- * option of its own, since a header, even an empty one, may extend to the end of its option.
+ * environment keeps times independent of the user's language and time zone. Each column gets its
+ * own `-o`, since some `ps` would read `-o pid=,stat=` as one column with the header `,stat=`.
  */
 const ps = (
   columns: readonly string[],
@@ -107,19 +107,17 @@ const ps = (
   }
 };
 
+const UNITS_FROM_SECOND_TO_DAY: readonly Millis[] = [1_000, 60_000, 3_600_000, 86_400_000];
+
 /**
- * Parses a time such as `1-02:03:04.05`: days, hours, minutes and seconds, of which the first may
- * be missing.
+ * Parses a time such as `1-02:03:04.05`: days, hours, minutes and seconds, of which the leading
+ * ones may be missing.
  */
 const parseCpuTime = (text: string): Millis =>
   text
     .split(/[-:]/)
     .reverse()
-    .reduce(
-      (sum, part, place) =>
-        sum + Number(part) * ([1_000, 60_000, 3_600_000, 86_400_000][place] ?? 0),
-      0,
-    );
+    .reduce((sum, part, place) => sum + Number(part) * (UNITS_FROM_SECOND_TO_DAY[place] ?? 0), 0);
 
 export const fromPs: ProcessTable = {
   startOf(pid) {

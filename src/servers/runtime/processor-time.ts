@@ -128,7 +128,9 @@ export class ProgramMeter implements Disposable {
 
   measure(pids: readonly number[]): ProgramTime {
     for (const [pid, meter] of this.#meters) {
-      if (!pids.includes(pid) && this.#meters.delete(pid)) meter[Symbol.dispose]();
+      if (pids.includes(pid)) continue;
+      this.#meters.delete(pid);
+      meter[Symbol.dispose]();
     }
     for (const pid of pids) {
       if (!this.#meters.has(pid)) this.#meters.set(pid, new ProcessMeter(pid));

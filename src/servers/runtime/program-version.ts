@@ -11,7 +11,7 @@ import { promisify } from 'node:util';
 const versionOfJar = (jar: string): string => {
   const name = basename(jar, '.jar');
   const versions = readdirSync(dirname(jar)).flatMap((file) =>
-    file.startsWith(`${name}-`) ? [file.slice(name.length + 1, -4)] : [],
+    file.startsWith(`${name}-`) ? [file.slice(name.length + 1, -'.jar'.length)] : [],
   );
   return versions.find((version) => /^\d/.test(version)) ?? 'unknown';
 };

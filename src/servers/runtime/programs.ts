@@ -33,7 +33,8 @@ const DEBIAN_POSTGRESQL = '/usr/lib/postgresql';
 
 /**
  * The folder of the PostgreSQL on the PATH, or else of Debian's newest, as a list of at most one.
- * All its programs must be of one version, and those on Debian's PATH are wrappers that choose one.
+ * It is searched before the PATH, since all of PostgreSQL's programs must be of one version, and
+ * Debian's PATH has only wrappers that choose a version themselves.
  */
 const postgresqlFolder = (): string[] => {
   const onPath = pathFolders()

@@ -23,7 +23,8 @@ export const THROTTLE_PERIOD: Millis = 100;
 
 /**
  * The name of a file in a server's working folder. The server's start command deletes all its data
- * if this file is empty, and then fills the file. So emptying it simulates a lost disk.
+ * if this file is empty, and then fills the file. So emptying it simulates a lost disk. The name
+ * refers to the data, and not to a kept run.
  */
 export const KEPT_FILE = 'kept';
 

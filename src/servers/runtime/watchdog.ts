@@ -38,7 +38,7 @@ const users = new Set<Disposable>();
 
 /**
  * Makes sure that a watchdog runs. Runs at the same time share one. Dispose of the result when
- * everything has been removed: the last user then kills the watchdog.
+ * everything has been removed: the watchdog is killed when no run needs it any more.
  */
 export const startWatchdog = (): Disposable => {
   if (users.size === 0) watchdog = spawnWatchdog();

@@ -7,7 +7,10 @@
  */
 import { UsageError } from '../../../model/errors.ts';
 
-/** Any use of `$`. The groups are the name and the default, and are unset for any other form. */
+/**
+ * Matches any use of `$`. The groups are the name and the default of `${NAME:-default}`. For `$$`
+ * and for unsupported forms, neither group matches.
+ */
 const VARIABLE = /\$(?:\$|\{([A-Za-z_]\w*)(?::-([^}]*))?\}|.?)/gs;
 
 /**

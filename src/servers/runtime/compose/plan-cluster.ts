@@ -27,7 +27,10 @@ import type { ComposeFile, ComposeProxy, ComposeService } from './file.ts';
 
 export interface ClusterRequirements {
   readonly topologies: readonly TopologyKind[];
-  /** Nodes that need a network namespace of their own, and so links of their own. */
+  /**
+   * The nodes that are kept apart: each gets a network namespace of its own, and so links of its
+   * own.
+   */
   readonly apart: readonly string[];
   /**
    * `apart` lists the contenders that get links of their own. `others` says whether there are more
@@ -90,13 +93,13 @@ const portOf = (address: string): number => Number(address.slice(address.lastInd
 /**
  * Merges the namespaces `names` into one, with their links to the run's `nodes`. Ports are unique
  * in the whole file, so two links with the same port lead to the same node, and only one is kept.
- * `source` names the merged group in its links: `redis-7>redis-6` becomes `replicas>redis-6`.
+ * `groupName` names the merged group in its links: `redis-7>redis-6` becomes `replicas>redis-6`.
  */
 const mergeNamespaces = (
   file: ComposeFile,
   names: readonly string[],
   nodes: readonly string[],
-  source: string,
+  groupName: string,
 ): NamespacePlan => {
   const [first] = names;
   // A damaged file may name `constructor`, which every object has.
@@ -127,7 +130,7 @@ const mergeNamespaces = (
     if (!nodes.includes(to) || links.has(port)) continue;
     const isFromGroupAlready = from === 'contenders' || from === 'sentinels';
     const isMerged = names.length > 1;
-    const group = isMerged && !isFromGroupAlready ? source : from;
+    const group = isMerged && !isFromGroupAlready ? groupName : from;
     links.set(port, {
       name: [group, to, ...channel].join('>'),
       from: group,
@@ -218,8 +221,8 @@ export const servicesFor = (
     ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
   ]);
   const onlyOne = requirements.topologies.every((kind) => kind === 'single');
-  // Of the independent servers, such as those of Redlock, only as many are started as the run
-  // needs.
+  // The role `independent` is a Redis without replication. The file has several for Redlock, and
+  // only as many are started as the run needs.
   const count = onlyOne ? 1 : (requirements.servers?.independent ?? Number.POSITIVE_INFINITY);
   const all = Object.entries(file.services).filter(([, service]) =>
     wanted.has(service.labels['redlock-chaos.role'] as NodeRole),
@@ -241,7 +244,8 @@ const groupNamespaces = (
   const sentinelNamespaces = services
     .filter(([, service]) => service.labels['redlock-chaos.role'] === 'sentinel')
     .map(([name, service]) => namespaceOf(name, service));
-  // In some topologies, a fault must be able to cut any one server off from the others.
+  // A topology `hasOwnLinks` if a fault must be able to cut any one of its servers off from the
+  // others.
   const rolesWithOwnLinks = new Set(
     requirements.topologies.flatMap((kind) =>
       ARRANGEMENTS[kind].hasOwnLinks ? ARRANGEMENTS[kind].roles : [],

@@ -70,6 +70,7 @@ const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
   if (endpoint.kind === 'ssh') {
     return `\`docker -H ${endpoint.name} version\` must work without asking for anything; or use --infra local.`;
   }
+  // An engine that expects TLS answers plain HTTP with the status 400.
   if (endpoint.kind === 'tcp' && statusOf(cause) === 400) {
     return 'It wants TLS: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
   }

@@ -77,7 +77,8 @@ export const programIn = async (
 /**
  * A name that identifies exactly this image, for the record of a run. It is `redis@sha256:…`, by
  * which the image can be pulled again, or else the id of an image that was made here. Podman, and
- * Docker with containerd's image store, give local images a digest too, but no registry has it.
+ * Docker with containerd's image store, give local images a digest too, but no registry has it, so
+ * the digests of our own images are skipped.
  */
 export const lastingName = async (docker: Docker, { name, id }: ChosenImage): Promise<string> => {
   const { RepoDigests = [] } = await call(`looking at the image ${name}`, () =>

@@ -142,7 +142,8 @@ const removeEverything = async (docker: Docker, project: string): Promise<void> 
         { cause },
       );
     }
-    // After a first round without failures, the second usually only confirms that nothing is left.
+    // There is no pause after a first round without failures, since the second usually only
+    // confirms that nothing is left.
     if (round > 1 || cause !== undefined) await pause(BETWEEN_ROUNDS);
   }
 };

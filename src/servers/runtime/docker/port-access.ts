@@ -73,12 +73,8 @@ class TunnelAccess implements PortAccess {
         await this.#tunnel(container, published, ports);
         return ports.map((port) => ({ host: LOOPBACK, port }));
       } catch (cause) {
-        if (
-          tries === MOST_TRIES ||
-          !messageOf(cause).includes('Could not request local forwarding')
-        ) {
-          throw cause;
-        }
+        const isPortTaken = messageOf(cause).includes('Could not request local forwarding');
+        if (!isPortTaken || tries === MOST_TRIES) throw cause;
       }
     }
   }
@@ -108,8 +104,8 @@ class TunnelAccess implements PortAccess {
       `a tunnel to ${container} over ${this.#endpoint.name}`,
       once(tunnel, 'data'),
     );
-    tunnel.on('error', () => {}); // connections through it then fail
-    tunnel.keepProcessAlive(false); // the tunnel must not keep this process alive
+    tunnel.on('error', () => {}); // a broken tunnel shows as failing connections
+    tunnel.keepProcessAlive(false);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -35,9 +35,7 @@ export const preloadFor = async (docker: Docker, image: string): Promise<Buffer>
 };
 
 /**
- * The file with the values. It is writable for all, since a command inside writes it as the
- * server's user. The running process has mapped it, so it must be changed in place, and not
- * replaced.
+ * The file is writable for all, since a command in the container writes it as the server's user.
  */
 const controlsFile = (content: Buffer) => ({
   path: CONTROLS_PATH,
@@ -68,8 +66,9 @@ const asOctalEscapes = (bytes: Buffer): string =>
   [...bytes].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 
 /**
- * Writes all values in place: `1<>` opens the file without truncating it. A dead container runs no
- * command, so it gets a new file for its next start.
+ * Writes all values. A running server has mapped the file, so a shell in its container changes it
+ * in place: `1<>` opens a file without truncating it. A dead container runs no command, so it gets
+ * a new file for its next start.
  * @throws InfrastructureError
  */
 export const setContainerControl = async (

@@ -91,7 +91,7 @@ const askHelper = async (name: string, registry: string): Promise<RegistryLogin 
   const { printed, failed } = await runHelper(program, registry);
   if (failed && printed.includes('credentials not found')) return undefined;
   const answer = helperAnswer.safeParse(failed ? undefined : parseJson(printed));
-  // An invalid answer is not repeated, since it may contain the secret.
+  // An invalid answer is left out of the error, since it may contain the secret.
   if (!answer.success) {
     throw new InfrastructureError(
       `${program} gives no login for ${registry}: ${failed ? printed : 'its answer is not valid'}`,

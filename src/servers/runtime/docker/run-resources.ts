@@ -88,7 +88,8 @@ export class RunResources {
   }
 
   engineAccess(): EngineAccess {
-    // Instances are also started while faults are healed, after the run's signal has aborted.
+    // The run's own signal would not do: instances are also started after it has aborted, while
+    // faults are healed.
     const ended = this.#ended.signal;
     return {
       docker: this.#docker,

@@ -203,7 +203,8 @@ export class RunningStack implements AsyncDisposable {
     );
     const started = services.filter((service) => !isRole(this.#stack, service));
     const hasCopies = unfilled.some((service) => this.#copies.get(service)?.length);
-    if (hasCopies || started.length < services.length) await up('--no-start', services);
+    const hasTemplates = started.length < services.length;
+    if (hasCopies || hasTemplates) await up('--no-start', services);
     for (const service of unfilled) await this.#copyUserFiles(service, signal);
     await up('--detach', started);
   }
@@ -262,10 +263,13 @@ export class RunningStack implements AsyncDisposable {
     } catch (cause) {
       stop.throwIfAborted();
       const notReady = await this.#firstNotReady(services).catch(() => undefined);
-      if (notReady?.isOptional && isStarted && deadline.aborted) return;
+      const onlyOptionalAreLate = notReady?.isOptional && isStarted && deadline.aborted;
+      if (onlyOptionalAreLate) return;
       // A service explains the failure only if it has failed for good, or has used up the time.
-      if (!notReady || !(notReady.isFinal || deadline.aborted)) throw cause;
-      throw await this.#failureOf(notReady, cause);
+      if (notReady && (notReady.isFinal || deadline.aborted)) {
+        throw await this.#failureOf(notReady, cause);
+      }
+      throw cause;
     }
   }
 
@@ -287,8 +291,8 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * A service that is not ready, preferably one that has failed for good. Undefined if all are
-   * ready.
+   * The most serious of the services that are not ready: one that has failed for good, or else a
+   * required one, or else an optional one. Undefined if all are ready.
    */
   async #firstNotReady(services: readonly string[]): Promise<NotReady | undefined> {
     const reasons = await Promise.all(
@@ -309,7 +313,8 @@ export class RunningStack implements AsyncDisposable {
   ): NotReady | undefined {
     const isSetup = this.#stack.setups.includes(service);
     const isServer = this.#stack.servers.some(({ name }) => name === service);
-    // A service that Compose has not started waits for another, which is the one to name.
+    // A service that Compose has not started is not to blame: it is a template, or waits for
+    // another service.
     if (Status === 'created') return undefined;
     // A setup or a support service may end with success, but a server must keep running.
     if (!Running) {
@@ -324,10 +329,9 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * `docker compose up` ignores a health check on which no service depends, so that of a support
-   * service may never pass. The application may still need a broker that is slow to start, so we
-   * wait for the result. We do not wait for a scheduler, which inherits the check of the web
-   * service's image.
+   * A support service is optional if no service depends on its health check. `docker compose up`
+   * ignores that check, so the user may not know that it never passes. We still wait while it is
+   * undecided, since the application may need a broker that is slow to start.
    */
   #whyNotHealthy(
     service: string,
@@ -338,6 +342,8 @@ export class RunningStack implements AsyncDisposable {
     const started = servicesOf(this.#stack).map(([, settings]) => settings);
     const isOptional = this.#stack.support.includes(service) && !needsHealthOf(started, service);
     const hasFailed = Health.Status === 'unhealthy' && Status !== 'restarting';
+    // We do not wait for the team's own code, such as a scheduler, which inherits the check of the
+    // web service's image.
     if (isOptional && (hasFailed || runsOwnCode(this.#stack, service))) return undefined;
     const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
     const reason = `does not pass its health check${output ? ` (${output})` : ''}`;

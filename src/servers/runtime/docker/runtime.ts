@@ -42,7 +42,7 @@ import { ServerProcesses } from './server-processes.ts';
 /**
  * `Internal` alone leaves the bridge an address, through which containers reach every port that
  * this machine has open. Docker publishes no port from such a network, so the namespace with our
- * proxies joins it as a second network.
+ * Toxiproxy joins it as a second network.
  */
 const CLOSED_NETWORK = {
   Internal: true,

@@ -74,12 +74,12 @@ export class ServerProcesses {
   async pause(node: string, how: PauseKind): Promise<void> {
     const container = this.#members.get(node);
     if (this.#frozen.has(node)) return;
+    const isInStack = this.#members.serviceOfNode.has(node);
     // SIGSTOP reaches only the first process, so a server with several is frozen instead. So is
     // every server of a stack, where a health check may add a process at any time.
     const needsFreezer =
       how === 'stop' &&
-      (this.#members.serviceOfNode.has(node) ||
-        (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
+      (isInStack || (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));
     if (needsFreezer) this.#frozen.add(node);
     if (needsFreezer || how === 'freeze') {
       await freeze(node, container);

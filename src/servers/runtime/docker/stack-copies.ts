@@ -56,6 +56,7 @@ export class StackCopier {
     { source, volume, isForOwnCode }: FolderCopy,
     signal: AbortSignal,
   ): Promise<void> {
+    // Docker Desktop lets any user write to a mounted folder, so the copy must allow that too.
     const opensFiles = isForOwnCode && (await isDesktop(this.#docker));
     // Two containers are needed, because the engine locks a container while it reads or writes an
     // archive.

@@ -12,7 +12,7 @@ import { imageId } from './images.ts';
 
 /**
  * The builds that this process has made. A command makes many runs, and all must test the same
- * code. A later command builds again, and so tests a fix.
+ * code. The next command builds again, and so sees what the user has changed.
  */
 const builds = new Map<string, Promise<void>>();
 
@@ -44,8 +44,8 @@ const pull = (project: Project, name: string, { say, signal }: FetchContext): Pr
 };
 
 /**
- * Gets each image that the engine lacks. If the stack has the application, what the file builds is
- * built in any case, as with `docker compose up --build`. No other image is ever replaced.
+ * Gets each image that the engine lacks. If the application runs in containers, every image with a
+ * `build` is rebuilt too, so that the current code is tested. No other image is ever replaced.
  * @returns the stack's servers. If the compose file names no port for a server, it gets the only
  * port that its image exposes, if any.
  */

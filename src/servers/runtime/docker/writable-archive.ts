@@ -6,7 +6,7 @@
 import { pipeline, Readable } from 'node:stream';
 import { extract, pack } from 'tar-stream';
 
-/** Everybody gets the owner's right to execute too. */
+/** Lets everybody read and write, and also execute if the owner may. */
 const openMode = (mode = 0): number => mode | 0o666 | (mode & 0o100 ? 0o111 : 0);
 
 export const writableForAll = (archive: NodeJS.ReadableStream): Readable => {

@@ -107,11 +107,12 @@ export class LocalProcess {
     const cwd = this.#workingFolder;
     const [program = '', ...rest] = argv;
     const pairs = mounts.flatMap(({ from, at }) => [from, at]);
+    const oneWordPerMount = mounts.map(() => '+').join(' ');
     const shell = [
       '/bin/sh',
       '-c',
       kept ? WITH_MOUNTS : UNLESS_ORPHAN + WITH_MOUNTS,
-      mounts.map(() => '+').join(' '),
+      oneWordPerMount,
       ...pairs,
     ];
     const endWithParent = kept ? [] : [findProgram('setpriv'), '--pdeathsig', 'KILL'];
@@ -158,7 +159,7 @@ export class LocalProcess {
   /**
    * Sends the signal to the server's main process. Once our own child has ended, the rest of its
    * process group is killed.
-   * @returns whether it was running, once the kernel has reported its end
+   * @returns true once the server has ended, or false if it was not running
    */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<boolean> {
     const child = this.#child;

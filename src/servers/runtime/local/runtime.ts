@@ -195,7 +195,7 @@ export class LocalRuntime implements Runtime {
     await this.#process(node).kill(signal);
   }
 
-  /** Waits, since a process that runs on another CPU stops a moment later. */
+  /** Waits until the process has stopped, which takes a moment if it runs on another CPU. */
   async pause(node: string): Promise<void> {
     const process = this.#process(node);
     this.#paused.add(node);

@@ -17,9 +17,10 @@ import { listeningPortsIn } from './listening-ports.ts';
 import type { FromRelay, ToRelay } from './messages.ts';
 import { Tunnel } from './tunnel.ts';
 
-/** No event tells that another process has begun to listen. */
+/** We poll, since no event tells that another process has begun to listen. */
 const LOOK_INTERVAL = 50;
 
+/** The relay gives its connections odd numbers, and the other end of the tunnel even ones. */
 let lastConnection = -1;
 let ownPorts: readonly number[] = [];
 /** Where the instance serves. Undefined while that is being looked for. */
@@ -60,7 +61,10 @@ const observedPort = (): number | undefined => {
   return listeningPortsIn(tables.join('\n')).find((port) => !ownPorts.includes(port));
 };
 
-/** A server may listen on loopback, or only on the address of its host name. */
+/**
+ * The address at which the instance accepts connections, if any. It may listen on loopback, or only
+ * on the address of its host name.
+ */
 const addressOf = async (port: number | undefined): Promise<Address | undefined> => {
   if (port === undefined) return undefined;
   for (const host of ['127.0.0.1', '::1', hostname()]) {
@@ -72,15 +76,17 @@ const addressOf = async (port: number | undefined): Promise<Address | undefined>
 const awaitPort = async (port: number | undefined): Promise<void> => {
   if (isLooking) return;
   isLooking = true;
-  for (target = undefined; !target; target = await addressOf(port ?? observedPort())) {
+  target = undefined;
+  while (!target) {
     await setTimeout(port === undefined ? 4 * LOOK_INTERVAL : LOOK_INTERVAL);
+    target = await addressOf(port ?? observedPort());
   }
   isLooking = false;
   tunnel.tell({ type: 'open' });
 };
 
 const connectToInstance = (connection: number): void => {
-  // Without a target, the port 1 refuses the connection as the instance would.
+  // While there is no target, we connect to the unused port 1, which refuses as the instance would.
   const socket = connect({ host: '127.0.0.1', port: 1, ...target, allowHalfOpen: true });
   socket.once('error', ({ code }: NodeJS.ErrnoException) => {
     if (code === 'ECONNREFUSED') tunnel.tell({ type: 'closed' });

@@ -9,6 +9,8 @@
 
 import type { Socket } from 'node:net';
 
+const CONNECTION_OFFSET = 1;
+const LENGTH_OFFSET = 5;
 const HEADER_BYTES = 9;
 const MESSAGE = 0;
 const DATA = 1;
@@ -32,8 +34,8 @@ export class Tunnel<Incoming, Outgoing> {
   #send(kind: number, connection: number, content: Buffer = NO_CONTENT): void {
     const header = Buffer.alloc(HEADER_BYTES);
     header.writeUInt8(kind, 0);
-    header.writeUInt32BE(connection, 1);
-    header.writeUInt32BE(content.length, 5);
+    header.writeUInt32BE(connection, CONNECTION_OFFSET);
+    header.writeUInt32BE(content.length, LENGTH_OFFSET);
     this.#write(Buffer.concat([header, content]));
   }
 
@@ -61,9 +63,13 @@ export class Tunnel<Incoming, Outgoing> {
   receive(chunk: Buffer): void {
     let unread = this.#unread.length === 0 ? chunk : Buffer.concat([this.#unread, chunk]);
     while (unread.length >= HEADER_BYTES) {
-      const end = HEADER_BYTES + unread.readUInt32BE(5);
+      const end = HEADER_BYTES + unread.readUInt32BE(LENGTH_OFFSET);
       if (unread.length < end) break;
-      this.#handle(unread.readUInt8(0), unread.readUInt32BE(1), unread.subarray(HEADER_BYTES, end));
+      this.#handle(
+        unread.readUInt8(0),
+        unread.readUInt32BE(CONNECTION_OFFSET),
+        unread.subarray(HEADER_BYTES, end),
+      );
       unread = unread.subarray(end);
     }
     this.#unread = unread;

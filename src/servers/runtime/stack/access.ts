@@ -21,7 +21,10 @@ export interface Access {
 
 type Login = { readonly [Key in keyof Access]?: string | undefined };
 
-/** The first of these variables that has a value, also through its `_FILE` form. */
+/**
+ * Returns the value of the first of these variables that is set. `NAME_FILE` may name a file with
+ * the value of `NAME`.
+ */
 type Setting = (...names: string[]) => string | undefined;
 
 /** Reads a file by its path in the server's container. */
@@ -106,6 +109,7 @@ const mysqlLogins = (setting: Setting): Login[] => {
   const allowsEmpty =
     either('ALLOW_EMPTY_PASSWORD') ??
     setting('MARIADB_ALLOW_EMPTY_ROOT_PASSWORD', 'ALLOW_EMPTY_PASSWORD');
+  // Root is of use only if we know its password, or it needs none.
   return root.password !== undefined || allowsEmpty ? [root, user] : [user];
 };
 
@@ -118,8 +122,16 @@ const expanded = (text: string, variables: Variables, read: ReadFile): string =>
       '',
   );
 
+/**
+ * `requirepass` as an option or as a line of redis.conf. The groups are the password in double
+ * quotes, in single quotes, and without quotes.
+ */
 const REQUIREPASS = /(?:--|^\s*)requirepass[ =]+(?:"([^"]*)"|'([^']*)'|((?:\$\([^)]*\)|[^\s;])+))/m;
 
+/**
+ * Looks for the password in this order: among the words of the command, in a shell script that the
+ * command runs, in variables with options or the configuration file, and in a variable of its own.
+ */
 const redisPassword = (service: Service, setting: Setting, read: ReadFile): string | undefined => {
   const words = [service.entrypoint ?? [], service.command ?? []].flat().map(unescaped);
   if (words.includes('--requirepass')) return words[words.indexOf('--requirepass') + 1];
@@ -138,7 +150,10 @@ const redisPassword = (service: Service, setting: Setting, read: ReadFile): stri
     : setting('REDIS_PASSWORD', 'VALKEY_PASSWORD');
 };
 
-/** The database that the application's variables name on this server. */
+/**
+ * The database that the application's variables name on this server. Variables for a test database
+ * or a shadow database do not count.
+ */
 const databaseOfApplication = ({ project, application }: Stack, server: StackServer) => {
   const databases = application
     .flatMap(({ name }) => addressesIn(variablesOf(project.services[name] as Service)))

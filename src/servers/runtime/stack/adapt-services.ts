@@ -5,7 +5,10 @@
  */
 import type { Mount, Project, Service } from './project.ts';
 
-/** The mounts that `volumes_from: [web]` stands for. Undefined for a container of the user. */
+/**
+ * The mounts that `volumes_from: [web]` stands for. Undefined if the entry names a container
+ * outside the project.
+ */
 const borrowedMounts = (project: Project, entry: string): Mount[] | undefined => {
   const [name = '', mode] = entry.replace(/^service:/, '').split(':');
   return project.services[name]?.volumes.map((mount) =>
@@ -13,17 +16,25 @@ const borrowedMounts = (project: Project, entry: string): Mount[] | undefined =>
   );
 };
 
+/**
+ * Replaces `volumes_from` by the mounts themselves. If that is impossible, the key stays, and
+ * `checkIsolable` refuses the service.
+ */
 const withOwnMounts = (project: Project, service: Service): Service => {
   const { volumes_from: entries = [], ...rest } = service;
   const borrowed = entries.map((entry) => borrowedMounts(project, entry));
+  if (borrowed.includes(undefined)) return service;
+  const mounts = borrowed.flatMap((entryMounts) => entryMounts ?? []);
   // An anonymous volume has no name by which two services could share it.
-  const mounts = borrowed.flatMap((some) => some ?? [undefined]);
-  if (!mounts.every((mount): mount is Mount => mount?.source !== undefined)) return service;
+  if (mounts.some(({ source }) => source === undefined)) return service;
   const isFree = ({ target }: Mount) => !service.volumes.some((own) => own.target === target);
   return { ...rest, volumes: [...mounts.filter(isFree), ...service.volumes] };
 };
 
-/** A fixed IP address matters only if some service connects to it. */
+/**
+ * Drops fixed IP addresses, unless the settings of some service mention the IPv4 address, and so
+ * may connect to it.
+ */
 const withoutUnusedAddresses = (project: Project, service: Service): Service => {
   const settings = JSON.stringify(
     Object.values(project.services).map(({ networks: _, ...others }) => others),

@@ -58,24 +58,33 @@ const reachedFrom = (names: readonly string[], next: (name: string) => string[])
  * Whether the application may use this service through an address in its own configuration files.
  * That is likely if the compose file shows no other reason for the service to be there.
  */
-const isUnclaimed = (survey: Survey, name: string): boolean =>
-  !/test/i.test(name) &&
-  !survey.available.some(
+const isUnclaimed = (survey: Survey, name: string): boolean => {
+  const { project, available } = survey;
+  const isForTests = /test/i.test(name);
+  if (isForTests) return false;
+  const servesAnotherService = available.some(
     (other) =>
       hasPurpose(survey, other, 'unknown', 'backing', 'own code') &&
-      servicesUsedBy(survey.project, other).includes(name),
-  ) &&
-  // A replica uses its primary.
-  !servicesUsedBy(survey.project, name).some((other) => hasPurpose(survey, other, 'server'));
+      servicesUsedBy(project, other).includes(name),
+  );
+  if (servesAnotherService) return false;
+  // A server that uses another server is taken for its replica.
+  const isReplica = servicesUsedBy(project, name).some((other) =>
+    hasPurpose(survey, other, 'server'),
+  );
+  return !isReplica;
+};
 
 const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const { project, roles, available } = survey;
-  // A role also uses what its migration or its pooler uses, but not the database of Keycloak.
+  // A role also uses the servers of its pooler, and of the team's other code, such as a migration.
+  // It does not use the database of a third-party service such as Keycloak.
   const passesOn = (name: string): boolean =>
     roles.includes(name) ||
     isIntermediary(project, name) ||
     (builderOf(project, name) !== undefined && hasPurpose(survey, name, 'setup', 'own code'));
   const used = reachedFrom(roles, (name) => (passesOn(name) ? servicesUsedBy(project, name) : []));
+  // Among servers of one kind, we guess only if none is known to be used.
   const usedOrUnclaimed = (names: readonly string[]): string[] =>
     names.some((name) => used.includes(name) || named.includes(name))
       ? names.filter((name) => used.includes(name))
@@ -88,27 +97,30 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const labelled = available.filter(
     (name) => labelledKindOf(project, name) === 'server' && !hasPurpose(survey, name, 'setup'),
   );
+  // Beside an SQL database, another store such as MongoDB runs only as support.
   const guessed = [...(sql.length > 0 ? sql : stores), ...ofProducts('redis')];
   return [...new Set([...named, ...labelled, ...guessed])];
 };
 
-/** The services besides the roles that are started. */
+/** All services to start besides the roles, including the servers. */
 const chooseOtherServices = (survey: Survey, servers: readonly string[]): string[] => {
   const { project, roles, available } = survey;
   // A reverse proxy that reads the Docker socket, as Traefik does, only leads requests to
-  // containers.
+  // containers. The test sends its requests straight to the instances.
   const isRouter = (name: string): boolean =>
     hasPurpose(survey, name, 'proxy') &&
     (project.services[name] as Service).volumes.some(({ source }) => source?.endsWith('.sock'));
-  // An address of a reverse proxy or of a front end is usually for hyperlinks, and not for
-  // connections.
   const needs = (name: string): string[] =>
     servicesUsedBy(project, name).filter((other) => {
       if (!available.includes(other) || hasPurpose(survey, other, 'tool')) return false;
-      const isInFront = servicesDeclaredBy(project, other).some((used) => roles.includes(used));
       const isDeclared = servicesDeclaredBy(project, name).includes(other);
-      return isDeclared ? !isRouter(other) : !isInFront && !hasPurpose(survey, other, 'proxy');
+      if (isDeclared) return !isRouter(other);
+      // Only an address names `other`. That of a front end or of a reverse proxy is usually for
+      // hyperlinks, and not for connections.
+      const isFrontEnd = servicesDeclaredBy(project, other).some((used) => roles.includes(used));
+      return !isFrontEnd && !hasPurpose(survey, other, 'proxy');
     });
+  // These are started even if the file shows no service that uses them.
   const wanted = available.filter(
     (name) =>
       ['setup', 'support'].includes(labelledKindOf(project, name) ?? '') ||
@@ -116,13 +128,14 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
       (hasPurpose(survey, name, 'backing', 'store') && isUnclaimed(survey, name)),
   );
   const running = reachedFrom([...roles, ...servers, ...wanted], needs);
-  // A setup that waits for a role cannot run, since the roles start after the setups.
   const setups = available.filter((name) => {
     const used = servicesUsedBy(project, name);
+    // If the file does not show what a setup uses, it counts only if it is the team's own code.
     const preparesOurs =
       used.length === 0
         ? builderOf(project, name) !== undefined
         : used.some((other) => running.includes(other));
+    // A setup that waits for a role cannot run, since the roles start after the setups.
     const waitsForRole = dependenciesOf(project, name).some((other) => roles.includes(other));
     return hasPurpose(survey, name, 'setup') && preparesOurs && !waitsForRole;
   });
@@ -173,6 +186,8 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   const application = chooseRoles(project, purposes, choice.services);
   const roles = application.map(({ name }) => name);
   const server = roles.find((name) => choice.servers.includes(name) || productOf(project, name));
+  // This is an error only if an option is involved. A label may make a role of a service that looks
+  // like a server.
   if (server !== undefined && (choice.services.length > 0 || choice.servers.includes(server))) {
     throw new UsageError(
       `${project.file}: ${server} is a server, and cannot be tested as a service`,

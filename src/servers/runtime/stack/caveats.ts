@@ -17,8 +17,12 @@ const THIS_CONTAINER = /^(localhost|127\.[\d.]+|0\.0\.0\.0|0)$|\.localhost$/;
 const THIS_MACHINE = /^(host|gateway)\.(docker|containers)\.internal$|^172\.17\.0\.1$/;
 const SERVER_SCHEME = /^(postgres|mysql|mariadb|redis|valkey|mongodb|amqp)/i;
 const SERVER_VARIABLE = /(^|_)(DB|DATABASE|POSTGRES(QL)?|MYSQL|REDIS|MONGO(DB)?)_?HOST|^PGHOST$/i;
-/** Other addresses are often the application's own public one, or links for its pages. */
+/**
+ * Variables for an API that the application calls. Other URLs are often its own public address, or
+ * hyperlinks for its pages.
+ */
 const API_VARIABLE = /(API|ENDPOINT|WEBHOOK|GATEWAY|PAYMENTS?|SMTP)(_(BASE|URL|URI|HOST))*$/i;
+/** Addresses in these variables are for the browser, so the container need not reach them. */
 const BROWSER_VARIABLE = /PUBLIC|^(VITE|REACT_APP)_/;
 
 const leadsOutside = (project: Project, { variable, host, scheme = '' }: Address): boolean => {
@@ -64,9 +68,11 @@ const poolerCaveats = (
   return poolers.flatMap((pooler) => {
     const behind = servers.find(({ name }) => servicesUsedBy(project, pooler).includes(name));
     const server = behind?.name ?? 'the server';
-    const isDirect = addressed.includes(server) || named.includes(server);
-    if (isDirect && !addressed.includes(pooler)) return [];
-    if (isDirect || !addressed.includes(pooler)) {
+    const addressesServer = addressed.includes(server) || named.includes(server);
+    const addressesPooler = addressed.includes(pooler);
+    if (addressesServer && !addressesPooler) return [];
+    // With both addresses, or with neither, some queries may still go straight to the server.
+    if (addressesServer === addressesPooler) {
       return [`The test cannot see or delay the queries that go through ${pooler}.`];
     }
     const variable = application
@@ -85,6 +91,7 @@ const poolerCaveats = (
 const fastCgiCaveats = ({ project, application: [first] }: Stack): string[] => {
   if (first === undefined) return [];
   const { image, tag, command } = programOf(project, first.name);
+  // Without a command the image's default runs, which is PHP-FPM in `php:8.3-fpm`.
   const runsFpm =
     command === '' ? image === 'php' && /fpm/.test(tag) : /php-fpm\S*( -\S+)*$/.test(command);
   if (!runsFpm) return [];

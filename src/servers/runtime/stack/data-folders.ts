@@ -16,7 +16,11 @@ import { type Stack, servicesOf } from './stack.ts';
 const DATA_PATH =
   /^\/(var\/(lib|opt)|bitnami)\/|(data(dir|log|store)?|(?<![a-z])(logs?|storage|store))(?![a-z])/i;
 
-/** The folder of a server may belong to that server's user, so that we cannot list it. */
+/**
+ * A writable folder counts as data if it is mounted at a usual path for data, or if we see no files
+ * in it but hidden ones. That includes a folder that we cannot list, since it may belong to the
+ * server's user.
+ */
 const looksLikeData = ({ source = '', target, read_only }: Mount): boolean =>
   !read_only &&
   (DATA_PATH.test(target) || !entriesOf(source)?.some((name) => !name.startsWith('.')));
@@ -46,7 +50,10 @@ const keeperOf = (stack: Stack, folder: string): string | undefined => {
 const isEmptyFolder = (folder: string): boolean =>
   kindAt(folder) === 'missing' || entriesOf(folder)?.length === 0;
 
-/** Whether the run has a new volume in place of this folder, and no copy of it. */
+/**
+ * Whether the run has a new volume in place of this folder, and no copy of it. That is so for an
+ * empty folder to which a service may write, and for a folder with a service's data.
+ */
 export const startsEmpty = (stack: Stack, folder: string): boolean =>
   isEmptyFolder(folder)
     ? usersOf(stack, folder).some(({ mount }) => !mount.read_only)

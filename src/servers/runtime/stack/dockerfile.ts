@@ -44,10 +44,12 @@ const commandLineOf = (argument: string): string => {
 };
 
 const withCopy = (stage: BuiltImage, argument: string): BuiltImage => {
+  // With `--from`, the files come from another stage or image, and not from the build context.
   if (argument.includes('--from=')) return stage;
   const sources = commandLineOf(argument.replace(/^(--\S+\s+)+/, '')).split(/\s+/);
   const written = sources.pop() ?? '';
-  const target = posix.resolve(stage.workdir, written) + (/(^\.|\/)$/.test(written) ? '/' : '');
+  const isFolder = /(^\.|\/)$/.test(written);
+  const target = posix.resolve(stage.workdir, written) + (isFolder ? '/' : '');
   return { ...stage, copies: [...stage.copies, ...sources.map((source) => ({ source, target }))] };
 };
 
@@ -79,6 +81,7 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
       values.set(name, String(build.args?.[name] ?? expanded(value)));
     } else if (keyword === 'FROM') {
       const words = expanded(argument).split(/\s+/);
+      // The form is `FROM [--option] base [AS name]`, where the base may be an earlier stage.
       const [base = '', , name = `#${stages.size}`] = words.filter((word) => !/^--/.test(word));
       current = name.toLowerCase();
       stages.set(
@@ -86,7 +89,8 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
         stages.get(base.toLowerCase()) ?? { base, exposed: [], workdir: '/', copies: [] },
       );
     } else if (stage) {
-      // The variables in a command are those of the running container.
+      // The variables in a command are not expanded, since they get their values only in the
+      // running container.
       const value = ['CMD', 'ENTRYPOINT'].includes(keyword) ? argument : expanded(argument);
       stages.set(current, withInstruction(stage, keyword, value));
     }

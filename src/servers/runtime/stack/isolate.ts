@@ -16,8 +16,8 @@ export interface IsolateOptions {
   /** The name of the run, and of its ordinary network, which has a way out. */
   readonly run: string;
   /**
-   * The run's labels. They replace those of the user, by which a proxy such as Traefik would send
-   * real traffic to the copy.
+   * The run's labels. They replace those of the user, by which a reverse proxy such as Traefik
+   * would send real traffic to the copy.
    */
   readonly labels: Readonly<Record<string, string>>;
   /** An image that has `sleep`, for the idle containers. */
@@ -95,7 +95,8 @@ export const isolateStack = (
       service.depends_on,
       (dependency) => dependency in project.services && !isRole(stack, dependency),
     ),
-    // A killed server must stay dead. Other services may rely on restarts to wait for a server.
+    // A killed server must stay dead. Other services may rely on restarts to wait for a server, so
+    // they keep restarting, but only after a failure.
     restart: isServer(name)
       ? 'no'
       : (service.restart ?? 'no').replace(/always|unless-stopped/, 'on-failure'),

@@ -19,8 +19,9 @@ export const labelledKindOf = (
   name: string,
 ): LabelledKind | undefined => {
   const label = services[name]?.labels[ROLE_LABEL];
+  if (label === undefined) return undefined;
   const kind = KINDS.find((known) => known === label);
-  if (label === kind) return kind;
+  if (kind !== undefined) return kind;
   throw new UsageError(`${file}: services.${name}.labels: ${ROLE_LABEL} "${label}" is not known`, {
     hint: `One of: ${KINDS.join(', ')}.`,
   });

@@ -64,7 +64,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     // survive that fault.
     const isShared =
       stack.servers.some((server) => server.name === name) &&
-      !othersThatMount(source).every(isSetup);
+      othersThatMount(source).some((other) => !isSetup(other));
     return {
       volumes: [
         {

@@ -100,6 +100,7 @@ const productOfSettings = (name: string, service: Service): Product | undefined 
 
 const runsServer = (project: Project, name: string, product: Product, program: Program) => {
   const { server, client } = SIGNS[product];
+  // The image passes a command of options alone, such as `--port 6380`, to its server.
   if (server.test(program.command) || program.command.startsWith('-')) return true;
   if (client.test(program.command) || /^(sleep|tail|true)\b/.test(program.command)) return false;
   const { command, entrypoint, build } = project.services[name] as Service;

@@ -75,15 +75,19 @@ const purposeOfImage = (image: string): Purpose | undefined => {
   return undefined;
 };
 
+/**
+ * Recognises a tool, a scheduler or a setup. Undefined for anything else, such as a web service.
+ */
 const purposeOfJob = (name: string, service: Service, program: Program): Purpose | undefined => {
   const step = lastStepOf(program.command);
   if (hasWord(name, TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
   // What the command plainly does counts for more than the name.
   if (SCHEDULER_COMMAND.test(step)) return 'scheduler';
   if (WEB_COMMAND.test(step) || WORKER_COMMAND.test(step)) return undefined;
-  // An application may migrate and then serve, as in `./shop --migrate`.
-  const migrates = SETUP_COMMAND.test(step.replace(/\s--?\S+/g, '')) && service.ports.length === 0;
-  if (migrates || (hasWord(name, SETUP_WORD) && service.ports.length === 0)) return 'setup';
+  // An application may migrate and then serve, as in `./shop --migrate`. So options do not count,
+  // and a service that publishes a port is no setup.
+  const migrates = SETUP_COMMAND.test(step.replace(/\s--?\S+/g, ''));
+  if ((migrates || hasWord(name, SETUP_WORD)) && service.ports.length === 0) return 'setup';
   if (IDLE_COMMAND.test(step)) return 'tool';
   return hasWord(name, SCHEDULER_WORD) ? 'scheduler' : undefined;
 };
@@ -98,7 +102,7 @@ export const purposeOf = (project: Project, name: string): Purpose => {
   return (
     purposeOfJob(name, project.services[name] as Service, program) ??
     purposeOfImage(program.image) ??
-    // A team may build such a program itself, and then names the service after it.
+    // A team may build its own image of nginx or RabbitMQ, and then names the service after it.
     purposeOfImage(name) ??
     (builderOf(project, name) === undefined ? purposeOfPulledImage : 'own code')
   );

@@ -24,6 +24,7 @@ const PORT_OPTION = /(?:--port[ =]|\s-p |(?:0\.0\.0\.0|\[::\]|\s0?):)(\d{2,5})\b
 const WEB_WORD = /^(web(app)?|api|app|backend|server|django|rails|http|gateway)$/;
 const FRONT_WORD = /^(front(end)?|client|ui|spa|www|website|landing|react|vue|angular|next(js)?)$/;
 
+/** The ports on which a service may serve HTTP, the likeliest first. */
 const portsOf = (project: Project, name: string): number[] => {
   const labelled = labelledPortOf(project, name);
   if (labelled !== undefined) return [labelled];
@@ -49,7 +50,7 @@ const portsOf = (project: Project, name: string): number[] => {
 
 const isWorker = (project: Project, name: string): boolean => {
   const { command } = programOf(project, name);
-  // Gunicorn has the option `--workers`.
+  // A web server's command can mention workers too, as in `gunicorn --workers 4`.
   return hasWord(name, WORKER_WORD) || (WORKER_COMMAND.test(command) && !WEB_COMMAND.test(command));
 };
 
@@ -85,7 +86,8 @@ const backEndsAmong = (project: Project, purposes: Purposes, names: readonly str
     hasWord(name, FRONT_WORD) && !servicesDeclaredBy(project, name).some(holdsData);
   const candidates = names.filter((name) => !looksLikeFront(name));
   const users = candidates.filter((name) => servicesUsedBy(project, name).some(holdsData));
-  // The addresses may all be in the application's own configuration files.
+  // If no service shows a database, the addresses may all be in the application's own configuration
+  // files. Then only the names can tell.
   if (users.length === 0) return candidates.length > 0 ? candidates : names;
   return candidates.filter(
     (name) =>

@@ -177,7 +177,8 @@ export const stackInWords = (stack: Stack): string => {
     testing: application.map(({ name }, index) =>
       index === 0 && application.length > 1 ? `${name} (which gets the requests)` : name,
     ),
-    // `init` describes a stack before its images have been asked for their ports.
+    // `init` describes an application's stack before its images have been asked for their ports, so
+    // a missing port is no error there.
     'faults hit': servers.map((server) =>
       application.length > 0 && server.port === undefined
         ? server.name

@@ -21,8 +21,9 @@ import type { ServiceTemplate } from './service-template.ts';
 import { mayPretendIn, statusOfFirstProcess, whyDeafIn } from './stop-signal.ts';
 
 /**
- * How long an idle instance may take to end after its stop signal. A handler from `process.once` is
- * gone after the signal, so an earlier look would take that instance for deaf.
+ * How long we wait for an idle instance to end after its stop signal, before we look for its
+ * handler again. A handler from `process.once` is gone after the signal, so an instance that is
+ * still shutting down would look deaf.
  */
 const IDLE_EXIT_LIMIT: Millis = 2_000;
 
@@ -65,7 +66,9 @@ export class Instance implements InstanceContainer {
     return `${inside === undefined ? 'any port' : `port ${inside}`} of its container`;
   }
 
-  /** Does nothing if the container does not run when its turn comes. */
+  /**
+   * Queues the action behind the earlier ones, and skips it if the container does not run by then.
+   */
   #whileRunning(action: (container: Container) => Promise<unknown>): Promise<void> {
     return this.#enqueue(async () => {
       if (this.#life && this.#container) await action(this.#container);
@@ -99,7 +102,7 @@ export class Instance implements InstanceContainer {
     const end = new AbortController();
     const meter = new ProcessorMeter();
     this.#life = { meter, signal: end.signal };
-    // If the engine sends no more samples, the meter keeps its speed. It ends with the container.
+    // A failure is ignored: without further samples, the meter extrapolates from the last ones.
     meter.follow(container, end.signal).catch(() => {});
     this.relay.follow(entrance);
     const ended = Promise.all([exitCodeOf(container, this.#name), printed])
@@ -160,16 +163,18 @@ export class Instance implements InstanceContainer {
     try {
       const status = await readStatus();
       if (!mayEnd || !mayPretendIn(status)) return whyDeafIn(status, stopSignal);
+      // A dummy handler removes itself when the signal comes, which a second look then shows.
       await this.terminate();
       await pause(IDLE_EXIT_LIMIT, signal);
       const reason = whyDeafIn(await readStatus(), stopSignal);
       if (reason !== undefined) return reason;
-      // The instance is in the middle of its shutdown, and of no further use.
+      // The handler is real, so the instance is in the middle of its shutdown, and of no further
+      // use.
       await this.kill();
       await this.#lastEnd;
       return undefined;
     } catch (error) {
-      // The signal aborts when the container has ended, as it should.
+      // If the container has ended meanwhile, it has heard its stop signal.
       if (!signal.aborted) throw error;
       return undefined;
     }
@@ -179,7 +184,7 @@ export class Instance implements InstanceContainer {
     return this.#life?.meter.read() ?? 0;
   }
 
-  /** A container that does not run yet is about to start. */
+  /** A container that does not run counts as busy, since it is about to start. */
   isBusy(): boolean {
     return this.#life?.meter.isBusy ?? true;
   }

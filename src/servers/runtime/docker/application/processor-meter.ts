@@ -1,7 +1,8 @@
 /**
  * Follows how much processor time a container uses. The test compares two readings to see whether
  * an instance is still at work. The engine sends a sample about once a second, and two readings may
- * be closer together than that, so the meter runs on at the speed of the last second.
+ * be closer together than that, so the meter extrapolates. For example, if the last two samples
+ * show 500 ms of use in one second, the reading grows by 150 ms in the next 300 ms.
  */
 
 import { createInterface } from 'node:readline';
@@ -24,12 +25,14 @@ export class ProcessorMeter {
 
   /** @param used the processor time since the container's start */
   add(used: Nanos): void {
+    // Bring the reading up to now at the old share, before the share changes.
     this.read();
     const at = this.#now();
     const earlier = this.#sample;
     if (earlier) this.#share = Math.max(0, used - earlier.used) / (at - earlier.at);
     this.#sample = { at, used };
-    // The reading catches up with what the container had used before its speed was known.
+    // Extrapolation can fall short, as it does before the second sample. So the reading is raised
+    // to at least the previous sample.
     if (this.#reading.used < (earlier?.used ?? 0)) this.#reading.used = earlier?.used ?? 0;
   }
 

@@ -4,8 +4,8 @@
  *     instance -> postgres:5432, which is 127.0.1.1 -> relay -> tunnel -> the test's proxy
  *     instance <- its own port                      <- relay <- tunnel <- the test's request
  *
- * So the instance keeps the addresses of its compose file, and its network stays closed. It also
- * keeps its own address when it is killed, and starts again sooner.
+ * So the instance keeps the addresses of its compose file, and its network stays closed. Since the
+ * relay owns the network namespace, a killed instance keeps its IP address, and restarts quickly.
  *
  * A port on which the relay listens is lost to the instance. So a server whose port the instance
  * may need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
@@ -48,15 +48,19 @@ interface HostEntry {
 }
 
 /**
- * Applications keep off the ports of PostgreSQL, MySQL and Redis, unless the compose file says
- * otherwise. They may use any other port without saying so, as for metrics.
+ * Whether the instance may itself listen on the server's port. Applications keep off the port of a
+ * known product, such as PostgreSQL, unless the compose file or the user says otherwise. They may
+ * use any other port without saying so, for example for metrics.
  */
 const mayNeedPortOf = (stack: Stack, server: StackServer, options: InstanceOptions): boolean => {
   const { ports = [] } = stack.application.find(({ name }) => name === options.role) ?? {};
   return !server.product || [...ports, options.entrance?.inside].includes(portOf(stack, server));
 };
 
-/** A setting of the service as a list. Compose writes `extra_hosts` as `name=address`. */
+/**
+ * A setting of the service as a list for the engine's API. Compose writes `extra_hosts` as
+ * `name=address`, and the engine expects `name:address`.
+ */
 const listOf = (service: Service, key: string): string[] =>
   [service[key] ?? []].flat().map((item) => String(item).replace(/^([^:=]+)=/, '$1:'));
 
@@ -123,6 +127,7 @@ export class RelayContainer implements Disposable {
       (message) => this.#receive(message),
     );
     this.#entrance = createServer({ allowHalfOpen: true }, (socket) => {
+      // This end gives out the even numbers, and the relay the odd ones.
       this.#lastConnection += 2;
       this.#tunnel.tell({ type: 'connect', connection: this.#lastConnection });
       this.#tunnel.join(this.#lastConnection, socket);
@@ -198,6 +203,7 @@ export class RelayContainer implements Disposable {
       `${role}-relay`,
       namespaceOptionsOf(engine, stack, options, hosts),
     );
+    // The user lets this role reach the outside, so it also joins the run's ordinary network.
     if (hasOpenNetwork(stack.project.services[role] as Service)) {
       await call(`connecting ${name}`, () =>
         engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
@@ -225,14 +231,15 @@ export class RelayContainer implements Disposable {
         }
         break;
       case 'closed':
+        // The instance has refused a connection, so we wait until it listens again.
         this.follow(this.#ports);
         break;
     }
   }
 
   /**
-   * Refuses the test's requests until the instance accepts connections. Without `ports`, it refuses
-   * them until the next call.
+   * Closes the entrance, and has the relay report when the instance accepts connections, which
+   * opens it again. Without `ports`, the entrance stays closed.
    */
   follow(ports: InstanceOptions['entrance']): void {
     this.#ports = ports;

@@ -39,7 +39,8 @@ export class RunningApplication implements Application, Disposable {
       signal,
       onStart: (started) => this.#relays.push(started),
     });
-    // If nothing names the port, the relay looks on which one the instance listens.
+    // The HTTP port is the user's choice, or else the likeliest in the compose file, or else the
+    // only exposed one. If it stays undefined, the relay finds out where the instance listens.
     const [exposed, ...otherExposed] = tcpPortsIn(template.exposedPorts);
     const inside =
       entrance?.inside ??

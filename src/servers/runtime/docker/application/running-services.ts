@@ -20,7 +20,8 @@ import { ServiceTemplate } from './service-template.ts';
 /** How a one-off container differs from its service. */
 const settingsOf = (command: ServiceCommand): ContainerCreateOptions => {
   const { how, words, user, workdir } = command;
-  // To Docker, an entry point of one empty word means none.
+  // `exec` bypasses the service's entry point. To Docker, an entry point of one empty word means
+  // none.
   const entrypoint = how === 'exec' ? '' : command.entrypoint;
   return {
     ...((words.length > 0 || entrypoint !== undefined) && { Cmd: [...words] }),
@@ -81,7 +82,8 @@ export class RunningServices implements StackServices {
         hint: `Use one of ${list(services)}, or give ${service} the label redlock-chaos.role: support.`,
       });
     }
-    // A fault may pause or kill an instance at any time, so no command runs inside one.
+    // Only a server or a support service runs an `exec` in its own container. A fault may pause or
+    // kill an instance at any time, so a command for a role always gets a new container.
     if (how === 'exec' && this.lastingContainerOf(service) !== undefined) {
       return runInside(this.#services.container(service), command, context);
     }

@@ -87,7 +87,8 @@ export class ServiceTemplate {
   async copy(options: CopyOptions): Promise<Container> {
     const { name, network, defaults, variables, settings, isReplica } = options;
     const { Id, Config, HostConfig } = this.#info;
-    // These belong to a network, and Docker refuses them for a container that joins another's.
+    // The host name, domain and ports are dropped, since Docker refuses them for a container that
+    // joins another's network. The labels are replaced by those of the run.
     const { Hostname: _h, Domainname: _d, ExposedPorts: _p, Labels: _l, ...config } = Config;
     const environment = { ...defaults, ...variablesIn(Config.Env), ...variables };
     const container = await this.#engine.create(this.#service, {
@@ -98,7 +99,7 @@ export class ServiceTemplate {
       HostConfig: {
         ...HostConfig,
         NetworkMode: network,
-        // The test starts an instance again itself, and so knows when it does.
+        // Only the test restarts an instance, so that it knows of every start.
         RestartPolicy: { Name: 'no' },
         ...(!isReplica && {
           VolumesFrom: [Id],

@@ -12,7 +12,10 @@ import { nodeScriptOptions, type RelayAccess } from './engine-access.ts';
 import { runToEnd } from './one-off.ts';
 
 const PRINT_STATUS = "process.stdout.write(require('fs').readFileSync('/proc/1/status'))";
-/** These programs wait for signals in sigtimedwait(2), during which /proc shows no sign of that. */
+/**
+ * These init programs hear signals although /proc shows no handler, since they wait in
+ * sigtimedwait(2).
+ */
 const INITS = /^(?:docker-init|dumb-init|tini|catatonit)/;
 
 /** An image may name its signal as `SIGQUIT`, `QUIT` or `3`. */
@@ -26,6 +29,7 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
   const program = /^Name:\s*(.+)$/m.exec(status)?.[1];
   const signal = signalNamed(stopSignal);
   if (program === undefined || signal === undefined || signal === 'SIGKILL') return undefined;
+  // The kernel keeps a signal that the process catches (`SigCgt`) or blocks (`SigBlk`).
   const hears =
     INITS.test(program) ||
     hasSignalIn(status, 'SigCgt', signal) ||
@@ -36,9 +40,9 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
 };
 
 /**
- * Node.js always has a handler. Unless the application replaces it, that handler only removes
- * itself and raises the signal again, which the kernel then drops. So only sending the signal can
- * tell.
+ * Whether the process may be deaf although /proc shows a handler. Node.js always has one. Unless
+ * the application replaces it, that handler only removes itself and raises the signal again, which
+ * the kernel then drops. So only sending the signal can tell.
  */
 export const mayPretendIn = (status: string): boolean =>
   /^Name:\s*(?:node|MainThread)$/m.test(status);
