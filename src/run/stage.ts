@@ -21,7 +21,10 @@ export interface Stage {
   /** The events among which a step waits for its trigger. */
   readonly watch?: Watch;
   readonly detainer?: Detainer;
-  /** Lets this work last for the given time, without making it the hold that the scenario tests. */
+  /**
+   * Keeps the holder of this `enter` line at work for the given time. Unlike a detention, that does
+   * not make it the holder that the scenario tests.
+   */
   prolong?(enter: HistoryEvent, time: Millis): void;
   /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork;

@@ -4,7 +4,7 @@
  * A run uses its workload in this order:
  *
  * 1. `plan` picks the scenario's story.
- * 2. `keysIn` says which keys to record, and `traitsIn` what is needed to judge the recording.
+ * 2. `keysIn` says which keys to record, and `traitsIn` what is needed to judge the history.
  * 3. `open` prepares the workload once the servers are up, and returns a `WorkloadRun`.
  * 4. That `WorkloadRun` supplies the hooks for injecting faults, and finishes the work afterwards.
  */
@@ -44,8 +44,8 @@ export interface Workload {
   /** The keys that the run watches on its servers. */
   keysIn(plan: ScenarioPlan, names: KeyNames): WorkloadKeys;
   /**
-   * The facts needed to judge a run, such as the lock's lease. They go into the first line of the
-   * history.
+   * The facts that are needed to judge a run, such as the lock's lease. They go into the first line
+   * of the history.
    */
   traitsIn(plan: ScenarioPlan): WorkloadTraits;
   /** Is called when the servers are up, and before the contenders get their assignment. */

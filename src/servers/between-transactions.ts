@@ -19,7 +19,10 @@ const LONGEST_PAUSE: Millis = 10;
 export interface Attempt {
   /** How many attempts have failed so far. */
   readonly failures: number;
-  /** The application leaves no gap, so the attempt must make do without one. */
+  /**
+   * The application has left no gap between its transactions for `PATIENCE`, so this attempt must
+   * make do without one.
+   */
   readonly isOverdue: boolean;
 }
 

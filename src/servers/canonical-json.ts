@@ -6,27 +6,30 @@
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /**
- * Each string and key begins with `s`, and each number has become a string that begins with `n`.
+ * Turns numbers into strings, so that `JSON.parse` cannot round them. A first letter tells them
+ * from real strings: `{"a": 1.50}` becomes `{"sa": "n1.50"}`.
  */
 const tagged = (json: string): string =>
   json.replace(STRING_OR_NUMBER, (token) =>
     token.startsWith('"') ? `"s${token.slice(1)}` : `"n${token}"`,
   );
 
-const textOf = (value: unknown): string => {
+const untaggedText = (value: unknown): string => {
   if (typeof value === 'string') {
     return value.startsWith('n') ? value.slice(1) : JSON.stringify(value.slice(1));
   }
-  if (Array.isArray(value)) return `[${value.map(textOf).join(', ')}]`;
+  if (Array.isArray(value)) return `[${value.map(untaggedText).join(', ')}]`;
   if (typeof value !== 'object' || value === null) return String(value);
-  const members = Object.entries(value).map(([key, member]) => `${textOf(key)}: ${textOf(member)}`);
+  const members = Object.entries(value).map(
+    ([key, member]) => `${untaggedText(key)}: ${untaggedText(member)}`,
+  );
   return `{${members.sort().join(', ')}}`;
 };
 
-/** Numbers keep their digits, which `JSON.parse` would round. Invalid JSON is returned as it is. */
+/** Sorts the keys, and evens out the spaces. Invalid JSON is returned as it is. */
 export const canonicalJson = (json: string): string => {
   try {
-    return textOf(JSON.parse(tagged(json)));
+    return untaggedText(JSON.parse(tagged(json)));
   } catch {
     return json;
   }

@@ -15,7 +15,7 @@ import type { Runtime } from './runtime/runtime.ts';
 
 export interface ModeRequirements {
   readonly topology: TopologyKind;
-  /** Whether a fault needs the engine's counters of how often a server's CPU was throttled. */
+  /** Whether a fault needs Docker's counters of how often a server's CPU was throttled. */
   readonly counters: boolean;
   readonly compose: ComposeFile;
   /** Prints a line of progress for the user. */

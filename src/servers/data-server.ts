@@ -69,7 +69,7 @@ export const withDataServer = (plan: ClusterPlan, data: string | undefined): Clu
   return {
     ...plan,
     namespaces: [{ ...first, ports: [...first.ports, DATA_PORT] }, ...otherNamespaces],
-    // `database` is PostgreSQL's role.
+    // PostgreSQL has the node role `database`, whereas MariaDB stays a black box.
     dataNode: database
       ? { ...node, role: database === 'mysql' ? 'other' : 'database' }
       : commandNode(data, place),

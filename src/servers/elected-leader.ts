@@ -25,9 +25,9 @@ export interface ElectingMember {
  * `members` has the servers by name. `transferLeadership` asks the leader to hand over to the
  * member with the id `next`. It is omitted for servers that do not support that.
  */
-export const electedLeader = <V extends ElectingMember>(
-  members: ReadonlyMap<string, V>,
-  transferLeadership?: (leader: V, next: string) => Promise<unknown>,
+export const electedLeader = <Member extends ElectingMember>(
+  members: ReadonlyMap<string, Member>,
+  transferLeadership?: (leader: Member, next: string) => Promise<unknown>,
 ): Succession => {
   /** The views of all members that answer. */
   const leaderViews = async (): Promise<ReadonlyMap<string, LeaderView>> => {
@@ -43,11 +43,10 @@ export const electedLeader = <V extends ElectingMember>(
   /** The member that a majority follows, and that considers itself the leader. */
   const primary = async (): Promise<string | undefined> => {
     const views = await leaderViews();
-    const [name] =
-      [...views].find(
-        ([, { id, leader }]) => id === leader && votesFor(id, views) * 2 > members.size,
-      ) ?? [];
-    return name;
+    for (const [name, { id, leader }] of views) {
+      if (id === leader && votesFor(id, views) * 2 > members.size) return name;
+    }
+    return undefined;
   };
   return {
     primary,
@@ -72,8 +71,8 @@ export const electedLeader = <V extends ElectingMember>(
       },
     }),
     /**
-     * Members that hear nothing of their leader elect another. So the node is isolated when all
-     * others follow another leader.
+     * Members that hear nothing from their leader elect a new one. So the node counts as isolated
+     * when each remaining member that answers follows a different leader.
      */
     async isIsolated(name, signal) {
       const haveOthersMovedOn = async (): Promise<true | undefined> => {

@@ -14,7 +14,10 @@ const LOCALHOST = '127.0.0.1';
 export interface ServerConnection {
   /** The client's data is written to it. */
   readonly socket: Socket;
-  /** Filters the server's data, before `ForwarderOptions.answers` gets it. Default: no change. */
+  /**
+   * Filters the server's data, before any rewriting by `ForwarderOptions.answers`. Default: no
+   * change.
+   */
   readonly answers?: (chunk: Buffer) => Buffer;
 }
 
@@ -23,16 +26,18 @@ export interface ForwarderOptions {
   readonly connect: () => Promise<ServerConnection>;
   /** Called for each connection. It returns a function that rewrites the server's data. */
   readonly answers?: () => (chunk: Buffer) => Buffer;
-  /** Called for each connection. What it returns sees the traffic before the other side does. */
+  /**
+   * Called for each connection. The watch that it returns sees each chunk before it is forwarded.
+   */
   readonly watch?: (client: Socket) => TlsWatch;
 }
 
 export class Forwarder implements AsyncDisposable {
-  readonly #server: Server;
+  readonly #listener: Server;
   readonly #openSockets = new Set<Socket>();
 
   constructor({ connect, answers, watch }: ForwarderOptions) {
-    this.#server = createServer(async (client) => {
+    this.#listener = createServer(async (client) => {
       this.#track(client);
       const upstream = await connect().catch(() => undefined);
       if (!upstream) {
@@ -48,11 +53,11 @@ export class Forwarder implements AsyncDisposable {
       for (const socket of [client, server]) socket.setNoDelay(true);
       client.once('close', () => server.destroy());
       server.once('close', () => client.destroy());
-      const watching = watch?.(client);
-      if (watching) {
-        client.on('data', (chunk: Buffer) => watching.fromClient(chunk));
-        client.on('end', () => watching.onClientEnd());
-        server.on('data', (chunk: Buffer) => watching.fromServer(chunk));
+      const tlsWatch = watch?.(client);
+      if (tlsWatch) {
+        client.on('data', (chunk: Buffer) => tlsWatch.fromClient(chunk));
+        client.on('end', () => tlsWatch.onClientEnd());
+        server.on('data', (chunk: Buffer) => tlsWatch.fromServer(chunk));
       }
       client.pipe(server);
       const rewrite = answers?.();
@@ -71,14 +76,14 @@ export class Forwarder implements AsyncDisposable {
 
   /** Starts to listen, by default on a free port, and returns the address. */
   async listening({ host, port }: Address = { host: LOCALHOST, port: 0 }): Promise<Address> {
-    this.#server.listen(port, host);
-    await once(this.#server, 'listening');
-    const address = this.#server.address();
+    this.#listener.listen(port, host);
+    await once(this.#listener, 'listening');
+    const address = this.#listener.address();
     return { host, port: typeof address === 'object' && address ? address.port : 0 };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#server.close();
+    this.#listener.close();
     for (const socket of this.#openSockets) socket.destroy();
   }
 }

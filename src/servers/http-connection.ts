@@ -12,7 +12,7 @@ import type { Address } from '../model/topology.ts';
 import type { Connection } from './server.ts';
 import { PROBE_TIMEOUT, untilAnswered } from './until-answered.ts';
 
-const CALL_LIMIT: Millis = 2_000;
+const REQUEST_LIMIT: Millis = 2_000;
 
 export interface AdminRequest {
   readonly method: 'GET' | 'POST' | 'PUT';
@@ -111,7 +111,7 @@ export class HttpConnection implements Connection {
    * Sends a request with a deadline, which is 2 s by default.
    * @throws InfrastructureError that names the server and the request
    */
-  async ask(adminRequest: AdminRequest, limit = CALL_LIMIT): Promise<AdminResponse> {
+  async ask(adminRequest: AdminRequest, limit = REQUEST_LIMIT): Promise<AdminResponse> {
     return namedWithin(limit, `${this.#name} ${adminRequest.path}`, this.send(adminRequest));
   }
 

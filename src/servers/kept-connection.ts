@@ -39,6 +39,7 @@ export class KeptConnection<Connection> implements Disposable {
       await within(CHECK_LIMIT, 'the database', checked).catch(() => this.#close());
     }
     if (!this.#isDisposed) this.#connection ??= await this.#connector.open();
+    // The store may have been disposed of while the connection was opening.
     if (this.#connection && !this.#isDisposed) return this.#connection;
     this.#close();
     throw new Error('the store is closed');

@@ -90,7 +90,10 @@ export interface ConnectedKind {
   readonly roles: readonly NodeRole[];
   /** Opens the admin link. */
   connect(name: string, endpoint: Endpoint, isExternal?: boolean): Server;
-  /** The probe asks `server` whether its commands have arrived. */
+  /**
+   * Opens a probe over the link at `endpoint`. The probe asks the admin link, `server`, whether its
+   * queries have arrived.
+   */
   probe(name: string, endpoint: Endpoint, server: Server): Probe;
   /** Absent if custom locks are not supported. */
   readonly clients?: ClientSupport;

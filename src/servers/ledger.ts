@@ -14,12 +14,12 @@ import type { Address } from '../model/topology.ts';
 const QUERY_LIMIT: Millis = 5_000;
 
 /**
- * The start of the Lua scripts for reads and writes. KEYS[1] holds the value, KEYS[2] the highest
- * token, and ARGV[1] is the caller's token or empty. The scripts return `{higher token, false}` or
- * `{false, value}`.
+ * The start of the Lua scripts for reads and writes. It rejects a fencing token that is lower than
+ * the highest seen so far. Tokens are decimal numbers of any length, so their lengths are compared
+ * first.
  *
- * Rejects a fencing token that is lower than the highest seen so far. Tokens are decimal numbers of
- * any length, so their lengths are compared first.
+ * KEYS[1] holds the value, KEYS[2] the highest token, and ARGV[1] is the caller's token or empty.
+ * The scripts return `{higher token, false}` or `{false, value}`.
  * https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#making-the-lock-safe-with-fencing
  */
 const FENCE = `local seen, token = redis.call('get', KEYS[2]) or '', ARGV[1]

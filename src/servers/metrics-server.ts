@@ -46,8 +46,8 @@ export class MetricsServer extends HttpConnection {
     const { body } = await this.ask({ method: 'GET', path: this.#api.metrics });
     const known = names.find((name) => body.includes(`\n${name} `));
     if (known === undefined) return 0;
-    // A line is the name, a space and the value. The 2 skips the newline and that space.
-    const from = body.indexOf(`\n${known} `) + known.length + 2;
+    const beforeValue = `\n${known} `;
+    const from = body.indexOf(beforeValue) + beforeValue.length;
     return Number(body.slice(from, body.indexOf('\n', from)));
   }
 
@@ -97,12 +97,12 @@ export class MetricsServer extends HttpConnection {
 }
 
 export class MetricsProbe extends HttpConnection implements Probe {
-  readonly #probe: AdminRequest;
+  readonly #probeRequest: AdminRequest;
   readonly #server: MetricsServer;
 
   constructor(name: string, address: Address, api: MetricsApi, server: MetricsServer) {
     super(name, address, api, 1); // a single socket, whose fate the probe reports
-    this.#probe = api.probeRequest;
+    this.#probeRequest = api.probeRequest;
     this.#server = server;
   }
 
@@ -111,6 +111,7 @@ export class MetricsProbe extends HttpConnection implements Probe {
    */
   async prepareArrival(): Promise<ArrivalTest> {
     await this.#server.countProbes();
-    return (limit) => this.#server.arrival(() => answeredWithin(limit, this.send(this.#probe)));
+    return (limit) =>
+      this.#server.arrival(() => answeredWithin(limit, this.send(this.#probeRequest)));
   }
 }

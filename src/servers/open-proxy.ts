@@ -51,8 +51,9 @@ const portToHost = async (): Promise<MessagePort> => {
 };
 
 /**
- * The proxy forwards the traffic of all servers that store keys. It also watches their keys over a
- * connection of its own, but only on servers that we start, and whose protocol we know.
+ * The proxy forwards the traffic of all servers that store keys. It also watches the keys of each
+ * server for which it gets an `admin` address. Those are our own servers, and a Redis of the user's
+ * stack.
  * @throws InfrastructureError
  */
 export const openProxy = async (
@@ -63,12 +64,11 @@ export const openProxy = async (
   const known = knownServersOf(plan);
   const servers = cluster.lockNodes.map((node): ProxiedServer => {
     const { name, role } = node;
-    // A node of the kind `other` is a server of the user, such as the Redis of their compose file.
-    // Only a server with an `admin` address is watched.
+    // The product is known only for a server of a stack, whose role is `other`.
     const { product, password } = known[name] ?? {};
     const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
-    // As with a `rediss://` address of `--own-redis`.
+    // An external server may speak TLS, as with a `rediss://` address of `--own-redis`.
     const speaksTls = cluster.addresses.get(name)?.tls !== undefined;
     return {
       name,

@@ -2,7 +2,9 @@
 
 import type { TableChanges } from '../model/table-changes.ts';
 
-/** The tables of each database, by its name. They are undefined if they could not be read. */
+/**
+ * The tables by their names, for each database. A database that could not be read has `undefined`.
+ */
 export type OtherTables<Table> = ReadonlyMap<string, ReadonlyMap<string, Table> | undefined>;
 
 export const nameInDatabase = (database: string, table: string): string =>

@@ -78,7 +78,7 @@ it('delays data and the end of connections until the link is up again, and deliv
 });
 
 it.each(['upstream', 'downstream'] as const)(
-  'blocks new connections, whose requests do not arrive later: %s',
+  'blocks new connections, whose queries do not arrive later: %s',
   async (way) => {
     await on(async (link, cluster) => {
       const name = await link.add(outage(way));

@@ -25,9 +25,14 @@ export interface ProxiedData {
   addressOf(contender: 'c1' | 'c2'): Address;
   /** Sets a trap for the next statement of `c1`. */
   trap(holds: TrapSpec['holds'], more?: Partial<TrapSpec>): Promise<Trap>;
-  /** The queries and replies of `c1` since the last call, without their envelopes. */
+  /**
+   * Summaries of the queries and replies of `c1` that the proxy has recorded since the last call.
+   */
   news(): object[];
-  /** The `answer` of the latest reply to any client. It uses up the news. */
+  /**
+   * The field `answer` of the latest reply to any client. `news` will not return the lines that
+   * this has read.
+   */
   lastAnswer(): number | undefined;
 }
 

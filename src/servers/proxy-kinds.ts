@@ -11,7 +11,9 @@ import { zookeeperProxy } from './kinds/zookeeper/proxy.ts';
 import type { KindProxies } from './links/proxy/proxy-host.ts';
 import { openRecognisedProxy } from './recognised-proxy.ts';
 
-/** For a server that is missing here, the proxy records only bursts. */
+/**
+ * The keys are the roles of nodes. For a role that is missing here, the proxy records only bursts.
+ */
 export const KIND_PROXIES: KindProxies = {
   independent: openRedisProxy,
   primary: openRedisProxy,

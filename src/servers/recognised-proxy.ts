@@ -39,7 +39,7 @@ export const openRecognisedProxy: OpenKindProxy = (context) => {
     return isPostgresStart(firstChunk) ? postgres : undefined;
   };
   return {
-    // It records the changes of keys on a Redis of the user's compose file.
+    // Only a Redis of the user's stack has a watch, which records the changes of its keys.
     ...(redis.watch && { watch: redis.watch }),
     protocol(connection) {
       // The first chunk, from either side, chooses the parser for the whole connection.

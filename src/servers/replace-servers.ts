@@ -17,20 +17,20 @@ interface Replaced extends Pick<ClusterPlan, 'namespaces'> {
 /**
  * The caller adds the new servers to the plan itself.
  * @param names the names of the new servers, at most as many as the plan has places
- * @param redirect changes a link that leads to the new server with the index `place`
+ * @param redirect changes a link that leads to the new server at `index` in `names`
  */
 export const replaceServers = (
   plan: ClusterPlan,
   names: readonly string[],
-  redirect: (link: LinkPlan, place: number) => LinkPlan = (link) => link,
+  redirect: (link: LinkPlan, index: number) => LinkPlan = (link) => link,
 ): Replaced => {
   const places = plan.nodes.filter(({ role }) => role === 'independent');
   const relink = (link: LinkPlan): LinkPlan[] => {
-    const place = places.findIndex(({ name }) => name === link.to);
-    if (place < 0) return [link];
-    const to = names[place];
+    const index = places.findIndex(({ name }) => name === link.to);
+    if (index < 0) return [link];
+    const to = names[index];
     if (to === undefined) return [];
-    return [redirect({ ...link, name: `${link.from}>${to}`, to }, place)];
+    return [redirect({ ...link, name: `${link.from}>${to}`, to }, index)];
   };
   return {
     places,

@@ -28,17 +28,17 @@ export const referencesField = (
   targets.length === 0 ? {} : { references: Object.fromEntries(targets) };
 
 /**
- * Joins the entries of each table, and drops the rows that were both removed and added. A table
- * without any other rows is left out. The result is sorted by the name of the table.
+ * Merges all changes of each table, and drops the rows that were both removed and added. A table
+ * with no remaining change is left out. The result is sorted by the name of the table.
  */
 export const netChanges = (changes: readonly TableChanges[]): TableChanges[] =>
   [...new Set(changes.map(({ table }) => table))].sort().flatMap((table) => {
-    const entries = changes.filter((entry) => entry.table === table);
+    const changesOfTable = changes.filter((change) => change.table === table);
     const { added, removed } = differenceOf(
-      entries.flatMap((entry) => entry.removed),
-      entries.flatMap((entry) => entry.added),
+      changesOfTable.flatMap((change) => change.removed),
+      changesOfTable.flatMap((change) => change.added),
       textOfRow,
     );
     if (added.length === 0 && removed.length === 0) return [];
-    return [{ ...(entries.at(-1) as TableChanges), added, removed }];
+    return [{ ...(changesOfTable.at(-1) as TableChanges), added, removed }];
   });

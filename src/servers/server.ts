@@ -100,7 +100,10 @@ export interface Server extends Connection {
   follows?(): Promise<boolean>;
   /** The keys of all locks that are held. */
   keys?(): Promise<readonly string[]>;
-  /** The keys of recently written data that may be a lock, although it does not look like one. */
+  /**
+   * The keys of ordinary data that was written recently. A program may use such a record as its
+   * lock, although `keys` does not list it.
+   */
   records?(): Promise<readonly string[]>;
   /**
    * Everything that it stores for locks, with values. Each element of a set, a hash or a queue is

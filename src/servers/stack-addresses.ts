@@ -19,7 +19,7 @@ import { portOf, type StackServer } from './runtime/stack/stack.ts';
  */
 const LOCALHOST = ['127.0.0.1', '::1', '0.0.0.1'];
 
-/** Its `name` is that of its node. */
+/** A server of a stack, whose `name` is here that of its node instead of its compose service. */
 interface RunningServer extends StackServer {
   readonly port: number;
   /** The address of its container. */

@@ -83,6 +83,7 @@ export const startCluster = async ({
   const nodes = new Map(allNodes.map((node): [string, Node] => [node.name, node]));
   const withRole = (...roles: readonly NodeRole[]): Node[] =>
     allNodes.filter(({ role }) => roles.includes(role));
+  // The start of a stack includes its setup, which gets the user's time limit.
   const withSetupWait = (node: NodePlan): NodePlan =>
     node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node;
   const start = async (planned: readonly NodePlan[], limit?: Millis): Promise<void> => {
@@ -195,7 +196,7 @@ const connect = (runtime: Runtime, plan: NodePlan): Node => {
   };
 };
 
-/** A server of a compose file may first create its data folder, for which MySQL needs long. */
+/** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
 const startDataNode = async (

@@ -33,7 +33,7 @@ export const checkSize = (count: number, unit: 'rows' | 'keys'): void => {
  */
 export const ID_TABLE = { column: 'next_val', name: '_seq$|^hibernate_sequences?$' } as const;
 
-/** `Saved` is the form in which it keeps saved data. */
+/** `Saved` is the form in which the store keeps saved data. */
 export interface Store<Saved = unknown> {
   /**
    * A checksum of each table or key, by a name that is unique on this server.
@@ -42,7 +42,7 @@ export interface Store<Saved = unknown> {
   fingerprints(): Promise<ReadonlyMap<string, string>>;
   /**
    * Saves all data. An SQL database is read from one snapshot.
-   * @param earlier the result shares with it what has not changed
+   * @param earlier a state that was saved before. The result reuses its unchanged parts.
    * @throws UnrestorableData
    */
   save(earlier?: Saved): Promise<Saved>;
@@ -54,13 +54,16 @@ export interface Store<Saved = unknown> {
   restore(saved: Saved, includes: (name: string) => boolean): Promise<void>;
 }
 
-/** It keeps a connection open until it is disposed of. */
+/** An SQL store keeps a connection open until it is disposed of. */
 export interface SqlStore<Saved = unknown> extends Store<Saved>, Disposable {
   /** The rows by which two saved states differ. */
   changesBetween(before: Saved, after: Saved): TableChanges[];
-  /** The statements that move the id generators of another server as far as these have come. */
+  /**
+   * The statements that advance the id generators of another server to the values that they have on
+   * this one.
+   */
   generators(): Promise<readonly string[]>;
-  /** Runs such statements. They never move a generator back. */
+  /** Runs the statements from another store's `generators`. They never move a generator back. */
   advanceGenerators(statements: readonly string[]): Promise<void>;
   /**
    * The statements that are waiting for a lock of another session, without their values. A long one
@@ -68,14 +71,17 @@ export interface SqlStore<Saved = unknown> extends Store<Saved>, Disposable {
    */
   blockedStatements(): Promise<readonly string[] | undefined>;
   /**
-   * Remembers the committed rows as they are now. Each read of the changes sees one snapshot, and
-   * waits for no transaction unless that has locked a whole table against readers. Materialized
-   * views, large objects and id generators are left out. The database need not be restorable.
-   * The server's other databases are included, each with a snapshot of its own.
+   * Remembers the committed rows as they are now, and returns a function that reads the changes
+   * since then.
+   *
+   * Each read sees one snapshot, and waits for no transaction unless that has locked a whole table
+   * against readers. Materialized views, large objects and id generators are left out. The database
+   * need not be restorable. The server's other databases are included, each with a snapshot of its
+   * own.
    * @throws UnrestorableData if the main database has too many rows, as does a read of the changes
    */
   watchRows(): Promise<ReadChanges>;
-  /** The other databases that a watch has left out so far, because it could not read them. */
+  /** The other databases that `watchRows` has left out so far, because it could not read them. */
   readonly unreadDatabases: ReadonlySet<string>;
   /**
    * The tables and columns that `watchRows` sees.
@@ -83,9 +89,9 @@ export interface SqlStore<Saved = unknown> extends Store<Saved>, Disposable {
    */
   columns(): Promise<readonly TableColumns[]>;
   /**
-   * The lower-case names on which a statement may touch other tables than it names: views,
-   * partitions, both sides of an inheritance, tables with a trigger or a rule, and tables to which
-   * a foreign key with a cascading action refers.
+   * The lower-case names of the tables and views through which a statement may touch tables that it
+   * does not name. These are views, partitions, both sides of an inheritance, tables with a trigger
+   * or a rule, and tables to which a foreign key with a cascading action refers.
    */
   indirectNames(): Promise<readonly string[]>;
   /** Whether it has no table and no sequence. */

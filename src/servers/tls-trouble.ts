@@ -9,7 +9,11 @@ import { RedisServer } from './kinds/redis/server.ts';
 import type { TlsSign, TlsSigns } from './links/tls-watch.ts';
 
 /** For each sign at which a client may give up: what it has done, and what to try. */
-const MISMATCHES: readonly (readonly [TlsSign, (server: string) => string, string])[] = [
+const MISMATCHES: readonly (readonly [
+  sign: TlsSign,
+  whatItDoes: (server: string) => string,
+  advice: string,
+])[] = [
   [
     'declined',
     (server) => `requires TLS, which the server "${server}" does not offer`,
@@ -34,8 +38,8 @@ const MISMATCHES: readonly (readonly [TlsSign, (server: string) => string, strin
 ];
 
 /**
- * Names TLS as the cause of a failure, if no connection to one of the servers got past it. The
- * original message stays, since the program may have failed for yet another reason.
+ * Names TLS as the cause of a failure, if a server shows a mismatch and no connection to it has
+ * worked. The original message stays, since the program may have failed for yet another reason.
  * @param who the subject of the message, such as `--setup`
  */
 export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unknown => {
@@ -45,7 +49,8 @@ export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unkn
   if (!mayBeProgramsFailure) return error;
   for (const [server, seen] of signs) {
     const mismatch = MISMATCHES.find(([sign]) => seen.has(sign));
-    if (!mismatch || seen.has('readable') || seen.has('encrypted')) continue;
+    const hasWorkingConnection = seen.has('readable') || seen.has('encrypted');
+    if (!mismatch || hasWorkingConnection) continue;
     const [, whatItDoes, advice] = mismatch;
     const hint = `${advice} The result was: ${error.message.replace(/\s+/g, ' ')}`;
     return new UsageError(`${who} ${whatItDoes(server)}`, { hint, cause: error });
@@ -56,8 +61,8 @@ export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unkn
 /** A warning for each SQL server whose queries the proxy could not read. */
 export const tlsWarningsOf = (signs: TlsSigns): string[] =>
   [...signs]
-    // Clients that begin with a handshake speak other protocols, which the proxy could not read
-    // anyway.
+    // SQL clients negotiate TLS within their protocol. A client that opens with a TLS handshake
+    // (`hello`) speaks another protocol, which the proxy could not read anyway.
     .filter(([, seen]) => seen.has('encrypted') && !seen.has('hello'))
     .map(
       ([server]) =>
@@ -65,12 +70,13 @@ export const tlsWarningsOf = (signs: TlsSigns): string[] =>
     );
 
 /**
- * Redis takes a TLS handshake for the beginning of a command, and waits for the rest. Many clients
- * then wait for ever, so the proxy or forwarder in front of such a server closes the connection.
+ * Whether the server is a Redis without TLS. It takes a TLS handshake for the beginning of a
+ * command, and waits for the rest. Many clients then wait for ever, so the proxy or forwarder in
+ * front of such a server closes the connection.
  * @param product what the user's compose file says that the server is
  */
 export const ignoresHandshakes = ({ server }: Node, product: string | undefined): boolean =>
-  // A Redis with TLS answers no unencrypted probe, and so counts as silent.
+  // A Redis with TLS answers no unencrypted knock, and so counts as silent.
   server instanceof OtherServer
     ? product === 'redis' && !server.isSilent
     : server instanceof RedisServer;

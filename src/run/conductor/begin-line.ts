@@ -34,8 +34,8 @@ export const beginLineOf = (
 ): Begin => {
   const { scenario, workload, topology, story, expectation, reference } = plan;
   const { grants, needs } = ARRANGEMENTS[topology];
-  // A program runs in a process of its own, whose pauses show only in its processor time. Not every
-  // system lets us read that.
+  // A contender notices its own pauses. But the user's program runs in a separate process, whose
+  // pauses show only in its processor time, and not every system lets us read that.
   const recordsAllPauses = workload.program?.source.kind !== 'program' || hasProcessorTime();
   const begin: Begin = {
     type: 'begin',
@@ -60,6 +60,8 @@ export const beginLineOf = (
     origin,
     startedAt: clock.date().toISOString(),
   };
+  // Overtime tells a slow lock of the user from a stalled one, which matters only if a stall would
+  // fail the run.
   const hasOvertime = workload.program && story.recovery.mayBeLate && !allowsStall(expectation);
   return hasOvertime
     ? { ...begin, overtime: Math.max(OVERTIME, orphanedSessionLimit(begin)) }

@@ -10,7 +10,10 @@ import { NODE_ROLES, type NodeRole, roleDefinition } from '../../model/topology.
 import type { Cluster } from '../../servers/cluster.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 
-/** Asks a Redis, since the user's own compose file may have other settings. */
+/**
+ * Asks the running Redis whether it writes to disk, since the user's own compose file may differ
+ * from ours.
+ */
 const diskInWords = async ({ lockNodes: [node] }: Cluster): Promise<string[]> => {
   const persists = await node?.server.persistence?.isEnabled();
   return persists === undefined ? [] : [persists ? 'an append-only file' : 'nothing kept on disk'];
@@ -20,11 +23,13 @@ export const clusterInWords = async (
   cluster: Cluster,
   { topology, story }: Pick<RunPlan, 'topology' | 'story'>,
 ): Promise<string> => {
-  const count = (kind: NodeRole): string[] => {
-    const { words } = roleDefinition(kind);
-    const { length } = cluster.withRole(kind);
+  const countInWords = (role: NodeRole): string[] => {
+    const { words } = roleDefinition(role);
+    const { length } = cluster.withRole(role);
     return words && length > 0 ? [plural(length, ...words)] : [];
   };
   const disk = restartsFromDisk(topology, story) ? await diskInWords(cluster) : [];
-  return [...NODE_ROLES.flatMap(count), plural(cluster.links.length, 'link'), ...disk].join(', ');
+  return [...NODE_ROLES.flatMap(countInWords), plural(cluster.links.length, 'link'), ...disk].join(
+    ', ',
+  );
 };

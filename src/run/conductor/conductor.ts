@@ -90,16 +90,20 @@ export class Conductor implements Disposable {
   readonly #history: RunHistory;
   readonly #phases: Phase[] = [];
   /**
-   * Aborts when a part of the test itself has failed: Toxiproxy, the proxy, or the ledger. It also
-   * aborts when a program connects to a server directly, where no network fault can reach it.
+   * Ends the run from within, with the cause as its reason. Either a part of the test has failed
+   * (Toxiproxy, the proxy, or the ledger), or a contender has bypassed its link, or the run repeats
+   * a stall that is already known.
    */
-  readonly #failure = new AbortController();
+  readonly #earlyEnd = new AbortController();
   #bed: Testbed | undefined;
   #versions: RunDetails['versions'] = {};
   #images: RunDetails['images'] = {};
 
   constructor(options: ConductorOptions) {
-    this.#options = { ...options, signal: AbortSignal.any([options.signal, this.#failure.signal]) };
+    this.#options = {
+      ...options,
+      signal: AbortSignal.any([options.signal, this.#earlyEnd.signal]),
+    };
     // Each contender's start listens to this signal. Node.js would warn of a leak at eleven.
     setMaxListeners(0, this.#options.signal);
     const { folder, clock, plan, compose, deployment, progress, keyPrefix } = options;
@@ -133,11 +137,12 @@ export class Conductor implements Disposable {
   async run(runtime: Runtime): Promise<void> {
     this.#history.watch.onEvent((event) => {
       // The proxy reports when it is full, is overloaded or cannot parse the traffic. That ends the
-      // run if the test relies on those queries to tell when the application held its lock.
+      // run if the test relies on those queries: to tell when the application held its lock, or for
+      // the trials of the data.
       const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
       const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.recordsAll;
       if (hasLostHolds || hasLostTrials) {
-        this.#failure.abort(
+        this.#earlyEnd.abort(
           new BlindProxyError(
             'the run was ended early, because the proxy could not follow its requests',
           ),
@@ -145,8 +150,9 @@ export class Conductor implements Disposable {
       }
     });
     await this.#conduct(runtime).catch((error: unknown) => {
-      const { reason } = this.#failure.signal;
-      // The waits that an abort has interrupted may fail with errors of their own.
+      const { reason } = this.#earlyEnd.signal;
+      // A bypass and a repeated stall are usage errors. They take precedence over `error`, which
+      // may only come from a wait that the abort has interrupted.
       if (reason instanceof UsageError) throw reason;
       if (!(reason instanceof BlindProxyError)) throw this.#bed?.withTlsCause(error) ?? error;
       // The history itself says why the run has ended, so it gets its `end` line. The empty map and
@@ -166,7 +172,7 @@ export class Conductor implements Disposable {
     const { cluster, contenders } = bed;
     this.#versions = cluster.versions;
     this.#images = await runtime.images();
-    this.#phase('topology', true, await clusterInWords(cluster, plan), began);
+    this.#recordPhase('topology', true, await clusterInWords(cluster, plan), began);
 
     using observer = this.#observeKeys(cluster);
     using _wallClock = watchWallClock(clock, (by) =>
@@ -189,7 +195,7 @@ export class Conductor implements Disposable {
     await bed.assign(this.#taskOf(workload));
     const start = await this.#play(workload, bed, observer).finally(() => {
       // A bypass ends the command, whatever else went wrong in the story.
-      const { reason } = this.#failure.signal;
+      const { reason } = this.#earlyEnd.signal;
       if (reason instanceof BypassError) throw reason;
     });
 
@@ -234,7 +240,7 @@ export class Conductor implements Disposable {
       // The trials of the data record no work that could answer a roll call.
       hasRollCall: plan.workload.program !== undefined && !this.#history.begin.data?.trials,
       afterStory,
-      onBypass: (error) => this.#failure.abort(error),
+      onBypass: (error) => this.#earlyEnd.abort(error),
     });
   }
 
@@ -246,7 +252,7 @@ export class Conductor implements Disposable {
     const { cluster, contenders } = bed;
     const { tally } = this.#history;
     const proxyLines = await bed.proxy.close();
-    this.#failure.signal.throwIfAborted();
+    this.#earlyEnd.signal.throwIfAborted();
     await checkPatiently(
       (limit) => cluster.checkServers(limit),
       ANSWER_LIMIT,
@@ -255,16 +261,16 @@ export class Conductor implements Disposable {
     );
     this.#history.end(contenders.counts, proxyLines);
 
-    const [failure] = contenders.failures;
+    const [crash] = contenders.failures;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
     // A run that only tests the data does not follow a lock, and may have none.
     const lockSummary = this.#history.begin.data?.trials
       ? ''
       : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
     const summary = `${count} instances${lockSummary}`;
-    this.#phase('workload', failure === undefined, summary, start);
+    this.#recordPhase('workload', crash === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
-    if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
+    if (crash !== undefined) throw new CrashError(`instance ${crash}`, contenders.lastLines);
   }
 
   #observeKeys(cluster: Cluster): Observer {
@@ -289,7 +295,7 @@ export class Conductor implements Disposable {
     if (!knownBugs || this.#history.begin.overtime === undefined) return undefined;
     const storyEnd = new AbortController();
     const endRun = (reason: unknown): void => {
-      if (!storyEnd.signal.aborted) this.#failure.abort(reason);
+      if (!storyEnd.signal.aborted) this.#earlyEnd.abort(reason);
     };
     awaitRepeatedStall(this.#history, knownBugs, clock, storyEnd.signal).then(endRun, endRun);
     return { [Symbol.dispose]: () => storyEnd.abort() };
@@ -313,7 +319,7 @@ export class Conductor implements Disposable {
     const patience = harnessPatience(this.#options.plan.story.workload.ttl);
     return watchHarness(
       () => checkPatiently((limit) => cluster.checkHarness(limit), patience, runtime, harness),
-      (cause) => this.#failure.abort(cause),
+      (cause) => this.#earlyEnd.abort(cause),
     );
   }
 
@@ -370,7 +376,7 @@ export class Conductor implements Disposable {
         keys: this.#keys.proxied,
         mostBytes: this.#keys.proxied.recordsAll ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
-      onFailure: (error) => this.#failure.abort(error),
+      onFailure: (error) => this.#earlyEnd.abort(error),
       program: workload.program && {
         source: workload.program.source,
         on: topology,
@@ -403,7 +409,7 @@ export class Conductor implements Disposable {
     };
   }
 
-  #phase(name: Phase['name'], ok: boolean, summary: string, since: Nanos): void {
+  #recordPhase(name: Phase['name'], ok: boolean, summary: string, since: Nanos): void {
     this.#phases.push({
       name,
       ok,

@@ -13,7 +13,7 @@ interface Part {
 }
 
 /** Every trial adds lines of these types. Lines of any other type are always kept. */
-const BULKY: ReadonlySet<HistoryEvent['type']> = new Set([
+const BULKY_TYPES: ReadonlySet<HistoryEvent['type']> = new Set([
   'request',
   'reply',
   'change',
@@ -25,15 +25,19 @@ const BULKY: ReadonlySet<HistoryEvent['type']> = new Set([
   'fault',
 ] as const);
 
-/** The end of a call does not count, because it may come during a later step. */
+/**
+ * The step that this line shows to be under way. The end of a call does not count, because it may
+ * come during a later step.
+ */
 const stepUnderWayAt = (event: HistoryEvent): string | undefined => {
   if (event.type === 'call') return event.state === 'begins' ? event.step : undefined;
   return event.type === 'race' || event.type === 'verify' ? event.step : undefined;
 };
 
 /**
- * No line says where a step begins or ends, so its part reaches to the lines of its neighbours. If
- * no line names the step, it may be anywhere.
+ * The part of the history for each step. No line says where a step begins or ends, so the part has
+ * everything between the last mark of the previous step and the first mark of the next. A step
+ * without any mark may be anywhere, and gets the whole history.
  */
 const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): Part[] => {
   const marks: { readonly step: string; readonly position: number }[] = [];
@@ -72,27 +76,33 @@ const waitingQueries = (
   return waiting.flat();
 };
 
-const placeOf = ({ node, db, key, entry }: EventOf<'change'>): string =>
+const entryIdOf = ({ node, db, key, entry }: EventOf<'change'>): string =>
   JSON.stringify([node, db, key, entry]);
 
-/** Without the previous change of an entry, a write over it would look like its creation. */
+/**
+ * For each entry that changes in the part, its last earlier change other than a renewal. Without
+ * that line, a write over the entry would look like its creation.
+ */
 const previousChanges = (
   events: readonly HistoryEvent[],
   { first, last }: Part,
 ): HistoryEvent[] => {
   const changes = events.slice(first, last + 1).filter((event) => event.type === 'change');
   const keys = new Set(changes.map(({ key }) => key));
-  const places = new Set(changes.map(placeOf));
+  const entriesToFind = new Set(changes.map(entryIdOf));
   const previous: HistoryEvent[] = [];
-  for (let position = first - 1; position >= 0 && places.size > 0; position -= 1) {
+  for (let position = first - 1; position >= 0 && entriesToFind.size > 0; position -= 1) {
     const event = events[position];
     const isCandidate = event?.type === 'change' && event.what !== 'renewed' && keys.has(event.key);
-    if (isCandidate && places.delete(placeOf(event))) previous.push(event);
+    if (isCandidate && entriesToFind.delete(entryIdOf(event))) previous.push(event);
   }
   return previous;
 };
 
-/** A fault that was not proved or not healed casts doubt on the other steps too. */
+/**
+ * The lines of the faults that overlap a part. A fault that was not proved or not healed is always
+ * included, because it casts doubt on the other steps too.
+ */
 const relevantFaults = (
   events: readonly HistoryEvent[],
   parts: readonly Part[],
@@ -128,7 +138,7 @@ export const excerptFilter = (
     ...relevantFaults(events, parts),
   ];
   const chosen = new Set(lines);
-  const queries = new Set<number | undefined>(lines.flatMap((line) => queryIdOf(line) ?? []));
+  const queryIds = new Set<number | undefined>(lines.flatMap((line) => queryIdOf(line) ?? []));
   const connections = new Set(
     lines.flatMap((line) => ('connection' in line ? line.connection : [])),
   );
@@ -138,6 +148,6 @@ export const excerptFilter = (
     if (event.type === 'call-profile') return event === profile;
     if (event.type === 'connection') return connections.has(event.connection);
     if (event.type === 'call' && steps.includes(event.step)) return true;
-    return !BULKY.has(event.type) || chosen.has(event) || queries.has(queryIdOf(event));
+    return !BULKY_TYPES.has(event.type) || chosen.has(event) || queryIds.has(queryIdOf(event));
   };
 };

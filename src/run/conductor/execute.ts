@@ -9,7 +9,7 @@
 
 import { statSync } from 'node:fs';
 import { Readable } from 'node:stream';
-import { checkHistory, type Judged } from '../../judge/check-history.ts';
+import { checkHistory } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
 import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
 import type { HistoryEvent } from '../../model/event.ts';
@@ -29,25 +29,27 @@ import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
 import { copyLogs } from './copy-logs.ts';
 import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
-import { outcomeOf } from './outcome.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
 import { endedHistory, type SaveExcerpt } from './run-excerpt.ts';
-import { serversBesideTopology } from './server-names.ts';
+import { type ResultSource, type RunEnding, resultOf } from './run-result.ts';
 
 /** When to leave the servers running at the end. */
 export type Keep = 'never' | 'on-failure' | 'always';
 
-/** What a run offers to a caller that directs it. It works for as long as its folder exists. */
+/**
+ * Lets a test of the data take evidence from its one long run. The handle works during the run, and
+ * afterwards for as long as the run's folder exists.
+ */
 export interface RunHandle {
   readonly saveExcerpt: SaveExcerpt;
   historyBytes(): number;
   /**
-   * Lets the run end without judging its history, which takes seconds if that is long. Its result
-   * then has its `failure`, but no checks, and is not stored.
+   * Lets the run end without being judged, because judging a long history takes seconds. The result
+   * then has no checks and is not stored, but its `failure` still reports any error.
    */
   skipJudging(): void;
-  /** Makes up for `skipJudging` once the run has ended, and stores the result. */
+  /** Judges a run that has ended after `skipJudging`, and stores its result. */
   judge(): Promise<RunResult>;
 }
 
@@ -62,13 +64,13 @@ export interface ExecuteOptions {
   readonly compose?: ComposeFile;
   /** Default: a new one. */
   readonly seed?: string;
-  /** 1, 2, … where the run is repeated. */
+  /** The number of this repetition in `run --trials`, from 1. */
   readonly trial?: number;
   /** Default: never. */
   readonly keep?: Keep;
   /** Gets the servers that are left running. Default: the user reads how to remove them. */
   readonly onKept?: (servers: Runtime) => void;
-  /** Also gets the internal errors that the result reports. */
+  /** Called with each bug of our own that the run has met. The result reports it too. */
   readonly onInternalError?: OnInternalError;
   /** Where `.redlock-chaos/` is made. Default: the working directory. */
   readonly base?: string;
@@ -90,17 +92,10 @@ export interface ExecuteOptions {
   readonly slot?: Disposable;
 }
 
-/** What a run that has ended adds to its judged history. */
-interface RunEnding {
-  readonly errors?: readonly unknown[];
-  readonly removalErrors?: readonly unknown[];
-  readonly lastPhases?: readonly Phase[];
-}
-
 /**
  * Writes to no terminal and sets no exit code.
- * @throws where the run could not begin, and BypassError. Other errors are reported in the result,
- *   with their exit code.
+ * @throws an error that keeps the run from beginning or from being judged, and BypassError. Other
+ * errors are reported in the result, with their exit code.
  */
 export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<RunResult> => {
   const {
@@ -120,25 +115,28 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const {
     deployment = { mode: await chooseMode('auto', { say: progress.say, signal: options.signal }) },
   } = options;
-  using slot = options.slot ?? (await pool?.testbedStarts.take());
+  using startPermit = options.slot ?? (await pool?.testbedStarts.take());
   // A second process, which removes the servers if this one is killed.
   using _watchdog = startWatchdog();
   using deadline = withDeadline(deadlineOf(plan.story, plan.workload), options.signal);
   const { signal } = deadline;
   const origin = newOrigin();
   const clock = clockFrom(origin);
-  const newFolder = ({ scenario, workload }: RunPlan): RunFolder =>
-    createRunFolder(base, clock, [scenario.name, inFileName(workload.name), seed]);
-  const folder = newFolder(plan);
-  const infra = infraOf(deployment);
   const recipe = {
     seed,
-    infra,
+    infra: infraOf(deployment),
     version: packageVersion(),
     compose,
     options: deployment.storedOptions,
   };
-  writeRecipe(folder, plan, recipe);
+  const createFolderFor = (folderPlan: RunPlan): RunFolder => {
+    const { scenario, workload } = folderPlan;
+    const created = createRunFolder(base, clock, [scenario.name, inFileName(workload.name), seed]);
+    writeRecipe(created, folderPlan, recipe);
+    return created;
+  };
+  const folder = createFolderFor(plan);
+
   const wantedSteps = new Set<string>();
   // The name under which this run's servers are started and removed.
   const project = newProject();
@@ -163,7 +161,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
         if (await isWanted(step, folder.history)) wantedSteps.add(step);
         return wantedSteps.has(step);
       }),
-    onStarted: () => slot?.[Symbol.dispose](),
+    onStarted: () => startPermit?.[Symbol.dispose](),
   });
 
   const runErrors: unknown[] = [];
@@ -174,109 +172,83 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     file: compose.path,
     say: progress.say,
     publishAddress,
-  }).catch(addTo(runErrors));
-  const resultOf = (
-    { scenario, workload, topology }: RunPlan,
-    judged: Judged,
-    { path, logs }: RunFolder,
-    { errors = [], removalErrors = [], lastPhases = [] }: RunEnding = {},
-  ): RunResult => {
-    const { phases, versions, images } = conductor.details;
-    return {
-      scenario: scenario.name,
-      lock: workload.name,
-      topology,
-      ...serversBesideTopology(deployment, workload.program?.source),
-      infra,
-      seed,
-      ...(trial !== undefined && { trial }),
-      ...outcomeOf(judged, errors, removalErrors, logs),
-      phases: [...phases, ...lastPhases],
-      versions: { 'redlock-chaos': packageVersion(), node: process.version, ...versions },
-      images,
-      events: judged.events,
-      folder: path,
-    };
-  };
+  }).catch(collectIn(runErrors));
+
+  const run: ResultSource = { plan, folder, deployment, seed, trial, conductor };
+  // The handle shares these three with the rest of this function.
   let isRunning = true;
   let skipsJudging = false;
   let ending: RunEnding = {};
-  const storeResult = async (
-    resultPlan: RunPlan,
-    resultFolder: RunFolder,
-    runEnding?: RunEnding,
-  ) => {
-    const stored = resultOf(
-      resultPlan,
-      await checkHistory(resultFolder.history),
-      resultFolder,
-      runEnding,
-    );
-    writeResult(stored);
-    return stored;
-  };
   const handleOf = (eventsSoFar: () => readonly HistoryEvent[]): RunHandle => ({
     async saveExcerpt(replayPlan, subject) {
       // A run that has ended has saved the logs of its servers already.
       if (runtime && isRunning) await conductor.keepLogs(runtime);
-      const excerptFolder = newFolder(replayPlan);
-      writeRecipe(excerptFolder, replayPlan, recipe);
+      const excerptFolder = createFolderFor(replayPlan);
       excerptFolder.write('history.jsonl', endedHistory(eventsSoFar(), subject));
       copyLogs(folder.logs, excerptFolder.logs);
-      return storeResult(replayPlan, excerptFolder);
+      return judgeAndStore({ ...run, plan: replayPlan, folder: excerptFolder });
     },
     historyBytes: () => statSync(folder.history).size,
     skipJudging() {
       skipsJudging = true;
     },
-    judge: () => storeResult(plan, folder, ending),
+    judge: () => judgeAndStore(run, ending),
   });
   options.onBegin?.(handleOf(conductor.collectEvents()));
+
+  // Without a runtime nothing is played, and the result reports why it could not be opened.
   if (runtime) {
-    await conductor.run(runtime).catch(addTo(runErrors));
+    await conductor.run(runtime).catch(collectIn(runErrors));
     isRunning = false;
-    await conductor.keepLogs(runtime).catch(addTo(runErrors));
+    await conductor.keepLogs(runtime).catch(collectIn(runErrors));
   }
 
   progress.doing('checking the history');
   const judgingBegan = clock.now();
+  // Judging an empty history takes no time, and still gives all fields that a result needs.
   const history = skipsJudging ? Readable.from([]) : folder.history;
   const judged = await checkHistory(history).catch(async (error: unknown) => {
-    // The command may go on without this run.
+    // The command may go on without this run, so its servers must not stay behind.
     await runtime?.[Symbol.asyncDispose]();
     throw error;
   });
   // A check that threw an exception is a bug of ours.
   runErrors.push(...crashesIn(judged.checks).map((crash) => new InternalError(crash)));
-  const checks = phase('checks', true, `${judged.events} lines`, judgingBegan, clock);
+  const checksPhase = phase('checks', true, `${judged.events} lines`, judgingBegan, clock);
 
   const hasFailed = runErrors.length > 0 || !judged.asExpected;
   const keepsServers = keep === 'always' || (keep === 'on-failure' && hasFailed);
   const removalBegan = clock.now();
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
-  else if (runtime) await removeServers(runtime, progress).catch(addTo(removalErrors));
+  else if (runtime) await removeServers(runtime, progress).catch(collectIn(removalErrors));
   // The keys go last, because a delayed query may still write one until Toxiproxy has ended.
-  await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(addTo(removalErrors));
+  await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(collectIn(removalErrors));
   const isRemoved = removalErrors.length === 0;
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);
-  const removal = phase('removal', isRemoved, summary, removalBegan, clock);
+  const removalPhase = phase('removal', isRemoved, summary, removalBegan, clock);
 
   // If steps were skipped, a replay must skip them too.
   if (wantedSteps.size > 0) writeRecipe(folder, withOnlySteps(wantedSteps, plan), recipe);
   folder.write('schedule.json', `${JSON.stringify(conductor.schedule, null, 2)}\n`);
-  ending = { errors: runErrors, removalErrors, lastPhases: [checks, removal] };
-  const result = resultOf(plan, judged, folder, ending);
+  ending = { errors: runErrors, removalErrors, lastPhases: [checksPhase, removalPhase] };
+  const result = resultOf(run, judged, ending);
   if (!skipsJudging) writeResult(result);
-  reportErrors([...runErrors, ...removalErrors], options.onInternalError);
+  passOnErrors([...runErrors, ...removalErrors], options.onInternalError);
+  return result;
+};
+
+const judgeAndStore = async (run: ResultSource, ending?: RunEnding): Promise<RunResult> => {
+  const result = resultOf(run, await checkHistory(run.folder.history), ending);
+  writeResult(result);
   return result;
 };
 
 /**
- * @throws BypassError, if the user's client went around the test's proxies. No network fault can
- *   reach it then, so no later run could count either.
+ * Passes on the errors that concern the whole command.
+ * @throws BypassError, because no later run could count either
  */
-const reportErrors = (errors: readonly unknown[], onInternalError?: OnInternalError): void => {
+const passOnErrors = (errors: readonly unknown[], onInternalError?: OnInternalError): void => {
   for (const error of errors) {
     if (error instanceof InternalError) onInternalError?.(error);
   }
@@ -293,21 +265,21 @@ const withOnlySteps = (steps: ReadonlySet<string>, { story, ...plan }: RunPlan):
 });
 
 /**
- * Whether the error is a mistake in our own code. Any other kind may come from a socket, a file or
- * a server, and so may a TypeError with a cause, which `fetch` throws.
+ * Whether the error is a mistake in our own code. Errors of other classes may come from a socket, a
+ * file or a server. So may a TypeError that has a cause, which is how `fetch` fails.
  */
 const isProgrammingError = (error: unknown): boolean =>
   [TypeError, RangeError, ReferenceError].some(
     (kind) => error instanceof kind && error.cause === undefined,
   );
 
-const addTo =
+const collectIn =
   (errors: unknown[]) =>
   (error: unknown): void => {
     errors.push(isProgrammingError(error) ? new InternalError(error) : error);
   };
 
-/** The command of a custom lock may be long. */
+/** The name of a custom lock is its command, which may be long and have any characters. */
 const inFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);
 
 export const keptInWords = ({ hint, project }: Runtime): string =>

@@ -14,12 +14,12 @@ import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 
-const LONGEST_STAY: Millis = 2_000;
+const LONGEST_DETENTION: Millis = 2_000;
 /** A holder stays for at most this share of its lease, so that the lease does not run out. */
-const STAY_SHARE = 0.4;
+const SHARE_OF_LEASE = 0.4;
 /**
- * The permit of a dead holder may outlast it by two sessions. After that, programs get this time to
- * start and to ask.
+ * The permit of a dead holder may outlast it by two sessions (`2 * ttl`). After that, programs get
+ * this time to start and to ask.
  */
 const PATIENCE: Millis = 10_000;
 
@@ -47,7 +47,7 @@ export const fillPermits = async ({
   const setExitGates = (state: 'open' | 'closed'): Promise<unknown> =>
     Promise.all(
       contenders?.askers.map((name) =>
-        contenders.gate(name, 'exit', state, Math.min(LONGEST_STAY, STAY_SHARE * ttl)),
+        contenders.gate(name, 'exit', state, Math.min(LONGEST_DETENTION, SHARE_OF_LEASE * ttl)),
       ) ?? [],
     );
   const waitFor = (wanted: (event: HistoryEvent) => boolean, limit: Millis) =>

@@ -26,8 +26,8 @@ const stampOf = (clock: Clock): string => {
 };
 
 /**
- * Creates `.redlock-chaos/<time>-<scenario>-<lock>-<seed>`, with a number behind it where that
- * exists.
+ * Creates `.redlock-chaos/<time>-<scenario>-<lock>-<seed>`, and appends a number if that name is
+ * taken.
  * @throws InfrastructureError
  */
 export const createRunFolder = (

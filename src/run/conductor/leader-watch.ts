@@ -19,19 +19,20 @@ import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { StoryContext } from './story-context.ts';
 
 /**
- * Lets the leaders work for long enough that each begins new work. Two leaders with short work may
- * never meet by themselves, so the first to begin is kept inside where that is possible.
+ * Gives the old and the new leader a chance to overlap. With short work they may never do so by
+ * themselves. So the first to begin is kept inside, where the stage allows it, until the next work
+ * of the other one is due.
  */
 const letLeadersMeet = async ({ history, stage, signal }: StoryContext): Promise<void> => {
   const { watch, begin } = history;
   const { interval = nanosToMillis(BACKOFF) } = begin.application ?? {};
-  const time: Millis = interval + nanosToMillis(BUSY_DELAY);
+  const untilNextWork: Millis = interval + nanosToMillis(BUSY_DELAY);
   watch.mark();
-  const nextWork = watch.next(({ type }) => type === 'enter', time, signal);
+  const nextWork = watch.next(({ type }) => type === 'enter', untilNextWork, signal);
   const enter = await unlessLate(nextWork, undefined, signal);
   if (!enter) return;
-  stage.prolong?.(enter, time);
-  await pause(time, signal);
+  stage.prolong?.(enter, untilNextWork);
+  await pause(untilNextWork, signal);
 };
 
 /** Does nothing unless a living leader has been deposed. */
@@ -46,6 +47,7 @@ export const watchDeposedLeaders = async (
     ({ lastHold }) => !hasDiedSince(lastHold, clock.now(), run),
   );
   if (deposed.length === 0) return;
+  // The old leader's time to step down counts only once the election is back to normal.
   const toHeal = run.faults.lasting.filter((fault) => !needsNoHealing(fault, run));
   await faults.heal(toHeal.map(({ step }) => step));
   const names = new Set(deposed.map(({ instance }) => instance));

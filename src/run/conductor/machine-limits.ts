@@ -7,7 +7,7 @@ import { join } from 'node:path';
 
 const LIMITS = /too many open files|no space left on device|cannot allocate memory|out of memory/i;
 
-/** At most one line: `c1.log has: FATAL ERROR: … JavaScript heap out of memory`. */
+/** Returns at most one line, such as `c1.log has: FATAL ERROR: … JavaScript heap out of memory`. */
 export const machineLimitsIn = (logs: string): string[] =>
   readdirSync(logs)
     .flatMap((name) => {

@@ -70,7 +70,8 @@ export class Observer implements Disposable {
     if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) {
       this.look(`${event.step} ${event.phase}`);
     }
-    // A key that blocks everybody can be seen only while the contenders run.
+    // If a key is blocking everybody, it must be read now, because it may be gone once the
+    // contenders have stopped.
     if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) {
       this.look(event.what);
     }

@@ -41,8 +41,9 @@ export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.subject && { subject: judged.subject }),
-    // If a self-driven program's lock was not found on the servers, its events file was the
-    // witness. A witness that the history names takes precedence.
+    // If the lock of a self-driven program was not found on the servers, the witness was the file
+    // in which the program reports its holds (`events`). A witness that the history names overrides
+    // this.
     ...(judged.begin?.notFound && judged.begin.work && { witness: 'events' as const }),
     ...(judged.begin?.witness && { witness: judged.begin.witness }),
     ...(judged.begin?.notFound && { lockNotFound: true as const }),

@@ -40,7 +40,8 @@ export const watchPrintedErrors = (
   const readBytes = new Map<string, number>();
   const look = (): void => {
     for (const instance of instances) {
-      // The second file of a service has only what the test says about it.
+      // A service prints to a file of its own, and its `.log` has only what the test says about it.
+      // Any other program prints to its `.log`.
       const serviceOutput = join(logs, serviceOutputOf(instance));
       const file =
         sizeOf(serviceOutput) === undefined ? join(logs, `${instance}.log`) : serviceOutput;

@@ -9,10 +9,9 @@ import { isSafetyCheck } from '../../model/failures.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /**
- * @param since the start of the step that waits in vain. A bug whose proof is older may be another
- *   one, and does not count.
- * @param hasWaitedLong the run has no overtime left. Until then, a key without an expiry may yet be
- *   taken over.
+ * @param since the start of the step that waits in vain. A bug whose whole proof is older need not
+ * be the cause of this wait, and does not count.
+ * @param hasWaitedLong whether the run has used up its overtime
  */
 export const hasProvedStandstill = async (
   history: HistorySource,
@@ -20,12 +19,14 @@ export const hasProvedStandstill = async (
   hasWaitedLong: boolean,
 ): Promise<boolean> => {
   const { checks } = await checkHistory(history);
+  // The findings that count against the lock, and are about progress instead of safety.
   const blockages = checks.flatMap(({ findings }) =>
     findings.filter(({ check, counts }) => counts && !isSafetyCheck(check)),
   );
-  return blockages.some(
-    ({ breach }) =>
-      breach?.proof.some(({ at }) => at >= since) &&
-      (hasWaitedLong || breach.name !== 'residue:no-expiry'),
-  );
+  return blockages.some(({ breach }) => {
+    if (!breach) return false;
+    // Until the overtime is over, another contender may yet take over a key without an expiry.
+    const mayYetClear = breach.name === 'residue:no-expiry' && !hasWaitedLong;
+    return !mayYetClear && breach.proof.some(({ at }) => at >= since);
+  });
 };

@@ -12,8 +12,11 @@ import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 
 const INTERVAL: Millis = 20;
-/** How often the entry of a new waiter is looked for: its first query writes it. */
-const MOST_SEARCHES = 50;
+/**
+ * How often the entry of a new waiter is looked for. The search can be short, because the waiter's
+ * first query writes the entry.
+ */
+const MOST_LOOKS = 50;
 
 interface Waiter {
   readonly contender: string;
@@ -50,7 +53,7 @@ export class QueueEntries {
     ) {
       this.#waiters.set(incarnationOf(event), {
         contender: event.writer,
-        looksLeft: MOST_SEARCHES,
+        looksLeft: MOST_LOOKS,
         entries: [],
       });
       this.#search ??= this.#findEntries().finally(() => {
@@ -72,8 +75,8 @@ export class QueueEntries {
   /** The entries of dead contenders that are still there. */
   async entriesLeftBehind(): Promise<readonly QueueEntry[]> {
     if (this.#deadEntries.length === 0) return [];
-    const now = new Set((await this.#read()).map(idOf));
-    return this.#deadEntries.filter((entry) => now.has(idOf(entry)));
+    const presentIds = new Set((await this.#read()).map(idOf));
+    return this.#deadEntries.filter((entry) => presentIds.has(idOf(entry)));
   }
 
   /**
@@ -85,17 +88,17 @@ export class QueueEntries {
       [...this.#waiters.values()].filter(({ looksLeft }) => looksLeft > 0);
     while (arriving().length > 0) {
       const arrivingBeforeRead = arriving();
-      const found = (await this.#read()).filter((entry) => !this.#known.has(idOf(entry)));
-      for (const entry of found) this.#known.add(idOf(entry));
+      const newEntries = (await this.#read()).filter((entry) => !this.#known.has(idOf(entry)));
+      for (const entry of newEntries) this.#known.add(idOf(entry));
       const [waiter] = arrivingBeforeRead;
       // Another contender may have arrived during the read.
       const isOnlyArrival = arrivingBeforeRead.length === 1 && arriving().length <= 1;
       if (waiter && isOnlyArrival) {
-        waiter.entries = found.map((entry) => ({ ...entry, contender: waiter.contender }));
+        waiter.entries = newEntries.map((entry) => ({ ...entry, contender: waiter.contender }));
       }
       // A new entry ends the search for all of them, even if its owner is unknown.
       for (const arrival of arrivingBeforeRead) {
-        arrival.looksLeft = found.length > 0 ? 0 : arrival.looksLeft - 1;
+        arrival.looksLeft = newEntries.length > 0 ? 0 : arrival.looksLeft - 1;
       }
       await pause(INTERVAL);
     }

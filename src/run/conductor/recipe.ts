@@ -56,7 +56,9 @@ const request = z.union([
   requestDetails.extend({ http: httpRequest }),
   requestDetails.extend({ command: z.string() }),
 ]);
-/** The options that are stored unchanged in this place. */
+/**
+ * The schemas of the user's options that are stored unchanged, under `service` or under `source`.
+ */
 const optionFields = (place: 'service' | 'source') =>
   Object.fromEntries(
     optionsStoredIn(place).map((name) => {
@@ -201,7 +203,7 @@ export interface Recipe {
   readonly lock: string;
   readonly lockOptions: Readonly<Record<string, string>>;
   readonly scenario: Scenario;
-  /** Without its environment. */
+  /** Its environment variables are not included. */
   readonly customLock?: CustomLock;
   /** Absent in older runs. */
   readonly reference?: Reference;

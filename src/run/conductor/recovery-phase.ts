@@ -98,7 +98,7 @@ export class RecoveryPhase {
     const { permits } = begin.contract ?? MUTEX;
     if (!permits) return;
     progress(`waiting for ${permits} holders at once`);
-    // The test cannot keep the holders waiting if they take their locks by themselves.
+    // The test cannot detain the holders of a self-driven program.
     const directedContenders = begin.work ? undefined : contenders;
     await fillPermits({ story, contenders: directedContenders, watch, log: this.#log, signal });
   }
@@ -107,7 +107,8 @@ export class RecoveryPhase {
   async #needsExperiment(): Promise<boolean> {
     if (!this.#rollCall) return false;
     if (this.#hasRecovered) return !(await this.#rollCall.awaitAnswers());
-    // A run has no overtime if its stall is expected, or breaks a limit that the user has stated.
+    // Nobody has worked again. That stall needs no explanation if it is expected, or breaks a limit
+    // that the user has stated. Those are the runs without overtime.
     const needsExplanation = this.#context.history.begin.overtime !== undefined;
     return needsExplanation && !(await this.#isStallProved({ hasWaitedLong: true }));
   }

@@ -30,7 +30,7 @@ const HANDOVER_LIMIT: Millis = 8_000;
  */
 export const orphanedSessionLimit = (begin: Begin): Millis => {
   const { session, evidence, outlivesOwner } = lockModelOf(begin);
-  // With any other evidence, the servers do not show the lock, or the attempts are not recorded.
+  // The evidence is `grants` if the servers show the lock, and the attempts are recorded.
   const isVisibleSessionLock = session !== undefined && evidence === 'grants';
   return isVisibleSessionLock ? nanosToMillis(outlivesOwner) + HANDOVER_LIMIT : 0;
 };
@@ -51,7 +51,7 @@ export interface RecoveryOptions {
  * @returns whether they did
  */
 export const awaitRecovery = async ({
-  recovery: wanted,
+  recovery,
   begin,
   contenders,
   contention,
@@ -60,7 +60,7 @@ export const awaitRecovery = async ({
   log,
   signal,
 }: RecoveryOptions): Promise<boolean> => {
-  const { grants, within, unhealed } = wanted;
+  const { grants, within, unhealed } = recovery;
   watch.mark(); // earlier grants do not count
   contenders.recover(); // lets all compete freely again
   // A scenario asks for no grants if its work does not come again.
@@ -80,12 +80,13 @@ export const awaitRecovery = async ({
     const lastGrant = watch.next(isLastWantedGrant, limit, signal);
     return (await unlessLate(lastGrant, undefined, signal)) !== undefined;
   };
-  // The overtime outlasts an orphaned session too.
-  const sessionTime = unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin) - within;
+  // A run with overtime needs no extra wait for an orphaned session, because the overtime is at
+  // least as long.
+  const restOfSession = unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin) - within;
   const recovered =
     (await awaitGrants(within)) ||
     (await overtime.extend(awaitGrants)) ||
-    (sessionTime > 0 && (await awaitGrants(sessionTime)));
+    (restOfSession > 0 && (await awaitGrants(restOfSession)));
   if (recovered) {
     log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
   } else {

@@ -31,6 +31,7 @@ const skipFor = (bug: string): UsageError => new UsageError(`${REPEATS_STALL} ${
 export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
   failure?.startsWith(REPEATS_STALL) === true;
 
+/** The lines that a run writes when it has waited for the lock in vain. */
 const GIVING_UP: readonly Body[] = [
   { type: 'overtime' },
   { type: 'milestone', step: 'stall', what: 'stuck', detail: 'nobody gets the lock' },
@@ -46,8 +47,9 @@ interface Stall {
 }
 
 /**
- * The known bug that this stall would prove again if it lasted. Undefined if it would prove none,
- * or also a new one.
+ * Forecasts the verdict, by judging the history as if the run had given up now.
+ * @returns the known bug that this stall would prove again. It is undefined if the stall would
+ * prove no bug, or if the history shows a new one, for which the run must go on.
  */
 export const knownBugBehind = async (
   { history, from, to, hasIdleInstance }: Stall,
@@ -63,11 +65,11 @@ export const knownBugBehind = async (
     .flatMap(({ name, findings }) => (isSafetyCheck(name) ? [] : findings))
     .flatMap(({ breach, to: end = to }) => (breach ? { name: breach.name, end } : []));
   if (bugs.some(({ name }) => !knownBugs.has(name))) return undefined;
+  // Only the roll call's experiment could prove these bugs, so no forecast shows them. An idle
+  // instance is taken as their sign.
   const rollCallBreaches = hasIdleInstance ? ROLL_CALL_BREACHES : [];
-  return (
-    bugs.find(({ end }) => end >= from)?.name ??
-    rollCallBreaches.find((name) => knownBugs.has(name))
-  );
+  const bugDuringStall = bugs.find(({ end }) => end >= from);
+  return bugDuringStall?.name ?? rollCallBreaches.find((name) => knownBugs.has(name));
 };
 
 const NEEDS_EVERY_SERVER: BreachName = 'liveness:needs-every-server';
@@ -86,30 +88,33 @@ export const awaitRepeatedStall = async (
   signal: AbortSignal,
 ): Promise<UsageError> => {
   const { run } = watch;
-  let from = clock.now();
+  let lastActivityAt = clock.now();
   let patience = takeoverTimeOf(run);
   // Some stories give a contender one attempt while servers are out of its reach. If that fails,
-  // the rest of the run only waits for its keys to expire.
+  // the rest of the run only waits for its keys to expire, which is pointless once the lock is
+  // known to need every server.
   let hasFailedInOutage = false;
   watch.onEvent((event) => {
     if (event.type === 'milestone' && event.what === 'missed') {
       hasFailedInOutage ||= hasUnreachableServer(run) && run.turns.inside.length === 0;
     }
     if (!['enter', 'exit', 'fault', 'roll-call'].includes(event.type)) return;
-    from = event.at;
+    lastActivityAt = event.at;
     patience = takeoverTimeOf(run);
   });
   for (;;) {
     await pause(LOOK_INTERVAL, signal);
     if (hasFailedInOutage && knownBugs.has(NEEDS_EVERY_SERVER)) return skipFor(NEEDS_EVERY_SERVER);
-    const to = clock.now();
-    const knowsStall = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
-    if (!knowsStall || run.turns.inside.length > 0 || nanosToMillis(to - from) < patience) continue;
+    const now = clock.now();
+    const quietTime = nanosToMillis(now - lastActivityAt);
+    const knowsStallingBug = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
+    const isStalled = run.turns.inside.length === 0 && quietTime >= patience;
+    if (!knowsStallingBug || !isStalled) continue;
     // Each look judges the whole history, so the looks get rarer.
-    patience = 1.5 * nanosToMillis(to - from);
+    patience = 1.5 * quietTime;
     const history = readFileSync(file, 'utf8');
     const bug = await knownBugBehind(
-      { history, from, to, hasIdleInstance: run.rollCall.idle.size > 0 },
+      { history, from: lastActivityAt, to: now, hasIdleInstance: run.rollCall.idle.size > 0 },
       knownBugs,
     );
     if (bug !== undefined) return skipFor(bug);

@@ -44,8 +44,8 @@ import type { NemesisLog } from '../nemesis/nemesis-log.ts';
  * The bounds of the wait for instances to answer by themselves. The other instances may be kept
  * from asking meanwhile, so it must be too short to look like a stall of the lock.
  */
-const SHORTEST_CALL: Millis = 1_000;
-const LONGEST_CALL: Millis = nanosToMillis(BACKOFF) - 1_000;
+const SHORTEST_WAIT: Millis = 1_000;
+const LONGEST_WAIT: Millis = nanosToMillis(BACKOFF) - 1_000;
 /** A fresh instance may take this long to start, on a busy machine. */
 const START_LIMIT: Millis = 30_000;
 
@@ -132,7 +132,7 @@ export class RollCall {
     watch.look();
     if (this.#idle.length === 0) return true;
     progress(`waiting for ${list(this.#idle)} to work again`);
-    const stepAside = (): Promise<unknown> =>
+    const letOnlyIdleAsk = (): Promise<unknown> =>
       Promise.all(
         contenders.alive.map((name) => {
           // Keeping an instance from work that is due once in a period could skip that period.
@@ -140,10 +140,10 @@ export class RollCall {
           return this.#setGates(name, mayAsk ? 'open' : 'closed');
         }),
       );
-    const { interval = LONGEST_CALL, backOff = interval } = begin.application ?? {};
-    const limit = Math.min(LONGEST_CALL, Math.max(SHORTEST_CALL, 2 * backOff));
+    const { interval = LONGEST_WAIT, backOff = interval } = begin.application ?? {};
+    const limit = Math.min(LONGEST_WAIT, Math.max(SHORTEST_WAIT, 2 * backOff));
     for (let count = this.#idle.length; count > 0; count = this.#idle.length) {
-      await stepAside();
+      await letOnlyIdleAsk();
       if (!(await this.#until(() => this.#idle.length < count, limit))) return false;
     }
     return true;
@@ -163,8 +163,9 @@ export class RollCall {
     const pastTakeover = takeoverTimeOf(this.#run) + OVERTIME;
     const longWait = hasRecovered ? Math.max(recovery.within, pastTakeover) : pastTakeover;
     for (let [survivor] = this.#idle; survivor !== undefined; [survivor] = this.#idle) {
-      // Each of several standbys gets its turn. But if nobody has worked, any of the idle instances
-      // may be what blocks the others.
+      // If some instance has worked, all idle ones may be standbys, so they are spared and take
+      // over one by one. If nobody has worked, any of them may be what blocks the others, so only
+      // one is spared.
       const spared = hasRecovered ? this.#idle : [survivor];
       progress(`waiting for ${list(spared)} to work without the others`);
       if (!(await this.#leaveAlone(spared, longWait))) {
@@ -207,24 +208,25 @@ export class RollCall {
   async #compareWithFresh(survivor: string): Promise<void> {
     const { progress } = this.#options;
     const takeoverTime = takeoverTimeOf(this.#run);
-    const [other] = this.#killed;
-    if (other === undefined) return;
+    const [freshName] = this.#killed;
+    if (freshName === undefined) return;
     progress(`comparing ${survivor} with a fresh instance`);
     const hasAnswered = (): boolean => !this.#idle.includes(survivor);
-    const otherWorks = await this.#startFresh(other);
-    await this.#until(() => hasAnswered() || otherWorks().length > 0, takeoverTime + START_LIMIT);
-    if (hasAnswered() || otherWorks().length === 0) return;
+    const workOfFresh = await this.#startFresh(freshName);
+    await this.#until(() => hasAnswered() || workOfFresh().length > 0, takeoverTime + START_LIMIT);
+    if (hasAnswered() || workOfFresh().length === 0) return;
     if (await this.#leaveAlone([survivor], takeoverTime)) return;
 
     await this.#kill(survivor);
-    const successorWorks = await this.#startFresh(survivor);
-    const hasWorked = (): boolean => successorWorks().length > 0;
+    const workOfSuccessor = await this.#startFresh(survivor);
+    const hasWorked = (): boolean => workOfSuccessor().length > 0;
     if (!(await this.#until(hasWorked, takeoverTime + START_LIMIT))) return;
+    // A leader's log shows nothing after the election, so there is no further work to wait for.
     if (showsOnlyElections(this.#run)) return;
-    // Wait for as long as its work goes on.
-    while (!this.#run.rollCall.outworks(survivor, successorWorks())) {
-      const count = successorWorks().length;
-      if (!(await this.#until(() => successorWorks().length > count, takeoverTime))) return;
+    // Wait until the successor has done more than the survivor ever did, or has stopped working.
+    while (!this.#run.rollCall.outworks(survivor, workOfSuccessor())) {
+      const count = workOfSuccessor().length;
+      if (!(await this.#until(() => workOfSuccessor().length > count, takeoverTime))) return;
     }
   }
 
@@ -246,9 +248,9 @@ export class RollCall {
     const { contenders, signal } = this.#options;
     await this.#setGates(name, 'closed');
     if (this.#isInside(name) && !showsOnlyElections(this.#run)) {
-      await this.#until(() => !this.#isInside(name), SHORTEST_CALL + USUAL_WORK);
+      await this.#until(() => !this.#isInside(name), SHORTEST_WAIT + USUAL_WORK);
     }
-    // Its release is sent after its work has ended.
+    // Let the release arrive, which the instance sends only after its work has ended.
     await pause(nanosToMillis(ROUND_TRIP), signal);
     await contenders.kill(name, 'an idle instance is to work alone');
     if (!this.#killed.includes(name)) this.#killed.push(name);

@@ -35,7 +35,8 @@ const delayOf = (when: Trigger, ttl: Millis): Millis => {
 };
 
 const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
-  // A fault's length may also be a word, such as `moment`. The other two terms cover those.
+  // A fault's length may also be a word, such as `moment`. `TRIAL_LIMIT` and `TRIAL_LEASES` leave
+  // time for those.
   const faultTime = typeof lasts === 'number' ? lasts : 0;
   const round = TRIAL_LIMIT + TRIAL_LEASES * ttl + faultTime;
   return probe ? PROBE_ROUNDS * round : round;
@@ -43,15 +44,15 @@ const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
 
 /** The wait for the trigger and the proof of the fault may each take the step's limit. */
 const longestStep = (step: Step, ttl: Millis): Millis => {
-  const { when, limit = DEFAULT_LIMIT, atLatest = limit } = step;
+  const { when, limit = DEFAULT_LIMIT, atLatest: triggerLimit = limit } = step;
   const faultTime = 'inject' in step && step.for !== undefined ? inMillis(step.for, ttl) : 0;
   const trialTime = 'trial' in step ? longestTrial(step.trial, ttl) : 0;
-  return atLatest + limit + delayOf(when, ttl) + faultTime + trialTime;
+  return triggerLimit + limit + delayOf(when, ttl) + faultTime + trialTime;
 };
 
 /**
- * A setup runs again when a fault has erased the servers' data. A start is awaited twice: until the
- * service listens, and until it works.
+ * Both limits count twice. The setup runs again when a fault has erased the servers' data, and a
+ * start is awaited first until the service listens, and then until it works.
  */
 const timeForUsersCode = ({ program }: Pick<Workload, 'program'>): Millis => {
   if (!program) return 0;

@@ -10,7 +10,7 @@ import { type ExcerptSubject, endedHistory } from './run-excerpt.ts';
 const textOf = (events: readonly HistoryEvent[]): string =>
   events.map((event) => `${JSON.stringify(event)}\n`).join('');
 
-describe('the history of a snapshot', () => {
+describe('the history of an excerpt', () => {
   const running = () => new HistoryBuilder().refused('c1').restart('c1').refused('c1');
   const { events } = running();
   const text = textOf(events);
@@ -32,7 +32,7 @@ describe('the history of a snapshot', () => {
   });
 });
 
-describe('the judge of a snapshot', () => {
+describe('the judge of an excerpt', () => {
   const history = new HistoryBuilder();
   Object.assign(history.events[0] as HistoryEvent, { data: { trials: true } });
   const verify = (step: string, after: VerifyLine['after'], result: VerifyLine['result']) =>
@@ -96,8 +96,8 @@ describe('an excerpt', () => {
       shape: '',
       keys: [],
     });
-  const answer = (request: number) =>
-    history.line('tap', { type: 'reply', ...connection, request, text: '' });
+  const answer = (queryId: number) =>
+    history.line('tap', { type: 'reply', ...connection, request: queryId, text: '' });
   const write = (key: string, what: 'created' | 'overwritten') =>
     history.line('tap', { type: 'change', key, what });
   const trial = (step: string, play: () => void): void => {

@@ -24,8 +24,11 @@ export type SaveExcerpt = (replayPlan: RunPlan, subject: ExcerptSubject) => Prom
 const CONDUCTOR = 'conductor';
 
 /**
- * The text of an excerpt's history. Each `seq` is lowered by the number of its writer's lines that
- * were left out before it, so a line that was really lost still leaves a gap.
+ * The text of an excerpt's history, with an `end` line of its own.
+ *
+ * Each writer numbers its lines in `seq`, and the judge takes a missing number for a lost line. So
+ * the numbers close up over the lines that are left out: if line 2 of 1, 2, 3, 5 is left out, the
+ * rest become 1, 2, 4. The line that was really lost still leaves a gap.
  */
 export const endedHistory = (events: readonly HistoryEvent[], subject: ExcerptSubject): string => {
   const isKept = subject.about ? excerptFilter(events, subject.about) : () => true;

@@ -54,7 +54,8 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
     const isComplete = await nemesis.run(start);
     if (isComplete && mustRecoverDuringFaults) {
       await recovery.observe();
-      // The user's invariants are checked after the healing, and no kill may come before that.
+      // The experiment kills instances. No kill may come before the user's invariants are checked,
+      // which happens only after the healing.
       if (!begin.data) await recovery.examineIdle();
       // Attempts after the healing say nothing about the lock during the fault.
       await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);

@@ -20,7 +20,8 @@ export const serversBesideTopology = (
   source: Source | undefined,
 ): Pick<RunResult, 'on' | 'dataServer' | 'composeServers'> => {
   if (usersServers?.kind === 'compose') {
-    // The protocol of MySQL is also that of MariaDB, so the name of its service says more.
+    // MariaDB counts as the product `mysql`, whose protocol it speaks. So it goes by the name of
+    // its service, as an unknown product does.
     const names = usersServers.servers.map(({ name, product }) =>
       product === undefined || name.includes('maria') ? name : PRODUCTS[product],
     );

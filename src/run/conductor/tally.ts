@@ -20,8 +20,7 @@ export class Tally {
   readonly lines = new Map<string, number>();
   /** Each step's `inject` line. */
   readonly #injected = new Map<string, EventOf<'fault'>>();
-  /** `nanos` is the sum of the times from injection to proof. */
-  readonly #faults = { injected: 0, proved: 0, healed: 0, nanos: 0 };
+  readonly #faults = { injected: 0, proved: 0, healed: 0, timeToProve: 0 };
   grants = 0;
 
   constructor(progress: RunProgress, begin: Begin) {
@@ -47,7 +46,7 @@ export class Tally {
     if (phase === 'proved') {
       this.#faults.proved += 1;
       const injected = this.#injected.get(step) ?? event;
-      this.#faults.nanos += at - injected.at;
+      this.#faults.timeToProve += at - injected.at;
       this.#progress.happened(injected.detail);
     }
     if (phase === 'healed') this.#faults.healed += 1;
@@ -60,13 +59,13 @@ export class Tally {
 
   /** The report's summary of the faults. Undefined if there was no fault. */
   get faultPhase(): Phase | undefined {
-    const { injected, proved, healed, nanos } = this.#faults;
+    const { injected, proved, healed, timeToProve } = this.#faults;
     if (injected === 0) return undefined;
     return {
       name: 'faults',
       ok: proved === injected && healed === injected,
       summary: `${injected} injected, ${proved} proved, ${healed} healed`,
-      took: nanosToMillis(nanos),
+      took: nanosToMillis(timeToProve),
     };
   }
 }

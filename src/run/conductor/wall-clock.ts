@@ -17,23 +17,23 @@ const LOOK_EVERY: Millis = 200;
 const TOLERANCE: Millis = 50;
 /**
  * The two clocks are read one after the other. If more time than this lies between, the process was
- * paused there.
+ * paused there, and the reading is repeated.
  */
 const LONGEST_READING: Nanos = millisToNanos(5);
 
-/** Calls `moved` with the difference whenever it is more than 50 ms. Ends when disposed of. */
-export const watchWallClock = (clock: Clock, moved: (by: Millis) => void): Disposable => {
-  const difference = (): Millis => {
+/** Calls `onJump` with the size of each jump beyond the tolerance. Ends when disposed of. */
+export const watchWallClock = (clock: Clock, onJump: (by: Millis) => void): Disposable => {
+  const readOffset = (): Millis => {
     const before = clock.now();
     const wall = clock.wall();
     const after = clock.now();
-    return after - before > LONGEST_READING ? difference() : wall - nanosToMillis(after);
+    return after - before > LONGEST_READING ? readOffset() : wall - nanosToMillis(after);
   };
-  let last = difference();
+  let lastOffset = readOffset();
   return every(LOOK_EVERY, () => {
-    const now = difference();
-    if (Math.abs(now - last) <= TOLERANCE) return;
-    moved(now - last);
-    last = now;
+    const offset = readOffset();
+    if (Math.abs(offset - lastOffset) <= TOLERANCE) return;
+    onJump(offset - lastOffset);
+    lastOffset = offset;
   });
 };

@@ -31,8 +31,8 @@ export interface BypassDetectorOptions {
 
 export class BypassDetector implements Disposable {
   /**
-   * The detectors of all runs look at the same moment, so that the machine's connections are listed
-   * once.
+   * With `every`, the detectors of all runs look at the same moment, so the machine's connections
+   * are listed only once.
    */
   readonly #timer = every(LOOK_EVERY, () => this.#lookUnlessBusy());
   readonly #options: BypassDetectorOptions;

@@ -129,7 +129,8 @@ export class Detention {
       );
       await this.release(holder);
     };
-    // `ended` awaits it, and reports its failure.
+    // `ended` awaits this promise later, and throws its error. Until then it must not count as
+    // unhandled.
     this.#released = releaseWhenOver();
     this.#released.catch(() => {});
   }

@@ -28,7 +28,7 @@ interface ObservedHold {
   end: 'released' | 'left' | undefined;
   /** Contenders that held the lock at the same time. */
   readonly overlapped: Set<string>;
-  /** Contenders that have left the critical section since. */
+  /** Other contenders that have left the critical section during this hold. */
   readonly exits: Set<string>;
   /** Contenders whose acquire a server has answered since the last fault or healing on servers. */
   readonly answered: Set<string>;
@@ -87,17 +87,17 @@ export class HoldObserver {
         this.#attempts.delete(event.contender);
         break;
       case 'gate':
-        this.#gate(event);
+        this.#seeGate(event);
         break;
       case 'fault':
-        this.#fault(event);
+        this.#seeFault(event);
         break;
       case 'invoke':
         if (event.f === 'acquire') this.#acquireSent(event.writer);
         break;
       case 'ok':
       case 'fail':
-        this.#answer(event, turns);
+        this.#seeAnswer(event, turns);
         break;
     }
   }
@@ -126,13 +126,14 @@ export class HoldObserver {
     this.#attempts.set(contender, (this.#attempts.get(contender) ?? 0) + 1);
   }
 
-  #gate({ writer, gate, state, early }: EventOf<'gate'>): void {
+  #seeGate({ writer, gate, state, early }: EventOf<'gate'>): void {
     if (gate === 'exit') {
       // `early` means that the holder left by itself, although nobody had opened the gate.
       if (state === 'passed') this.#end(writer, early ? 'left' : 'released');
       return;
     }
-    // A contender waits at its acquire gate after its last attempt.
+    // A contender waits at its acquire gate once it has made all attempts that its behaviour
+    // allows.
     const maxAttempts = this.#settings.roles?.[writer]?.attempts ?? Number.POSITIVE_INFINITY;
     if (state === 'waiting' && (this.#attempts.get(writer) ?? 0) >= maxAttempts) {
       this.#outOfAttempts.add(writer);
@@ -152,7 +153,7 @@ export class HoldObserver {
     );
   }
 
-  #fault({ phase, nodes, targets }: EventOf<'fault'>): void {
+  #seeFault({ phase, nodes, targets }: EventOf<'fault'>): void {
     // A fault on contenders alone changes no server.
     if (nodes.length === 0 && targets.every(isContenderName)) return;
     // Once a fault is `proved` to have taken effect, or its healing begins, earlier answers say
@@ -163,7 +164,7 @@ export class HoldObserver {
     }
   }
 
-  #answer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
+  #seeAnswer({ type, writer, f, answers = [] }: EventOf<'ok' | 'fail'>, turns: Turns): void {
     if (f !== 'acquire') return;
     const wasSentBeforeFault = this.#askedSinceFault?.has(writer) === false;
     if (wasSentBeforeFault) return;
@@ -171,12 +172,9 @@ export class HoldObserver {
     if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
     // An acquire that only timed out does not count. An empty list means that the lock does not
     // report its servers' answers, and then one is assumed.
-    if (
-      answers.length > 0 &&
-      !answers.some(({ said }) => said === 'granted' || said === 'refused')
-    ) {
-      return;
-    }
+    const wasAnswered =
+      answers.length === 0 || answers.some(({ said }) => said === 'granted' || said === 'refused');
+    if (!wasAnswered) return;
     for (const hold of this.#openHolds(writer)) hold.answered.add(writer);
   }
 

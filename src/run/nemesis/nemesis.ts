@@ -50,12 +50,10 @@ import type { TrialRunner, TrialsOptions } from './trial-runner.ts';
 import { type TriggerContext, waitFor } from './triggers.ts';
 
 type InjectStep = Extract<Step, { readonly inject: unknown }>;
-/**
- * `event`: what triggered the step. Absent if it begins at a time, or without its trigger.
- * `missed`: the story ends here.
- */
 type StepStart =
+  // `event` is absent if the step begins at a time, or without its trigger.
   | { readonly kind: 'begins'; readonly event?: HistoryEvent | undefined }
+  // The story ends here.
   | { readonly kind: 'missed' };
 
 type HealStep = Extract<Step, { readonly heal: unknown }>;
@@ -99,7 +97,9 @@ const PROMOTION_LIMIT: Millis = 30_000;
 
 /** Whether the story can only go on when a contender gets the lock. */
 const needsGrant = ({ when, atLatest, refusable, leftOut }: Step): boolean => {
+  // With any of these fields, `#withoutTrigger` lets the story go on, or skips the run.
   const hasOtherOutcome = atLatest !== undefined || refusable || leftOut !== undefined;
+  // A `gate` trigger counts exits, and so depends on grants too.
   const followsGrant =
     when.on === 'gate' || (when.on === 'event' && ['ok', 'enter', 'exit'].includes(when.type));
   return followsGrant && !hasOtherOutcome;
@@ -118,9 +118,11 @@ export class Nemesis {
   readonly #companions: Companions;
   /** The healings of faults with a duration (`for`). */
   readonly #selfHealing: Promise<boolean>[] = [];
-  /** The contender whose event last triggered a step: `the holder` in a scenario. */
+  /**
+   * The contender whose event last triggered a step: `the holder` in a scenario. `#heldKey` is the
+   * key of the same event.
+   */
   #triggeredBy: string | undefined;
-  /** The key of that event. */
   #heldKey: string | undefined;
   /** The exits of contenders that have left by themselves, and have no further attempt. */
   readonly #earlyExits: HistoryEvent[] = [];
@@ -268,8 +270,9 @@ export class Nemesis {
     // `until: 'done'` keeps the holder inside for just this step's action.
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
     // A holder that left before the fault landed has tested nothing.
-    const checkHolderIsInside =
-      (detained !== undefined && this.#detention.watchHolder?.(step.name, detained)) || (() => {});
+    const holderCheck =
+      detained === undefined ? undefined : this.#detention.watchHolder?.(step.name, detained);
+    const checkHolderIsInside = holderCheck ?? (() => {});
     const done = await this.#act(step, step.limit ?? DEFAULT_LIMIT, checkHolderIsInside, trigger);
     if (next && !armsNextFirst) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
@@ -329,7 +332,7 @@ export class Nemesis {
     const waitUpTo = (limit: Millis) =>
       unlessLate(waitFor(step.when, limit, context), 'late', signal);
     let trigger = await waitUpTo(step.atLatest ?? step.limit ?? DEFAULT_LIMIT);
-    // The steps for a program with work of its own have long limits already.
+    // A self-driven program gets no overtime here, because its steps have long limits already.
     if (trigger === 'late' && needsGrant(step) && !begin.work) {
       await overtime.extend(async (limit) => {
         trigger = await waitUpTo(limit);
@@ -368,7 +371,8 @@ export class Nemesis {
       'missed',
       `after ${duration(step.limit ?? DEFAULT_LIMIT)} the test was still ${progressOfStep(step)}. ${remedy}`,
     );
-    // On a busy machine, a key may come and go between two looks. That says nothing about the lock.
+    // A step that waits for a key polls the servers. If the lock was granted, a busy machine may
+    // have missed its key between two polls, which is no reason to skip the scenario.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
     if (step.leftOut !== undefined && !isKeyOverlooked) throw new UsageError(step.leftOut);
     return { kind: 'missed' };
@@ -386,8 +390,9 @@ export class Nemesis {
   }
 
   /**
-   * Calls `checkHolderIsInside` at the moment when the step begins to test the lock. From then on
-   * the holder may leave.
+   * Does the step's action. It calls `checkHolderIsInside` at the moment when the step begins to
+   * test the lock, after which the holder may leave.
+   * @returns whether the story can go on
    */
   async #act(
     step: Step,
@@ -402,15 +407,13 @@ export class Nemesis {
         limit,
         checkHolderIsInside,
       );
-      const lateness =
-        injectedAt !== undefined &&
-        trigger &&
-        whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
+      if (injectedAt === undefined) return false;
+      const lateness = trigger && whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
       if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
-      if (injectedAt !== undefined && step.for !== undefined) {
+      if (step.for !== undefined) {
         this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       }
-      return injectedAt !== undefined;
+      return true;
     }
     checkHolderIsInside();
     if ('heal' in step) return this.#heal(step);

@@ -33,7 +33,10 @@ const notHere = (): never => {
   throw new Error('not in this process');
 };
 
-/** Stopping and killing only record the state, since the contenders run in this process. */
+/**
+ * Stopping and killing only record the state, since the contenders run in this process. The states
+ * have the letters of `ps`: `T` is stopped, and `S` is sleeping.
+ */
 class Channel implements ContenderControl {
   readonly #stage: Stage;
   readonly #actors: ReadonlyMap<string, Actor>;

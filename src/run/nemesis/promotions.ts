@@ -48,11 +48,9 @@ export class Promotions {
       signal,
     );
     if (node === undefined) {
-      log.milestone(
-        step,
-        'missed',
-        `${MISSED_TEXT[this.#succession?.title ?? 'primary'][what]} within ${limit} ms${(await this.#succession?.whyNoPromotion()) ?? ''}`,
-      );
+      const missed = MISSED_TEXT[this.#succession?.title ?? 'primary'][what];
+      const reason = (await this.#succession?.whyNoPromotion()) ?? '';
+      log.milestone(step, 'missed', `${missed} within ${limit} ms${reason}`);
       return false;
     }
     if (what === 'demotion') {

@@ -55,6 +55,7 @@ const nth = (
   };
 };
 
+/** The lines that end an operation. With `info`, its outcome is unknown. */
 const OUTCOMES: readonly HistoryEvent['type'][] = ['ok', 'fail', 'info'];
 
 type EventTrigger = Extract<Trigger, { on: 'event' }>;
@@ -71,7 +72,10 @@ const hasType = (event: HistoryEvent, type: EventTrigger['type']): boolean => {
 const hasKey = (event: HistoryEvent, key: string | undefined): boolean =>
   'key' in event && event.key === key;
 
-/** The lines of a job, such as `c1/job-7`, count as those of its contender. */
+/**
+ * The asker that a line is about. A job, such as `c1/job-7`, is not among the story's askers, so
+ * its lines count as those of its contender.
+ */
 const askerOf = (event: HistoryEvent, { askers }: TriggerContext): string => {
   const name = event.type === 'death' ? event.contender : event.writer;
   return askers?.includes(name) ? name : processOf(name);
@@ -158,7 +162,8 @@ const waitForEvent = (
   const { watch, signal } = context;
   const { by, count = 1 } = trigger;
   const matches = (event: HistoryEvent): boolean => isMatch(event, trigger, context);
-  const earlyExit = by !== undefined && count === 1 ? context.earlyExits?.find(matches) : undefined;
+  const awaitsOneLineOfOneAsker = by !== undefined && count === 1;
+  const earlyExit = awaitsOneLineOfOneAsker ? context.earlyExits?.find(matches) : undefined;
   const fires = nth(count, matches);
   const endsWait = (event: HistoryEvent): boolean =>
     fires(event) || context.rulesOutTrigger?.(event) === true;

@@ -16,14 +16,17 @@ import {
 } from '../../model/topology.ts';
 
 interface MissingAbility {
-  /** Follows the scenario's name. `servers`: the arrangement in words. */
+  /**
+   * The rest of a sentence that begins with the scenario's name. `servers` is the topology in
+   * words.
+   */
   readonly objection: (servers: string) => string;
   readonly hint?: string;
 }
 
 const KILL_OR_PAUSE = 'Its servers can be killed or paused.';
 
-/** In the order in which they are named, if several are missing. */
+/** If several abilities are missing, the user hears of the first one in this table. */
 const MISSING: Readonly<Record<Ability, MissingAbility>> = {
   protocol: {
     objection: (servers) =>

@@ -3,7 +3,7 @@ import { closest, distance } from 'fastest-levenshtein';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
 import { UsageError } from '../../model/errors.ts';
 
-/** Undefined if no name is similar enough. */
+/** The closest name, if it differs in at most two letters or a third of its length. */
 export const similarName = (name: string, all: readonly string[]): string | undefined => {
   const nearest = closest(name, all);
   return distance(name, nearest) <= Math.max(2, nearest.length / 3) ? nearest : undefined;

@@ -11,21 +11,21 @@ const THIS_SERVER = 'this server';
 const THE_OTHERS = 'the others';
 export const TURN_WORDS: readonly string[] = [THIS_SERVER, THE_OTHERS];
 
-const nameIn = (step: string, server: string): string => `${step}-${server}`;
+const nameForServer = (step: string, server: string): string => `${step}-${server}`;
 
-const stepIn = (step: Step, server: string, servers: readonly string[]): Step => {
-  const name = nameIn(step.name, server);
+const stepForServer = (step: Step, server: string, servers: readonly string[]): Step => {
+  const name = nameForServer(step.name, server);
   if ('heal' in step) {
-    return { ...step, name, heal: step.heal.map((healed) => nameIn(healed, server)) };
+    return { ...step, name, heal: step.heal.map((healed) => nameForServer(healed, server)) };
   }
   if (!('inject' in step) || step.inject['nodes'] === undefined) return { ...step, name };
-  const words = new Map([
+  const serversByWord = new Map([
     [THIS_SERVER, [server]],
     [THE_OTHERS, servers.filter((other) => other !== server)],
   ]);
   const nodes = [step.inject['nodes'] as NodeSelector]
     .flat()
-    .flatMap((word) => words.get(word) ?? word);
+    .flatMap((word) => serversByWord.get(word) ?? word);
   return { ...step, name, inject: { ...step.inject, nodes } };
 };
 
@@ -35,12 +35,14 @@ export const withTurns = ({ inTurn, ...story }: Story, servers: readonly string[
   const { faultsMeetLiveLock: required } = story.coverage;
   return {
     ...story,
-    steps: servers.flatMap((server) => story.steps.map((step) => stepIn(step, server, servers))),
+    steps: servers.flatMap((server) =>
+      story.steps.map((step) => stepForServer(step, server, servers)),
+    ),
     coverage: {
       faultsMeetLiveLock:
         typeof required === 'boolean'
           ? required
-          : servers.flatMap((server) => required.map((step) => nameIn(step, server))),
+          : servers.flatMap((server) => required.map((step) => nameForServer(step, server))),
     },
   };
 };

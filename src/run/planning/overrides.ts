@@ -38,7 +38,10 @@ export interface Overrides {
   readonly thresholds?: readonly string[];
   /** The number of external servers. */
   readonly externalServers?: number;
-  /** Servers that the lock may use in this run beside its own, such as one Redis for Sentinel. */
+  /**
+   * A further topology on which the lock may run this time, such as one Redis for a lock that is
+   * meant for Sentinel.
+   */
   readonly extraTopology?: TopologyKind | undefined;
 }
 
@@ -66,12 +69,12 @@ export const lockOptionsOf = (
   return { ...Object.fromEntries(supported), ...requested };
 };
 
-/** @throws UsageError if the story cannot run with so many */
+/** @throws UsageError if the story cannot run with this number of contenders */
 export const withContenders = (story: Story, contenders = story.workload.contenders): Story => {
-  const usual = `scenario has ${story.workload.contenders}.`;
+  const usualCount = `The scenario has ${story.workload.contenders}.`;
   if (!Number.isInteger(contenders) || contenders < 1) {
     throw new UsageError(`--contenders ${contenders}: too few instances`, {
-      hint: `Give 1 or more. The ${usual}`,
+      hint: `Give 1 or more. ${usualCount}`,
     });
   }
   const changed = { ...story, workload: { ...story.workload, contenders } };
@@ -79,19 +82,19 @@ export const withContenders = (story: Story, contenders = story.workload.contend
   const [unknown] = unknownReferences(changed);
   if (unknown) {
     throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, {
-      hint: `The ${usual}`,
+      hint: usualCount,
     });
   }
   return changed;
 };
 
 /**
- * @param usual the lease that the scenario itself has, for the hint
+ * @param usualTtl the lease that the scenario itself has, for the hint
  * @throws UsageError if the lock cannot grant this lease
  */
 export const checkLease = (
   ttl: Millis,
-  usual: Millis,
+  usualTtl: Millis,
   lock: LockDefinition,
   lockOptions: LockOptions,
 ): void => {
@@ -103,7 +106,7 @@ export const checkLease = (
         ? `not longer than the drift that ${lock.name} allows for, so it could never be granted`
         : 'not a lease in milliseconds';
     throw new UsageError(`--ttl ${ttl}: ${why}`, {
-      hint: `Give whole milliseconds above ${Math.max(1, Math.ceil(least))}; the scenario has ${usual}.`,
+      hint: `Give whole milliseconds above ${Math.max(1, Math.ceil(least))}; the scenario has ${usualTtl}.`,
     });
   }
   if (lock.wholeSeconds && ttl % 1_000 !== 0) {

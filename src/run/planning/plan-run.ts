@@ -33,9 +33,11 @@ export const planRun = (
   seed: string,
 ): RunPlan => {
   const plan = workload.plan(scenario, overrides, seed);
-  // The time limits of a built-in scenario were not written for the user's lock. Those of the
-  // user's own scenario are a requirement, unless it says otherwise.
-  const mayBeLate = workload.program !== undefined && overrides.chosen !== undefined;
+  const isBuiltInScenario = overrides.chosen !== undefined;
+  // The time limits of a built-in scenario were not written for the user's lock, so that lock may
+  // miss them and get overtime. The limits of the user's own scenario are a requirement, unless
+  // that scenario sets `mayBeLate` itself.
+  const mayBeLate = workload.program !== undefined && isBuiltInScenario;
   const story = mayBeLate
     ? { ...plan.story, recovery: { ...plan.story.recovery, mayBeLate } }
     : plan.story;

@@ -86,7 +86,7 @@ const ttlFor = (topology: TopologyKind): Millis => {
  * listed as `waiting`, none can enter before a step lets it, so the step begins at once
  * (`previous`).
  */
-const firstMoment = ({
+const defaultFirstTrigger = ({
   contenders,
   roles: behaviours = {},
   waiting = [],
@@ -112,7 +112,9 @@ const completeStory = (
       ...step,
       name: step.name ?? defaultStepName(index),
       // A trial directs the contenders itself, so it does not wait for a holder.
-      when: step.when ?? (index === 0 && !step.trial ? firstMoment(workload) : { on: 'previous' }),
+      when:
+        step.when ??
+        (index === 0 && !step.trial ? defaultFirstTrigger(workload) : { on: 'previous' }),
     })),
     recovery: recovery ?? { grants: 3, within: ttl + 20_000 },
   };
@@ -131,17 +133,17 @@ const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] 
 
 /** Adds all defaults, and drops `$schema`, which is only for editors. */
 const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario): Scenario => {
-  const present = TOPOLOGY_KINDS.flatMap((topology) => {
+  const topologyStories = TOPOLOGY_KINDS.flatMap((topology) => {
     const story = stories[topology];
     return story ? [[topology, story] as const] : [];
   });
   const completed = {
     ...otherFields,
     locks: locks ?? [
-      ...new Set(present.flatMap(([topology, story]) => usualLock(topology, story))),
+      ...new Set(topologyStories.flatMap(([topology, story]) => usualLock(topology, story))),
     ],
     stories: Object.fromEntries(
-      present.map(([topology, story]) => [topology, completeStory(topology, story)]),
+      topologyStories.map(([topology, story]) => [topology, completeStory(topology, story)]),
     ),
   };
   // A module may set a field to `undefined`. The round trip through JSON removes such fields.

@@ -15,7 +15,7 @@ import { docsFrom } from '../../../servers/runtime/package-root.ts';
 import { completeScenario, mistakesIn } from './check-scenario.ts';
 import { withInferredNeeds } from './inferred-needs.ts';
 import type { FileMistake } from './mistakes.ts';
-import { below } from './raw-scenario.ts';
+import { below, fieldOf } from './raw-scenario.ts';
 import { type KnownNames, wrongNamesIn } from './wrong-names.ts';
 import { type Position, readYamlSource } from './yaml-source.ts';
 
@@ -58,10 +58,13 @@ const errorOfMistakes = (path: string, mistakes: readonly string[]): UsageError 
   const hint = `See ${join(docsFrom(process.cwd()), 'scenario-file.md')} for all fields.`;
   const [only = '', ...others] = mistakes;
   if (others.length === 0) return new UsageError(only, { hint });
-  const rest = mistakes.length - MOST_MISTAKES;
+  const unlisted = mistakes.length - MOST_MISTAKES;
   return new UsageError(`${path}: ${plural(mistakes.length, 'mistake')}`, {
     hint,
-    choices: [...mistakes.slice(0, MOST_MISTAKES), ...(rest > 0 ? [`and ${rest} more`] : [])],
+    choices: [
+      ...mistakes.slice(0, MOST_MISTAKES),
+      ...(unlisted > 0 ? [`and ${unlisted} more`] : []),
+    ],
   });
 };
 
@@ -70,8 +73,8 @@ const errorOfMistakes = (path: string, mistakes: readonly string[]): UsageError 
  * says the rest.
  */
 const withLastKey = ({ path, message }: FileMistake): string => {
-  const key = path.findLast((one) => typeof one === 'string');
-  return key === undefined ? message : `${String(key)}: ${message}`;
+  const key = fieldOf(path);
+  return key === undefined ? message : `${key}: ${message}`;
 };
 
 const readYaml = (path: string): LoadedFile => {
@@ -139,7 +142,9 @@ export const loadScenarios = async (
   }
   // In a list of scenarios, the path of each mistake begins with the scenario's index.
   const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
-    Array.isArray(value) ? value.flatMap((one, index) => below([index], find(one))) : find(value);
+    Array.isArray(value)
+      ? value.flatMap((scenario, index) => below([index], find(scenario)))
+      : find(value);
   const errorListing = (mistakes: readonly FileMistake[]): UsageError =>
     errorOfMistakes(path, [...new Set(mistakes.toSorted(order).map(describe))]);
   const mistakes = inEach(mistakesIn);

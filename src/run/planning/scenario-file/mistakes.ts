@@ -50,8 +50,8 @@ const similarValue = (value: unknown, known: readonly string[]): string | undefi
     : undefined;
 
 /**
- * `"entered": not known. Did you mean enter?` `types`: the accepted types besides the known values,
- * in words.
+ * The message for a wrong or missing value, such as `"entered": not known. Did you mean enter?`
+ * @param types the types that are accepted besides the known values, in words
  */
 export const unknownValue = (
   value: unknown,
@@ -61,12 +61,13 @@ export const unknownValue = (
   const similar = similarValue(value, known);
   if (similar !== undefined) return `${quote(value)}: not known. Did you mean ${similar}?`;
   // To keep the list short, a value such as `violated:ledger` is left out if `violated` is in it.
-  const distinct = known.filter((one) => !known.some((other) => one.startsWith(`${other}:`)));
+  const distinct = known.filter((word) => !known.some((prefix) => word.startsWith(`${prefix}:`)));
   const expected = choice([...distinct, ...types]);
   if (value !== undefined) return `${quote(value)}: expected ${expected}`;
   return known.length === 0 ? 'missing' : `missing. Write ${expected}`;
 };
 
+/** Says in words where in the file a key belongs. Undefined if the key is valid nowhere. */
 type PlaceOf = (key: string) => string | undefined;
 
 const unknownKey = (key: string, known: readonly string[], placeOf: PlaceOf): FileMistake => {
@@ -92,10 +93,11 @@ const sizeInWords = (issue: { readonly origin: string }, size: number | bigint):
   issue.origin === 'array' ? plural(Number(size), 'entry', 'entries') : String(size);
 
 /**
- * Words some issues while zod checks, since only then are the allowed keys of an object known. zod
- * keeps only a text, so the mistakes of unknown keys reach `toMistakes` as JSON.
+ * Writes the messages of some issues while zod is still checking, since only then are the allowed
+ * keys of an object known. zod keeps only one text for an issue, so the list of mistakes about
+ * unknown keys is encoded as JSON, and `toMistakes` decodes it.
  */
-const explain =
+const errorMapFor =
   (placeOf: PlaceOf): z.core.$ZodErrorMap =>
   (issue) => {
     switch (issue.code) {
@@ -153,33 +155,40 @@ const mistakesOfUnion = ({
 };
 
 const toMistakes = (issue: Issue): FileMistake[] => {
-  const at = (mistake: FileMistake): FileMistake => ({
+  const withFullPath = (mistake: FileMistake): FileMistake => ({
     ...mistake,
     path: [...issue.path, ...mistake.path],
   });
-  const here = (message: string): FileMistake[] => [
-    at({ path: [], message, isMissing: issue.input === undefined }),
+  const mistakeHere = (message: string): FileMistake[] => [
+    withFullPath({ path: [], message, isMissing: issue.input === undefined }),
   ];
   switch (issue.code) {
     case 'unrecognized_keys':
-      return (JSON.parse(issue.message) as FileMistake[]).map(at);
+      return (JSON.parse(issue.message) as FileMistake[]).map(withFullPath);
     case 'invalid_type':
-      return here(unknownValue(issue.input, [], [TYPES[issue.expected] ?? issue.expected]));
+      return mistakeHere(unknownValue(issue.input, [], [TYPES[issue.expected] ?? issue.expected]));
     case 'invalid_value':
-      return here(unknownValue(issue.input, issue.values.map(String)));
+      return mistakeHere(unknownValue(issue.input, issue.values.map(String)));
     case 'invalid_union': {
-      if (issue.discriminator === undefined) return mistakesOfUnion(issue).map(at);
+      if (issue.discriminator === undefined) return mistakesOfUnion(issue).map(withFullPath);
+      // The key that chooses the alternative, such as a fault's `kind`, is wrong or missing.
       const value = (issue.input as Readonly<Record<string, unknown>>)[issue.discriminator];
       const known = ('options' in issue ? (issue.options ?? []) : []).map(String);
       return [
-        at({ path: [], message: unknownValue(value, known), isMissing: value === undefined }),
+        withFullPath({
+          path: [],
+          message: unknownValue(value, known),
+          isMissing: value === undefined,
+        }),
       ];
     }
     case 'invalid_key':
     case 'invalid_element':
-      return issue.issues.flatMap(toMistakes).map(({ message }) => at({ path: [], message }));
+      return issue.issues
+        .flatMap(toMistakes)
+        .map(({ message }) => withFullPath({ path: [], message }));
     default:
-      return here(issue.message);
+      return mistakeHere(issue.message);
   }
 };
 
@@ -189,18 +198,17 @@ const parentPathOf = ({ path }: FileMistake): string => JSON.stringify(path.slic
  * A misspelt key leads to two mistakes: it is unknown, and the right one is missing. Only the first
  * is worth reporting.
  */
-const explains = (misspelt: FileMistake, missing: FileMistake): boolean =>
+const isCauseOf = (misspelt: FileMistake, missing: FileMistake): boolean =>
   missing.isMissing === true &&
   misspelt.meantKey === String(missing.path.at(-1)) &&
   parentPathOf(misspelt) === parentPathOf(missing);
 
-/** `placeOf`: where a key belongs that stands in the wrong place. */
 export const findMistakes = (
   schema: z.ZodType,
   value: unknown,
   placeOf: PlaceOf,
 ): FileMistake[] => {
-  const { error } = schema.safeParse(value, { error: explain(placeOf), reportInput: true });
+  const { error } = schema.safeParse(value, { error: errorMapFor(placeOf), reportInput: true });
   const mistakes = error ? error.issues.flatMap(toMistakes) : [];
-  return mistakes.filter((mistake) => !mistakes.some((other) => explains(other, mistake)));
+  return mistakes.filter((mistake) => !mistakes.some((other) => isCauseOf(other, mistake)));
 };

@@ -31,6 +31,10 @@ export const textsIn = (
     ? [[path, value]]
     : entriesOf(value).flatMap(([key, inner]) => textsIn(inner, [...path, key]));
 
+/** The field to which a value belongs: `nodes` for the path `['inject', 'nodes', 0]`. */
+export const fieldOf = (path: Path): string | undefined =>
+  path.findLast((key) => typeof key === 'string');
+
 export const storiesIn = (
   value: unknown,
 ): (readonly [topology: TopologyKind, story: unknown])[] => {

@@ -9,10 +9,10 @@ import { ASKER_NAME } from '../../../model/scenario.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { similarName } from '../find-by-name.ts';
 import type { FileMistake } from './mistakes.ts';
-import { below, entriesOf, textsIn } from './raw-scenario.ts';
+import { below, entriesOf, fieldOf, textsIn } from './raw-scenario.ts';
 
 /** Keys whose values may name contenders: `c2`, `votes of c2`, `exit of c2`. */
-const NAMING_CONTENDERS: readonly PropertyKey[] = [
+const CONTENDER_FIELDS: readonly PropertyKey[] = [
   'nodes',
   'from',
   'contender',
@@ -30,7 +30,7 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
   if (typeof contenders !== 'number') return [];
   const mistakeAt = (path: FileMistake['path'], name: string | undefined): FileMistake[] => {
     if (name === undefined || !ASKER_NAME.test(name)) return [];
-    const [contender = '', number = '1'] = name.split('/');
+    const [contender = '', askerNumber = '1'] = name.split('/');
     if (Number(contender.slice(1)) > contenders) {
       return [
         { path, message: `there is no contender ${contender}: the workload has ${contenders}` },
@@ -39,26 +39,23 @@ const unknownContenders = (story: Readonly<Record<string, unknown>>): FileMistak
     const behaviour = isRecord(behaviours) ? behaviours[contender] : undefined;
     const askers =
       isRecord(behaviour) && typeof behaviour.askers === 'number' ? behaviour.askers : 1;
-    return Number(number) > askers
+    return Number(askerNumber) > askers
       ? [
           {
             path,
-            message: `there is no asker ${name}: give ${contender} a role with askers: ${number}`,
+            message: `there is no asker ${name}: give ${contender} a role with askers: ${askerNumber}`,
           },
         ]
       : [];
   };
-  // The last key on a string's path is its field.
-  const named = textsIn(story).flatMap(([path, text]) =>
-    NAMING_CONTENDERS.includes(path.findLast((one) => typeof one === 'string') ?? '')
-      ? mistakeAt(path, contenderIn(text))
-      : [],
+  const mistakesInValues = textsIn(story).flatMap(([path, text]) =>
+    CONTENDER_FIELDS.includes(fieldOf(path) ?? '') ? mistakeAt(path, contenderIn(text)) : [],
   );
   return [
     ...entriesOf(behaviours).flatMap(([name]) =>
       mistakeAt(['workload', 'roles', String(name)], String(name)),
     ),
-    ...named,
+    ...mistakesInValues,
   ];
 };
 

@@ -43,7 +43,10 @@ const faultsIn = (story: unknown): FaultInStory[] => [
   ),
 ];
 
-/** Names a fault for a message. `lose`, the loss of data on disk, changes what it needs. */
+/**
+ * Names a fault for a message. The option `lose` (the loss of data on disk) is named too, because
+ * the same fault may fit without it.
+ */
 const inWords = ({ kind, lose }: FaultSpec): string =>
   lose === undefined ? kind : `${kind} with \`lose\``;
 

@@ -18,26 +18,26 @@ import { servicesFor } from '../../../servers/runtime/compose/plan-cluster.ts';
 import { similarName } from '../find-by-name.ts';
 import { TURN_WORDS } from '../in-turn.ts';
 import { type FileMistake, quote } from './mistakes.ts';
-import { at, below, entriesOf, storiesIn, textsIn } from './raw-scenario.ts';
+import { at, below, entriesOf, fieldOf, storiesIn, textsIn } from './raw-scenario.ts';
 import { misplacedSentinels, unsupportedFaults } from './unfit-faults.ts';
 
-/** What the names in a scenario refer to. Names of a kind that is left out are not checked. */
+/** What the names in a scenario refer to. If a field is absent, its names are not checked. */
 export interface KnownNames {
   readonly locks?: readonly string[];
   readonly compose?: ComposeFile;
 }
 
-/** Names, each with its path in the file. */
-type Named = ReturnType<typeof textsIn>;
+type NamesWithPaths = ReturnType<typeof textsIn>;
 
-const keysOf = (value: unknown, ...path: readonly string[]): Named =>
+const keysOf = (value: unknown, ...path: readonly string[]): NamesWithPaths =>
   Object.keys(isRecord(value) ? value : {}).map((key) => [[...path, key], key]);
+
 const unknownAmong = (
   known: readonly string[],
-  named: Named,
+  used: NamesWithPaths,
   describe: (name: string) => string,
 ): FileMistake[] =>
-  named
+  used
     .filter(([, name]) => !known.includes(name))
     .map(([path, name]) => ({ path, message: describe(name) }));
 
@@ -46,8 +46,9 @@ const didYouMean = (name: string, known: readonly string[]): string | undefined 
   return similar && `Did you mean ${similar}?`;
 };
 
-const lockNamesIn = (scenario: unknown): Named => [
-  // A name has a path such as `locks, 0`. Anything deeper is reported as malformed elsewhere.
+/** A scenario names locks in the list `locks`, in the keys of `expect`, and in `broken[].lock`. */
+const lockNamesIn = (scenario: unknown): NamesWithPaths => [
+  // A name has a path such as `['locks', 0]`. The schema already rejects anything deeper.
   ...textsIn(at(scenario, 'locks'), ['locks']).filter(([path]) => path.length <= 2),
   ...keysOf(at(scenario, 'expect'), 'expect'),
   ...entriesOf(at(scenario, 'broken')).flatMap(([index, broken]) =>
@@ -55,64 +56,91 @@ const lockNamesIn = (scenario: unknown): Named => [
   ),
 ];
 
-/** Texts in the steps and random faults of a story, under this key. */
-const valuesOf = (story: unknown, key: string): Named =>
+/** The values of every field of this name in the steps and the random faults of a story. */
+const valuesOf = (story: unknown, field: string): NamesWithPaths =>
   ['steps', 'random']
     .flatMap((part) => textsIn(at(story, part), [part]))
-    .filter(([path]) => path.findLast((one) => typeof one === 'string') === key);
+    .filter(([path]) => fieldOf(path) === field);
 
-/**
- * Checks how a story refers to servers: by names such as `redis-1`, or by words such as `primary`.
- */
-export const wrongServers = (
-  topology: TopologyKind,
-  story: unknown,
-  compose: ComposeFile,
-): FileMistake[] => {
+interface StoryNode {
+  readonly name: string;
+  readonly role: NodeRole;
+}
+
+/** The nodes of the compose file on which the story would run. */
+const nodesFor = (topology: TopologyKind, story: unknown, compose: ComposeFile): StoryNode[] => {
   // A story may choose the number of independent Redis servers.
   const independent = at(at(story, 'servers'), 'independent');
   const services = servicesFor(compose, {
     topologies: [topology],
     ...(typeof independent === 'number' && { servers: { independent } }),
   });
-  const nodes = services.map(([name, { labels }]) => ({
+  return services.map(([name, { labels }]) => ({
     name,
     role: labels['redlock-chaos.role'] as NodeRole,
   }));
-  // If the compose file lacks a kind of node, the mistake is there, and is reported elsewhere.
-  if (ARRANGEMENTS[topology].roles.some((wanted) => !nodes.some(({ role }) => role === wanted))) {
-    return [];
-  }
+};
+
+/**
+ * The selectors in the story's `nodes` fields. With `inTurn`, "this server" and "the others" need
+ * no check, because they are replaced by names later.
+ */
+const selectorsIn = (story: unknown): NamesWithPaths => {
+  const placeholders = at(story, 'inTurn') ? TURN_WORDS : [];
+  return valuesOf(story, 'nodes').filter(([, selector]) => !placeholders.includes(selector));
+};
+
+/** A hint for an unknown selector that was probably meant as a word, such as `primry`. */
+const hintAboutWord = (selector: string, nodes: readonly StoryNode[]): string | undefined => {
+  if (TURN_WORDS.includes(selector)) return 'That word needs `inTurn: true`';
+  // The names of servers differ only in their last digit, so a guess among them would not help.
+  const looksLikeServerName = /\d$/.test(selector);
+  return looksLikeServerName ? undefined : didYouMean(selector, nodeWordsFor(nodes));
+};
+
+/**
+ * Checks the three places where a story refers to servers: the selectors in `nodes`, the names in a
+ * fault's `to`, and the settings of single servers (`servers.nodes`).
+ */
+export const wrongServers = (
+  topology: TopologyKind,
+  story: unknown,
+  compose: ComposeFile,
+): FileMistake[] => {
+  const nodes = nodesFor(topology, story, compose);
+  const hasEveryRole = ARRANGEMENTS[topology].roles.every((needed) =>
+    nodes.some(({ role }) => role === needed),
+  );
+  // A missing role is a mistake of the compose file, which `checkNodes` reports.
+  if (!hasEveryRole) return [];
+
   const allServers = nodes.map(({ name }) => name);
   // The ledger may be configured, but no fault may aim at it.
   const faultTargets = nodes.filter(({ role }) => role !== 'ledger').map(({ name }) => name);
-  const onServers = `on ${topologyInWords(topology)}`;
-  // Server names differ by one digit, so the hint lists them all instead of guessing one.
-  const noServer = (name: string, hint = `The servers are ${faultTargets.join(', ')}`): string =>
-    `no server is called ${quote(name)} ${onServers}. ${hint}`;
-  const turnWords = at(story, 'inTurn') ? TURN_WORDS : [];
-  const selectors = valuesOf(story, 'nodes').filter(([, text]) => !turnWords.includes(text));
-  const hintFor = (name: string): string | undefined => {
-    if (TURN_WORDS.includes(name)) return 'That word needs `inTurn: true`';
-    return /\d$/.test(name) ? undefined : didYouMean(name, nodeWordsFor(nodes));
-  };
-  const serverNames = selectors.filter(([, text]) => nodeNamesIn(text).length > 0);
-  // Words that fit none of these servers, such as `primary` on a single Redis.
-  const unmatchedWords = selectors.filter(([, word]) => !isAvailable(word, nodes));
   const sentinels = nodes.filter(({ role }) => role === 'sentinel').map(({ name }) => name);
+  const onServers = `on ${topologyInWords(topology)}`;
+  const noSuchServer = (
+    name: string,
+    hint = `The servers are ${faultTargets.join(', ')}`,
+  ): string => `no server is called ${quote(name)} ${onServers}. ${hint}`;
+
+  const selectors = selectorsIn(story);
+  // Every selector but a known word counts as a name, so these include misspelt words.
+  const selectedNames = selectors.filter(([, selector]) => nodeNamesIn(selector).length > 0);
+  // These are known words that fit none of the servers, such as `primary` on a single Redis.
+  const unmatchedWords = selectors.filter(([, selector]) => !isAvailable(selector, nodes));
+  const configuredNames = keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes');
   return [
     ...(sentinels.length > 0 ? misplacedSentinels(story, [...sentinels, 'sentinels']) : []),
-    ...unknownAmong(faultTargets, serverNames, (name) => noServer(name, hintFor(name))),
+    ...unknownAmong(faultTargets, selectedNames, (name) =>
+      noSuchServer(name, hintAboutWord(name, nodes)),
+    ),
     ...unmatchedWords.map(([path, word]) => ({
       path,
       message: `${quote(word)} matches no server ${onServers}`,
     })),
-    ...unknownAmong(faultTargets, valuesOf(story, 'to'), noServer),
-    ...unknownAmong(
-      allServers,
-      keysOf(at(at(story, 'servers'), 'nodes'), 'servers', 'nodes'),
-      noServer,
-    ),
+    ...unknownAmong(faultTargets, valuesOf(story, 'to'), noSuchServer),
+    ...unknownAmong(allServers, configuredNames, noSuchServer),
   ];
 };
 
@@ -131,7 +159,7 @@ export const wrongNamesIn = (scenario: unknown, { locks, compose }: KnownNames):
       ['stories', topology],
       [
         ...unsupportedFaults(topology, story),
-        // The user's own servers are in no file.
+        // The user's own servers (`other`) are not in the compose file.
         ...(compose && topology !== 'other' ? wrongServers(topology, story, compose) : []),
       ],
     ),

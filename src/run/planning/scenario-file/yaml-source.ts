@@ -29,8 +29,8 @@ export interface YamlSource {
    */
   readonly errors: readonly { readonly position: Position; readonly message: string }[];
   /**
-   * The position of the last of these keys, or of an entry of a list. If there is none, that of the
-   * nearest one around it.
+   * The position of the key or list entry to which the path leads. If the file lacks it, this is
+   * the position of its nearest parent.
    */
   positionOf(path: Path): Position;
 }
