@@ -15,7 +15,7 @@ export const WORK_URL = 'WORK_URL';
  */
 export const USUAL_WORK: Millis = 200;
 
-/** The longest wait for work that is due. It covers a timer or a lease of a minute. */
+/** The longest wait for work that is due. It is enough for a timer or a lease of one minute. */
 export const WORK_LIMIT: Millis = 65_000;
 
 /**
@@ -58,7 +58,7 @@ export interface ApplicationTraits {
   readonly runsOnce?: true;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce?: true;
-  /** Why its container ignores SIGTERM, as a clause. Absent if it does not. */
+  /** Why its container ignores SIGTERM, as a clause. Absent if it reacts to that signal. */
   readonly deafness?: string;
   /** Its client gives up a call to the work address after this time. */
   readonly hangsUpAfter?: Millis;
@@ -100,9 +100,11 @@ export interface Application extends ApplicationTraits {
 
 export type LeaseTiming = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
 
-/** Where no lease was measured, a holder is watched for this long. */
+/** The wait for a takeover if no lease was measured. */
 const LEAST_PATIENCE: Millis = 8_000;
-/** A server may notice the end of a lease late, and a rival may ask late. */
+/**
+ * The allowance for a server that notices the end of a lease late, and for a rival that asks late.
+ */
 const LATE_TAKEOVER: Millis = 2_000;
 
 /**
@@ -147,7 +149,10 @@ export const endsWithHolder = ({
 }: Pick<Application, 'lease' | 'takeover'>): boolean =>
   lease === undefined && typeof takeover === 'number';
 
-/** Work that is rarer than this is not waited for twice. */
+/**
+ * If holds are further apart than this, waiting for another one costs too much time. The roll call
+ * is then skipped, and the story must use the first hold.
+ */
 export const RARE_WORK: Millis = 10_000;
 
 /**

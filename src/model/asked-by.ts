@@ -1,6 +1,5 @@
 /**
- * Works out which of the user's questions a test answers, such as "What if the holder dies?" (see
- * question.ts). Reports group their results by these questions.
+ * Works out which question a story or a trial answers, such as "What if the holder dies?".
  *
  * A story's question follows from the effects of its faults and from whom they hit, so a new
  * scenario needs no entry here. For example, a story that kills a contender inside the critical
@@ -53,7 +52,8 @@ const contenderOf = ({ when }: Step): string | undefined =>
 const openHolds = (steps: readonly Step[]): Step[] =>
   steps.filter((step, at) => {
     const ends = (later: Step): boolean =>
-      awaits(later, 'exit') && [undefined, contenderOf(step)].includes(contenderOf(later));
+      awaits(later, 'exit') &&
+      (contenderOf(later) === undefined || contenderOf(later) === contenderOf(step));
     return awaits(step, 'enter') && !steps.slice(at + 1).some(ends);
   });
 
@@ -100,8 +100,8 @@ const hitsMostServers = ({ fault }: Injection): boolean =>
   fault['nodes'] === 'all' || fault['nodes'] === 'majority';
 
 /**
- * Whether a fault asks the rule's question in its full or its mild form. Undefined if it does not
- * ask it.
+ * Whether a fault asks the rule's question in its `full` form, or in a `mild` one whose pass would
+ * prove too little. Undefined if the fault does not fit the rule.
  */
 type Rule = (
   injection: Injection,
@@ -116,9 +116,9 @@ const replacesPrimary = ({ steps, inTurn }: Story): boolean =>
   inTurn === true || steps.some((step) => 'await' in step && step.await === 'promotion');
 
 /**
- * Pairs of a question and its rule. The first rule that fits any fault of the story decides. The
- * order matters, because stories use the faults of later rules to prepare for those of earlier
- * ones.
+ * Pairs of a question and its rule. A rule without a question marks stories that ask none. The
+ * first rule that fits any fault of the story decides. The order matters, because stories use the
+ * faults of later rules to prepare for those of earlier ones.
  */
 const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
   // A jump of a server's clock is the full test. A jump of a contender's clock alone is mild.
@@ -202,11 +202,11 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
  * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
-  // A story whose only trial checks the user's data asks the first question that `DATA_FAULTS`
-  // lists for its fault. `learn` is a trial without a fault.
-  const [dataTrial, ...more] = dataTrialsIn(story);
+  // A story whose only trial checks the user's data asks the first question of that trial's fault.
+  // `learn` is a trial without a fault.
+  const [dataTrial, ...furtherTrials] = dataTrialsIn(story);
   const [dataQuestion] =
-    dataTrial && dataTrial.fault !== 'learn' && more.length === 0
+    dataTrial && dataTrial.fault !== 'learn' && furtherTrials.length === 0
       ? DATA_FAULTS[dataTrial.fault]
       : [];
   const worker = dataTrial?.at?.worker;

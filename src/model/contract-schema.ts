@@ -1,7 +1,4 @@
-/**
- * Validates a contract that is read from a file. It is kept apart from `contract.ts`, because the
- * published types include that file and must not need zod.
- */
+/** Validates a contract that is read from a file. */
 
 import { z } from 'zod';
 

@@ -16,7 +16,7 @@ export interface Contract {
   /** A holder may take the lock again, and keeps it until its outer release. */
   readonly reentrant?: true;
   /**
-   * An election: the record stays while its holder changes, and a leader may leave without
+   * An election: the lock's entry stays while its holder changes, and a leader may leave without
    * releasing it.
    */
   readonly leader?: true;

@@ -1,7 +1,7 @@
 /**
  * The lines that the proxy writes into a history. It records each query and reply, and each change
- * of the lock's keys. For example, a granted `SET orders c1 NX` gives a `request`, a `change`
- * (`created`) and a `reply`.
+ * of the lock's keys. For example, a granted `SET orders c1 NX` gives three lines: a `request` (the
+ * stored name of a query), a `change` and a `reply`.
  *
  * The fields `text` and `command` are only for reports. The judge's rules read the other fields, so
  * a better wording changes no verdict.
@@ -47,8 +47,8 @@ export interface QueryLine extends OnConnection {
   readonly id: number;
   readonly topic: Topic;
   /**
-   * For people, and bounded: `SET orders c1-7f3a NX PX 3000`, `script 3f2a1b orders`,
-   * `create /orders/lock-`, `71 bytes`.
+   * The query for reports, shortened if it is long: `SET orders c1-7f3a NX PX 3000`,
+   * `script 3f2a1b orders`, `create /orders/lock-`, `71 bytes`.
    */
   readonly text: string;
   /**
@@ -119,20 +119,22 @@ export interface ReplyLine extends OnConnection {
    * notification.
    */
   readonly request?: number;
-  /** For people, and bounded: `OK`, `nil`, `0`, `"c1-7f3a"`, `NOSCRIPT`. */
+  /** The reply for reports, shortened if it is long: `OK`, `nil`, `0`, `"c1-7f3a"`, `NOSCRIPT`. */
   readonly text: string;
   readonly error?: true;
-  /** Absent for any other error. */
+  /** Set only for an error that the judge must recognise. */
   readonly errorKind?: ErrorKind;
   /** The reply is empty or zero, which is how a conditional query says that it did nothing. */
   readonly refused?: true;
   /** The query is part of a transaction, and takes effect with its commit. */
   readonly deferred?: true;
   /**
-   * Within one run, two replies to queries of the same `shape` have the same number if they
-   * returned the same content in the same encoding, and only then. The content is the values of all
-   * rows in their order, the counts of changed rows and an error's code, or a whole reply of Redis.
-   * Each shape counts from 1. Absent means unknown, as for a cursor, or in a test of a lock.
+   * Numbers the different contents of the replies to one `shape`, from 1. So within a run, two
+   * replies to that shape are equal exactly if they have the same number.
+   *
+   * The content is the values of all rows in their order and encoding, the counts of changed rows
+   * and an error's code, or a whole reply of Redis. Absent if it is unknown, as for a cursor, or in
+   * a test of a lock.
    */
   readonly answer?: number;
   /** For a query with `replicas`: how many replicas have the writes. */
@@ -166,7 +168,7 @@ export type ChangeKind = (typeof CHANGES)[number];
  */
 export interface ChangeLine {
   readonly type: 'change';
-  /** Absent where the servers keep one store by consensus. */
+  /** Absent if the servers share one state, as those of etcd do. */
   readonly node?: string;
   /** The number of the database on Redis, unless it is 0. */
   readonly db?: number;
@@ -195,7 +197,10 @@ export interface ChangeLine {
   readonly scored?: true;
   /** The member's score after the change. It is recorded only where a value would be. */
   readonly score?: number;
-  /** The value after the change, bounded. Absent unless the key is known to be a lock. */
+  /**
+   * The value after the change, shortened if it is long. Absent unless the key is known to be a
+   * lock.
+   */
   readonly value?: string;
   /**
    * The time to live after the change. Absent if the entry does not expire, or the server does not
@@ -262,16 +267,19 @@ export const isBlindness = <Line extends { readonly type: string }>(
  * Whether this problem makes the recorded holds unreliable. `witness` is undefined if the lock
  * reports its own holds, which no problem of the proxy affects.
  *
- * A full record only stops the writing of queries, so it matters only if they are the witness.
- * Unreadable or delayed queries spoil any witness: even holds from a log need them to date a
- * release.
+ * A full history only lacks the later queries, so that matters only if queries are the witness
+ * (`requests`). Unreadable or delayed queries spoil any witness: even holds from a log need them to
+ * date a release.
  */
 export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): boolean =>
   type === 'tap-full' ? witness === 'requests' : witness !== undefined;
 
-/** The most that the proxy adds to one history. */
+/** The most that the proxy adds to the history of a test of a lock. */
 export const MOST_PROXY_MEGABYTES = 64;
-/** The limit for a run of the data, which needs three times its history's size in memory. */
+/**
+ * The most that it adds in a test of the data, which needs three times its history's size in
+ * memory.
+ */
 export const MOST_PROXY_BYTES_OF_DATA = 256 * 1_024 * 1_024;
 
 export const blindnessInWords = (line: Blindness): string => {

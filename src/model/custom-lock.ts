@@ -23,7 +23,10 @@ import { type Endpoint, hasAbility, type NodeRole, type TopologyKind } from './t
 export type Source = (
   | {
       readonly kind: 'program';
-      /** With `roles`, it is that of the first role, and for a container only that role's name. */
+      /**
+       * With `roles`, this is the command of the first role, or only its name if it runs in
+       * containers.
+       */
       readonly command: readonly string[];
       readonly service?: ServiceOptions;
       /** The application's kinds of process, if it is not started by a single command. */
@@ -89,7 +92,7 @@ export interface ReportedTraits {
   readonly asks: boolean;
   /** It entered the critical section without waiting for that answer. */
   readonly entersUnasked?: true;
-  /** A detail of its grant that cannot be honoured, such as `fencing=none`. */
+  /** A detail that it has reported with its grant and that is invalid, such as `fencing=none`. */
   readonly unreadable?: string;
   /** It extends its lease when the test asks it to. */
   readonly extends: boolean;
@@ -122,13 +125,13 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
    */
   readonly ownTtl?: Millis | null;
   /**
-   * Its value has the time at which its lease ends, and the next holder takes the key over. A time
-   * to live only cleans up.
+   * The end of its lease is stored in the key's value, and the next holder overwrites the key after
+   * that time. Any time to live of the key is only there to clean up.
    */
   readonly leaseInValue?: true;
   /**
-   * LOCK_TTL_MS while the preflight measured its lease. Only for an application, and on servers of
-   * an unknown protocol.
+   * The value of LOCK_TTL_MS while the preflight measured its lease. It is set for an application,
+   * and on servers of an unknown protocol.
    */
   readonly askedTtl?: Millis;
   /** The names of the user's servers, where no server shows the lock. */
@@ -189,8 +192,8 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
 }
 
 /**
- * Whether the test can see on the servers who has the lock: it speaks their protocol, and has not
- * failed to find the lock there. `traits` is undefined during the preflight.
+ * Whether the test can see on the servers who has the lock: it speaks their protocol, and the lock
+ * shows there. The latter is assumed during the preflight, when `traits` is still undefined.
  */
 export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
   hasAbility(on, 'protocol') && !traits?.unseen;
@@ -279,7 +282,9 @@ export interface InstanceAssignment extends Templates {
   readonly values: Readonly<Record<string, string>>;
   /** Where its filled-in files go. */
   readonly fileFolder: string;
-  /** The program of native/guard.c, and its arguments. Absent if no guard can run here. */
+  /**
+   * The command of the database guard (native/guard.c). Absent if it cannot run on this machine.
+   */
   readonly databaseGuard?: readonly [program: string, ...words: string[]];
 }
 

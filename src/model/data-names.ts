@@ -4,7 +4,10 @@ export const KEY_PREFIX = 'key:';
 
 export const isKeyName = (name: string): boolean => name.startsWith(KEY_PREFIX);
 
-/** Each `*` stands for any text. Letter case does not count, as in all values of `--ignore`. */
+/**
+ * Whether a name such as `key:price:*` matches a key such as `price:7`. Each `*` stands for any
+ * text. Letter case does not count, as in all values of `--ignore`.
+ */
 export const coversKey = (name: string, key: string): boolean => {
   const text = (KEY_PREFIX + key).toLowerCase();
   const [start = '', ...pieces] = name.toLowerCase().split('*');

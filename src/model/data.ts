@@ -82,9 +82,10 @@ export interface CallQuery {
   /** Which of the call's queries of this shape it is, from 1. */
   readonly count: number;
   /**
-   * Set if background work may send the query to hold back too, as it does a commit. It then has
-   * that query's shape, and the other fields describe an earlier statement of the call. The trap
-   * first finds that statement, and then holds back the query that follows on its connection.
+   * Set if the query to hold back cannot be told from the background, as a `COMMIT` cannot. This
+   * field then has its shape, and the other fields describe an earlier statement of the call. The
+   * trap first finds that statement, and then holds back the query that follows on the same
+   * connection.
    */
   readonly followedBy?: string;
   /**
@@ -94,7 +95,7 @@ export interface CallQuery {
   readonly notOn?: readonly string[];
   /** It may change data. */
   readonly writes?: true;
-  /** Absent in the runs of older versions, like the fields below. */
+  /** Its purpose. The runs of older versions lack this field, and the ones below. */
   readonly role?: QueryPurpose;
   /** Background work sends the same query, so a trap may catch that one instead. */
   readonly isShared?: true;
@@ -111,7 +112,8 @@ export interface CallQuery {
 }
 
 /**
- * What the query is after which the rival begins to do harm.
+ * The kinds of query with which a race can open, so that the rival does harm if it runs after that
+ * query.
  * - `stale-read`: a read whose answer the rival changes.
  * - `old-snapshot`: the first read of a transaction, which hides the rival's writes from later
  *   ones.
@@ -120,8 +122,9 @@ export interface CallQuery {
 export const CAUSE_KINDS = ['stale-read', 'old-snapshot', 'exposure'] as const;
 
 /**
- * What the races on both sides of some queries of the held call have shown. In a trial, the numbers
- * are positions in that call's profile. In a history, they are the ids of queries.
+ * The queries of the held call between which the rival does harm. They are found by letting the
+ * rival run just before a query, and just after it. In a trial, the numbers are positions in that
+ * call's profile. In a history, they are the ids of queries.
  */
 export interface RaceCause {
   readonly kind: (typeof CAUSE_KINDS)[number];
@@ -129,7 +132,9 @@ export interface RaceCause {
   readonly opensWith: number;
   /** The rival does harm just before this query, and none just after it. */
   readonly closesWith?: number | undefined;
-  /** With an old snapshot, the only later read whose answer it has changed. */
+  /**
+   * For `old-snapshot`: the later read whose answer the snapshot has changed, if there is only one.
+   */
   readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
@@ -155,8 +160,8 @@ export interface DataTrial {
   /** How long a rival that is kept out goes on trying. */
   readonly patience?: Millis;
   /**
-   * After that, it tries for this long while an invariant is false, since a late retry may mend the
-   * data.
+   * After its `patience`, the rival tries for this long while an invariant is false, since a late
+   * retry may mend the data.
    */
   readonly repairTime?: Millis;
   /** The query is held back for this long, even if nothing keeps the rival out. */
@@ -191,13 +196,18 @@ export interface DataAccess {
   readonly writes: readonly string[];
   /** It may use any others too, through a function, a view, a trigger or an unknown protocol. */
   readonly isOpen?: true;
-  /** It changes nothing on the data of `--setup`, although it may after another query. */
+  /**
+   * The request changes nothing on the data of `--setup`, although it may after another request.
+   */
   readonly isIdle?: true;
 }
 
 /** What the first run has learned by making calls one after the other. */
 export interface CallProfile {
-  /** The queries of one call. The list is empty if the test cannot tell one call from the next. */
+  /**
+   * The queries at which a call can be held back. The list is empty if the test cannot tell one
+   * call from the next.
+   */
   readonly requests: readonly CallQuery[];
   /** The start of the call's first SQL transaction, if it has one. */
   readonly begin?: CallQuery;
@@ -239,10 +249,11 @@ export interface CallProfile {
   readonly loop?: CallQuery;
   /** The invariant also holds while a self-driven instance works. */
   readonly isSteady?: true;
-  /** The call reaches the test's HTTP server, `WORK_URL`, which stands for protected work. */
+  /** The call reaches the work address. */
   readonly callsWork?: true;
   /**
-   * A second call has the same effect there as the first, such as another deposit to one account.
+   * A second call has the same effect at the work address as the first, such as another deposit to
+   * one account.
    */
   readonly repeatsWork?: true;
   /** The call takes a lock that its queries show. */
@@ -263,7 +274,7 @@ export interface CallProfile {
   readonly needsPreparing?: true;
   /** How many HTTP requests its command sends. Absent unless that is more than one. */
   readonly steps?: number;
-  /** Only a test of several `--request`s has it. */
+  /** Set only in a test of several `--request`s. */
   readonly access?: DataAccess;
   readonly recorded?: RecordedCall;
   /**
@@ -282,8 +293,8 @@ export const profilesIn = (profile: CallProfile): CallProfile[] => {
 
 /** Whether any request's usual call has an effect at the work address, such as a charge. */
 export const hasWorkEffects = (profile: CallProfile): boolean =>
-  profilesIn(profile).some(({ requests }) =>
-    requests.some(({ node, writes }) => node === WORK_NODE && writes),
+  profilesIn(profile).some(({ requests: queries }) =>
+    queries.some(({ node, writes }) => node === WORK_NODE && writes),
   );
 
 /** The profiles of the call that a trial holds back, and of its rival. */
@@ -325,7 +336,7 @@ export type KeptOut = (typeof KEPT_OUT)[number];
 export interface JobFate {
   /** A worker acknowledged it this long after the query was held back. */
   readonly doneAfter?: Millis;
-  /** None did in time, and these keys, tables or servers may still have it. */
+  /** No worker acknowledged it in time, and these keys, tables or servers may still have it. */
   readonly storedIn?: readonly string[];
 }
 
@@ -340,7 +351,10 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly beforeCommit?: true;
   /** That query had arrived, and only its reply was held back. */
   readonly beforeReply?: true;
-  /** The instance that made the first call. Older versions leave it to the held query. */
+  /**
+   * The instance that made the first call. Older versions omit it, and mean the sender of the held
+   * query.
+   */
   readonly first?: string;
   /** If `first` is a worker, this is the web instance that got the first call. */
   readonly home?: string;
@@ -352,11 +366,14 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly releasedAt: Nanos;
   /** The server at which the rival's first try stopped. Absent if nothing kept it out. */
   readonly barrier?: string;
-  /** Absent if nothing kept it out, and in the runs of older versions. */
+  /** How the rival was kept out. Absent if it was not, and in the runs of older versions. */
   readonly keptOut?: KeptOut;
-  /** That try looked like an ordinary second call, which finds that the work is already done. */
+  /**
+   * The rival's first try looked like an ordinary second call, which finds that the work is already
+   * done.
+   */
   readonly foundDone?: true;
-  /** Both calls went to one instance, and the rival's was over before the release. */
+  /** Both calls went to one instance, and the rival's was over before the held query was let go. */
   readonly hasRivalEnded?: true;
   /** The rival got past the barrier while the query was held, after this time. */
   readonly enteredAfter?: Millis;

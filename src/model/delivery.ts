@@ -11,7 +11,10 @@ export const forbidsLoss = (promise: Delivery | undefined): boolean =>
 export const forbidsRepeat = (promise: Delivery | undefined): boolean =>
   promise === 'at-most-once' || promise === 'exactly-once';
 
-/** The title of the bug that a crash between a call and its record makes that call act twice. */
+/**
+ * The title of a finding: an instance crashes after a call to an API but before it has recorded
+ * that call, so a retry makes the call again.
+ */
 export const REPEAT_AFTER_CRASH = "A crash after the API's answer repeats the call";
 
 /** The placeholder in `--load` that is replaced by the number of each new job. */

@@ -32,7 +32,6 @@ export interface ProofLine {
   readonly answeredAt?: Nanos;
 }
 
-/** One line of the table in which two ways to send the same requests are compared. */
 export interface DifferenceRow {
   /** Such as `replies`, `orders.state` or `payments`. */
   readonly what: string;
@@ -41,18 +40,21 @@ export interface DifferenceRow {
   readonly atOnce: string;
 }
 
-/** The cells of a row whose values differ, and may not be shown. */
+/** The two cells of a row whose values differ, but must stay hidden without `--show-values`. */
 export const HIDDEN_VALUES = ['one value', 'another value'] as const;
 
 /** The cell of a column in which no generated value occurs twice. */
 export const ALL_DIFFERENT = 'all different';
 
-/** How requests at once have ended, beside the most similar order of one after the other. */
+/**
+ * The serial check's table. It compares the result of overlapping requests (`atOnce`) with the most
+ * similar result of sending them one after the other (`inTurn`).
+ */
 export interface Difference {
   readonly rows: readonly DifferenceRow[];
   /** The result in `atOnce` came with a fault, such as a pause or a lost reply. */
   readonly hasFault?: true;
-  /** The names of the requests in that order. */
+  /** The names of the requests, in the order that gave `inTurn`. */
   readonly order: readonly string[];
   /** The values of `--ignore` that would accept it, such as `column:orders.views`. May be empty. */
   readonly ignorable: readonly string[];
@@ -84,7 +86,7 @@ export interface Proof {
   readonly zero?: Nanos;
 }
 
-/** How a list of findings shows one about the data. */
+/** How a finding about the data appears in a list of findings. */
 export interface FindingLabel {
   /** Such as `race-7f3a`. It stays the same from test to test. */
   readonly id: string;
@@ -101,7 +103,10 @@ export interface Breach extends Proof {
   readonly label?: FindingLabel;
   /** Replaces the usual title where the proof names the mistake more closely. */
   readonly title?: string;
-  /** What happened, if the finding's text goes on to say what the proof shows anyway. */
+  /**
+   * A shorter account of what happened, without the part of the finding's text that the proof shows
+   * anyway.
+   */
   readonly summary?: string;
   /** What to change. It follows from the proof, and fits the servers. */
   readonly advice: string;

@@ -16,7 +16,7 @@ export const EXIT = {
   sigterm: 143,
 } as const;
 
-/** A damaged file may have very long names in it. */
+/** Longer messages are cut, since they may quote very long names from a damaged file. */
 const LONGEST_MESSAGE = 600;
 
 interface ErrorDetails {
@@ -30,10 +30,13 @@ export abstract class RedlockChaosError extends Error {
   abstract readonly exitCode: number;
   /** What to try, as a sentence. */
   readonly hint: string | undefined;
-  /** The options that the hint refers to, if they are too many for one line. */
+  /** Lines to list below the hint, such as valid values that are too many for one line. */
   readonly choices: readonly string[];
   #longestMessage = LONGEST_MESSAGE;
-  /** The option that the hint proposes, for a caller whose user cannot simply add it. */
+  /**
+   * The option that the hint proposes. A command that does not take that option, such as `init`,
+   * can then extend the hint.
+   */
   readonly suggests: `--${string}` | undefined;
 
   constructor(message: string, options: ErrorDetails = {}) {
@@ -49,7 +52,10 @@ export abstract class RedlockChaosError extends Error {
     return Object.assign(this, { hint });
   }
 
-  /** For a message that is the sentence of an earlier error, whose hint must not be cut off. */
+  /**
+   * Lifts the limit on the message's length. Use it if the message quotes an earlier error's
+   * `sentence`, whose hint would otherwise be cut off.
+   */
   unshortened(): this {
     this.#longestMessage = Number.POSITIVE_INFINITY;
     return this;

@@ -25,7 +25,7 @@ export const HISTORY_VERSION = 1;
 
 /** The fields that every line has. */
 export interface Stamp {
-  /** `conductor`, `nemesis`, `tap` or a contender's name. */
+  /** `conductor`, `nemesis`, `tap` (the proxy) or a contender's name. */
   readonly writer: string;
   /** 1 for the first process of that name, 2 after it was restarted, … */
   readonly incarnation: number;
@@ -65,7 +65,7 @@ export interface Begin {
    */
   readonly session?: Millis;
   /**
-   * How long the servers may keep such a lock after `session` has passed, if the preflight read
+   * How long the servers may keep the lock after its `session` has passed, if the preflight read
    * that from them.
    */
   readonly lockDelay?: Millis;
@@ -94,18 +94,18 @@ export interface Begin {
    */
   readonly staysWhenFree?: true;
   /**
-   * The contenders are instances of one program with work of its own. Its log tells only who held
-   * which lock, and not who asked for it.
+   * The contenders are instances of a self-driven program. Its log tells only who held which lock,
+   * and not who asked for it.
    */
   readonly work?: true;
   /**
-   * What such a program locks on Redis, if its locks have a lease. `key`: each instance chooses its
-   * keys. `job`: a queue hands out the jobs.
+   * What a self-driven program locks on Redis, if its locks have a lease. `key`: each instance
+   * chooses its keys. `job`: a queue hands out the jobs.
    */
   readonly lockPer?: 'key' | 'job';
   /**
-   * Set if such a program is a service that is tested as it is. It names the evidence of its holds,
-   * such as its log. The times of their lines then decide whether two holds overlap.
+   * Set if the program is a service. It names the evidence of its holds, such as its log. The times
+   * of their lines then decide whether two holds overlap.
    */
   readonly witness?: Witness;
   /**
@@ -121,7 +121,8 @@ export interface Begin {
   /** Each key of its work is a job. `deadline`: how long a job may wait for its next try. */
   readonly jobs?: { readonly promise?: Delivery; readonly deadline: Millis };
   /**
-   * The lock behind its holds. The judge then infers its attempts and releases from its queries.
+   * The lock behind an application's holds. The judge then infers its attempts and releases from
+   * its queries.
    */
   readonly foundLock?: FoundLock;
   /**
@@ -134,8 +135,8 @@ export interface Begin {
     readonly roles?: readonly string[];
   };
   /**
-   * No key on the servers is named after its holds. Otherwise `observed` lines show the lock of
-   * each open hold.
+   * No key on the servers is named after the program's holds. Otherwise `observed` lines show the
+   * lock of each open hold.
    */
   readonly unwatched?: true;
   /**
@@ -160,7 +161,7 @@ export interface Begin {
   /** The servers that hold the lock's keys. */
   readonly nodes: readonly string[];
   readonly expectation: Expectation;
-  /** How it would come out with the built-in lock of the same kind. */
+  /** How the run would come out with the built-in lock of the same kind. */
   readonly reference?: Reference;
   readonly thresholds: readonly string[];
   /** What the run must have seen in order to count, beside contention and a grant. */
@@ -205,7 +206,8 @@ export interface NodeAnswer {
 
 /**
  * An operation begins. `op` numbers the operations of one incarnation; its outcome carries the same
- * number.
+ * number. Here and in the outcomes, a field's comment begins with the kinds of operation that have
+ * it.
  */
 export interface Invoke {
   readonly type: 'invoke';
@@ -620,8 +622,8 @@ export interface End {
    */
   readonly about?: readonly string[];
   /**
-   * The excerpt lacks this many lines of each writer, which belong to other steps. `seq` and
-   * `counts` do not count them.
+   * The excerpt lacks this many lines of each writer, which belong to other steps. They are not
+   * included in `seq` and `counts`.
    */
   readonly omitted?: Readonly<Record<string, number>>;
   /** An invariant failed in those steps, and no repeat had confirmed that yet. */

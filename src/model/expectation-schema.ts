@@ -35,7 +35,6 @@ export const expectationSchema = (object: ObjectOf) => {
   ]);
 };
 
-/** The expectation for the built-in lock of the same kind, as it is stored with a run. */
 export const referenceSchema = z.object({
   lock: z.string(),
   expectation: expectationSchema(z.object),

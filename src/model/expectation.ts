@@ -67,11 +67,11 @@ export type Expectation =
       readonly allowed: readonly Violation[];
       /** At least one of the allowed violations must appear. */
       readonly anyOf?: boolean;
-      /** It may be unavailable as well. */
+      /** The lock may also stop granting. */
       readonly orUnavailable?: boolean;
       /** The built-in lock fails here, but a better lock of its kind would not. */
       readonly avoidable?: boolean;
-      /** What is known to go wrong, and accepted. */
+      /** The failures that the user has accepted. */
       readonly accepted?: AcceptedByFault;
       readonly why?: string;
     }

@@ -6,7 +6,7 @@
  * is a heading under which `hunt` groups its findings.
  */
 
-// Checks
+// The checks of the judge.
 
 /**
  * What a failed check means for the run's verdict: `safety` makes it violated, `availability`
@@ -118,7 +118,7 @@ type LockCheck = {
   [C in CheckName]: (typeof CHECKS)[C]['decides'] extends 'safety' | 'availability' ? C : never;
 }[CheckName];
 
-// Causes of `hunt`
+// The causes under which `hunt` groups its findings.
 
 interface HuntCauseRow {
   /** Describes a finding without a breach. Undefined if only a breach shows this cause. */
@@ -129,7 +129,7 @@ interface HuntCauseRow {
   readonly dependsOnTime: boolean;
 }
 
-// The combinations of the two flags that occur.
+// The three combinations of `isStandstill` and `dependsOnTime` that occur.
 const CERTAIN = { isStandstill: false, dependsOnTime: false } as const;
 const TIMED = { isStandstill: false, dependsOnTime: true } as const;
 const STANDSTILL = { isStandstill: true, dependsOnTime: true } as const;
@@ -161,7 +161,7 @@ export const HUNT_CAUSES = {
 
 export type HuntCauseName = keyof typeof HUNT_CAUSES;
 
-// Violations that break no named duty
+// The violations that break no named duty.
 
 /**
  * Why two holders were inside at once. The first class that applies is the overlap's.
@@ -184,8 +184,8 @@ interface ViolationRow {
   /** Names the bug in a report. Undefined if it is no bug. */
   readonly title: string | undefined;
   /**
-   * Only where the check observes the mistake itself. Otherwise the advice follows from a cause or
-   * a missing precaution.
+   * What to change. It is set only if the check observes the mistake itself. Otherwise the advice
+   * follows from a cause or a missing precaution.
    */
   readonly advice: string | undefined;
   /**
@@ -295,7 +295,7 @@ export const VIOLATIONS = {
 export const violationNamed = (name: string): ViolationRow | undefined =>
   (VIOLATIONS as Readonly<Record<string, ViolationRow>>)[name];
 
-// Breaches
+// The duties, and their breaches.
 
 /** Each duty maps to the cause under which `hunt` groups its breaches. */
 export const DUTIES = {
@@ -338,7 +338,7 @@ const TELL_HOLDER =
   'Stop renewing, and abort the work. If your program reports to the test on stdout, print `lost KEY`.';
 
 /**
- * By name. The part before the colon is the check that the breach fails. Reports put breaches
+ * The part of each name before the colon is the check that the breach fails. Reports put breaches
  * before all other mistakes, and the earliest of a run first.
  */
 export const BREACHES = {
@@ -748,7 +748,7 @@ export const breachClassOf = (name: BreachName): BreachClass =>
 /** The check that a breach or any other violation belongs to. */
 export const checkOf = (name: string): CheckName => name.split(':')[0] as CheckName;
 
-// Precautions
+// The precautions.
 
 interface PrecautionRow {
   readonly title: string;

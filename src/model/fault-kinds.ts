@@ -15,7 +15,7 @@ export interface FaultEffects {
   readonly movesNodeClock?: true;
   /** If the node is the primary, the other servers lose it and promote another. */
   readonly deposesPrimary?: true;
-  /** The primary hands over to another server in order. */
+  /** The primary hands over to another server in an orderly way. */
   readonly handsOver?: true;
   /**
    * The primary loses its place while it still answers contenders. The value says how, for reports:
@@ -30,15 +30,21 @@ export interface FaultEffects {
   readonly delaysLinks?: true;
   /** Queries are applied, and their replies wait for the healing. */
   readonly holdsReplies?: true;
-  /** Nothing passes on contenders' links in at least one direction, and their connections stand. */
+  /**
+   * Nothing passes on contenders' links in at least one direction, and their connections stay open.
+   */
   readonly cutsLinks?: true;
   /**
-   * Queries or replies on contenders' links do not arrive, whether their connections stand or not.
+   * Queries or replies on contenders' links do not arrive, whether their connections stay open or
+   * not.
    */
   readonly losesQueries?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
-  /** The proxy applies it to a single query. Scenarios cannot name it as a fault. */
+  /**
+   * The proxy applies it to a single query. With `cutsLinks`, the query or its reply is held back,
+   * and without it the query fails. Scenarios cannot name it as a fault.
+   */
   readonly atQuery?: true;
   /** It acts on a contender's process. */
   readonly hitsContender?: true;

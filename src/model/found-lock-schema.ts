@@ -1,7 +1,4 @@
-/**
- * Validates a `FoundLock` when it is read from a history or from `run.json`. It is kept apart from
- * found-lock.ts, so that the package's type declarations do not import zod.
- */
+/** Validates a `FoundLock` when it is read from a history or from `run.json`. */
 
 import { z } from 'zod';
 import { TENURES } from './found-lock.ts';

@@ -16,21 +16,24 @@ export const TENURES = ['work', 'period', 'term'] as const;
 export type Tenure = (typeof TENURES)[number];
 
 export interface FoundLock {
-  /** For each key of the work that recurs: the key of its lock on the servers. */
+  /**
+   * Pairs the name of each piece of work that recurs, such as `report`, with its lock's key on the
+   * servers, such as `lock:report`.
+   */
   readonly keys: readonly (readonly [work: string, server: string])[];
   /**
    * The server's keys for all other work, such as `order:*`. Without a `*`, one lock guards all
    * work.
    */
   readonly pattern?: string;
-  /** The shapes of the queries that were seen to take it. */
+  /** The shapes of the queries that were seen to take the lock. */
   readonly acquires: readonly string[];
   readonly tenure: Tenure;
   /** A queue hands out the keys, so an instance asks for no key in particular. */
   readonly isQueue?: true;
   /**
-   * It is one field of a hash, whose other fields may be the user's data. They are not judged, and
-   * no value is recorded.
+   * The lock is one field of a hash. The other fields may be the user's data, so they are not
+   * judged, and no value is recorded.
    */
   readonly isField?: true;
 }

@@ -17,7 +17,7 @@ export interface NodeRoleDefinition {
   /** It can take the place of the primary, or has done so. */
   readonly canLead?: true;
   /**
-   * Such servers tell each other their real addresses, so native/preload.c redirects their
+   * Servers in this role tell each other their real addresses, so native/preload.c redirects their
    * connections through links.
    */
   readonly isRedirected?: true;

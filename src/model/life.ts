@@ -29,7 +29,7 @@ const nameOf = (writer: string, incarnation: number): string => {
   return name;
 };
 
-/** The process that wrote a line. */
+/** The incarnation that wrote a line. */
 export const incarnationOf = ({
   writer,
   incarnation,
@@ -38,7 +38,7 @@ export const incarnationOf = ({
   readonly incarnation: number;
 }): string => incarnationName(writer, incarnation);
 
-/** The process that a hold or a grant belongs to. */
+/** The incarnation that a hold or a grant belongs to. */
 export const holderIncarnation = ({
   contender,
   incarnation,
@@ -47,7 +47,7 @@ export const holderIncarnation = ({
   readonly incarnation: number;
 }): string => incarnationName(contender, incarnation);
 
-/** The process that a `kill` or `death` line is about. */
+/** The incarnation that a `kill` or `death` line is about. */
 export const endedIncarnation = ({
   contender,
   of,

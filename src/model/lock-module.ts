@@ -54,7 +54,10 @@ export interface GrantDetails {
 /** What `acquire` returns if somebody else has the lock. It is never passed to `release`. */
 type Refusal = undefined | null | false;
 
-/** A read-write lock takes `shared` from it: `acquire(key, { shared })`. */
+/**
+ * The signal that cancels an acquire. It also tells a read-write lock whether to acquire as a
+ * reader: `acquire(key, { shared })`.
+ */
 export type AcquireSignal = AbortSignal & { readonly shared: boolean };
 
 export interface OwnLock<Grant = unknown> {
@@ -63,7 +66,7 @@ export interface OwnLock<Grant = unknown> {
    * or an error means that the lock was not granted. `signal` cancels the attempt.
    */
   acquire(key: string, signal: AcquireSignal): Promise<Grant | Refusal> | Grant | Refusal;
-  /** `signal` cancels it. If it then throws, it is called again. */
+  /** `signal` cancels the release. If a cancelled release throws, the test calls it again. */
   release(grant: Grant, signal: AbortSignal): Promise<unknown> | unknown;
   /**
    * Makes the lease last the whole ttl from now on. An error, `false` or `0` means that the lock is

@@ -30,7 +30,7 @@ export type Steering = 'orders' | 'gates' | 'work-address' | 'none';
 
 /** A built-in lock has no traits, and takes orders. */
 export const steeringOf = (traits: LockTraits | undefined): Steering => {
-  // Only a program that takes its locks by itself has a `jobDuration`.
+  // Only a self-driven program has a `jobDuration`.
   if (traits?.jobDuration === undefined) return 'orders';
   // `busiestKey` is set only if the test can hold the instances back.
   if (traits.service?.busiestKey !== undefined) return 'gates';
@@ -88,7 +88,10 @@ export interface LockProfile {
   readonly hasKnownKey: boolean;
   /** One server grants the lock, and a majority then has its key. */
   readonly isGrantedByLeader: boolean;
-  /** While its server is dead, a query fails at once. Clients of other servers wait, or exit. */
+  /**
+   * While its server is dead, a query fails at once, as it does with Redis. The clients of other
+   * servers wait, or exit.
+   */
   readonly failsFast: boolean;
   /** Its servers replace their primary on demand. */
   readonly canHandOver: boolean;

@@ -39,7 +39,8 @@ export interface Granted {
   /** Until when the lease is safe to use, as the lock itself computes it, on `context.clock`. */
   readonly until?: Nanos;
   /**
-   * The latest end of the lease, as the servers show it. If it still runs later, it was renewed.
+   * The latest end of the lease, as the servers show it. A lease that still runs after this time
+   * was renewed.
    */
   readonly latestEnd?: Nanos;
   /** Fencing token: a non-negative integer in decimal. */
@@ -145,8 +146,9 @@ export interface Lock extends AsyncDisposable {
    */
   currentLease?(token: string): Promise<LeaseBounds | undefined>;
   /**
-   * Cancels the pending operation, if it is of this kind. During a hold, `release` cancels the
-   * coming release from its start. `onCancel` is called just before the lock hears of it.
+   * Cancels the pending operation, if it is of this kind. If `release` is passed during a hold, the
+   * coming release is cancelled as soon as it begins. `onCancel` is called just before the lock is
+   * told to cancel.
    * @returns whether there was something to cancel
    */
   cancel?(operation: Cancellable | undefined, onCancel: (operation: Cancellable) => void): boolean;
@@ -187,7 +189,7 @@ export interface LockDefinition {
   readonly stores?: StorageMode;
   /** The mistake of a known-broken lock, which scenarios must catch. */
   readonly broken?: string;
-  /** By name. Any other option is a usage error. */
+  /** The options that `--lock-option` can set, by name. Any other is a usage error. */
   readonly options: Readonly<Record<string, LockOption>>;
   /** The shortest ttl with which it can grant the lock. */
   readonly leastTtl?: (options: Readonly<Record<string, string>>) => Millis;

@@ -49,7 +49,7 @@ export const showWait = (
   what: () => string,
   readOutput: () => string | Promise<string>,
 ): Disposable => {
-  const clock = clockFrom(newOrigin()); // counts from this moment
+  const clock = clockFrom(newOrigin()); // This clock counts from now.
   const timeWaited = (): Millis => nanosToMillis(clock.now());
   let isOver = false;
   const refresh = async (): Promise<void> => {

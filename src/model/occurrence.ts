@@ -1,13 +1,16 @@
 /**
- * What the test of the data has found. An *occurrence* is one mistake in one pair of requests, with
- * its proof. Reports join the occurrences that have the same id into one finding.
+ * What the test of the data has found. Reports join the occurrences that have the same id into one
+ * finding.
  */
 
 import type { Breach } from './duty.ts';
 
 export const FINDING_LEVELS = ['bug', 'seen-once', 'warning'] as const;
 
-/** A finding needs either only two requests at once, or a fault. */
+/**
+ * An id begins with `race` if two requests at once are enough for the finding, and otherwise with
+ * `fault`.
+ */
 export const FINDING_ID = /^(?:race|fault)-[\da-f]{4}$/;
 
 export interface Occurrence {
@@ -29,9 +32,9 @@ export interface Occurrence {
 /** An entry of the baseline of `test`. */
 export interface AcceptedFinding {
   readonly finding: string;
-  /** It is only for the reader. */
+  /** It is only for people who read the file. */
   readonly title: string;
-  /** Such an entry accepts no bug. */
+  /** An entry with this level accepts the finding as a warning, but not as a bug. */
   readonly level?: 'warning';
   /** The pairs of requests in which it is accepted. */
   readonly routes: readonly string[];
@@ -47,8 +50,8 @@ export const pairOf = (names: readonly string[] = []): string => {
 };
 
 /**
- * Puts `*` in place of each number but a version, and of each longer word with a digit, such as a
- * UUID.
+ * Puts `*` in place of each number, and of each word of 16 or more characters with a digit, such as
+ * a UUID. A version stays, so `/v1/orders/7` gives `/v1/orders/*`.
  */
 export const withoutIds = (name: string): string =>
   name.replaceAll(/(?<![\w-])(?=[\w-]*\d)[\w-]{16,}|(?<!\bv|\d)\d+/g, '*');

@@ -3,7 +3,10 @@
  * for one, uses this file, so that none of it mistakes a shell's `${job}` for a placeholder.
  */
 
-/** `${name}`, `#{name}`, `%{name}` and `{{name}}` belong to other languages. */
+/**
+ * Captures the name in `{name}`. It captures nothing in `${name}`, `#{name}`, `%{name}` and
+ * `{{name}}`, which belong to other languages.
+ */
 const PLACEHOLDER = /\{\{[\w.-]+\}\}|(?<![$#%])\{([\w.-]+)\}/g;
 
 /** The names in braces, known or not. */

@@ -1,6 +1,7 @@
 /**
- * What an SQL query or a Redis command does. The proxy records this in each `request` line, so that
- * nothing later has to parse a text. It has names of tables and functions, and never a value.
+ * What an SQL query or a Redis command does. The proxy records this with each query, so that
+ * nothing later has to parse a text. The traits have names of tables and functions, and never a
+ * value.
  */
 
 /**
@@ -20,7 +21,10 @@ export interface QueryTraits {
    * table, or else its first function. Names are in lower case, and without schema and quotes.
    */
   readonly target?: string;
-  /** The tables that it names besides `writes`. Every SQL statement that does work has both lists. */
+  /**
+   * The tables that it names besides `writes`. Every SQL statement that does work has both `reads`
+   * and `writes`.
+   */
   readonly reads?: readonly string[];
   /** The tables that an INSERT, UPDATE, DELETE, MERGE or REPLACE changes. */
   readonly writes?: readonly string[];

@@ -3,7 +3,10 @@
  * results by them.
  */
 
-/** By their stable ids, in the order of a report. subject.ts rewords them for other subjects. */
+/**
+ * Each text follows "What if". They are in the order of a report, and subject.ts rewords them for
+ * an application without a lock.
+ */
 export const QUESTIONS = {
   'long-work': 'the work outlasts the lease',
   'holder-dies': 'the holder dies',
@@ -23,7 +26,10 @@ export type QuestionId = keyof typeof QUESTIONS;
 export const anInstanceOf = (role: string): string =>
   `${/^[aeiou]/i.test(role) ? 'an' : 'a'} ${role}${/worker$/i.test(role) ? '' : ' instance'}`;
 
-/** The questions that each role of an application answers by itself, without their subject. */
+/**
+ * The questions that each role of an application answers by itself. `subject` is an instance of
+ * that role, such as `a worker`.
+ */
 const QUESTIONS_OF_ROLE: Readonly<Partial<Record<QuestionId, (subject: string) => string>>> = {
   'holder-dies': (subject) => `${subject} dies`,
   'holder-paused': (subject) => `${subject} is paused`,

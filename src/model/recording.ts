@@ -1,6 +1,6 @@
 /**
- * What runs and reports store about a recorded client. The requests themselves have passwords and
- * stay in memory, so everything here names them only by their routes.
+ * What runs and reports store about a recorded client. The requests themselves may have passwords,
+ * so they stay in memory, and everything here names them only by their routes.
  */
 
 import type { Pair } from './app-request.ts';
@@ -60,6 +60,7 @@ export interface PairCounts {
   readonly unrelated: number;
   /** The test found no data on which both requests work. */
   readonly withoutData: number;
+  /** They are beyond the number of pairs that one test looks at. */
   readonly overLimit: number;
   /** The test ended before it had looked at them. */
   readonly left: number;

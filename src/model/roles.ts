@@ -62,6 +62,7 @@ const NEEDS_SHELL = /[;&|(\n]|^\s*(?:\w+=\S*\s+)*exec\s/;
  * that the program gets the SIGTERM of a deploy.
  */
 export const wordsOfCommand = (command: string): string[] => {
+  // `exec` cannot run a command that begins with `NAME=value`, but `env` can.
   const exec = /^\s*\w+=/.test(command) ? 'exec env' : 'exec';
   return ['sh', '-c', NEEDS_SHELL.test(command) ? command : `${exec} ${command}`];
 };

@@ -77,6 +77,7 @@ export interface ContenderSettings {
   /** Time between a refusal and the next attempt. */
   readonly retry: Range;
   readonly extend?: Extension;
+  /** The behaviours of single contenders, by their names. */
   readonly roles?: Readonly<Record<string, Behaviour>>;
   /**
    * Contenders skip the warm-up, in which they take a custom lock once before the run. On servers
@@ -155,7 +156,7 @@ export type Trigger =
   /** A random time from this range after the preceding step. */
   | { readonly on: 'chance'; readonly between: Range };
 
-/** `done`: `ok`, `fail` or `info`. */
+/** The types of line that a step can wait for. `done` stands for any of `ok`, `fail` and `info`. */
 export const TRIGGER_EVENTS = [
   'invoke',
   'ok',
@@ -246,7 +247,8 @@ export type Step = {
    */
   readonly losesKey?: true;
   /**
-   * The reason to skip the run if the trigger does not come: the scenario does not fit the lock.
+   * If the trigger does not come, the scenario does not fit the lock, and the run is skipped with
+   * this reason.
    */
   readonly leftOut?: string;
   /**
@@ -294,8 +296,8 @@ export interface Recovery {
   /** These grants must come before the faults are healed. */
   readonly unhealed?: true;
   /**
-   * The time limits of this story are no requirement. If the user's lock misses one, the run waits
-   * well past it, and reports a lock that comes late as slow.
+   * The time limits of this story are not strict. If the user's lock misses one, the run waits well
+   * past it, and reports a lock that comes late as slow.
    */
   readonly mayBeLate?: true;
 }
@@ -340,7 +342,10 @@ export interface Story {
   readonly coverage: CoverageDemand;
   /** What any lock on this topology is expected to do, unless the scenario names the lock. */
   readonly expect: Expectation;
-  /** By kind of lock, where that differs; the first of fenced, lease, session that fits. */
+  /**
+   * The expectations for kinds of lock that differ from `expect`. The first kind in `LOCK_KINDS`
+   * that fits the lock applies.
+   */
   readonly expectOf?: Readonly<Partial<Record<LockKind, Expectation>>>;
   /** Limits on what was measured, such as `wait.p99 < 500 ms`. */
   readonly thresholds?: readonly string[];
@@ -404,7 +409,7 @@ export const dataTrialsIn = ({ steps }: Story): DataTrial[] =>
 
 /**
  * Whether the story tests the user's data. It then records no holds, and is judged only by the
- * user's invariants.
+ * checks of the data.
  */
 export const testsData = (story: Story): boolean => dataTrialsIn(story).length > 0;
 

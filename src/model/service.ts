@@ -23,7 +23,7 @@ export interface ServiceOptions {
   readonly load?: string;
   /** The keys of its locks on Redis, such as `order:*`. */
   readonly key?: string;
-  /** Its messages for a grant and for a release, as `check` takes them. */
+  /** Its messages for a grant and for a release, as the command `check` takes them. */
   readonly enter?: readonly string[];
   readonly exit?: readonly string[];
   /**
@@ -148,7 +148,7 @@ export interface ServiceLog {
    */
   readonly prefix: string;
   readonly suffix: string;
-  /** Its holds end long after their release. */
+  /** By its log, a hold ends long after the lock was released. */
   readonly outlastsRelease?: true;
   /** The median length of its holds. Only for an application. */
   readonly usualHold?: Millis;
@@ -167,7 +167,7 @@ export interface ServiceTraits {
    * repeat, or the test cannot hold its instances back.
    */
   readonly busiestKey?: string;
-  /** Absent on other servers than Redis. */
+  /** Set only if its lock is on Redis. */
   readonly locks?: ServiceLocks;
   /** Set if its log is the witness. */
   readonly log?: ServiceLog;

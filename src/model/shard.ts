@@ -29,7 +29,7 @@ export interface Shard {
   readonly runs: readonly SharedRun[];
 }
 
-/** Begins the value of an option of which a shard records only a hash. */
+/** The prefix of a value in `options` that is only a hash. */
 export const DIGEST = 'sha256:';
 
 /** Names the first option in which a shard differs from the others. Undefined if they agree. */

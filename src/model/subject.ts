@@ -41,7 +41,10 @@ interface FailureWords {
 export interface SubjectWords {
   /** What the user has started, as in "Your worker `node worker.js`". */
   readonly noun: string;
-  /** What passes or fails, as in "Your lock survives". It differs if only the lock was judged. */
+  /**
+   * What passes or fails, as in "Your lock survives". It differs from `noun` if only the lock was
+   * judged.
+   */
   readonly judged: string;
   /** Completes "a correct … of this kind". */
   readonly peer: string;
@@ -52,7 +55,10 @@ export interface SubjectWords {
   readonly race: string;
   /** These situations do not exist for the subject, so a report omits them unless one was tested. */
   readonly inapplicable: readonly QuestionId[];
-  /** What a pass leaves open because of that, if a user could expect it to be covered. */
+  /**
+   * What a pass leaves open because of the `inapplicable` situations, if a user could expect it to
+   * be covered.
+   */
   readonly blindSpot?: string;
   /** Follows `judged` in the headline of a failed check of safety. */
   readonly isUnsafe: string;
@@ -83,7 +89,7 @@ const LOCK: SubjectWords = {
   hasLock: true,
   situations: QUESTIONS,
   race: 'two instances work at once',
-  // The test does the work under such a lock itself.
+  // The test itself does the work under a lock that takes orders, so no work of the user can fail.
   inapplicable: ['work-fails'],
   isUnsafe: 'is not safe',
   overlap: {
@@ -197,18 +203,26 @@ const subjectOfData = (profile: CallProfile | undefined): Subject => {
   return hasLock ? 'service-with-lock' : 'service';
 };
 
-/** @param profile the queries of one request, which a test of the data has learned */
 export const subjectOfHistory = (
   begin: Partial<Begin>,
   profile: CallProfile | undefined,
 ): Subject => {
-  const { data, contract, application, jobs, lockPer, foundLock, work, notFound } = begin;
+  const {
+    data,
+    contract,
+    application,
+    jobs,
+    lockPer,
+    foundLock,
+    work: isSelfDriven,
+    notFound: isLockNotFound,
+  } = begin;
   if (data?.trials) return subjectOfData(profile);
   if (contract?.oncePer) return 'scheduler';
   if (contract?.leader || application?.leads) return 'leader';
   if (jobs || lockPer === 'job' || foundLock?.isQueue) return 'worker';
-  if (!work) return 'lock';
-  return notFound ? 'application' : 'application-with-lock';
+  if (!isSelfDriven) return 'lock';
+  return isLockNotFound ? 'application' : 'application-with-lock';
 };
 
 /** The part of a `RunResult` that tells its subject. */

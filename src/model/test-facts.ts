@@ -57,8 +57,9 @@ export interface TestFacts {
 }
 
 /**
- * The phases of a test, in their order. Once the races begin, the first run is known to have been
- * `start`, which lasts until the instances are ready and includes `--setup`, and then `learning`.
+ * The phases of a test, in their order. When the races begin, the time of `firstRun` is split into
+ * two: `start` lasts until the instances are ready and includes `--setup`, and `learning` is the
+ * rest.
  */
 export const PHASES = ['firstRun', 'start', 'learning', 'races', 'faults'] as const;
 export type Phase = (typeof PHASES)[number];
@@ -78,9 +79,11 @@ export interface DataFaultFacts {
   readonly trials: number;
   /** The trials after which every invariant held. */
   readonly held: number;
-  /** How many of those showed a difference from the serial orders that proves no bug. */
+  /**
+   * How many of the trials in `held` showed a difference from the serial orders that proves no bug.
+   */
   readonly warned?: number;
-  /** In how many of those a call to the work address took effect again. */
+  /** In how many of the trials in `held` a call to the work address took effect again. */
   readonly repeated?: number;
   /** How many of the trials in `held` prove nothing, since their results could not be compared. */
   readonly unjudged?: number;
@@ -132,7 +135,9 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
     ...(unjudged > 0 && { unjudged }),
     ...(provedBy.length > 0 && { provedBy }),
   };
-  return 'left' in counts || left !== trialsLeftIn(joined) ? { ...joined, left } : joined;
+  // `left` is stored only if a series has it already, or if the other fields do not imply it.
+  const storesLeft = 'left' in counts || left !== trialsLeftIn(joined);
+  return storesLeft ? { ...joined, left } : joined;
 };
 
 /** Adds up two shares of a fault's trials. It counts as skipped only if neither has tried it. */
@@ -150,8 +155,9 @@ export const joinedFaults = (
 ): DataFacts['faults'] =>
   Object.fromEntries(
     Object.entries({ ...second, ...first }).map(([fault, facts]) => {
-      const other = first[fault] && second[fault];
-      return [fault, other ? joinedFault(facts, other) : facts];
+      // If both have the fault, `facts` comes from the first.
+      const toAdd = first[fault] && second[fault];
+      return [fault, toAdd ? joinedFault(facts, toAdd) : facts];
     }),
   );
 
@@ -164,8 +170,9 @@ export interface RoleFacts {
 }
 
 /**
- * Adds up the trials of all roles. A fault that was skipped for one role has no answer for the
- * whole, unless it hits a server, which only needs to be tried where a role has a lock.
+ * Adds up the trials of all roles. A fault that was skipped for one role counts as skipped for the
+ * whole application, unless it has shown a bug. Faults of a server are exempt, since they only need
+ * to be tried for a role that has a lock.
  */
 export const faultsOfAllRoles = (roles: readonly RoleFacts[]): DataFacts['faults'] =>
   Object.fromEntries(
@@ -192,11 +199,14 @@ export const joinedRoles = (
 
 /** What the serial check has left out, or could not judge. */
 export interface SerialFacts {
-  /** Their values differ even between equal serial orders, such as `orders.id`. */
+  /**
+   * The columns whose values differ even between two playings of the same order, such as
+   * `orders.id`.
+   */
   readonly columns: readonly string[];
   /** The rows that background jobs write to these tables were left out. */
   readonly tablesOfJobs: readonly string[];
-  /** Their data was not compared at all, such as `redis-1`. */
+  /** The servers whose data was not compared at all, such as `redis-1`. */
   readonly servers: readonly string[];
   /**
    * A sentence for each pair of requests that could not be judged. It keeps the test from passing.
@@ -209,8 +219,8 @@ export interface SerialFacts {
   /** The requests of which no write was compared. */
   readonly uncompared?: readonly string[];
   /**
-   * The requests in `uncompared` that were not even seen to change anything. They alone cannot pass
-   * a test.
+   * The requests in `uncompared` that were not even seen to change anything. A test with only such
+   * requests cannot pass.
    */
   readonly withoutData?: readonly string[];
 }
@@ -289,8 +299,8 @@ export const joinedPairs = (first: PairFacts, second: PairFacts): PairFacts => {
 
 export interface DataFacts {
   /**
-   * The queries of one call, or of one call of each `--request`. It is 0 if the invariants were
-   * only checked after each scenario.
+   * The number of queries in one call, or in one call of each `--request`. It is 0 if the
+   * invariants were only checked after each scenario.
    */
   readonly requests: number;
   /** By the name of the fault, such as `race` or `pause`. */
@@ -363,4 +373,6 @@ export interface SlowestRecovery {
 export const slowestOf = (
   recoveries: readonly (SlowestRecovery | undefined)[],
 ): SlowestRecovery | undefined =>
-  recoveries.filter((one) => one !== undefined).toSorted((a, b) => b.millis - a.millis)[0];
+  recoveries
+    .filter((recovery) => recovery !== undefined)
+    .toSorted((a, b) => b.millis - a.millis)[0];

@@ -26,6 +26,7 @@ const startTicker = (interval: Millis): Ticker => {
  */
 export const every = (interval: Millis, run: () => void): Disposable => {
   const ticker = tickers.get(interval) ?? startTicker(interval);
+  // The wrapper keeps two registrations of the same function apart in the set.
   const task = { run };
   tickers.set(interval, ticker);
   ticker.tasks.add(task);

@@ -7,7 +7,7 @@
 
 import { type Millis, millisToNanos, type Nanos } from './time.ts';
 
-// How exact the history is.
+// The first group says how exact the history is.
 
 /**
  * The timer of a periodic job may fire this much before its period begins. If this were larger, a
@@ -33,7 +33,7 @@ export const RECORDING_LAG: Nanos = millisToNanos(250);
  */
 export const SAMPLING_DELAY: Nanos = millisToNanos(1_000);
 
-// How long a correct lock and its servers may take.
+// The second group says how long a correct lock and its servers may take.
 
 /**
  * A query without a fault is answered within this time. So two queries that are closer than this
@@ -83,7 +83,7 @@ export const TIME_TO_FOLLOW: Nanos = millisToNanos(20_000);
  */
 export const ASSUMED_LEASE: Nanos = millisToNanos(3_000);
 
-// Shares of a lease or session, in the unit of the argument.
+// The last group is derived from a lease or session, and has the unit of its argument.
 
 /**
  * Clients renew after a third of a lease. A longer disturbance can cost a renewal, and a shorter

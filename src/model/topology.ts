@@ -113,7 +113,7 @@ export interface AnnouncedAddress {
 }
 
 /**
- * These servers, followed by the single server of the same kind if there is one. For example, code
+ * This topology, followed by the single server of the same kind if there is one. For example, code
  * that runs on `zookeeper` also runs on `zookeeper-single`.
  */
 export const topologiesLike = (topology: TopologyKind): TopologyKind[] => [

@@ -1,8 +1,8 @@
 /**
- * The interface for injecting a fault at one exact query. A trap tells the proxy to catch a certain
- * query, such as "the second lock query of c1". When that query comes, the trap springs: the proxy
- * holds back the query or its reply. The test then closes the connection, answers with an error, or
- * lifts the trap to let the traffic go on.
+ * The interface for injecting a fault at one exact query. A trap describes that query, such as "the
+ * second lock query of c1". When that query comes, the trap springs: the proxy holds back the query
+ * or its reply. The test then closes the connection, answers with an error, or lifts the trap to
+ * let the traffic go on.
  */
 
 import type { Topic } from './conversation.ts';
@@ -107,13 +107,14 @@ export interface Trap {
    */
   close(): Promise<void>;
   /**
-   * For a trap that holds a query. The contender gets this error, and the query never arrives.
-   * `NOSCRIPT` is real: the server forgets its scripts, and the query goes on. It lifts the trap.
+   * Answers the held query with this error in the server's place, and lifts the trap. The query
+   * never arrives. Only `NOSCRIPT` is not imitated: the server is made to forget its scripts, and
+   * the query goes on.
    */
   fail(error: ServerError): Promise<void>;
   /**
-   * Like `fail`, but with an error that no client takes for a passing one, and that has this
-   * message. A query that cannot fail, such as one inside MULTI, goes on instead.
+   * Like `fail`, but with this message, in an error that no client treats as temporary. A query
+   * that cannot fail, such as one inside MULTI, goes on instead.
    * @param message at most 128 characters, without quotes or line breaks
    */
   reject(message: string): Promise<void>;

@@ -101,7 +101,7 @@ export interface Trial {
   readonly phase: LockPhase;
   /** Default: c1. Under a read-write lock, c1 reads and all others write. */
   readonly victim?: string;
-  /** The rival. Default: c2, or c1 if that is not the victim. */
+  /** The name of the rival. Default: c2 if c1 is the victim, and otherwise c1. */
   readonly against?: string;
   readonly probe?: (typeof PROBES)[number];
   /**
@@ -110,8 +110,8 @@ export interface Trial {
    */
   readonly race?: true;
   /**
-   * The fault comes at this query of the phase, from 1. Without it, an ordinary fault comes when
-   * the phase begins.
+   * The number of the query in the phase at which the fault comes, from 1. Without it, an ordinary
+   * fault comes when the phase begins.
    */
   readonly request?: number;
   /** `request` counts the queries that keep a session alive, and not those about the lock. */
@@ -119,8 +119,8 @@ export interface Trial {
   /** Only queries of this shape count. */
   readonly shape?: string;
   /**
-   * On independent servers: the fault hits that query to each of these. Default: all servers count
-   * together.
+   * On independent servers, the queries are counted for each of these servers, and the fault hits
+   * one to each. Default: all servers count together.
    */
   readonly nodes?: readonly string[];
   /**

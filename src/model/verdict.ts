@@ -72,7 +72,7 @@ export interface Finding {
   readonly to?: Nanos;
   /** Line numbers in the history that show it, in order. */
   readonly lines: readonly number[];
-  /** The same lines as they stand in logs of other programs. */
+  /** The text of those lines, if the finding comes from the logs of other programs. */
   readonly quotes?: readonly Quote[];
   /** Whether it counts against the lock. A finding that does not is still shown. */
   readonly counts: boolean;
@@ -92,7 +92,8 @@ export interface Finding {
   readonly withoutFault?: true;
   /**
    * Set if no fault acted while it came about.
-   * - `before-faults`: it had happened before the test provoked anything, if the test ever did.
+   * - `before-faults`: it happened before the test provoked anything, or in a run that provoked
+   *   nothing.
    * - `after-faults`: it began when the faults were over. It may still be a late effect of one.
    */
   readonly timing?: FaultTiming;
@@ -276,11 +277,14 @@ export interface RunResult {
   readonly events: number;
   readonly folder: string;
   /**
-   * All runs, if one proved nothing, so that it was repeated. Other fields describe the run in
-   * `folder`.
+   * Every attempt at this run, if it was repeated because it had proved nothing. The other fields
+   * describe the attempt in `folder`.
    */
   readonly tries?: readonly RunAttempt[];
-  /** Infrastructure failure, if any: what, to what, what to try. */
+  /**
+   * The error of the test or its infrastructure that cut the run short, with its hint. A failure of
+   * the lock is in `verdict` instead.
+   */
   readonly failure?: string;
   /** The last output of the program whose crash is that failure. */
   readonly lastLines?: readonly string[];

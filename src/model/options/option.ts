@@ -39,19 +39,25 @@ export interface OptionEntry extends OptionSpec {
   /** The methods that take it, if it is no argument of `testLock` itself. */
   readonly apiMethods?: readonly ApiMethod[];
   /**
-   * How the configuration file reads it, if a map is not simply a list of `name=value`. `text` is
-   * never a map. Neither is `code`, such as a shell command, which is refused if YAML would change
-   * it. `named code` may be a map of such code. With `false`, the file may not set the option.
+   * How the configuration file reads it. By default, a YAML map stands for a list of `name=value`.
+   * - `text`: the value is never a map.
+   * - `code`: it is never a map, and is refused if YAML would change it. This is for shell commands
+   *   and the like.
+   * - `named code`: it may also be a map of such code.
+   * - `false`: the file may not set the option.
    */
   readonly inFile?: 'text' | 'code' | 'named code' | false;
-  /** A typed value replaces only the configured values of the same names, and not all of them. */
+  /**
+   * A value on the command line replaces only the configured values of the same names, and not all
+   * of them.
+   */
   readonly mergesByName?: true;
   /** Another name for it, in the configuration file and in the API. */
   readonly plural?: string;
   /** It is refused without these, because it would have no effect. */
   readonly needs?: readonly ('request' | 'recording' | 'data check')[];
   /**
-   * How a run stores it in its recipe, for `--replay`:
+   * How a run stores it in its recipe (`run.json`), for `--replay`:
    * - `service`, `source`: unchanged, in the `ServiceOptions` or the `Source` of the program
    * - `requests`: as a part of the service's requests
    * - `recipe`: through what it decides, such as the planned scenario, by code of its own
@@ -66,15 +72,20 @@ export interface OptionEntry extends OptionSpec {
   readonly isReplacedInReplay?: true;
   /**
    * Whether it affects which runs are made or how they end, so that all parts of `--shard` must
-   * agree on it. A time limit does not, since a part that runs out of time says so. A part's report
-   * has the value with `true`, its sorted items with `as a set`, and only a hash with `digest`,
-   * which is for any text that may hold a secret. With `in part`, `shard-options.ts` must say what
-   * to compare.
+   * agree on it. A time limit does not, since a part that runs out of time says so. The value says
+   * what each part's report records for that comparison:
+   * - `true`: the option's value.
+   * - `as a set`: its sorted items.
+   * - `digest`: only a hash, since the text may hold a secret.
+   * - `in part`: what `shard-options.ts` picks from it.
    */
   readonly changesVerdict: boolean | 'as a set' | 'digest' | 'in part';
 }
 
-/** The recipe checks a value that it stores unchanged with the rule of the API. */
+/**
+ * An option that is stored unchanged must have an `api` rule, because a replay validates the stored
+ * value with that rule.
+ */
 type HasRuleIfStored =
   | { readonly api: OptionRule }
   | { readonly stored: Exclude<OptionEntry['stored'], 'service' | 'source'> };

@@ -12,7 +12,6 @@ import { LONGEST_TIMEOUT } from '../long-wait.ts';
 import { type Millis, millisToNanos, type Nanos } from '../time.ts';
 import { isDatabaseAddress } from './rules.ts';
 
-/** @throws UsageError unless it is a whole number. */
 export const wholeNumber =
   (option: string) =>
   (text: string): number => {
@@ -36,7 +35,6 @@ export const offering = <Parser extends (text: string, before: never) => unknown
 ): Parser & { readonly values: readonly string[] } =>
   Object.assign(((text, before) => parse(text, before)) as Parser, { values });
 
-/** @throws UsageError unless it is one of the choices. */
 export const oneOf = <T extends string>(option: string, choices: readonly T[]) =>
   offering(choices, (text: string): T => {
     const choice = choices.find((candidate) => candidate === text);
@@ -48,7 +46,6 @@ export const oneOf = <T extends string>(option: string, choices: readonly T[]) =
     return choice;
   });
 
-/** @throws UsageError unless the text is an IP address */
 export const ipAddress =
   (option: string) =>
   (text: string): string => {
@@ -213,13 +210,15 @@ export const names = (text: string, before: readonly string[] = []): string[] =>
   ...text.split(',').filter((name) => name !== ''),
 ];
 
-/** Collects the values of an option that may be repeated. */
 export const repeated = (text: string, before: readonly string[] = []): string[] => [
   ...before,
   text,
 ];
 
-/** @throws UsageError that does not repeat the text, which may have a password */
+/**
+ * Collects the values of `--allow-database`. The error does not quote an invalid one, since it may
+ * have a password.
+ */
 export const databaseAddresses = (text: string, before?: readonly string[]): string[] => {
   if (isDatabaseAddress(text)) return repeated(text, before);
   throw new UsageError('--allow-database takes an address, without a scheme or a login', {

@@ -49,12 +49,18 @@ export const COMMAND = text('a shell command');
 export const BOOLEAN = oneOfRule([true, false], 'true or false');
 export const INFRA_RULE = oneOfRule(['auto', 'docker', 'local'], "'auto', 'docker' or 'local'");
 
-/** A URL is refused, since it may have a password, and a run stores these addresses. */
+/**
+ * Accepts a host with an optional port, or the path of a socket or a file. A URL is refused, since
+ * it may have a password, and a run stores these addresses.
+ */
 export const isDatabaseAddress = (value: unknown): boolean => {
   if (typeof value !== 'string' || value.includes('://')) return false;
   const [isHost, port] = /^(?:\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?$/i.exec(value) ?? [];
   if (isHost) return port === undefined || (Number(port) > 0 && Number(port) < 2 ** 16);
-  return /^@[^@:]+$|^[^@:]*\/|^[^@:]+\.\w+$/.test(value);
+  const isAbstractSocket = /^@[^@:]+$/.test(value);
+  const isPath = /^[^@:]*\//.test(value);
+  const isFileName = /^[^@:]+\.\w+$/.test(value);
+  return isAbstractSocket || isPath || isFileName;
 };
 
 export const DATABASE_ADDRESSES: OptionRule = [

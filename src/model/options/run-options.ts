@@ -24,9 +24,7 @@ export const HUNT_PARTS = ['single', 'further', 'drawn'] as const;
 /** Whether a value of `--ignore` names data, such as `column:orders.views`, and not a bug. */
 export const namesData = (ignored: string): boolean => /^(?:column|table|key):/.test(ignored);
 
-/**
- * What `--ignore` accepts: the names of the broken rules and of the violations that reports show.
- */
+/** What `--ignore` accepts: the names of the breaches and of the violations that reports show. */
 const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
 
 /** @throws UsageError */

@@ -30,7 +30,10 @@ export type OptionWith<Properties> = {
 type Frozen<Value> = Value extends number ? Value : Readonly<Value>;
 type ValueWithoutParser<Entry> = Entry extends { flags: `${string}<${string}` } ? string : true;
 
-/** What the parsers return. */
+/**
+ * The value of each option after parsing. Without a parser, it is the typed text, or `true` for a
+ * flag that takes no value.
+ */
 export type ParsedOptions = {
   readonly [Name in OptionName]?: Table[Name] extends { parse: (...all: never[]) => infer Value }
     ? Frozen<Value>
@@ -43,7 +46,7 @@ export const optionsWhere = (isWanted: (entry: OptionEntry) => unknown): OptionN
 export const optionsStoredIn = <Place extends OptionEntry['stored']>(...places: Place[]) =>
   optionsWhere(({ stored }) => places.includes(stored as Place)) as OptionWith<{ stored: Place }>[];
 
-/** The options that describe an application that is tested as it is. */
+/** The options that describe a service. */
 export const SERVICE_FLAGS = optionsStoredIn('requests', 'service');
 
 /** The options of `test` that `run` lacks. */
