@@ -4,9 +4,9 @@
  *
  * An update holds Toxiproxy's mutex for the link until the toxic has passed its current chunk on.
  * If the receiver has left, the connection's writer takes no more chunks, and waits for that mutex
- * (`UpdateToxic` and `write` in its link.go). A `latency` has an input queue of 1,024 chunks, even
- * when it is off, so it takes the chunk in the writer's place. The buffer itself must never be
- * updated or removed.
+ * (`UpdateToxic` and `write` in its link.go). The buffer is a `latency`, which has an input queue
+ * of 1,024 chunks, even when it is off, so it takes the chunk in the writer's place. The buffer
+ * itself must never be updated or removed.
  */
 import { randomUUID } from 'node:crypto';
 import type { ICreateToxicBody, Proxy as ToxiproxyProxy } from 'toxiproxy-node-client';

@@ -18,7 +18,10 @@ export const sizeOf = (packet: Buffer): number => HEADER + packet.readUIntLE(0, 
 export const isMysqlGreeting = (chunk: Buffer): boolean =>
   chunk.length > HEADER && sizeOf(chunk) === chunk.length && chunk.readUInt16BE(3) === 10;
 
-/** The capability flags of a greeting. Their two halves lie at fixed distances from its version. */
+/**
+ * The capability flags of a greeting. Their two halves lie at fixed distances from the end of the
+ * server's version, a zero-terminated string.
+ */
 export const capabilitiesIn = (greeting: Buffer): number => {
   const at = greeting.indexOf(0, HEADER) + 14;
   return greeting.readUInt16LE(at) | (greeting.readUInt16LE(at + 5) << 16);

@@ -45,7 +45,6 @@ export type Direction = (typeof DIRECTIONS)[number];
 /** The combined effect of all faults on one direction. */
 interface WantedOutage {
   readonly down: boolean;
-  /** By how much the closing of a connection is delayed. */
   readonly closing: Millis;
 }
 

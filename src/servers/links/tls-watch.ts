@@ -1,12 +1,12 @@
 /**
  * Follows the first bytes of a connection through the proxy or a forwarder, and tells what became
  * of TLS. A client that insists on TLS fails with an error of its own library, if it prints one at
- * all. What it has exchanged with the server shows the cause in every language.
+ * all. The bytes that it has exchanged with the server show the cause, whichever library it uses.
  */
 import { capabilitiesIn, HEADER, isMysqlGreeting, SSL } from './mysql-greeting.ts';
 
 /**
- * Each of the first four holds only until a later sign of the connection replaces it.
+ * What a connection has shown so far. Only `readable` and `encrypted` are final.
  * - `declined`: PostgreSQL has said no to the client's request for TLS.
  * - `not-offered`: the client has waited for MySQL's greeting, which offers no TLS.
  * - `hello`: the client has begun with a TLS handshake.
@@ -25,7 +25,9 @@ export type TlsSign =
 /** The signs of the connections to each server, by its name. */
 export type TlsSigns = ReadonlyMap<string, ReadonlySet<TlsSign>>;
 
-/** The type of a record and the major version. A server may also answer with an alert. */
+/**
+ * Matches the start of a TLS record in hex: an alert (15) or a handshake (16), and the version 3.
+ */
 const TLS_RECORD = /^1[56]03/;
 /** The whole messages with which a client of PostgreSQL asks for encryption. */
 const POSTGRES_TLS_REQUEST = '0000000804d2162f';
@@ -47,6 +49,7 @@ export class TlsWatch {
       if (asksForTls) this.#awaited = 'handshake';
       else this.#note('readable', 'nothing');
     } else if (this.#awaited === 'first-bytes') {
+      // A request for GSS encryption gives no sign, since one for TLS may still follow.
       const start = chunk.toString('hex', 0, 8);
       if (start === POSTGRES_TLS_REQUEST) this.#awaited = 'postgres-answer';
       else if (TLS_RECORD.test(start)) this.#note('hello', 'handshake');
@@ -66,12 +69,15 @@ export class TlsWatch {
     }
   }
 
-  /** A client that only checks whether the port is open has gone before the server's greeting. */
+  /**
+   * A client that only checks whether the port is open leaves before the server's greeting, which
+   * must then give no sign.
+   */
   onClientEnd(): void {
     this.#awaited = 'nothing';
   }
 
-  /** The proxy has ended the client's TLS, so further chunks are decrypted. */
+  /** The proxy has terminated the client's TLS, so further chunks are decrypted. */
   onDecrypted(): void {
     this.#note('certificate', 'first-bytes');
   }

@@ -24,8 +24,9 @@ const WAITING_TRANSACTION =
  * @throws if the user lacks the PROCESS privilege
  */
 export const blockedStatements = async ({ query }: Session): Promise<string[]> => {
-  // In this order, a session that moves on in between is listed with a statement that has ended.
-  // In the other, it could be listed with one that is running freely.
+  // The statements are read before the waits. If a session moves on in between, it is then at worst
+  // listed with a statement that has ended. In the opposite order, a statement that is running
+  // freely could be listed as blocked.
   const running = await query(RUNNING);
   const status = String((await query('show engine innodb status'))[0]?.[2]);
   const waitingIds = new Set([...status.matchAll(WAITING_TRANSACTION)].map(([, id]) => id));

@@ -33,7 +33,8 @@ export const dumpDatabase = async (session: Session): Promise<string[] | undefin
   }
   const inserts: string[] = [];
   for (const { name } of tables) inserts.push(...insertsOf(name, await readTable(session, name)));
-  // The other databases are empty. They come last, because a failed load does not drop them.
+  // The other databases have no tables, or BEYOND_A_DUMP would have found them. They come last,
+  // because a failed load does not drop them.
   const databases: string[] = [];
   for (const name of (await listDatabases(session)).others) {
     const [row] = await query(`show create database if not exists ${quotedName(name)}`);
@@ -49,7 +50,9 @@ export const loadDump = async (
   for (const statement of [EXACT_ROWS, ...statements]) await query(statement);
 };
 
-/** Undoes a part of a dump. MySQL cannot roll back the creation of a table. */
+/**
+ * Cleans up after a load that has failed halfway. MySQL cannot roll back the creation of a table.
+ */
 export const dropTables = async (session: Session): Promise<void> => {
   await session.query(EXACT_ROWS);
   for (const { name } of (await tablesOf(session)).toReversed()) {

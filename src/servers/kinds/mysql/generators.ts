@@ -1,6 +1,7 @@
 /**
- * Carries the values of a database's id generators over to another server. An AUTO_INCREMENT needs
- * no statement, because it follows the rows that a restore inserts.
+ * Builds the statements that advance another server's id generators to the values that they have
+ * here. A generator is a sequence, or a table in which an ORM keeps its next id (`ID_TABLE`). An
+ * AUTO_INCREMENT needs no statement, because it follows the rows that a restore inserts.
  */
 
 import { ID_TABLE } from '../../store.ts';

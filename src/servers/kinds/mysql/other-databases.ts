@@ -22,7 +22,10 @@ import { withSnapshot } from './transaction.ts';
 
 const DATABASES = `select schema_name, database() from information_schema.schemata
   where schema_name not in ${SYSTEM_DATABASES} order by schema_name`;
-/** The numbers of a denied database, table and column, and of a database that has just gone. */
+/**
+ * The error numbers for denied access to a database, a table or a column, and for a database that
+ * has just been dropped.
+ */
 const OUT_OF_REACH = [1044, 1142, 1143, 1049];
 
 type Checksums = ReadonlyMap<string, string>;
@@ -86,7 +89,10 @@ export class OtherDatabases implements Disposable {
   readonly #connection: KeptConnection<Session>;
   readonly #caches = new Map<string, RowCache>();
 
-  /** It takes over `connection`, whose current database it changes. That does not block a DROP. */
+  /**
+   * Takes over `connection`, and switches it from one database to the next. Being in a database
+   * does not keep the application from dropping it.
+   */
   constructor(connection: KeptConnection<Session>) {
     this.#connection = connection;
   }
@@ -109,7 +115,10 @@ export class OtherDatabases implements Disposable {
     ).catch(skipIfOutOfReach);
   }
 
-  /** It never throws. `chooseTables` gives the checksums of the tables to read. */
+  /**
+   * A database that cannot be read is undefined in the result, and is added to `unread`.
+   * `chooseTables` gives the checksums of the tables to read.
+   */
   async read(
     names: readonly string[],
     chooseTables = filledChecksums,
@@ -152,7 +161,8 @@ export class OtherDatabases implements Disposable {
   }
 
   /**
-   * `names` are the databases that exist now. One that is newer than the saved data is emptied.
+   * `names` are the databases that exist now. A database that was created after the save is
+   * emptied, and one that the account could not read is left alone.
    * @throws UnrestorableData
    */
   async restore(

@@ -1,5 +1,5 @@
 /**
- * Keeps MariaDB's check of the certificate working when the proxy has ended TLS. Since 11.4, the
+ * Keeps MariaDB's check of the certificate working when the proxy terminates TLS. Since 11.4, the
  * server ends a login with a proof: a hash of the stored password, the greeting's random bytes and
  * its certificate. MariaDB's clients compare that by default with the certificate that they see,
  * which is the proxy's. So the proxy asks the new session for its own stored password, and computes
@@ -56,7 +56,11 @@ export class CertificateProof {
     this.#options = options;
   }
 
-  /** @returns what takes the place of this packet of the server, if anything does */
+  /**
+   * Takes each packet from the server, and returns what the client gets in its place. That is
+   * nothing from the login's OK packet until the response to the proxy's query is complete, and
+   * then that OK packet with the new proof. All other packets pass unchanged.
+   */
   filter(packet: Buffer): Buffer | undefined {
     if (this.#isOver) return packet;
     const held = this.#held;

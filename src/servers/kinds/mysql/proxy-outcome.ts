@@ -21,7 +21,9 @@ import {
 const GET_LOCK = /^select (?:(?:coalesce|ifnull) ?\( ?)?get_lock ?\(/i;
 const NULL = 0xfb;
 
-/** Whether the first value of a row is 0 or NULL. A prepared statement's rows are binary. */
+/**
+ * A prepared statement's rows are binary. In a text row, each value follows a byte with its length.
+ */
 const beginsWithNothing = (row: Buffer, columns: number, isBinary: boolean): boolean => {
   if (!isBinary) {
     return row[HEADER] === NULL || row.toString('latin1', HEADER, HEADER + 2) === '\x010';
@@ -32,12 +34,13 @@ const beginsWithNothing = (row: Buffer, columns: number, isBinary: boolean): boo
 };
 
 /**
- * Whether an OK packet reports a row. MySQL counts only the rows that an UPDATE has changed, but
- * one that writes the value that a row has already was not refused. Its text has `Rows matched: 1`
- * first, in the server's language.
+ * Whether an OK packet says that the statement has affected or matched a row. An UPDATE that writes
+ * the value that a row has already affects none, but it must not count as refused. So we also read
+ * the first number of the packet's message, which is `Rows matched: 1 …` in the server's language.
  */
 const reportsRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
-  if (packet[HEADER + 1] !== 0) return true;
+  const hasAffectedRows = packet[HEADER + 1] !== 0;
+  if (hasAffectedRows) return true;
   const text = packet.toString('latin1', statusOffsetIn(packet) + 4);
   return /^(?:UPDATE|WITH)\b/.test(shape) && Number(/: ?(\d+)/.exec(text)?.[1]) > 0;
 };
@@ -45,7 +48,10 @@ const reportsRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
 export class Outcome {
   readonly #statement: SqlStatement;
   readonly #isBinary: boolean;
-  /** Undefined if the reply gets no `answer`. */
+  /**
+   * Collects the response for a hash, the `answer` of the history. Undefined if no hash is wanted,
+   * or if the response opens a cursor, whose rows come later.
+   */
   #content: ReplyContent | undefined;
   #error: number | undefined;
   #hasResultSet = false;

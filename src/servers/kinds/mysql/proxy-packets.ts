@@ -34,7 +34,10 @@ export const CURSOR_EXISTS = 0x40;
 
 export const isFull = (packet: Buffer): boolean => packet.length === HEADER + FULL_BODY;
 
-/** Yields the complete packets. Each stays in `input` if reading it throws. */
+/**
+ * Yields the complete packets. A packet leaves `input` only when the caller asks for the next one,
+ * so its bytes are not lost if the caller throws.
+ */
 export function* packetsIn(input: MessageBuffer): Generator<Buffer> {
   for (let header = input.peek(HEADER); header; header = input.peek(HEADER)) {
     const packet = input.peek(sizeOf(header));
@@ -95,8 +98,9 @@ export type PacketKind = 'status' | 'head' | 'row' | 'continuation' | 'error' | 
 export class Response {
   /** Whether an EOF packet follows a list of definitions. Newer clients ask to omit it. */
   readonly #hasEof: boolean;
+  /** Rows follow the `columns` of a result set, but nothing follows a PREPARE's `definitions`. */
   #next: ResponseForm | 'definitions' | 'columns' | 'nothing';
-  /** The packets that are missing from a list of definitions. */
+  /** How many packets of the current list of definitions are still to come. */
   #missing = 0;
   #isContinued = false;
   /** The number of columns of the latest result set. */
@@ -155,8 +159,9 @@ export class Response {
 
   #beginPrepared(packet: Buffer): PacketKind {
     const packetsFor = (count: number): number => (count > 0 ? count + Number(this.#hasEof) : 0);
-    this.#missing =
-      packetsFor(packet.readUInt16LE(HEADER + 5)) + packetsFor(packet.readUInt16LE(HEADER + 7));
+    const columnCount = packet.readUInt16LE(HEADER + 5);
+    const parameterCount = packet.readUInt16LE(HEADER + 7);
+    this.#missing = packetsFor(columnCount) + packetsFor(parameterCount);
     this.#next = this.#missing > 0 ? 'definitions' : 'nothing';
     return 'other';
   }

@@ -58,6 +58,7 @@ export const splitCommand = (command: Buffer, dialect: Dialect): SplitStatement 
     takeReply() {
       const outcome = commit.packets.at(-1);
       const last = statement.packets.at(-1);
+      // The statement's response stands if the commit has succeeded, or if it is an error itself.
       if (outcome?.[HEADER] !== ERROR || !last || last[HEADER] === ERROR) {
         return Buffer.concat([...statement.packets, ...later, ...input.takeAll()]);
       }

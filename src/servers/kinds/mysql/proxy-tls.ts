@@ -20,9 +20,12 @@ import { newCertificate } from '../../links/proxy/certificate.ts';
 import type { Sockets } from '../../links/proxy/protocol.ts';
 
 const GENERATED = /^CN=(?:\S+_Auto_Generated_Server_Certificate|MariaDB Server)$/;
-/** MySQL waits this long for the login of the client that has asked for TLS. */
+/**
+ * The time for fetching the server's certificate. The client's login waits meanwhile, and MySQL
+ * gives up on it after this long.
+ */
 const LOOK_LIMIT: Millis = 10_000;
-/** MySQL 5.7 and its clients may speak nothing newer, and the proxy must not be what stops them. */
+/** MySQL 5.7 and its clients may speak only old versions of TLS, so the proxy accepts those too. */
 const ANY_VERSION = { minVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' } as const;
 
 const newIdentity = async () => {
@@ -41,8 +44,8 @@ const startTls = async (socket: Socket, sslPacket: Buffer): Promise<TLSSocket> =
 };
 
 /**
- * Uses a connection of its own, because a client's can no longer be passed on as it is once the
- * proxy has begun a handshake on it.
+ * Opens a separate connection. After a handshake on the client's connection, the proxy could no
+ * longer leave that connection encrypted.
  */
 const hasGeneratedCertificate = async (
   { host, port }: Address,
@@ -60,7 +63,7 @@ const hasGeneratedCertificate = async (
   }
 };
 
-/** A connection whose TLS the proxy has ended. */
+/** A connection whose TLS the proxy terminates. */
 export interface Decrypted {
   readonly sockets: Sockets<TLSSocket>;
   /** The certificate that the client sees. */

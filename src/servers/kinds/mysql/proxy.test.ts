@@ -11,13 +11,13 @@ const packet = (sequence: number, ...parts: (string | number[])[]) => {
 };
 
 const connection = (flags = [0x00, 0x02]) => {
-  const seen = { requests: [] as Query[], replies: [] as Reply[], sent: [] as Buffer[] };
+  const seen = { queries: [] as Query[], replies: [] as Reply[], sent: [] as Buffer[] };
   const context: ConnectionContext = {
     by: 'c1',
     node: 'data',
     connection: 1,
-    newId: () => seen.requests.length + 1,
-    toServer: (bytes, request) => seen.sent.push(bytes) && request && seen.requests.push(request),
+    newId: () => seen.queries.length + 1,
+    toServer: (bytes, query) => seen.sent.push(bytes) && query && seen.queries.push(query),
     toClient: (_, reply) => reply && seen.replies.push(reply),
   };
   const protocol = mysqlProtocol(context, clockFrom('0'), new MysqlTls());
@@ -47,13 +47,13 @@ it('knows a greeting', () => {
 });
 
 it('names a prepared statement that arrives byte by byte, and passes every byte on', () => {
-  const { protocol, requests, replies, sent } = connection();
+  const { protocol, queries, replies, sent } = connection();
   protocol.fromClient(packet(0, [0x16], 'DELETE FROM carts WHERE id = ?'));
   protocol.fromServer(packet(1, [0, 7, 0, 0, 0, 0, 0, 0, 0]));
   const execute = packet(0, [0x17, 7, 0, 0, 0], 'secret');
   for (const byte of execute) protocol.fromClient(Buffer.from([byte]));
   protocol.fromServer(packet(1, [0, 1, 0xfc, 0, 4, 3, 0]));
-  expect(requests.map(({ text }) => text)).toEqual([
+  expect(queries.map(({ text }) => text)).toEqual([
     'connect',
     'prepare',
     'DELETE FROM carts WHERE id = ?',
@@ -63,14 +63,14 @@ it('names a prepared statement that arrives byte by byte, and passes every byte 
 });
 
 it('counts bursts on a compressed connection', () => {
-  expect(connection([0x20, 0x02]).requests).toMatchObject([{ topic: 'burst' }]);
+  expect(connection([0x20, 0x02]).queries).toMatchObject([{ topic: 'burst' }]);
 });
 
 it('gives the error of a held commit in place of the last packet of a result set', () => {
-  const { protocol, requests } = connection();
+  const { protocol, queries } = connection();
   const query = packet(0, [0x03], 'INSERT INTO seats VALUES (1) RETURNING id');
   protocol.fromClient(query);
-  const split = protocol.split?.(requests.at(-1) as Query, query);
+  const split = protocol.split?.(queries.at(-1) as Query, query);
   const ok = packet(1, [0, 0, 0, 3, 0, 0, 0]);
   const eof = (sequence: number, status: number) => packet(sequence, [0xfe, 0, 0, status, 0]);
   const rows = (status: number) => [

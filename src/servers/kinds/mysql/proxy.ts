@@ -1,6 +1,6 @@
 /**
  * Parses one MySQL connection for the proxy. It records each statement without its values, and the
- * outcome of each response. On a compressed connection, or one whose TLS it cannot end
+ * outcome of each response. On a compressed connection, or one whose TLS it cannot terminate
  * (`proxy-tls.ts`), it records only bursts.
  *
  * A command is a packet with the sequence number 0, whose body begins with the command's code. Its
@@ -85,7 +85,9 @@ const STATEMENTS_REMEMBERED = 5_000;
 const QUOTED =
   /`((?:[^`]|``)*)`|(\/\*.*?(?:\*\/|$)|(?:#|-- )[^\n]*)|'(?:[^'\\]|\\.?|'')*'?|"(?:[^"\\]|\\.?|"")*"?/gs;
 
-/** Many clients put every name in backticks. It keeps quotes only if it needs them. */
+/**
+ * Many clients put every name in backticks. A name stays quoted only if it has special characters.
+ */
 const standardName = (name: string): string =>
   /^[\p{L}_][\p{L}\w$]*$/u.test(name)
     ? name
@@ -101,7 +103,7 @@ export const describeMysql = (sql: string): SqlStatement =>
     'mysql',
   );
 
-/** Any real work may be a part of the lock. */
+/** Every statement but a ping or the setup of a session may be a part of the lock. */
 const topicOf = (kind: SqlStatement['kind']): Query['topic'] => {
   if (kind === 'ping') return 'heartbeat';
   return kind === 'setup' ? 'other' : 'lock';
@@ -136,13 +138,19 @@ class MysqlProtocol implements Protocol {
   /** False on a compressed or encrypted connection. Undefined until the client's first packet. */
   #isReadable: boolean | undefined;
   #greeting: Buffer = Buffer.alloc(0);
-  /** Defined if the proxy has ended the client's TLS. */
+  /** Defined if the proxy terminates the client's TLS. */
   #proof: CertificateProof | undefined;
   /** The server's latest status flags. */
   #status = 0;
-  /** A BEGIN would release the locks of a LOCK TABLES. */
+  /**
+   * If true, no statement is split: the BEGIN that `split` adds would release the locks of a LOCK
+   * TABLES.
+   */
   #mayHaveTableLocks = false;
-  /** What the client's next packet continues, if it is no query of its own. */
+  /**
+   * Set if the client's next packet is no new query, but continues a huge command or the file of a
+   * LOAD DATA LOCAL.
+   */
   #unfinished: 'command' | 'file' | undefined;
 
   constructor(context: ConnectionContext, clock: Clock, tls: MysqlTls) {
@@ -207,7 +215,8 @@ class MysqlProtocol implements Protocol {
     if (unfinished !== 'file' || packet.length === HEADER) {
       this.#unfinished = isFull(packet) ? 'command' : undefined;
     }
-    const command = packet[3] === 0 && !unfinished ? packet[HEADER] : undefined;
+    const sequenceNumber = packet[3];
+    const command = sequenceNumber === 0 && !unfinished ? packet[HEADER] : undefined;
     const getsNoResponse =
       this.#unfinished === 'file' ||
       unfinished === 'command' ||
@@ -233,7 +242,7 @@ class MysqlProtocol implements Protocol {
     this.#context.toServer(packet, { id, topic: topicOf(statement.kind), ...recordOf(statement) });
   }
 
-  /** A packet that runs no SQL becomes a `protocolStep`, which has only a name. */
+  /** A packet that runs no SQL is recorded only by a name, such as `prepare`. */
   #statementIn(packet: Buffer, command: number | undefined): SqlStatement {
     if (command === QUERY) return withComments(describeMysql, sqlIn(packet));
     if (command === EXECUTE || command === BULK_EXECUTE) {
@@ -293,7 +302,8 @@ class MysqlProtocol implements Protocol {
     // While earlier queries are under way, the state in which this one will run is unknown.
     if (pending?.id !== id || isFull(bytes) || this.#mayHaveTableLocks) return undefined;
     const commitsByItself = (this.#status & (AUTOCOMMIT | IN_TRANSACTION)) === AUTOCOMMIT;
-    // Each of several statements has its own commit, and a commit would close a cursor.
+    // The commit cannot be held back for a query with several statements, since each has its own.
+    // Nor can it for a query that opens a cursor, which our COMMIT would close.
     const { sql, fitsTransaction } = pending.statement;
     const isSingle = !sql.includes(';');
     const opensCursor =

@@ -46,7 +46,10 @@ export const restorableTablesOf = async (session: Session): Promise<Table[]> => 
 const lockWithoutWaiting = (table: string): string =>
   `select sum(1) from ${quotedName(table)} use index () for update /*!80001 nowait */`;
 
-/** @returns false if the keys do not identify the rows, so that the table must be rewritten */
+/**
+ * Deletes the rows that were added since the save, and inserts those that were removed.
+ * @returns false if the keys do not identify the rows, so that the table must be rewritten
+ */
 const writeDifference = async (
   { query, connection }: Session,
   name: string,
@@ -84,8 +87,8 @@ const rewrite = async (
 };
 
 /**
- * Restores the changed tables whose name `includes` accepts. `readRows` reads the current rows of
- * some tables, in the transaction of `session`.
+ * Restores the changed tables whose name `shouldRestore` accepts. `readRows` reads the current rows
+ * of some tables, in the transaction of `session`.
  */
 export const restoreRows = async (
   session: Session,
@@ -101,8 +104,11 @@ export const restoreRows = async (
     const changed = tables.filter(
       ({ name }) => checksums.get(name) !== (saved.get(name)?.checksum ?? EMPTY_CHECKSUM),
     );
-    await inShortTransaction(session, isOverdue ? 1 : 0, async () => {
-      // An overdue attempt takes no locks in advance, so it cannot rely on the rows that it reads.
+    const rowWaitSeconds = isOverdue ? 1 : 0;
+    await inShortTransaction(session, rowWaitSeconds, async () => {
+      // An attempt is overdue if the earlier ones have met the application's locks for too long. It
+      // then waits for each row instead of locking the tables in advance. Unlocked rows may change
+      // after a read, so it reads none, and rewrites the tables whole.
       const locked = isOverdue ? [] : changed;
       for (const { name } of locked) await session.query(lockWithoutWaiting(name));
       const current = await readRows(locked);

@@ -80,8 +80,8 @@ export const mysqlStore = (
   const mainConnection = keptSession(endpoint, database);
   const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
-  // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
-  // no settings or locks in the kept session.
+  // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
+  // SQL leaves no settings or locks in the kept session.
   const connected = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
     withSession(endpoint, database, work);
   // The other databases have their own connection, so they are read while the main one is.
@@ -93,7 +93,7 @@ export const mysqlStore = (
     mainConnection.use(async (session) => {
       const names = await listDatabases(session);
       const ofOthers = readOthers(names.others);
-      ofOthers.catch(() => {}); // its failure must wait until this session's transaction has ended
+      ofOthers.catch(() => {}); // a failure is thrown below, after the main transaction
       const tables = await listTables(session);
       await checkRowCount(session);
       const main = await withSnapshot(session, () => readMain(session, tables));

@@ -18,7 +18,7 @@ import type { Session } from './session.ts';
 import { keysOf, type TableKeys } from './table-keys.ts';
 
 const BINARY_OBJECT = /^(?:vector|geom|(?:multi)?(?:point|linestring|polygon))/;
-/** How many adjacent new rows a comparison skips, before it falls back on a slower way. */
+/** How many rows `changedRows` looks ahead for an equal one. */
 const LOOK_AHEAD = 8;
 
 export interface Row {
@@ -76,15 +76,18 @@ export const readTable = async (session: Session, name: string): Promise<TableRo
   };
 };
 
-/** Many saved states of one table then keep only one copy of each row that has not changed. */
+/**
+ * Reuses the row objects of `earlier`, so that many saved states share the memory of a row that has
+ * not changed.
+ */
 const sharedWith = (earlier: TableRows | undefined, table: TableRows): TableRows => {
   const known = new Map(earlier?.rows.map((row) => [row.literal, row]));
   return { ...table, rows: table.rows.map((row) => known.get(row.literal) ?? row) };
 };
 
 /**
- * Reads the tables for a saved state. A checksum does not show a renamed column, so it relies on no
- * cache, apart from the `earlier` state of a series.
+ * Reads the tables for a saved state. It avoids the `RowCache`, because a checksum does not show
+ * that a column was renamed. Only the unchanged tables of an `earlier` saved state are reused.
  */
 export const saveTables = async (
   session: Session,
@@ -133,7 +136,9 @@ export const changedRows = (
   if (before === after) return { added: [], removed: [] };
   const oldRows = before?.rows ?? [];
   const newRows = after?.rows ?? [];
-  // The rows come in the order of their key, so most equal rows are found by walking both lists.
+  // The rows come in the order of their key, so most equal rows are found by walking both lists. An
+  // equal row that lies too far ahead lands in both `removed` and `added`, and the slower
+  // `differenceOf` cancels those pairs at the end.
   const removed: Row[] = [];
   const added: Row[] = [];
   let next = 0;

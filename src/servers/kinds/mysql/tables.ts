@@ -23,7 +23,10 @@ const WITH_ID_COLUMN = `select table_name from information_schema.columns
 const ROW_ESTIMATE =
   'select sum(table_rows) from information_schema.tables where table_schema = database()';
 
-/** In characters. The server closes the connection on a statement of over 16 MB, or 4 MB if old. */
+/**
+ * In characters. The server closes the connection on a statement of over 16 MB, and an old server
+ * does so at 4 MB.
+ */
 const LONGEST_INSERT = 500_000;
 
 export const EMPTY_CHECKSUM = '0';
@@ -41,6 +44,7 @@ export const tablesOf = async ({ query }: Session): Promise<Table[]> =>
 export const checkRowCount = async ({ query }: Session): Promise<void> =>
   checkSize(Number((await query(ROW_ESTIMATE))[0]?.[0]), 'rows');
 
+/** Leaves out sequences and Hibernate's id tables, which a restore must never set back. */
 export const withoutIdGenerators = async (
   { query, connection }: Session,
   tables: readonly Table[],
@@ -97,6 +101,7 @@ export const insertsOf = (
   return inPieces(rows.map(({ literal }) => literal)).map((piece) => `${head} values ${piece}`);
 };
 
+/** Finds the views and tables on which a statement may touch other tables than it names. */
 const INDIRECT_NAMES = `select table_name from information_schema.views
     where table_schema not in ${SYSTEM_DATABASES}
   union all select event_object_table from information_schema.triggers

@@ -6,7 +6,10 @@ import { EXACT_ROWS } from './tables.ts';
 
 /** At this level a transaction reads one snapshot, and its DELETE keeps new rows out of a table. */
 const REPEATABLE_READ = 'set session transaction isolation level repeatable read';
-/** The numbers of a lock timeout, a refused NOWAIT, a deadlock, and MariaDB's changed record. */
+/**
+ * The error numbers for a lock timeout, a refused NOWAIT, a deadlock, and MariaDB's "record has
+ * changed since last read".
+ */
 const CONFLICTS = [1205, 3572, 1213, 1020];
 
 /** Whether a transaction of the application has caused the error, so that a retry may succeed. */
@@ -15,7 +18,7 @@ export const isConflict = (error: unknown): boolean =>
 
 /**
  * Runs `work` in a transaction whose first plain read takes the snapshot. With `rowWaitSeconds` at
- * 0, MariaDB does not wait for a row at all. MySQL takes it for a second, and needs NOWAIT.
+ * 0, MariaDB does not wait for a row at all. MySQL treats 0 as one second, and needs NOWAIT.
  */
 export const inShortTransaction = async <T>(
   { query }: Session,

@@ -37,9 +37,9 @@ export const other: StartedKind = {
     for (const { server } of withRole('other')) (server as OtherServer).startedBy(runtime);
     await start(plan.nodes.filter(({ role }) => role === 'other'));
     const { setupCommand } = plan;
-    // The returned `setup` is run again if a fault erases the servers' data.
     if (!setupCommand) return {};
-    // Failed attempts are retried for as long as the servers may need to get ready.
+    // The `setup` is returned so that it can run again if a fault erases the servers' data. Its
+    // limit includes the retries while the servers get ready.
     const limit = READINESS_LIMIT + setupLimit;
     const setup = { run: () => runSetup(runtime, setupCommand, context), limit };
     await setup.run();

@@ -38,7 +38,7 @@ it('a silent server is up while it accepts connections', { tags: ['full'] }, asy
   expect([server.isSilent, await server.answers()]).toEqual([true, false]);
 });
 
-it('answers a knock, and passes a request on', async () => {
+it('answers a knock, and passes a query on', async () => {
   expect(await isKnockAnswered(30_000)).toBe(true);
   const client = connect(address);
   client.write('TAKE');

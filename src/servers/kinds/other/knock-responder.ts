@@ -22,8 +22,8 @@ export class KnockResponder implements Disposable {
   readonly #sockets = new Set<Socket>();
 
   /**
-   * `runs` tells whether the server's process is running. A knock is answered only then, because
-   * the kernel accepts connections for a paused process too.
+   * A knock is answered only while `isServerRunning`, because the kernel accepts connections for a
+   * paused process too.
    */
   constructor(server: Address, runs: () => Promise<boolean>) {
     this.#server = server;

@@ -17,7 +17,7 @@ export interface KnockStyle {
 
 /**
  * The knock for servers that speak first. They talk in lines or packets, and close the connection
- * at once if the first letter is none that they know.
+ * at once if no command of theirs begins with the first letter.
  */
 export const AFTER_GREETING: KnockStyle = { greets: true, bytes: Buffer.from('PING\r\n') };
 
@@ -98,8 +98,8 @@ export class Knock implements Disposable {
 
   /**
    * Sends the query, and resolves with whether it is answered before the signal aborts. A server
-   * that has sent its greeting may answer by closing the connection. From any other server the end
-   * is no answer: Toxiproxy closes connections to a server that is gone.
+   * that has sent its greeting may answer by closing the connection. From any other server a close
+   * is no answer, because Toxiproxy closes connections to a server that is gone.
    */
   async isAnswered(signal: AbortSignal): Promise<boolean> {
     const settled = new AbortController();

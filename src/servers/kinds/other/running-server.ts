@@ -35,10 +35,7 @@ const readAddress = ({
   };
 };
 
-/**
- * `elsewhere` is true if the user has agreed to servers on other machines.
- * @throws UsageError
- */
+/** @throws UsageError */
 export const readRunningServers = (
   texts: readonly string[],
   elsewhere: boolean,

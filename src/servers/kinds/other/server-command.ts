@@ -106,7 +106,7 @@ const placeholdersOf = (prefix: string, { port, linkPort }: ServerPorts): Placeh
   ...(linkPort === undefined ? [] : [[`${prefix}announce`, `${HOST}:${linkPort}`] as const]),
 ];
 
-/** Fills in the placeholders. `own` is the server to which those without a server's name refer. */
+/** A placeholder without a server's name, such as `{port}`, refers to the server `own`. */
 const fillPlaceholders = (
   command: string,
   own: ServerPorts,
@@ -132,8 +132,8 @@ const shell = (): string =>
 
 /**
  * Plans a process that runs a shell script with the user's environment. `place` is the Redis that
- * it replaces, whose port and network namespace it takes over. A `server` may go on in the
- * background, while a `task` ends with its shell.
+ * it replaces, whose port and network namespace it takes over. If `userCommand` is `server`, its
+ * processes may go on in the background, while a `task` ends with its shell.
  */
 const nodeOf = (
   name: string,

@@ -99,7 +99,6 @@ export class OtherServer extends KnockedServer implements Server {
   #acceptsSince: Nanos | undefined;
   #responder: KnockResponder | undefined;
 
-  /** Notes that the test runs this server. */
   startedBy(runtime: Runtime): void {
     this.#runtime = runtime;
   }
@@ -127,7 +126,7 @@ export class OtherServer extends KnockedServer implements Server {
     return accepts && this.isSilent;
   }
 
-  /** Whether its process is running. That is assumed for a server that the user runs. */
+  /** A server that the user runs is assumed to be running. */
   async #runs(): Promise<boolean> {
     return !this.#runtime || (await this.#runtime.state(this.name)) === 'running';
   }
@@ -221,7 +220,8 @@ export class OtherProbe extends KnockedServer implements Probe {
   }
 
   /**
-   * Numbers the open connection, so that a caller can see if a fault closes it. There is only one.
+   * A probe numbers its open connection, so that a caller can see if a fault closes it. This probe
+   * keeps only the prepared knock open, so the number is always 1.
    */
   get connection(): number | undefined {
     return this.#preparedKnock?.isOpen ? 1 : undefined;

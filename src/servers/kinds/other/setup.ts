@@ -30,7 +30,7 @@ const NOT_RUNNABLE = ['126', '127'];
  */
 const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
 
-/** The error for a failed setup. `end` is its exit code, or the signal that ended it. */
+/** `exit` is the setup's exit code, or the signal that ended it. */
 export const setupFailure = (
   end: string | number | undefined,
   output: string,

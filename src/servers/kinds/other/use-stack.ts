@@ -35,7 +35,7 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
     port,
     upstream: upstreams[place] as string,
   }));
-  // The ports of the places and links that are no longer used need not be published.
+  // Stop publishing the ports of the replaced servers and links that the new plan does not use.
   const plannedPorts = [...places, ...plan.namespaces.flatMap(({ links }) => links)].map(
     ({ port }) => port,
   );

@@ -11,8 +11,8 @@ import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 
 /**
- * How long connecting may take. That is longer than a handshake on a busy machine, and shorter than
- * a time without progress that the test would blame on a lock.
+ * How long connecting may take. It is long enough for a handshake on a busy machine, and short
+ * enough that the test does not take the wait for a stuck lock.
  */
 const HANDSHAKE_LIMIT: Millis = 2_000;
 

@@ -16,8 +16,8 @@ const CALL_LIMIT: Millis = 2_000;
 const QUOTED_LENGTH = 60;
 
 /**
- * Shortens a query for an error message. Long messages are cut at their end, where PostgreSQL's own
- * error stands.
+ * Shortens a query for an error message. A long message is cut off when it is shown, and would lose
+ * PostgreSQL's own error, which comes last.
  */
 const beginningOf = (sql: string): string =>
   sql.length > QUOTED_LENGTH ? `${sql.slice(0, QUOTED_LENGTH).replace(/\s+/g, ' ')}…` : sql;

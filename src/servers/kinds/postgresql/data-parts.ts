@@ -12,7 +12,7 @@ export interface Part {
   readonly id: string;
   /** The name that the application's statements use, in lower case. */
   readonly name: string;
-  /** Whether its rows are computed, so that writing them may give others than the saved ones. */
+  /** A view's rows are computed again by `write`, so they may differ from the saved ones. */
   readonly isView: boolean;
   /** A SELECT that gives each row as one text. */
   readonly read: string;

@@ -1,10 +1,16 @@
-/** Carries the values of a database's id generators over to another server. */
+/**
+ * Builds the statements that advance another server's id generators to the values that they have
+ * here. A generator is a sequence, or a table in which an ORM keeps its next id (`ID_TABLE`).
+ */
 
 import type { Client } from 'pg';
 import { ID_TABLE } from '../../store.ts';
 import { USERS_RELATIONS } from './relations.ts';
 
-/** A sequence that the other server lacks gives null, with which `setval` does nothing. */
+/**
+ * Returns one `setval` statement for each sequence. If the other server lacks that sequence,
+ * `to_regclass` gives null, and `setval` does nothing.
+ */
 const OF_SEQUENCES = `select format(
     'select setval(to_regclass(%1$L), greatest(%2$s, pg_sequence_last_value(to_regclass(%1$L))))',
     format('%I.%I', schemaname, sequencename), last_value) as statement

@@ -29,9 +29,10 @@ const CATALOG_STAMP = `concat_ws(' ', pg_postmaster_start_time(),
   ${stampOf(`pg_attribute where attrelid >= ${FIRST_USER_OID} and attnum > 0`)})`;
 
 /**
- * The mirror is void after a crash or a promotion, since the numbers of lost transactions are used
- * again. A crash of one backend leaves the server's start time as it is, but resets its statistics.
- * A changed enum or composite type changes the texts of rows without new versions.
+ * A text that changes whenever the mirror must be read again from scratch:
+ * - After a crash or a promotion, the numbers of lost transactions are used again. A crash of one
+ *   backend leaves the server's start time as it is, but resets its statistics.
+ * - A changed enum or composite type changes the texts of rows without new versions.
  */
 const EPOCH = `concat_ws(' ', pg_postmaster_start_time(), pg_stat_get_bgwriter_stat_reset_time(),
   ${stampOf('pg_enum')},
@@ -70,6 +71,7 @@ const scanTables = async (
   if (tables.length === 0) return [];
   const sql = tables.map(scanSql).join(' union all ');
   const name = `redlock_chaos_${createHash('sha256').update(sql).digest('hex').slice(0, 32)}`;
+  // A snapshot has 64-bit transaction ids, and the type `xid` has only their lower 32 bits.
   const horizon = since && String(Number.parseInt(since.snapshot, 10) % 2 ** 32);
   const { rows: found } = await client.query<{ age: number | null; isPrepared: boolean }>(
     'select age($1::xid), exists (select from pg_prepared_statements where name = $2) as "isPrepared"',

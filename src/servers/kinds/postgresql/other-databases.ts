@@ -23,7 +23,7 @@ const OTHER_DATABASES = `select oid, datname as name,
 interface Database {
   readonly oid: number;
   readonly name: string;
-  /** In bytes. It is only measured for the maintenance database. */
+  /** In bytes. It is only measured for the maintenance database, `postgres`. */
   readonly size: string | null;
 }
 
@@ -47,7 +47,10 @@ export class OtherDatabases {
     this.#target = target;
   }
 
-  /** It never throws. The databases are read in turn, so that only one connection is needed. */
+  /**
+   * A database that cannot be read is undefined in the result, and is added to `unread`. The
+   * databases are read in turn, so that only one connection is needed.
+   */
   async read(databases: readonly Database[]): Promise<OtherTables<TableState>> {
     for (const oid of this.#mirrors.keys()) {
       if (!databases.some((database) => database.oid === oid)) this.#mirrors.delete(oid);
@@ -68,10 +71,11 @@ export class OtherDatabases {
     const [maintenance] = databases;
     if (!maintenance) return false;
     const tables = await this.#tablesOf(maintenance);
+    // A maintenance database that could not be read counts only if it had too many rows.
     return tables ? tables.size > 0 : this.#tooLarge.has(maintenance.oid);
   }
 
-  /** @throws UnrestorableData if they may have data */
+  /** @throws UnrestorableData if the other databases may have data, since they are not restored */
   async checkUnused(client: Client): Promise<void> {
     if (await this.mayHaveData(client)) throw new UnrestorableData('a second PostgreSQL database');
   }

@@ -9,8 +9,9 @@ export const USERS_RELATIONS = `pg_class c join pg_namespace n
 
 /**
  * The extensions that create and drop tables by themselves, and keep a catalogue of them. Restoring
- * that catalogue would leave the tables without their entries. Most of them show by a column of the
- * type `regclass`, and the named ones refer to their tables in other ways.
+ * that catalogue would leave the tables without their entries. Most are recognised by a column of
+ * the type `regclass`. TimescaleDB and pg_partman refer to their tables in other ways, so they are
+ * listed by name.
  */
 export const MANAGING_EXTENSIONS = `select e.oid, extname as name from pg_extension e
   where extname in ('timescaledb', 'pg_partman') or exists (
@@ -82,11 +83,17 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
       and deptype = 'e' and refobjid in (select oid from (${MANAGING_EXTENSIONS}) managing))
   order by c.oid`;
 
-/** In the order of their creation. Id tables and the catalogues of extensions are left out. */
+/**
+ * In the order of their creation. Tables that generate ids and the catalogues of extensions are
+ * left out.
+ */
 export const relationsOf = async (client: Client): Promise<Relation[]> =>
   (await client.query<Relation>(RELATIONS)).rows;
 
-/** A statement on a partitioned table also runs the triggers and actions of its partitions. */
+/**
+ * Finds the relations on which a statement may touch other tables than it names. That includes the
+ * ancestors of a partition, since a statement on them runs its triggers and cascades too.
+ */
 const INDIRECT_NAMES = `with indirect (oid) as (
     select oid from pg_class where relkind in ('v', 'm')
     union select tgrelid from pg_trigger where not tgisinternal

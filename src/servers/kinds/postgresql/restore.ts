@@ -21,7 +21,9 @@ import { inShortTransaction, isConflict } from './transaction.ts';
 
 export interface SavedData {
   readonly tables: DatabaseState;
-  /** Both maps are by the id of the part. */
+  /**
+   * `checksums` and `rows` are those of the parts (materialized views and large objects), by id.
+   */
   readonly checksums: ReadonlyMap<string, string>;
   readonly rows: ReadonlyMap<string, readonly string[]>;
 }
@@ -59,7 +61,8 @@ const tablesToLock = async (
       ({ id, isView, mayLock }) => !isView && mayLock && !longHeld.some((table) => table.id === id),
     )
     .map(({ id }) => `only ${id}`);
-  // A job that never rests lets us in only if we take its tables in the order in which it does.
+  // A job that never rests lets us in only if we lock its tables in the same order as it does. That
+  // order is unknown, so every second attempt tries the reverse.
   return failures % 2 === 1 ? tables.toReversed() : tables;
 };
 
@@ -125,7 +128,11 @@ const restoreTable = async (
   );
 };
 
-/** Restores the changed tables and parts whose name `includes` accepts, in one transaction. */
+/**
+ * Restores the changed tables and parts whose name `shouldRestore` accepts, in one transaction. If
+ * the application keeps us from locking the tables for too long, the attempt is *overdue*, and goes
+ * ahead without those locks.
+ */
 export const restoreSavedData = async (
   client: Client,
   mirror: Mirror,

@@ -14,6 +14,7 @@ const canonicalValue = (value: string, { type }: Column): string => {
 };
 
 export const parseRow = (text: string, columns: readonly Column[]): TableRow => {
+  // An empty field without quotes is NULL.
   const values = [...text.slice(1).matchAll(FIELD)].map(
     ([, quoted, bare]) => quoted?.replace(/(["\\])\1/g, '$1') ?? (bare || undefined),
   );

@@ -37,7 +37,8 @@ const BUSY_QUERY = 'select count(*) from generate_series(1, 50000)';
 const OTHER_BACKENDS = `select pid from pg_stat_activity where backend_type = 'client backend' and pid <> pg_backend_pid()`;
 /**
  * Reads /proc/self/stat of the backend, for its CPU time. docker-compose.yml defines this function.
- * In a user's own topology file, `postgres` may be a superuser instead.
+ * A user's own topology file may make `postgres` a superuser instead, who can read the file
+ * directly.
  */
 const STAT = 'select redlock_chaos_stat()';
 const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
@@ -104,7 +105,7 @@ export class PostgresServer extends PostgresConnection implements Server {
       (await this.value('select pg_last_wal_replay_lsn() >= $1::pg_lsn', written)) === true,
   };
 
-  /** The CPU time of the process that serves this connection, and so does the work. */
+  /** The CPU time of this connection's backend, which is the process that runs `doWork`. */
   async cpuTime(): Promise<Millis> {
     this.#statQuery ??= (await this.value(IS_SUPERUSER)) === true ? STAT_OF_SUPERUSER : STAT;
     return cpuIn(String(await this.value(this.#statQuery)));

@@ -64,7 +64,8 @@ export const keptClient = (target: StoreTarget): KeptConnection<Client> =>
     open: () => connect(target),
     async check(client) {
       const server = await serverOf(client);
-      // The old primary goes on answering, so only a new connection shows a promotion.
+      // The old primary goes on answering. So a promotion shows only in that a new connection
+      // reaches a server with another start time.
       if (target.hasStandby && server !== (await withNewClient(target, serverOf))) {
         throw new Error('another server is the primary');
       }

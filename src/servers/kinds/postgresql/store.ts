@@ -24,7 +24,10 @@ import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
-/** Finds stored settings, which a dump would miss, and what would need special steps to load. */
+/**
+ * Finds what rules out a dump: stored settings, which it would miss, and extensions that would need
+ * special steps to load.
+ */
 const BEYOND_A_DUMP = `select from pg_db_role_setting
   union all select from (${MANAGING_EXTENSIONS}) managing`;
 
@@ -64,8 +67,9 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
   const others = new OtherDatabases(target);
   const inSnapshot = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
     connection.use((client) => withSnapshot(client, () => work(client)));
-  // This has a connection of its own, so it need not wait for a restore, and the user's SQL leaves
-  // no settings or locks in the kept session.
+  // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
+  // SQL leaves no settings or locks in the kept session. Nothing is committed unless `work` does
+  // so.
   const inTransaction = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
     withNewClient(target, async (client) => {
       await client.query(`begin isolation level repeatable read; ${TRANSACTION_SETTINGS}`);

@@ -22,7 +22,7 @@ const versionsSql = (id: string, condition: string): string =>
   `select ctid, xmin, text, (hashtextextended(text, 0) >> 11)::float8 as hash
   from (select ctid, xmin, (t.*)::text from only ${id} t where ${condition} offset 0) versions (ctid, xmin, text)`;
 
-/** Lists the remaining places of each chunk that has fewer rows than expected. */
+/** For each chunk that has fewer rows than expected, lists the `ctid` of the rows that remain. */
 const shrunkChunksSql = (id: string): string => {
   const rowsOfChunk = `from only ${id} t where t.ctid >= chunk.first and t.ctid < chunk.next`;
   return `select chunk.index, (select string_agg(ctid::text, ' ') ${rowsOfChunk}) as places
@@ -50,7 +50,10 @@ export class TableReader {
   readonly #client: Client;
   readonly #pagesPerChunk: number;
 
-  /** `serverVersion` is the setting `server_version_num`. */
+  /**
+   * `serverVersion` is the setting `server_version_num`. Without range scans, each chunk would cost
+   * a scan of the whole table, so all pages then form one chunk.
+   */
   constructor(client: Client, serverVersion: number) {
     this.#client = client;
     this.#pagesPerChunk = serverVersion >= HAS_RANGE_SCANS ? PAGES_PER_CHUNK : MOST_PAGES;
@@ -67,8 +70,11 @@ export class TableReader {
   }
 
   /**
-   * Fetches the new versions. Together with the earlier ones they include every current row, so
-   * equal counts prove that no version has gone.
+   * Adds the new versions to the earlier ones, and then drops the versions that have gone. Only a
+   * surplus over the server's row count shows that some have gone.
+   *
+   * For example, after an UPDATE of one of 100 rows we have 101 versions, so we look for the chunk
+   * that has shrunk. After an INSERT, both counts are 101, and no search is needed.
    */
   async readChanges(id: string, earlier: Chunks, { rowCount, recent }: Scan): Promise<Chunks> {
     const places = recent

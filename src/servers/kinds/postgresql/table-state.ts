@@ -79,6 +79,7 @@ export const changedRows = (
 const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
   rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));
 
+/** `otherDatabase` is the name of the table's database, or undefined for the main one. */
 const tableNameOf = (
   { name, schema }: TableName,
   all: readonly Relation[],

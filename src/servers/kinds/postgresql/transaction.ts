@@ -13,7 +13,7 @@ export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_L
 
 /**
  * A session looks for a deadlock after it has waited for a second, and fails if it finds one. We
- * give up much sooner, so the application never finds one with us.
+ * give up much sooner, so a deadlock with us never fails a transaction of the application.
  */
 const LOCK_TIMEOUT: Millis = 50;
 /** Planning, compiling or starting workers for each scan would take longer than the scan. */

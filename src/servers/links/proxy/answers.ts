@@ -1,6 +1,10 @@
 /**
- * Finds the `answer` of each reply in one run. A small value could be guessed from its digest, so
- * the digests never leave this module.
+ * Numbers the contents of replies, so that the history shows whether two replies were equal without
+ * having their values. That number is the reply's `answer`. For example, if three queries of one
+ * shape return 7, 5 and 7, their answers are 1, 2 and 1.
+ *
+ * Contents are compared by their digests. A small value could be guessed from its digest, so the
+ * digests never leave this module.
  */
 import { createHash } from 'node:crypto';
 import type { ReplyLine } from '../../../model/conversation.ts';
@@ -21,7 +25,7 @@ export class Answers {
     const hash = createHash('sha256');
     return {
       add: (part) => void hash.update(part),
-      // Two long shapes may look the same in the history, and must then share their numbers.
+      // The history cuts long shapes. Two that look the same there must share their numbers.
       finish: (shape) => ({ answer: this.#numberOf(bounded(shape), hash.digest('binary')) }),
     };
   }

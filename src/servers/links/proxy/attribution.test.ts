@@ -32,14 +32,14 @@ const attributionOf = (...suspects: ReturnType<typeof suspect>[]) => {
   return { attribution, found, report };
 };
 
-it('names the only request that can have made a change, without waiting for its reply, and only once', () => {
+it('names the only query that can have made a change, without waiting for its reply, and only once', () => {
   const { found, report } = attributionOf(suspect('c1', 1));
   report(removal(false));
   report(removal(true));
   expect(found).toEqual([{ by: 'c1', request: 1 }, 'unprompted']);
 });
 
-it('does not suspect a request that a trap holds, or that was answered before the change', () => {
+it('does not suspect a query that a trap holds, or that was answered before the change', () => {
   const { found, report } = attributionOf(
     suspect('c1', 1, { isHeld: true }),
     suspect('c2', 2, { position: 5n }),
@@ -68,7 +68,7 @@ it('waits for the reply that decides between two contenders, and keeps later cha
   ]);
 });
 
-it('names the contender, but no request, if several of its requests are possible', () => {
+it('names the contender, but no query, if several of its queries are possible', () => {
   const { attribution, found, report } = attributionOf(suspect('c1', 1), suspect('c1', 2));
   report(removal(false));
   attribution.flush();

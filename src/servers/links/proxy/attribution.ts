@@ -67,7 +67,6 @@ export interface Attributed<Found> {
   readonly author: { readonly by?: string; readonly request?: number };
   /** The queries that may have made the change. */
   readonly suspects: readonly Found[];
-  /** It is certain that no query made it. */
   readonly isUnprompted: boolean;
 }
 

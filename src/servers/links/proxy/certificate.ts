@@ -1,6 +1,6 @@
 /**
- * Makes the self-signed certificate that the proxy presents where it ends a client's TLS. Its key
- * exists only in this process's memory. Node.js can sign, but has no function that builds a
+ * Makes the self-signed certificate that the proxy presents where it terminates a client's TLS. Its
+ * key exists only in this process's memory. Node.js can sign, but has no function that builds a
  * certificate, so the few fields that RFC 5280 requires are encoded here.
  */
 import { generateKeyPair, sign, X509Certificate } from 'node:crypto';
@@ -22,6 +22,7 @@ const VALIDITY = ['700101000000Z', '491231235959Z'];
 const encoded = (tag: number, ...parts: Buffer[]): Buffer => {
   const body = Buffer.concat(parts);
   const size = body.length < 0x100 ? [body.length] : [body.length >> 8, body.length & 0xff];
+  // From 128 bytes on, the size follows a byte that says how many bytes the size takes.
   const length = body.length < 0x80 ? size : [0x80 + size.length, ...size];
   return Buffer.concat([Buffer.from([tag, ...length]), body]);
 };
@@ -45,9 +46,9 @@ export const newCertificate = async (): Promise<OwnCertificate> => {
     SEQUENCE,
     encoded(INTEGER, Buffer.from([1])), // the serial number
     SHA256_WITH_RSA,
-    name,
+    name, // the issuer
     encoded(SEQUENCE, ...VALIDITY.map((time) => encoded(UTC_TIME, Buffer.from(time)))),
-    name,
+    name, // the subject
     publicKey.export({ type: 'spki', format: 'der' }),
   );
   const signature = encoded(BIT_STRING, Buffer.from([0]), sign('sha256', fields, privateKey));

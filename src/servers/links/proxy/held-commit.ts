@@ -9,7 +9,9 @@ import type { Query, SplitStatement } from './protocol.ts';
 
 export class HeldCommit {
   readonly #split: SplitStatement;
-  /** The client's chunks up to the statement, and then the commit. */
+  /**
+   * The chunks that may go to the server: the client's up to the statement, and later the commit.
+   */
   readonly #passing: Set<Chunk<unknown>>;
   #state: 'held' | 'released' | 'sent' = 'held';
 
@@ -48,7 +50,10 @@ export class HeldCommit {
     return chunk;
   }
 
-  /** The server's bytes for the client. Without a commit, they must not report a success. */
+  /**
+   * The server's bytes for the client. If the connection has ended before the commit was answered,
+   * the client must not see the statement succeed, and gets at most the server's last error.
+   */
   takeReply(): Buffer {
     return this.isOver ? this.#split.takeReply() : this.#split.takeFatalError();
   }

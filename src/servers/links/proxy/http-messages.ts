@@ -135,19 +135,19 @@ export class HttpMessages {
   }
 
   #endHeaders(): HttpMessage | undefined {
-    const [first, second] = this.#start;
-    const isResponse = first.startsWith('HTTP/');
+    const [methodOrVersion, targetOrStatus] = this.#start;
+    const isResponse = methodOrVersion.startsWith('HTTP/');
     const length = this.#headers.get('content-length');
     // The response to HEAD announces a body that it does not have, and an upgrade leaves HTTP.
-    if (first === 'HEAD' || (this.#headers.has('upgrade') && !this.#neverUpgrades)) {
+    if (methodOrVersion === 'HEAD' || (this.#headers.has('upgrade') && !this.#neverUpgrades)) {
       throw new Error('what follows has no known length');
     }
     // An interim response (1xx) is skipped, because the real one follows.
-    if (isResponse && second.startsWith('1')) {
+    if (isResponse && targetOrStatus.startsWith('1')) {
       this.#state = 'start';
     } else if (this.#headers.get('transfer-encoding') === 'chunked') {
       this.#state = 'chunk-size';
-    } else if (isResponse && length === undefined && !BODILESS.includes(second)) {
+    } else if (isResponse && length === undefined && !BODILESS.includes(targetOrStatus)) {
       throw new Error('the response ends with its connection');
     } else {
       this.#expect(Number(length ?? 0), 'body', 'start');

@@ -41,7 +41,7 @@ export class Lane<Message> {
     options.to.on('drain', () => this.pass());
   }
 
-  /** Goes on between other sockets, which wrap the present ones. */
+  /** Switches to sockets that wrap the present ones, as when the proxy terminates TLS. */
   reroute(from: Socket, to: Socket): void {
     this.#options = { ...this.#options, from, to };
     to.on('drain', () => this.pass());
@@ -84,7 +84,7 @@ export class Lane<Message> {
         ? first.bytes
         : Buffer.concat(chunks.map((chunk) => chunk.bytes));
     if (chunks.some(({ end }) => end === 'reset')) {
-      // Node.js cannot reset a socket whose side is closed already, or one of TLS.
+      // Node.js cannot reset a TLS socket, or a socket whose sending side is closed already.
       if (to instanceof TLSSocket) to.write(bytes, () => to.destroy());
       else if (to.writableEnded) to.destroySoon();
       else to.write(bytes, () => to.destroyed || to.resetAndDestroy());

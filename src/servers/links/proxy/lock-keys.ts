@@ -105,7 +105,8 @@ export class LockKeys {
 
   /** Whether its queries and changes are recorded. */
   follows(key: string): boolean {
-    // If the acquiring queries are neither known nor being looked for, a match is enough.
+    // The preflight looks for the shapes that acquire, and later runs get them as `acquires`. A run
+    // with neither follows every matching key.
     const followsEveryMatch = !this.isPreflight && !this.#acquires;
     if (followsEveryMatch) return this.has(key);
     // `patterns.includes` is for a query that names the pattern itself, such as `order:*`.

@@ -45,7 +45,7 @@ export interface ProxyCalls {
   open(plan: ProxyPlan): Promise<readonly Address[]>;
   /**
    * Starts listening for a contender's calls to the work address, whose server is at `server`.
-   * `call` is the value of `--call`.
+   * `call` is the value of `--call`, a pattern such as `/invoices/{key}`.
    * @returns the address that the contender must call
    */
   proxyWork(contender: string, server: Address, call: string | undefined): Promise<Address>;

@@ -49,7 +49,7 @@ export interface ConnectionContext {
   readonly connection: number;
   /** The id for the next query. */
   newId(): number;
-  /** Undefined unless the run records everything. */
+  /** Numbers the contents of replies. Defined only in a test of the application's data. */
   readonly answers?: Answers | undefined;
   /** A trap holds back the bytes of a query, and all that follow. */
   readonly toServer: Emit<Query>;
@@ -166,7 +166,10 @@ export interface ProxiedServer {
    * neither watch nor change.
    */
   readonly admin?: Endpoint;
-  /** It would leave a client that begins with a TLS handshake waiting, so the proxy hangs up. */
+  /**
+   * True if the server would never answer a client that begins with a TLS handshake. The proxy then
+   * closes that connection, so that the client does not hang.
+   */
   readonly ignoresHandshakes?: boolean;
 }
 

@@ -66,7 +66,8 @@ export class ProxiedConnection {
   readonly #log: ProxyLog;
   readonly #tcpSockets: Sockets;
   /**
-   * The sockets that are read and written. They differ from those of TCP once the proxy ends TLS.
+   * The sockets that are read and written. They differ from those of TCP once the proxy terminates
+   * TLS.
    */
   #sockets: Sockets;
   #isReplacingSockets = false;
@@ -169,7 +170,8 @@ export class ProxiedConnection {
 
   #listen(): void {
     const sockets = this.#sockets;
-    // A wrapper takes over the bytes that wait in its socket, which then emits them too.
+    // A TLS socket takes over the bytes that wait in its TCP socket, but the TCP socket still emits
+    // them. They must not be read twice.
     const isCurrent = (): boolean => sockets === this.#sockets && !this.#isReplacingSockets;
     for (const side of ['client', 'server'] as const) {
       sockets[side]
@@ -217,7 +219,8 @@ export class ProxiedConnection {
     try {
       held.fromServer(chunk);
     } catch {
-      // The proxy could neither end its own transaction nor hide the replies to it.
+      // Without reading the server's bytes, the proxy can neither end the transaction that it has
+      // begun nor hide the replies to it. So the connection cannot go on.
       this.#log.add({ type: 'unreadable', ...this.name });
       this.close();
     }
@@ -307,7 +310,6 @@ export class ProxiedConnection {
     return this.#isOpen && !this.#sockets.client.isPaused();
   }
 
-  /** The number of bytes that the contender has sent. */
   get sent(): number {
     return this.#tcpSockets.client.bytesRead;
   }

@@ -42,10 +42,10 @@ class ProxyHost implements ProxyCalls {
   readonly #dialing = new Map<string, ProxiedConnection[]>();
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
-  readonly #lastIds = { connection: 0, request: 0 };
+  readonly #lastIds = { connection: 0, query: 0 };
   /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
-  /** The TLS signs that the main thread has heard of, each after its server's name. */
+  /** The TLS signs that were posted to the main thread, such as `redis-1 hello`. */
   readonly #postedSigns = new Set<string>();
   #servers: readonly ProxiedServer[] = [];
   #answers: Answers | undefined;
@@ -140,7 +140,7 @@ class ProxyHost implements ProxyCalls {
       name: { by: route.by, node: route.node, connection: this.#lastIds.connection },
       client,
       link: route.linkAddress,
-      newId: () => ++this.#lastIds.request,
+      newId: () => ++this.#lastIds.query,
       answers: this.#answers,
       traps: this.#traps,
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
@@ -162,7 +162,8 @@ class ProxyHost implements ProxyCalls {
     if (!this.#postedSigns.has(`${node} ${sign}`)) this.#post({ type: 'tls', node, sign });
     this.#postedSigns.add(`${node} ${sign}`);
     const server = this.#servers.find(({ name }) => name === node);
-    if (sign === 'hello' && server?.ignoresHandshakes) connection.close();
+    const beginsWithHandshake = sign === 'hello';
+    if (beginsWithHandshake && server?.ignoresHandshakes) connection.close();
   }
 
   /**

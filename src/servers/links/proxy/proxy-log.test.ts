@@ -87,9 +87,9 @@ it.each([
   { tick: 100, omitted: 8_000, overloads: [] },
   { tick: 1_000, omitted: 100, overloads: [] },
 ])(
-  'knows whether it is overloaded if a tick takes $tick ms, and $omitted requests are left out in each',
+  'knows whether it is overloaded if a tick takes $tick ms, and $omitted queries are left out in each',
   ({ tick, omitted, overloads }) => {
-    const request = {
+    const query = {
       type: 'request',
       by: 'c1',
       node: 'redis-1',
@@ -99,7 +99,7 @@ it.each([
       text: 'GET',
       shape: 'GET',
     } as const;
-    expect(linesAtTicks(tick, () => [{ ...request, omitted }])).toMatchObject(overloads);
+    expect(linesAtTicks(tick, () => [{ ...query, omitted }])).toMatchObject(overloads);
   },
 );
 

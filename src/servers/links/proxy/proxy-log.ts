@@ -84,7 +84,7 @@ export class ProxyLog {
   readonly #timer: Disposable;
   #waiting: string[] = [];
   #lineCount = 0;
-  /** The value of `#lineCount` when `onWrite` was last considered. */
+  /** The value of `#lineCount` at the last tick. */
   #reported = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';

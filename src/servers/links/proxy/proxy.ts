@@ -19,8 +19,8 @@ export interface ProxyOptions extends Omit<ProxyPlan, 'routes'> {
   readonly contenders: readonly string[];
   readonly links: readonly ProxiedLink[];
   /**
-   * Makes the proxy listen on 127.0.0.1. By default it listens on the host of each link, so that a
-   * program that ignores the host reaches no server.
+   * Makes the proxy listen on 127.0.0.1. By default it listens on the host of each link if that is
+   * a loopback address, so that a program that ignores the host reaches no server.
    */
   readonly onLocalhost?: boolean | undefined;
   /** Called soon after the proxy has written lines to the history. */
@@ -34,7 +34,7 @@ const LOCALHOST = '127.0.0.1';
 /** One route for each contender and server. A contender without own links uses the shared ones. */
 const routesOf = ({ contenders, links, servers, onLocalhost }: ProxyOptions): Route[] =>
   contenders.flatMap((by) => {
-    // `contenders` is the source of the shared links.
+    // A shared link has the word `contenders` as its `from`.
     const from = links.some((link) => link.from === by) ? by : 'contenders';
     return links
       .filter((link) => link.from === from && servers.some(({ name }) => name === link.to))

@@ -29,8 +29,8 @@ import { bounded, boundedKeys } from './proxy-log.ts';
  */
 const REPLY_LIMIT: Millis = 300;
 /**
- * An SQL COMMIT that takes long is usually waiting for the disk, and a fault at its reply is meant
- * to strike when the transaction is durable.
+ * Replaces REPLY_LIMIT for an SQL COMMIT. A slow one is usually waiting for the disk, and a fault
+ * at its reply is meant to strike only once the transaction is durable.
  */
 const COMMIT_LIMIT: Millis = 2_000;
 
@@ -49,8 +49,8 @@ interface ActiveTrap {
   readonly onSprung: (query: TrappedQuery) => void;
   matchCount: number;
   /**
-   * A trap with `spec.followedBy` lets its matching query pass, and catches the next query of that
-   * second shape on the same connection. This is that connection.
+   * A trap with `spec.followedBy`, such as `COMMIT`, lets its matching query pass, and catches the
+   * next query of that shape on the same connection. This field is set at the match.
    */
   followed?: ProxiedConnection;
   caught?: CaughtQuery;
@@ -113,6 +113,7 @@ export class Traps implements ConnectionTraps {
 
   #catch(trap: ActiveTrap, connection: ProxiedConnection, chunk: Chunk<Query>, query: Query): void {
     const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
+    // If the commit cannot be held, as inside a transaction, the query itself is held instead.
     const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
     const comments = connection.commentsOf(query);
     const trapped: TrappedQuery = {

@@ -11,7 +11,10 @@ import type { ConnectionContext, Protocol } from './protocol.ts';
 
 const FIRST_ERROR_STATUS = 400;
 
-/** @param call the value of `--call`, which says which calls are effects */
+/**
+ * @param call the value of `--call`, a pattern such as `/invoices/{key}`. It says which calls are
+ * effects, which change something, as a charge does.
+ */
 export const workProtocol = (context: ConnectionContext, call: string | undefined): Protocol => {
   const pattern = call === undefined ? undefined : callPatternOf(call);
   // Java's client offers HTTP/2 with each first request, and the work address ignores that.

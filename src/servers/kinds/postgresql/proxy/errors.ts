@@ -46,8 +46,8 @@ export const errorReply = (code: string): Reply => ({
 
 interface ProvokedError {
   /**
-   * Whether a real server could give this error to the statement. Among the statement's traits,
-   * `mayWait` means that it may wait for a lock, and `unlocks` that it releases an advisory lock.
+   * Whether a real server could give this error to the statement. A statement's `mayWait` means
+   * that it may wait for a lock, and `unlocks` that it releases an advisory lock.
    */
   readonly fits: (statement: SqlStatement, hasUsedTable: boolean) => boolean;
   /** What the client is told. Undefined if the server's own error is the right one. */
@@ -140,7 +140,10 @@ export const substituteFor = (
     report && code === NO_SUCH_PORTAL
       ? encode('E', `SERROR\0VERROR\0C${report[0]}\0M${report[1]}\0\0`)
       : undefined;
-  /** Builds a simple Query. The `close` in those below fails, as its cursor does not exist. */
+  /**
+   * Builds a simple Query. Below, `close redlock_chaos` is the statement that fails, as no cursor
+   * has that name.
+   */
   const query = (text: string, hidden = ''): Substitute => ({
     bytes: encode('Q', `${text}\0`),
     hidden,

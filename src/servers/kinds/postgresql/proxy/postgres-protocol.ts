@@ -49,10 +49,7 @@ export interface ProtocolOptions {
   readonly sessions: Sessions;
   readonly describe: (sql: string) => SqlStatement;
   readonly topicOf: (statement: SqlStatement) => Topic;
-  /**
-   * The shapes that have been recorded. Only the first query of each shape lists the errors that a
-   * fault could inject into it.
-   */
+  /** Only the first query of each shape lists the errors that a fault could inject into it. */
   readonly listed: Set<string>;
 }
 
@@ -71,7 +68,7 @@ interface Pending extends SentStatement {
   readonly tags: string[];
   /** The result of an advisory lock function. */
   lockResult?: boolean | undefined;
-  /** Undefined if its reply gets no `answer`. */
+  /** Collects the reply for its `answer`. Undefined if it gets none. */
   content?: ResultContent | undefined;
   /** Set if a fault has replaced the statement by one that fails. */
   substitute?: Substitute;
@@ -88,9 +85,9 @@ const READY = 'ready';
 const CANCEL_CODE = 80_877_102;
 const SSL_CODE = 80_877_103;
 const GSS_CODE = 80_877_104;
+const MAJOR_VERSION = 3;
 const PREPARE = 'prepare';
-// Stand-ins for the statement of a query that has no SQL. `mayRelease` means that it may end a
-// lock, and the kind `work` that it may read or write anything.
+// Stand-ins for the statement of a query that has no SQL.
 const CONNECT = protocolStep('connect');
 const CANCEL = protocolStep('cancel', 'cancel the running statement');
 const DISCONNECT: SqlStatement = { ...protocolStep('disconnect'), mayRelease: true };
@@ -114,7 +111,10 @@ export class PostgresProtocol implements Protocol {
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
-  /** The portals that have not been executed yet. Any other returns only the rest of its rows. */
+  /**
+   * The portals that have not been executed yet. A second Execute returns only the rest of the
+   * rows, so its reply gets no `answer`.
+   */
   readonly #freshPortals = new RecentMap<string, true>(NAMES_REMEMBERED);
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
@@ -164,14 +164,17 @@ export class PostgresProtocol implements Protocol {
     if (this.#query) this.#emitQuery();
   }
 
-  /** Reads a message before the startup is over. The client waits for an answer to each. */
+  /**
+   * Reads a message before the startup is over. It always returns true, for "send it now", because
+   * the client waits for a reply to each of them.
+   */
   #readStartup(message: Buffer): true {
     const code = message.readInt32BE(4);
     if (code === SSL_CODE || code === GSS_CODE) {
       this.#asksForEncryption = true;
     } else if (code === CANCEL_CODE) {
       this.#begin(CANCEL, AT_READY);
-    } else if (code >> 16 !== 3) {
+    } else if (code >> 16 !== MAJOR_VERSION) {
       throw new Error('an unknown version of the protocol');
     } else {
       this.#hasStarted = true;
@@ -207,7 +210,8 @@ export class PostgresProtocol implements Protocol {
       case 'H':
         // A statement that is only prepared, and not executed, becomes a query of its own.
         if (this.#parsed) {
-          this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), type === 'S');
+          const endsWhenReady = type === 'S';
+          this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), endsWhenReady);
         } else if (type === 'S') {
           this.#queue.push(READY);
         }
@@ -363,8 +367,9 @@ export class PostgresProtocol implements Protocol {
     this.#hasUsedTable ||= pending.statement.namesTable;
     if (pending.endsWhenReady) return;
     if (this.#state === 'idle') {
-      // The next Sync commits the statement, and that may still fail. If the client has not sent
-      // it yet, it may be waiting for this reply.
+      // Outside a transaction, the next Sync commits the statement, and that may still fail. So if
+      // the Sync has been sent, the reply ends only at its ReadyForQuery. If not, the client may be
+      // waiting for this reply, and gets it now.
       if (this.#queue[1] === READY) return;
       this.#uncommitted.add(pending);
     }
@@ -433,6 +438,7 @@ export class PostgresProtocol implements Protocol {
     const counts = tags.filter((tag) => /\d$/.test(tag));
     const isRefused =
       lockResult === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
+    // A SELECT … FOR UPDATE counts among `writes`, but it takes its locks at once.
     const awaitsCommit =
       this.#state === 'open' &&
       statement.writes &&
@@ -484,7 +490,8 @@ export class PostgresProtocol implements Protocol {
     const pending = this.#pendingOf.get(query);
     // While earlier queries are under way, the state in which this one will run is unknown.
     const runsAlone = pending === this.#current && this.#state === 'idle' && !this.#isSkipping;
-    // The rest of a message that has come in part, such as a notification, must reach this parser.
+    // A split takes over the server's bytes. So there can be none while this parser waits for the
+    // rest of a message, such as a notification.
     if (this.#input.server.peek(1)) return undefined;
     if (!pending?.message || !runsAlone || !pending.statement.fitsTransaction) return undefined;
     if (!pending.endsWhenReady) return splitExecute(bytes, this.#queue[1] === READY);

@@ -16,8 +16,8 @@ import { describeStatement, type SqlStatement } from './statement.ts';
 const STATEMENTS_REMEMBERED = 500;
 
 /**
- * Returns a function that classifies statements. One that does real work may belong to the lock,
- * unless it names only tables other than those of these locks.
+ * Returns a function that gives a statement its topic. Anything but a ping or a `setup` statement
+ * may belong to the lock, unless it names a table and mentions none of these locks.
  */
 const topicClassifier = (locks: readonly LockName[]): ((statement: SqlStatement) => Topic) => {
   // The words by which SQL refers to these locks: a table's name without schema and quotes, or the
@@ -53,8 +53,8 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     servers.flatMap((server) => {
       const { name: node, admin } = server;
       const watchable = locks.filter((lock) => canWatch(lock, server));
-      // The history takes a watch as complete, so it must cover all locks. Only the preflight,
-      // which is still searching, may watch just some.
+      // While a watch is on, the history is trusted to have every change, so it must cover all
+      // locks. Only the preflight, which is still searching, may watch just some.
       const isWatched =
         admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
       if (!isWatched) return [];

@@ -1,11 +1,15 @@
-/** Picks the messages of PostgreSQL that make up the `answer` of a reply. */
+/**
+ * Picks the messages of a reply that are hashed for its `answer`: each row (D), an error's code
+ * (E), and some tags of CommandComplete (C). A reply that lacks some of its rows gets no answer.
+ */
 import type { ReplyContent } from '../../../links/proxy/answers.ts';
 import type { Reply } from '../../../links/proxy/protocol.ts';
 import { reportIn, stringsOf, typeOf } from './wire.ts';
 
 /**
- * A query has the same shape with and without a BEGIN or a SET before it, so their tags must not
- * count. ROLLBACK does, because it is also the reply to the COMMIT of a failed transaction.
+ * Matches the tags that count: those with a number of rows, and ROLLBACK, which is also the reply
+ * to the COMMIT of a failed transaction. BEGIN and SET must not count, because a query has the same
+ * shape with and without them.
  */
 const TAG_WITH_CONTENT = /\d$|^ROLLBACK$/;
 const TAG_WITH_ROWS_ELSEWHERE = /^(?:COPY|DECLARE)\b/;
@@ -35,8 +39,9 @@ export class ResultContent {
   }
 
   /**
-   * A suspended portal ends with its transaction, and the client has then got all the rows that it
-   * will ever get. asyncpg reads every single row in that way.
+   * A portal is suspended (s) when it has sent as many rows as the client asked for. If its
+   * transaction has ended too, no more rows can follow, and the reply is complete. asyncpg reads
+   * every single row in that way.
    */
   finish(shape: string, hasTransactionEnded: boolean): Pick<Reply, 'answer'> {
     const isPartial = this.#hasRowsElsewhere || (this.#isSuspended && !hasTransactionEnded);

@@ -43,8 +43,8 @@ export class RowChanges {
   readonly #holderNames = new Map<string | undefined, string>();
   #row: RowVersion | undefined;
   /**
-   * The client process that took the row last, if that is known. It is told by its connection,
-   * whereas a row's `holder` is whatever name the client wrote.
+   * The client process that took the row last, if that is known. It is identified by its
+   * connection, whereas a row's `holder` is whatever name the client wrote.
    */
   #owner: string | undefined;
   #isHeld = false;
@@ -53,7 +53,7 @@ export class RowChanges {
     this.#write = write;
   }
 
-  /** Advances to this time of the server's clock, and reports an expiry if the lease has ended. */
+  /** Reports an expiry if the lease has ended by `now`, a time of the server's clock. */
   passTo(now: number): void {
     if (!this.#isHeld || !this.#row || this.#row.end > now) return;
     this.#isHeld = false;

@@ -114,7 +114,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
   client.on('notification', ({ channel, payload = '' }) => {
     if (channel !== name) return;
     notifications.push({ payload, at: clock.now() });
-    sessions.onNews(); // makes the caller poll at once
+    sessions.onNews(); // makes the watch look at once
   });
   if ((await readStatus()).file === null) await client.query(triggerSql(watched, name));
   await client.query(`listen ${name}`);

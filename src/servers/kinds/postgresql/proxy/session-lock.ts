@@ -30,8 +30,8 @@ and (transactionid::text = $2 or transactionid in (select xmax from ${table.name
 order by transactionid::text = $2 desc limit 1`;
 
 /**
- * Whether a statement can have taken the lock. It must do real `work`, unlike BEGIN or SET. It must
- * not be an unlock, and its reply must not be false or "no rows" (`refused`).
+ * An unlock cannot have taken the lock, nor can a statement whose reply was false or had no rows
+ * (`refused`).
  */
 const mayHaveLocked = ({ statement, reply }: SentStatement): boolean =>
   statement.kind === 'work' && !statement.unlocks && !reply?.refused;

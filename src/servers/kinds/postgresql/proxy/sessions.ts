@@ -81,7 +81,10 @@ export class Sessions {
     this.onNews();
   }
 
-  /** Notes that a connection has closed. Its statements without a reply may still be running. */
+  /**
+   * Notes that a connection has closed. Its session stays active if it has unsettled `work`, which
+   * may still be running in the server.
+   */
   closed(session: ProxiedSession): void {
     session.isClosed = true;
     if (session.isHolder) this.onNews();

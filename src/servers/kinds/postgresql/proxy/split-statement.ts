@@ -4,7 +4,8 @@
  *
  * In the extended protocol, the server commits at Sync. So it gets a Flush, and the Sync later. A
  * simple query has no such step, and is put between a BEGIN and a COMMIT whose replies are removed.
- * That would not do for both, because a simple query destroys the unnamed prepared statement.
+ * We cannot do the same in the extended protocol, because our BEGIN, as a simple query, would
+ * destroy the client's unnamed prepared statement.
  *
  * The server's messages here are C CommandComplete, s PortalSuspended, E error and Z ReadyForQuery.
  */
@@ -49,8 +50,8 @@ class Rounds {
 }
 
 /**
- * `bytes` are the messages up to an Execute. If they lack their Sync, the client will send it, and
- * it waits like everything else that follows.
+ * `bytes` are the messages up to an Execute. If they lack their Sync, we need no commit of our own:
+ * the client will send the Sync, and the proxy holds it back like all later messages.
  */
 export const splitExecute = (bytes: Buffer, endsWithSync: boolean): SplitStatement => {
   const rounds = new Rounds();
@@ -69,7 +70,9 @@ export const splitExecute = (bytes: Buffer, endsWithSync: boolean): SplitStateme
   };
 };
 
-/** `bytes` are one Query message. */
+/**
+ * `bytes` are one Query message. The server answers in three rounds: BEGIN, the query, and COMMIT.
+ */
 export const splitQuery = (bytes: Buffer): SplitStatement => {
   const rounds = new Rounds();
   return {
@@ -84,7 +87,8 @@ export const splitQuery = (bytes: Buffer): SplitStatement => {
     },
     takeReply() {
       const [begin = [], query = [], commit = []] = rounds.complete;
-      // The server completes a query's last statement only if the implicit commit succeeds.
+      // If an implicit commit fails, the server sends its error in place of the query's last
+      // CommandComplete. We imitate that.
       const withdrawn = commit.some(hasType('E')) ? query.findLast(hasType('C')) : undefined;
       return Buffer.concat([
         ...begin.filter((message) => !'CZ'.includes(typeOf(message))),

@@ -8,7 +8,7 @@ import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts
 import type { Query } from '../../../links/proxy/protocol.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
-  /** They may have values, and are never recorded. */
+  /** The statement's block comments. They may contain values, so they are never recorded. */
   readonly comments?: readonly string[];
   /** Without comments, and with `?` for each literal. */
   readonly sql: string;
@@ -91,8 +91,9 @@ const digestOf = (sql: string): string =>
     .slice(0, 6);
 
 /**
- * Classifies a query whose end `withoutValues` has hidden. What it does may come from that end, but
- * no name may, since it could be a part of a value.
+ * Classifies a query whose end `withoutValues` has hidden. Its effects, such as whether it writes,
+ * are taken from the whole text. Names of tables are taken only from the `shown` part, since what
+ * looks like a name in the hidden end could be a part of a value.
  */
 const classifyPartly = (source: string, shown: string): SqlClass => {
   const whole = classifySql(withoutValues(source, false));
