@@ -86,7 +86,7 @@ const transactionCall = (body: unknown): ConsulCall => {
     };
   });
   const writes = operations.flatMap(({ verb, key, pair, session }): ConsulWrite[] => {
-    // An operation on a session. Deleting that releases its locks.
+    // Without a key, the operation is on a session. Deleting a session releases its locks.
     if (key === undefined) {
       return verb === 'delete'
         ? [{ kind: 'destroy', session: textOf(fieldOf(session, 'session'), 'id') }]

@@ -36,7 +36,10 @@ interface Reading {
 
 interface Holder extends KeyValue {
   readonly Session: string;
-  /** A time before which it had not acquired the key. It is 0 until the acquire is identified. */
+  /**
+   * The earliest time at which it can have acquired the key. It is 0 until the query that acquired
+   * the key is identified.
+   */
   since: Millis;
 }
 
@@ -156,14 +159,15 @@ export class ConsulWatch implements KeyWatch {
       key,
       session,
       isRemoval,
-      // A getter, because the acquire may be identified while this change is waiting.
+      // A getter, because the acquire may be identified while this change waits for its author.
       get since() {
         return holder.since;
       },
       mayBeExpiry: (at: Millis) => isRemoval && this.#writes.mayHaveExpired(session, at),
     };
     this.#writes.attribution.report(change, ({ author, suspects, isUnprompted }) => {
-      // A certain author is the only suspect.
+      // When the author's query is known, it is the only suspect. The session cannot have had the
+      // key before the proxy passed that query on.
       if (author.request !== undefined) holder.since = suspects[0]?.query.passedAt ?? 0;
       const removal = isUnprompted ? 'expired' : 'deleted';
       this.#write(holder, isRemoval ? removal : 'created', author);

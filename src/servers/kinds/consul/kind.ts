@@ -20,8 +20,8 @@ const startConsul = async ({
   const servers = new Map(
     withRole('peer', 'lone-peer').map(({ name, server }) => [name, server as ConsulServer]),
   );
-  // Wait until each server can create a session. Knowing the leader is not enough, since the nodes
-  // to which sessions belong may be registered later.
+  // Wait until each server can create a session. Knowing the leader is not enough, since a session
+  // belongs to an entry in Consul's catalog of nodes, which may be registered later.
   const serves = (server: ConsulServer) => () => server.createTestSession().catch(() => undefined);
   await Promise.all(
     [...servers].map(([name, server]) =>

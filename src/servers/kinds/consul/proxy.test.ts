@@ -9,7 +9,7 @@ import { consulCallOf } from './calls.ts';
 import { consulProxy } from './proxy.ts';
 import { ConsulWrites } from './writes.ts';
 
-it('names the requests of `consul lock`, and their replies', () => {
+it('names the queries of `consul lock`, and their replies', () => {
   expect(
     replay(
       consulProxy,

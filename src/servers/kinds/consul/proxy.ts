@@ -10,11 +10,12 @@ import { ConsulWrites } from './writes.ts';
 
 export const consulProxy: OpenKindProxy = (context) => {
   const writes = new ConsulWrites();
+  const hasAdminLinks = context.servers.every(({ admin }) => admin);
   return {
     protocol: (connection) =>
       observedProtocol(connection, consulReader(context.keys, writes), () =>
         writes.attribution.noteUnknownQueries(),
       ),
-    ...(context.servers.every(({ admin }) => admin) && { watch: new ConsulWatch(context, writes) }),
+    ...(hasAdminLinks && { watch: new ConsulWatch(context, writes) }),
   };
 };

@@ -11,23 +11,23 @@ import type { Query, Reply } from '../../links/proxy/protocol.ts';
 import { type ConsulCall, consulCallOf, shortId } from './calls.ts';
 import type { ConsulWrites } from './writes.ts';
 
-/** Only a query that creates a session has a `ttl`. */
+const createsSession = ({ ttl }: ConsulCall): boolean => ttl !== undefined;
+
 const topicOf = (call: ConsulCall, keys: LockKeys): Topic => {
   if (call.name === 'PUT session/renew') return 'heartbeat';
-  const isAboutSession = call.session !== undefined || call.ttl !== undefined;
+  const isAboutSession = call.session !== undefined || createsSession(call);
   return isAboutSession || call.keys.some((key) => keys.concerns(key)) ? 'lock' : 'other';
 };
 
 /** Summarises a reply with status 200: `true` or `false`, a new session, or who holds a key. */
-const resultOf = ({ name, ttl }: ConsulCall, body: string): string => {
+const resultOf = (call: ConsulCall, body: string): string => {
   const json = jsonIn(body);
   if (typeof json === 'boolean') return String(json);
-  const createsSession = ttl !== undefined;
-  if (createsSession) {
+  if (createsSession(call)) {
     return `session ${shortId(String((json as { readonly ID?: string } | undefined)?.ID))}`;
   }
   const isOneKey = Array.isArray(json) && json.length === 1 && json[0]?.LockIndex !== undefined;
-  if (name !== 'GET kv' || !isOneKey) return '200';
+  if (call.name !== 'GET kv' || !isOneKey) return '200';
   return typeof json[0].Session === 'string' ? `held by ${shortId(json[0].Session)}` : 'free';
 };
 
@@ -38,6 +38,7 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
   return {
     queriesIn: (chunk, newQuery) =>
       described(messages.client.read(chunk), (message): Query | undefined => {
+        // A further part of the same HTTP body is not a new query.
         if (message.continues) return undefined;
         const call = consulCallOf(message);
         const sent = newQuery();

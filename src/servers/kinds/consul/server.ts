@@ -74,7 +74,7 @@ export class ConsulServer extends MetricsServer implements Server, ElectingMembe
 
   /**
    * Tests whether the server is ready, by creating a session that expires after a second.
-   * @throws if it is not
+   * @throws if the server is not ready
    */
   async createTestSession(): Promise<true> {
     await this.ask({

@@ -20,7 +20,7 @@ import type { ConsulCall, ConsulWrite } from './calls.ts';
 export interface Holding {
   readonly key: string;
   readonly session: string;
-  /** A time before which the session did not hold the key. */
+  /** The earliest time at which the session can have got the key. */
   readonly since: Millis;
 }
 
@@ -31,7 +31,10 @@ export interface HolderChange extends ReportedChange, Holding {
 /** The watch reports a write within this time of its reply. */
 const WATCH_LAG: Millis = 5_000;
 const MAX_SESSIONS = 10_000;
-/** Bounds the unseen acquires, which pile up while the watch is off, or on a server of the user. */
+/**
+ * Bounds `#unseenAcquires`, which grows while the watch is off, and on an external server, which
+ * has no watch.
+ */
 const MAX_UNSEEN = 10_000;
 
 /** The time up to which the watch has certainly reported all writes. */
@@ -79,15 +82,14 @@ export class ConsulSuspect implements Suspect<HolderChange> {
     if (!write) return 'did-not';
     // Only a confirmed acquire or release is proof. Consul also confirms the deletion of a key, or
     // the end of a session, that is gone already.
-    return this.position !== undefined && (write.kind === 'acquire' || write.kind === 'release')
-      ? 'did'
-      : 'may';
+    const isConfirmed = this.position !== undefined;
+    return isConfirmed && (write.kind === 'acquire' || write.kind === 'release') ? 'did' : 'may';
   }
 }
 
 interface Session {
   readonly ttl: Millis;
-  /** It has not expired before this time. */
+  /** The earliest time at which it can expire. */
   readonly lastsUntil: Millis;
 }
 
@@ -105,9 +107,9 @@ export class ConsulWrites {
   }
 
   /**
-   * Whether a key may have been acquired and lost since the last call, without the watch seeing its
-   * holder. It also forgets the acquires that are now accounted for, so call it once for each
-   * state.
+   * Whether a key may have been acquired and lost since the previous state, without the watch
+   * seeing its holder. It also forgets the acquires that are now accounted for, so use it only once
+   * for each state.
    */
   mayHaveMissed(
     isWatched: (key: string) => boolean,
@@ -129,7 +131,10 @@ export class ConsulWrites {
     return isMissed;
   }
 
-  /** @returns the function to call with the query's reply */
+  /**
+   * Begins to track a query that a client has sent.
+   * @returns the function that must be given the query's reply
+   */
   follow(call: ConsulCall, query: SentQuery): (status: number, body: string) => void {
     const suspect = new ConsulSuspect(call.writes, query);
     if (call.writes.length > 0) this.attribution.add(suspect);
@@ -146,8 +151,8 @@ export class ConsulWrites {
       const isRefused =
         status === 200 ? body.trim() === 'false' : status < 500 || body.includes('invalid session');
       if (status === 200) suspect.position = BigInt(Math.ceil(now()));
-      // Either way, changes that were waiting for this reply are decided now. A refused query has
-      // changed nothing, and is no longer a suspect.
+      // A refused query has changed nothing, and is no longer a suspect. Both `review` and `clear`
+      // decide the changes that were waiting for this reply.
       if (!isRefused) return this.attribution.review();
       this.#unseenAcquires.delete(suspect);
       this.attribution.clear(suspect);

@@ -101,7 +101,8 @@ const hasSucceeded = (reply: Fields): boolean => reply.integer('succeeded', 2) !
  */
 const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[] =>
   operations.flatMap((operation, index) =>
-    // An operation has one of these four fields. They are in the order of their numbers, 1 to 4.
+    // An operation has one of four fields, from `request_range` to `request_txn`. They are listed
+    // in the order of their protobuf numbers, 1 to 4.
     Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(
       ([name, read], position) =>
         operation.messages(`request_${name}`, position + 1).map((query): EtcdCall => {
@@ -258,13 +259,15 @@ const CALLS = new Map<string, (query: Fields) => EtcdCall>(
 
 /**
  * Interprets a call. `path` is gRPC's, such as `/etcdserverpb.Lease/LeaseGrant`, or the gateway's,
- * such as `/v3/lease/grant`. The query of any other call is not read, since it may have a password.
+ * such as `/v3/lease/grant`. The fields of a call that is not in `CALLS`, or that belongs to the
+ * auth API, are not read, since they may have a password.
  */
 export const etcdCallOf = (path: string, query: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';
   const read = /^\/v3\w*\/auth\//.test(path)
     ? undefined
     : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
+  // A path of the old v2 API ends in a key, and not in the name of a call.
   return read
     ? read(query())
     : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };

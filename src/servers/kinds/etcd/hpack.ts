@@ -26,7 +26,9 @@ const LONGEST_CODE = 19;
 /** Decodes a Huffman-coded string. It stops at the first symbol that is not printable. */
 const fromHuffman = (bytes: Buffer): string => {
   let text = '';
-  // `rank` is the position of the bits so far among the codes of their length.
+  // `rank` is the position of the bits so far among the codes of their length. For example, 00011
+  // has rank 3, which is `a`. 01010 has rank 10, and only ten codes have five bits. So the code is
+  // longer, and a further 1 gives rank (10 - 10) * 2 + 1 among those of six bits, which is `%`.
   let rank = 0;
   let length = 0;
   for (let bit = 0; bit < bytes.length * 8 && length < LONGEST_CODE; bit++) {
@@ -49,8 +51,8 @@ type Header = readonly [name: string, value: string];
 const STATIC_SIZE = 61;
 const STATIC: Readonly<Record<number, Header>> = { 4: [':path', '/'], 5: [':path', '/index.html'] };
 /**
- * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. This
- * many fill a table of 64 KiB.
+ * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. 2,048
+ * entries are enough to fill a table of 64 KiB.
  */
 const MAX_ENTRIES = 2_048;
 

@@ -65,7 +65,8 @@ const apiOf = ({ host, port }: Address): string => `http://${host}:${port}/v3`;
 
 /**
  * Notices when a member shuts down. In an orderly shutdown it closes its idle connections, and then
- * waits seconds for open streams. The watch must not delay it, so we keep an idle connection.
+ * waits seconds for open streams. The watch's stream must not delay the shutdown, so we keep an
+ * idle connection, whose end tells us to close the stream.
  * @returns a signal that aborts when the member closes that connection
  */
 const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: AbortSignal } => {
@@ -129,8 +130,8 @@ export class EtcdWatch implements KeyWatch {
       for await (const { result } of messagesOf(response)) {
         if (!result || result.canceled) return;
         onAttached();
-        // Skip what another member has reported. This is read once for the whole message, because
-        // the events of one transaction share a revision.
+        // Skip what another member has reported. `#revision` is read once for the whole message,
+        // because the events of one transaction share a revision.
         const reported = this.#revision ?? 0n;
         for (const { type, kv } of result.events ?? []) {
           if (BigInt(kv.mod_revision) > reported) this.#onEvent(kv, type === 'DELETE');

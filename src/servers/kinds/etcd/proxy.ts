@@ -10,11 +10,12 @@ import { EtcdWrites } from './writes.ts';
 
 export const etcdProxy: OpenKindProxy = (context) => {
   const writes = new EtcdWrites();
+  const hasAdminLinks = context.servers.every(({ admin }) => admin);
   return {
     protocol: (connection) =>
       observedProtocol(connection, etcdReader(context.keys, writes), () =>
         writes.attribution.noteUnknownQueries(),
       ),
-    ...(context.servers.every(({ admin }) => admin) && { watch: new EtcdWatch(context, writes) }),
+    ...(hasAdminLinks && { watch: new EtcdWatch(context, writes) }),
   };
 };

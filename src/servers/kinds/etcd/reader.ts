@@ -17,7 +17,10 @@ type OpenStream = (path: string) => EtcdStream;
 /** gRPC's status code for an unknown error. */
 const UNKNOWN_STATUS = 2;
 
-/** The gateway accepts the id of a lease as a number too. Its own replies have strings. */
+/**
+ * Keeps a long integer as a string, so that parsing does not round it. A client may send the 64-bit
+ * id of a lease as a JSON number. The gateway's own replies have strings.
+ */
 const digitsOfLongInteger = (written: string): string | undefined =>
   /^-?\d{16,}$/.test(written) ? written : undefined;
 
@@ -69,8 +72,8 @@ interface GatewayBody {
 const gatewayReader = (open: OpenStream): MessageReader => {
   const messages = { client: new HttpMessages(), server: new HttpMessages() };
   const unanswered: EtcdStream[] = [];
-  // The streams whose query and reply are being read. A body may be a stream of JSON values, and
-  // all but the first of them have `continues`.
+  // The streams whose query and reply are being read. One HTTP body may have several JSON values,
+  // and all but the first of them have `continues`.
   let requesting: EtcdStream | undefined;
   let answering: EtcdStream | undefined;
   return {

@@ -28,7 +28,7 @@ export const ETCD_API: MetricsApi = {
     body: JSON.stringify({ key: toBase64('\0'), serializable: true, count_only: true }),
   },
   metrics: '/metrics',
-  // Computes a hash of the data, which no lock asks for.
+  // The probe asks for a hash of the data. No lock does that, so the counter counts only probes.
   probeRequest: { method: 'POST', path: '/v3/maintenance/hash', body: '{}' },
   probeCounters: [
     'grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}',
@@ -43,8 +43,9 @@ const ATTEMPT_SUFFIX =
   /(?<=.)(?:\/(?:read|write)\w*)?\/(?:\d{13,}|[\da-f]{8}(?:-?[\da-f]{4}){6})$/i;
 
 /**
- * The name of the lock to which a key belongs. Keys of a queue end with a lease id, in hexadecimal
- * (etcd's own recipe) or decimal.
+ * The name of the lock to which a key belongs. A key without a lease is taken as it is. A key in a
+ * queue loses its suffix, which is an `ATTEMPT_SUFFIX` or the id of its lease, in hexadecimal
+ * (etcd's own recipe) or decimal. So `orders/694d` with the lease 0x694d belongs to `orders`.
  */
 const lockOf = ({ key, lease = '' }: EtcdKeyValue): string => {
   const name = fromBase64(key);

@@ -45,6 +45,7 @@ const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic 
   const isAboutLock = ranges.some(
     (range) => keys.concerns(range.key) || keys.exact.some((key) => isInRange(range, key)),
   );
+  // A call about a lease names no key, so any lease may be the lock's.
   return isAboutLock || lease !== undefined ? 'lock' : 'other';
 };
 
@@ -54,7 +55,8 @@ const topicOf = ({ name, lease, ranges = [] }: EtcdCall, keys: LockKeys): Topic 
  */
 const isReplyTo = ({ name }: EtcdCall, reply: () => Fields): boolean => {
   if (name === 'Watch') return reply().integer('created', 3) !== 0n;
-  return name !== 'WatchCancel' || reply().integer('canceled', 4) !== 0n;
+  if (name === 'WatchCancel') return reply().integer('canceled', 4) !== 0n;
+  return true;
 };
 
 export class EtcdStream {
@@ -109,7 +111,7 @@ export class EtcdStream {
       };
     }
     const { call, query, settle } = pending;
-    // Such a call changes no key or lease, so its reply need not be parsed.
+    // The reply is parsed only if it may tell something about a key or a lease.
     const namesNoKeyOrLease = call.ranges === undefined && call.lease === undefined;
     if (namesNoKeyOrLease) {
       return { request: query.id, text: 'OK' };
@@ -120,8 +122,8 @@ export class EtcdStream {
   }
 
   /**
-   * Ends the stream with the server's error. Its message may quote a query, so only etcd's fixed
-   * messages are kept.
+   * Ends the stream with the server's error. The error's message may quote a query, so only etcd's
+   * fixed messages are kept.
    */
   failure(code: number, message: string): Reply {
     const [first] = this.#pending;

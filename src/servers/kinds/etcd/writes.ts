@@ -28,8 +28,9 @@ export interface EtcdChange extends ReportedChange {
 export type CallOutcome = Fields | number | 'abandoned';
 
 /**
- * gRPC's codes for a query that was not applied, such as NotFound for a lease that is gone. After
- * others it may have been.
+ * gRPC's codes for a query that was certainly not applied: InvalidArgument, NotFound (as for a
+ * lease that is gone), PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated. After
+ * any other error, the query may have been applied.
  */
 const REFUSALS = [3, 5, 7, 9, 11, 16];
 const SECOND: Millis = 1_000;
@@ -37,7 +38,7 @@ const MAX_LEASES = 10_000;
 
 interface Lease {
   readonly ttl: Millis | undefined;
-  /** It has not expired before this time. */
+  /** The earliest time at which it can expire. */
   readonly lastsUntil: Millis;
 }
 
@@ -77,7 +78,7 @@ class EtcdSuspect implements Suspect<EtcdChange> {
   #involvementOf(write: EtcdWrite, { isRemoval, revision, lease }: EtcdChange): Involvement {
     // For `Lock` and `Campaign`, the server creates the caller's key in a queue. It removes that
     // key again only if the call is abandoned.
-    if (write.kind === 'enqueue') return !isRemoval || this.isAbandoned ? 'may' : 'did-not';
+    if (write.kind === 'enqueue') return isRemoval && !this.isAbandoned ? 'did-not' : 'may';
     const isOtherKind = isRemoval !== (write.kind === 'delete');
     // A put without `lease` keeps the key's present one.
     const hasOtherLease = write.kind === 'put' && (write.lease ?? lease) !== lease;
@@ -106,7 +107,10 @@ export class EtcdWrites {
     return lease !== 0n && at >= (this.#leases.get(lease)?.lastsUntil ?? at);
   }
 
-  /** @returns the function to call with the query's outcome */
+  /**
+   * Begins to track a query that a client has sent.
+   * @returns the function that must be given the query's outcome
+   */
   follow(call: EtcdCall, query: SentQuery): (outcome: CallOutcome) => void {
     const suspect = new EtcdSuspect(call, query);
     const mayWrite = call.name === 'LeaseRevoke' || (call.writes ?? []).length > 0;
@@ -121,13 +125,14 @@ export class EtcdWrites {
       } else {
         suspect.isAbandoned = true;
       }
-      // A `Lock` or `Campaign` may have created and removed its key before it failed.
+      // A `Lock` or `Campaign` never counts as refused, because it may have created and removed its
+      // key before it failed.
       const isRefused =
         typeof outcome === 'number' &&
         REFUSALS.includes(outcome) &&
         call.writes?.[0]?.kind !== 'enqueue';
-      // A refused query is no longer a suspect. Either way, changes that were waiting for this
-      // outcome are decided now.
+      // A refused query is no longer a suspect. Both `clear` and `review` decide the changes that
+      // were waiting for this outcome.
       if (isRefused) this.attribution.clear(suspect);
       else this.attribution.review();
     };

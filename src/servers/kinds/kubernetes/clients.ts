@@ -9,7 +9,7 @@ import { TOKEN } from './server.ts';
 
 /**
  * Writes a kubeconfig as JSON, which is valid YAML. It skips TLS verification, because the server
- * signs its own certificate, and that does not name the address of a link.
+ * signs its own certificate, which does not name the address of a link.
  */
 const kubeconfigFor = (server: string): string => {
   const name = 'redlock-chaos';

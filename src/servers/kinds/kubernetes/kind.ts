@@ -30,9 +30,9 @@ const apiServer: ServerKind = {
     name: 'kube-apiserver',
     program: 'kube-apiserver',
     paths: { 'kube-apiserver': '/usr/bin/kube-apiserver' },
-    // The image gets the libraries of these programs too. Some builds of the API server need the
-    // dynamic loader but no library, so `ldd` calls them static. The shell's libraries include the
-    // loader.
+    // The image also gets the libraries of the shell, because they include the dynamic loader. Some
+    // builds of the API server need the loader but no library, so `ldd` calls them static and does
+    // not list it.
     loads: () => ['/bin/sh'],
     optional: true,
   },

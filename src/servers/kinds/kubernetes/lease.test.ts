@@ -16,7 +16,7 @@ const lease = (spec: Lease['spec'], written = '12:00:16', namespace = 'default')
 
 it.for([
   ['counts from the renewal', '12:00:16.900000', '12:00:16', 11_500],
-  ['counts from the write if the request was held up', '12:00:01.000000', '12:00:19', 13_000],
+  ['counts from the write if the query was held up', '12:00:01.000000', '12:00:19', 13_000],
   [
     'counts from the write if the holder is in a time zone ahead',
     '14:00:16.000000',

@@ -36,7 +36,7 @@ export const leasePathOf = (key: string): string => {
 interface Clocks {
   /** The clock of this machine, on which the holders run. */
   readonly here: Millis;
-  /** Rounded down to a second. */
+  /** The clock of the API server, rounded down to a second. */
   readonly server: Millis;
 }
 

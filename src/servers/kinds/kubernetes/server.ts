@@ -10,8 +10,8 @@ import type { LockSession, Server, ServerProcess } from '../../server.ts';
 import { type Lease, leaseKeyOf, leasePathOf, observeLease, SECOND } from './lease.ts';
 
 /**
- * The token that docker-compose.yml configures. It is no secret: the API server does not allow
- * everything to anonymous clients, so they need some token.
+ * The token that docker-compose.yml configures. It is no secret. It exists only because the API
+ * server restricts anonymous clients.
  */
 export const TOKEN = 'redlock-chaos';
 

@@ -24,7 +24,8 @@ const clusterClients: ClientSupport = {
   leaseStep: 1,
   answerLimit: 300,
   unseenHint: 'Or does it use another key than LOCK_KEY? The key determines the server.',
-  // The hash tag in braces determines the server, on which the faults act.
+  // Only the hash tag in braces determines a key's server. `{lock}` puts every key on `shard`,
+  // where the faults act.
   keyName: (key) => `{lock}:${key}`,
   /** `natMap` has the address of each node's link, by the address that the node announces. */
   async addresses({ natMap }, open) {

@@ -9,7 +9,9 @@ import type { ClusterServer, Membership } from './server.ts';
 
 type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
 
-/** `members` has all nodes by name. `shardNodes` names the lock's master and its replica. */
+/**
+ * `members` has all nodes by name. `shardNames` has the names of the lock's master and its replica.
+ */
 export const clusterFailover = (
   members: ReadonlyMap<string, Member>,
   shardNodes: ReadonlySet<string>,

@@ -34,7 +34,7 @@ export const confineTo = async (redis: RedisServer, key: string): Promise<void> 
   await redis.call('ACL', 'SETUSER', NAME, ...RIGHTS, `~${key}`);
   // This rule is unknown before Redis 6.2, where all users have all channels anyway.
   await redis.call('ACL', 'SETUSER', NAME, 'allchannels').catch(() => {});
-  await redis.call('ACL', 'SETUSER', NAME, '-function').catch(() => {}); // not known before 7
+  await redis.call('ACL', 'SETUSER', NAME, '-function').catch(() => {}); // fails before Redis 7
 };
 
 /** The keys and commands that Redis refused to the user. */

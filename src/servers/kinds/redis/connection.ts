@@ -33,8 +33,8 @@ export class RedisConnection implements Connection {
     this.#redis = new Redis({
       ...address,
       retryStrategy: () => (reconnects === 'always' ? RECONNECT_DELAY : null),
-      // A command must not wait until the server is back: it would come too late. It waits for one
-      // attempt to connect at most.
+      // A command must not wait until the server is back, because it would come too late. So it is
+      // queued only in the mode in which ioredis gives up after one attempt to connect.
       enableOfflineQueue: reconnects !== 'always',
       autoResendUnfulfilledCommands: false,
       enableReadyCheck: false,

@@ -1,6 +1,7 @@
 /**
- * Decodes a HyperLogLog, as `hyperloglog.c` of Redis describes it. Its bytes cannot be compared:
- * they have two encodings, and PFCOUNT writes its result into their header.
+ * Decodes a HyperLogLog into its registers, as `hyperloglog.c` of Redis describes them, so that two
+ * values can be compared. Equal values may differ in their bytes: there is a dense and a sparse
+ * encoding, and PFCOUNT writes its result into the header.
  */
 
 const HEADER_BYTES = 16;
@@ -16,7 +17,10 @@ const denseRegisters = (body: Buffer): Uint8Array | undefined => {
   });
 };
 
-/** `1vvvvvxx` is a run of one value, and `01xxxxxx xxxxxxxx` and `00xxxxxx` are runs of zeros. */
+/**
+ * The sparse encoding is a series of runs. In bits, `1vvvvvxx` stands for x + 1 registers with the
+ * value v + 1. `01xxxxxx xxxxxxxx` and `00xxxxxx` stand for x + 1 registers with the value 0.
+ */
 const sparseRegisters = (body: Buffer): Uint8Array | undefined => {
   const registers = new Uint8Array(REGISTERS);
   const bytes = body.values();

@@ -18,8 +18,8 @@ export interface PrimaryKeys {
 export type Primaries = ReadonlyMap<string, PrimaryKeys>;
 
 /**
- * For some seconds after a failover, the old primary still calls itself a primary, and keeps its
- * outdated keys.
+ * Leaves out each primary that a promoted replica has replaced. For some seconds after a failover,
+ * it still calls itself a primary, and keeps its outdated keys.
  */
 const withoutReplaced = (primaries: Primaries): Primaries => {
   const replacedIds = [...primaries.values()].map(({ replacedId }) => replacedId);
@@ -29,8 +29,9 @@ const withoutReplaced = (primaries: Primaries): Primaries => {
 };
 
 /**
- * The keys of a primary that is down at the other moment have not come or gone. So it is left out,
- * unless another server has its place then.
+ * Leaves out each primary that is missing at the other moment, since its keys would seem to have
+ * been created or deleted when it was only down. The exception is a failover: if the other moment
+ * has a primary that is missing here, that one has the keys, and nothing is left out.
  */
 const comparable = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys[] => {
   const hasSubstitute = [...atOtherMoment.keys()].some((name) => !primaries.has(name));
@@ -39,6 +40,7 @@ const comparable = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys
     .map(([, primary]) => primary);
 };
 
+/** The time to live shrinks all the time, so it counts only whether the key has one. */
 const identityOf = ({ value, ttl }: StoredKey): string => `${ttl === undefined} ${value}`;
 
 /** The distinct versions of a key. There are several only if the servers disagree. */
@@ -57,6 +59,7 @@ export const keyChangesBetween = (earlier: Primaries, later: Primaries): KeyChan
     const newVersions = versionsOf(part, newPrimaries);
     const { added, removed } = differenceOf(oldVersions, newVersions, identityOf);
     if (added.length === 0 && removed.length === 0) return [];
+    // If the servers disagree, prefer the version that has changed.
     const before = removed[0] ?? oldVersions[0];
     const after = added[0] ?? newVersions[0];
     const key = part.slice(part.indexOf(':') + 1);

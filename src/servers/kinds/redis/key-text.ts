@@ -37,9 +37,12 @@ const objectOf = (
   return `{${members.sort().join()}}`;
 };
 
-/** Null if the key has gone. Of all collections, only a stream exists without members. */
+/**
+ * Returns null if the key has gone. An empty collection counts as gone, because Redis keeps only a
+ * stream without members.
+ */
 const readValue = async (client: Redis, key: Buffer, type: string): Promise<string | null> => {
-  // With the command in upper case, ioredis does not decode the names of a hash's fields.
+  // The command must be in upper case. Otherwise ioredis decodes the names of a hash's fields.
   const membersBy = async (command: string, ...range: string[]): Promise<Buffer[] | null> => {
     const reply = (await client.callBuffer(command, key, ...range)) as Buffer[];
     return reply.length > 0 ? reply : null;
@@ -78,7 +81,9 @@ const readValue = async (client: Redis, key: Buffer, type: string): Promise<stri
   }
 };
 
-/** Undefined if the key has gone. Calls that are made together share two round trips. */
+/**
+ * Undefined if the key has gone. Keys that are read concurrently share the same two round trips.
+ */
 export const readKey = async (client: Redis, key: Buffer): Promise<StoredKey | undefined> => {
   const type = await client.type(key);
   try {

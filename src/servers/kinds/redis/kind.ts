@@ -30,14 +30,13 @@ export const redis: ServerKind = {
     if (role === undefined) return;
     const found = await program('redis-server', role);
     checkVersion(found, { server: 'Redis', least: '5.0' });
-    // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`).
-    const alternative = 'Locks on a single Redis, and Redlock, run on this one.';
     if (roles.includes('sentinel')) {
+      // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`).
       checkVersion(found, {
         server: 'Redis',
         least: '6.2',
         purpose: 'a run with Sentinel',
-        alternative,
+        alternative: 'Locks on a single Redis, and Redlock, run on this one.',
       });
     }
   },

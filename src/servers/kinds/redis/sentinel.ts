@@ -6,7 +6,7 @@ import type { RedisConnection } from './connection.ts';
 
 /**
  * How long `failOver` retries. Once its primary is down, a sentinel promotes only a replica from
- * which it has a fresh INFO. It has one within this time, and no event announces that.
+ * which it has a fresh INFO. That INFO arrives within this time, and no event announces it.
  */
 const INFO_REFRESH: Millis = 1_500;
 

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { withCluster } from '../../cluster.fixture.ts';
 import type { RedisServer } from './server.ts';
 
-it('tells its process although the connection is closed under the request, as Sentinel does', () =>
+it('tells its process although the connection is closed during the query, as Sentinel does', () =>
   withCluster('local', { topologies: ['single'], apart: [] }, async (cluster) => {
     const server = cluster.node('redis-1').server as RedisServer;
     const { id } = await server.process();

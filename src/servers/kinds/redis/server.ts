@@ -42,7 +42,6 @@ const GONE = -2;
 const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
 /** A hash with more fields than this is not a lock, so their expiry times are not read. */
 const MAX_FIELDS = 1_000;
-/** More replicas than any run has. */
 const MORE_REPLICAS = 1_000;
 const MARKER = 'redlock-chaos:marker';
 /**
@@ -102,8 +101,8 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   /**
-   * Runs a command in a database. A script reads other databases, so the connection stays in its
-   * own.
+   * Runs a command in a database. Another database is read through a script, whose SELECT does not
+   * change the database of the connection.
    */
   #read(db: number, ...words: [command: string, ...string[]]): Promise<unknown> {
     return db === (this.#endpoint.db ?? 0)
@@ -150,8 +149,10 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   /**
-   * Reads a key that is not a string. `pttl` is the reply to PTTL. Scores, times and counters may
-   * change with each renewal, so they are left out of `value`. `content` then has everything.
+   * Reads a key that is not a string. `pttl` is the reply to PTTL.
+   *
+   * The result's `value` identifies the holder, so it leaves out scores, times and counters, which
+   * may change with each renewal. If anything is left out, `content` has it all.
    */
   async #observeCollection(db: number, key: string, pttl: unknown): Promise<ObservedKey> {
     const type = String(await this.#read(db, 'TYPE', key));
@@ -184,7 +185,10 @@ export class RedisServer extends RedisConnection implements Server {
         };
   }
 
-  /** The time until the last field of a hash expires. Since Redis 7.4, that also ends the hash. */
+  /**
+   * The time until the last field of a hash expires, which also ends the hash. Fields can expire
+   * since Redis 7.4. On older versions HPTTL fails, and the hash lasts for ever.
+   */
   async #ttlOfFields(db: number, key: string, words: readonly string[]): Promise<Millis> {
     const fields = words.filter((_, index) => index % 2 === 0);
     if (fields.length > MAX_FIELDS) return FOR_EVER;
@@ -309,8 +313,8 @@ export class RedisServer extends RedisConnection implements Server {
 
   readonly replication: Replication = {
     /**
-     * WAIT for more replicas than exist sends them a GETACK, which is part of the stream. PUBLISH
-     * would not work in a cluster.
+     * A WAIT for more replicas than exist makes the primary send them a GETACK, which advances the
+     * replication stream. PUBLISH would not do that in a cluster.
      */
     writeMarker: async () => {
       await this.call('WAIT', MORE_REPLICAS, 1);
@@ -325,7 +329,8 @@ export class RedisServer extends RedisConnection implements Server {
       if (stream === replicationInfo.get('master_replid')) {
         return Number(replicationInfo.get('slave_repl_offset')) >= Number(offset);
       }
-      // After a failover the stream has a new id, and its offset continues that of the old one.
+      // The position may be from before a failover. `master_replid2` is the id of that earlier
+      // stream, and `second_repl_offset` is the first offset that this server did not get from it.
       return (
         stream === replicationInfo.get('master_replid2') &&
         Number(replicationInfo.get('second_repl_offset')) > Number(offset)

@@ -63,7 +63,7 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
 
 /**
  * Waits until all replicas are in sync. It asks both sides, because after a diskless transfer the
- * primary reports a replica as online while that is still loading.
+ * primary reports a replica as online while the replica is still loading.
  */
 const waitForReplicas = async ({ withRole, signal }: StartContext): Promise<void> => {
   const replication = (node: Node): Promise<string> => redisOf(node).info('replication');
@@ -112,8 +112,7 @@ const lockServers = (
   { plan, links, withRole }: StartContext,
 ): Partial<LockServers> => {
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
-  // Sentinels know a server by the port of the link through which the other servers reach it. The
-  // links `ofContenders` are those of the clients instead.
+  // Sentinels know a server by the port of the link through which the other servers reach it.
   const announced = (name: string): string => {
     const serverLink = links.find((link) => link.to === name && !link.ofContenders);
     const port = plan.namespaces

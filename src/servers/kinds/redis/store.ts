@@ -75,7 +75,10 @@ const dumpAll = async (client: Redis): Promise<Map<string, Dump>> => {
   return readEach(client, info, dumpKey, (key) => key.toString(KEY_ENCODING));
 };
 
-/** A new value is copied, since it is a part of a larger reply that it would keep in memory. */
+/**
+ * Saves memory by reusing the bytes of an earlier dump if they are equal. A new value is copied,
+ * since it is a slice of a larger reply, all of which it would keep in memory.
+ */
 const sharedWith = (earlier: Dump | undefined, { value, ttl }: Dump): Dump => {
   if (!earlier?.value.equals(value)) return { value: Buffer.from(value), ttl };
   return earlier.ttl === ttl ? earlier : { value: earlier.value, ttl };
@@ -117,7 +120,8 @@ const restore = async (
     if (dump) transaction.restore(keyOf(part), dump.ttl, dump.value, 'REPLACE');
     else transaction.del(keyOf(part));
   }
-  // If Redis refuses to queue a command, its reply to EXEC does not say why.
+  // If Redis refuses to queue a command, its reply to EXEC does not say why. ioredis has the reason
+  // in `previousErrors`.
   const replies = await transaction.exec().catch((error: Error & { previousErrors?: Error[] }) => {
     throw error.previousErrors?.[0] ?? error;
   });

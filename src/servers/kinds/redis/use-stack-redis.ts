@@ -12,8 +12,9 @@ import { addressInStack } from '../../runtime/stack/isolate.ts';
 import type { Stack, StackServer } from '../../runtime/stack/stack.ts';
 
 /**
- * The Redis on which the lock of the stack's application may be. Undefined if the stack has servers
- * that `--on single --data` could not stand for.
+ * The Redis on which the lock of the stack's application may be. Undefined unless the stack has an
+ * application, one Redis, at most one SQL database, and no other server, since that is all that
+ * `--on single --data` can stand for.
  */
 export const soleRedisOf = ({ application, servers }: Stack): StackServer | undefined => {
   const [redis, ...otherRedis] = servers.filter(({ product }) => product === 'redis');

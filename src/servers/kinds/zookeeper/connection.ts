@@ -69,9 +69,9 @@ export class FourLetterConnection implements Connection {
   }
 
   /**
-   * Sends a word that the server answers only while it serves clients. `last` is a text near the
-   * end of a complete answer. A dying server may send only a part, and behind Docker's proxy a dead
-   * one seems to send an empty answer. Neither may be mistaken for "no lock is held".
+   * Sends a word that the server answers only while it serves clients. `endMarker` is a text near
+   * the end of a complete answer. A dying server may send only a part, and behind Docker's proxy a
+   * dead one seems to send an empty answer. Neither may be mistaken for "no lock is held".
    * @throws InfrastructureError if the server does not serve clients, or the answer is incomplete
    */
   async wordWhileServing(word: string, last: string): Promise<string> {

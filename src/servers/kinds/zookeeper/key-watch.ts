@@ -4,7 +4,7 @@
  * lost. `ZnodeChanges` interprets the notifications.
  *
  * A follower would not do, since it may fall behind without notice. If the leader fails, no znode
- * can change until another is elected. A missed ping reveals the failure sooner than that.
+ * can change until another is elected. A missed ping reveals the failure before that election.
  */
 import { abortedAfter, pause, within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';

@@ -80,7 +80,7 @@ export const zookeeper: ServerKind = {
       rm: '/usr/bin/rm',
       ...Object.fromEntries(JARS.map((jar) => [jar, `/usr/share/java/${jar}`])),
     },
-    // Java finds its files relative to its program.
+    // Java finds its files relative to its program, which is in `/usr/bin` in the image.
     folders: () => ({
       [join(javaHome(), 'lib')]: '/usr/lib',
       [join(javaHome(), 'conf')]: '/usr/conf',

@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { captured, replay } from '../../links/proxy/replay.fixture.ts';
 import { zookeeperProxy } from './proxy.ts';
 
-it('names requests, replies and notifications, without credentials, data and other paths', () => {
+it('names queries, replies and notifications, without credentials, data and other paths', () => {
   expect(
     replay(zookeeperProxy, '/orders', captured(new URL('captured.json', import.meta.url), 'kazoo')),
   ).toMatchInlineSnapshot(`

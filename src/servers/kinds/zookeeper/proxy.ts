@@ -11,11 +11,11 @@ import { ZookeeperWrites } from './writes.ts';
 export const zookeeperProxy: OpenKindProxy = (context) => {
   const writes = new ZookeeperWrites();
   const onUnreadable = (): void => writes.attribution.noteUnknownQueries();
-  const hasStartedAllServers = context.servers.every(({ admin }) => admin);
+  const hasAdminLinks = context.servers.every(({ admin }) => admin);
   return {
     protocol: (connection) =>
       observedProtocol(connection, new ZookeeperReader(context.keys, writes), onUnreadable),
-    ...(hasStartedAllServers && {
+    ...(hasAdminLinks && {
       watch: new ZookeeperWatch(context, writes),
     }),
   };

@@ -68,8 +68,8 @@ const ERRORS: Readonly<Record<number, string>> = {
 export const errorName = (code: number): string => ERRORS[code] ?? `error ${code}`;
 
 /**
- * Whether the server refused the query. After a system error (above -100), it may have been
- * applied.
+ * Whether the server has certainly not applied the query. The codes from -1 to -99 are system
+ * errors, such as a lost connection, after which it may have been applied.
  */
 export const isRefusalCode = (code: number): boolean => code <= -100;
 
@@ -188,7 +188,10 @@ export const resultIn = ({ name }: ZookeeperQuery, fields: ZookeeperMessage): Zo
   if (name !== 'multi') return { code, created: name === 'create' ? [fields.text()] : [] };
   const created = partsOf(fields, (type) => {
     // Keep the first error. Parts before the one that failed have the code 0.
-    if (type === FAILURE) code = [code, fields.int()].find(Boolean) ?? 0;
+    if (type === FAILURE) {
+      const partCode = fields.int();
+      if (code === 0) code = partCode;
+    }
     const path = NAMES[type] === 'create' ? fields.text() : undefined;
     // Skip the Stat, which follows the result of `setData` and of the newer variants of `create`.
     const hasStat = NAMES[type] === 'setData' || (path !== undefined && type !== CREATE);

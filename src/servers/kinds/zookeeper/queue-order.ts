@@ -18,7 +18,7 @@ export const pathOfLock = (key: string): string => (key.startsWith('/') ? key : 
 
 export const isSequential = (path: string): boolean => /\d{10}$/.test(path);
 
-/** The path with which a sequential node was requested. */
+/** The path with which a sequential znode was requested. */
 export const withoutNumber = (path: string): string => path.slice(0, -DIGITS);
 
 const numberOf = (node: string): string => node.slice(-DIGITS);

@@ -23,7 +23,8 @@ import { placeOf } from './znode-place.ts';
 
 const LENGTH_SIZE = 4;
 /**
- * Far above the server's own limit, and below the length that a four-letter command would spell.
+ * This is far above the server's own limit. Any four letters, read as a length, exceed it, so an
+ * admin command is never taken for the start of a frame.
  */
 const LONGEST_FRAME = 16 << 20;
 
@@ -116,6 +117,7 @@ export class ZookeeperReader implements MessageReader {
   #topicOf({ name, operations }: ZookeeperQuery): Topic {
     // A follower answers a ping by itself, so some clients keep their session with a sync.
     if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
+    // Closing a session names no path, but releases the session's locks.
     return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path))
       ? 'lock'
       : 'other';
@@ -188,11 +190,12 @@ export class ZookeeperReader implements MessageReader {
     fields.int(); // the version of the protocol
     const timeout = fields.int();
     const id = fields.long();
-    const query = this.#handshake === undefined ? {} : { request: this.#handshake };
+    const inReplyTo = this.#handshake === undefined ? {} : { request: this.#handshake };
     this.#session = { id, timeout };
-    if (timeout <= 0) return { ...query, text: 'SessionExpired', error: true };
+    // The server grants no time to a session that has expired.
+    if (timeout <= 0) return { ...inReplyTo, text: 'SessionExpired', error: true };
     return {
-      ...query,
+      ...inReplyTo,
       text: `session 0x${BigInt.asUintN(64, id).toString(16)}, timeout ${timeout} ms`,
     };
   }

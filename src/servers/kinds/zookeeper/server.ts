@@ -23,7 +23,7 @@ import {
 import { FourLetterConnection, SessionConnection } from './connection.ts';
 import { byNumber, isSequential, pathOfLock } from './queue-order.ts';
 
-/** The leader's `epoch` is the upper half of the id of its last transaction. */
+/** `epoch` grows with each new leader. It is the upper half of the server's last zxid. */
 export interface ServerMode {
   readonly mode: 'leader' | 'follower' | 'standalone';
   readonly epoch: number;
@@ -139,8 +139,8 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /**
    * The timeout of the holder's session. Only the server to which the holder is connected knows it,
-   * so the result is undefined on the others. The lock is free as soon as the session ends
-   * (`delay`).
+   * so the result is undefined on the others. The lock is free as soon as the session ends, so
+   * `delay` is 0.
    */
   async session(key: string): Promise<LockSession | undefined> {
     const [first, connections] = await Promise.all([this.#holderOf(key), this.word('cons')]);

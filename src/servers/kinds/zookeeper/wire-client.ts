@@ -3,8 +3,8 @@
  * that locks need. It never reconnects or sends heartbeats by itself, so its callers control the
  * session.
  *
- * Each message is its length, followed by big-endian fields. A query begins with its number and the
- * code of its operation, and a reply with that number, a transaction id and an error code.
+ * Each message is its length, followed by big-endian fields. A query begins with its xid and the
+ * code of its operation, and a reply with that xid, a zxid and an error code.
  */
 import { connect, type Socket } from 'node:net';
 import type { Millis } from '../../../model/time.ts';
@@ -22,7 +22,7 @@ const OPERATION_CODES = {
 } as const;
 type Operation = keyof typeof OPERATION_CODES;
 
-/** Special query numbers: that of pings, and that of notifications. Other queries count up. */
+/** The fixed xids of pings and of notifications. Those of other queries count up. */
 const PING = -2;
 export const EVENT = -1;
 const PASSWORD_SIZE = 16;
@@ -42,7 +42,7 @@ export class ZookeeperRefusal extends Error {
   }
 }
 
-/** The session has expired, and its ephemeral nodes are deleted. */
+/** The session has expired, and its ephemeral znodes are deleted. */
 export class SessionOverError extends Error {}
 
 export interface Session {
@@ -201,7 +201,7 @@ export class ZookeeperConnection {
 
   #handle(answer: ZookeeperMessage): void {
     const number = answer.int();
-    const seen = answer.long();
+    const zxid = answer.long();
     const code = answer.int();
     if (number === EVENT) {
       const type = answer.int();
@@ -211,7 +211,7 @@ export class ZookeeperConnection {
       this.#watches.get(path)?.();
       return;
     }
-    if (seen > this.seen) this.seen = seen;
+    if (zxid > this.seen) this.seen = zxid;
     const waiting = this.#pending.get(number);
     this.#pending.delete(number);
     if (code === 0) waiting?.resolve(answer);
@@ -240,13 +240,13 @@ export class ZookeeperConnection {
     }
   }
 
-  /** Resolves when the node is deleted, or the connection ends. */
+  /** Resolves when the znode is deleted, or the connection ends. */
   async waitUntilGone(path: string): Promise<void> {
     const notified = new Promise<void>((resolve) => this.#watches.set(path, resolve));
     const withWatch = flag(true);
     await this.ask('exists', text(path), withWatch).then(
       () => notified,
-      () => {}, // the node is gone already, or the connection has ended
+      () => {}, // the znode is gone already, or the connection has ended
     );
     this.#watches.delete(path);
   }

@@ -32,8 +32,9 @@ export interface ZnodeChange extends ReportedChange {
   /** The session that owns the znode, or 0 if it is not ephemeral. Undefined if that is unknown. */
   readonly owner: bigint | undefined;
   /**
-   * The change's zxid is above `after` (an inherited field), and at most this. Undefined until the
-   * server has told it, and if that range has several changes of the same name and path.
+   * The change's zxid is above `after` (an inherited field), and at most `upTo`. It is undefined
+   * until the server has told it. It is also undefined if the same write has hit the same path
+   * twice in that range, since a zxid then proves nothing.
    */
   readonly upTo: bigint | undefined;
 }
@@ -107,7 +108,7 @@ export interface ClientSession {
 
 export class ZookeeperWrites {
   readonly attribution = new Attribution<ZnodeChange, ZookeeperSuspect>();
-  /** For each session, a time before which it has not expired. */
+  /** For each session, the earliest time at which it can expire. */
   readonly #lastsUntil = new Map<bigint, Millis>();
   /** The sessions that their clients have closed, and that therefore did not expire. */
   readonly #closedSessions = new Set<bigint>();
@@ -126,7 +127,11 @@ export class ZookeeperWrites {
     );
   }
 
-  /** @returns the function to call with the query's reply */
+  /**
+   * Begins to track a query that a client has sent. `session` is a function, because the reply to
+   * the handshake may not have come yet.
+   * @returns the function that must be given the query's reply
+   */
   follow(
     parsed: ZookeeperQuery,
     query: SentQuery,
@@ -149,7 +154,10 @@ export class ZookeeperWrites {
     };
   }
 
-  /** A successful query renews its session. The timeout counts at the earliest from `passedAt`. */
+  /**
+   * A successful query renews its session. The timeout cannot have restarted before the proxy
+   * passed the query on.
+   */
   #noteAnswer(
     session: ClientSession | undefined,
     { passedAt }: SentQuery,

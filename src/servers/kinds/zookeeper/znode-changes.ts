@@ -26,8 +26,8 @@ import { placeOf } from './znode-place.ts';
 /** The write behind each type of notification. */
 const WRITES: Readonly<Record<number, WriteName>> = { 1: 'create', 2: 'delete', 3: 'setData' };
 /**
- * How long a follower that is cut off from its leader may still answer pings: `syncLimit` and a
- * tick.
+ * How long a follower that is cut off from its leader may still answer pings. In ZooKeeper's
+ * settings, that is `syncLimit` plus one tick.
  */
 const FOLLOWER_LAG: Millis = 3_000;
 
@@ -146,7 +146,7 @@ export class ZnodeChanges {
       this.#stale.add(path);
       return;
     }
-    const znode = (name === 'create' ? undefined : this.#znodes.get(path)) ?? {};
+    const znode: Znode = name === 'create' ? {} : (this.#znodes.get(path) ?? {});
     if (name === 'delete') this.#znodes.delete(path);
     else this.#znodes.set(path, znode);
     const inquiry = this.#inquire(`${name} ${path}`, path, znode);
@@ -205,8 +205,8 @@ export class ZnodeChanges {
     { author, suspects, isUnprompted }: Attributed<ZookeeperSuspect>,
   ): void {
     if (change.name === 'create') {
-      // The znode may have been gone before we could read its owner. The owner still follows if all
-      // possible creators agree on it, and the proxy has missed no query.
+      // The znode may have been gone before we could read its owner. The owner is still certain if
+      // all possible creators agree on it, and the proxy has missed no query.
       const owners = new Set(suspects.map((suspect) => suspect.ownerOf(change)));
       if (owners.size === 1 && this.#writes.attribution.knowsAllQueries) {
         znode.owner ??= [...owners][0];

@@ -25,8 +25,9 @@ export const needsAuthentication = ({ host: _, port: __, ...access }: Endpoint):
   Object.keys(access).length > 0;
 
 /**
- * Connects, and sends AUTH and SELECT ahead of the client's data. The returned `answers` removes
- * their replies from the server's data, and closes the connection if one of them is an error.
+ * Connects, and sends AUTH and SELECT ahead of the client's data. The returned `answers` is a
+ * filter for the server's data. It removes the replies to these commands, which are one line each,
+ * and closes the connection if one of them is an error.
  */
 export const connectAuthenticated = (endpoint: Endpoint): ServerConnection => {
   const { host, port, tls } = endpoint;

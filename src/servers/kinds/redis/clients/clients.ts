@@ -27,13 +27,15 @@ const urlOf = ({ host, port }: Address): string => `redis://${host}:${port}`;
 
 /**
  * Returns the address to hand out for a server. One that requires a login is reached through a
- * forwarder that logs in, since a program may print its environment.
+ * forwarder that logs in, so that the password stays out of the program's environment, which the
+ * program may print.
  */
 const withoutCredentials = async (address: Endpoint, open: Open): Promise<Address> =>
   needsAuthentication(address)
     ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
+/** `onDiscovery` is called when the program first connects to a sentinel. */
 const addresses = async (
   servers: LockServers,
   open: Open,

@@ -18,7 +18,8 @@ const HOST_AND_PORT = /(?<![\w.-])([\w.-]{1,253})([: ])(\d{1,5})(?![\d.])/g;
  */
 const MAX_PORT_AFTER = 2;
 /**
- * CLUSTER SHARDS has it up to this far before: `port`, `6434`, `ip`, …, `endpoint`, `127.0.0.1`.
+ * CLUSTER SHARDS has the port up to this far before its host: `port`, `6434`, `ip`, …, `endpoint`,
+ * `127.0.0.1`.
  */
 const MAX_PORT_BEFORE = 4;
 
@@ -48,15 +49,15 @@ const portIndexOf = (
 /** Translates all strings of one reply. */
 const translate = (texts: readonly string[], mapAddress: AddressMapper): readonly string[] => {
   const changed = [...texts];
-  for (const [at, host] of texts.entries()) {
-    const port = portIndexOf(texts, at, mapAddress);
-    const address = port === undefined ? undefined : mapAddress(host, texts[port] ?? '');
-    if (port !== undefined && address) {
+  for (const [at, text] of texts.entries()) {
+    const portIndex = portIndexOf(texts, at, mapAddress);
+    const address = portIndex === undefined ? undefined : mapAddress(text, texts[portIndex] ?? '');
+    if (portIndex !== undefined && address) {
       changed[at] = address.host;
-      changed[port] = String(address.port);
-    } else if (changed[at] === host) {
+      changed[portIndex] = String(address.port);
+    } else if (changed[at] === text) {
       // The string is neither a host nor a port that was rewritten. It may contain addresses.
-      changed[at] = host.replace(
+      changed[at] = text.replace(
         HOST_AND_PORT,
         (all, name: string, separator: string, number: string) => {
           const found = mapAddress(name, number);

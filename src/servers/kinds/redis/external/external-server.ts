@@ -10,7 +10,10 @@ export interface ExternalServer {
   /** `host:port` as the user wrote it, for messages. */
   readonly label: string;
   readonly endpoint: Endpoint;
-  /** Set only for a server from `--server`, which need not be a Redis: its name in the run. */
+  /**
+   * Set only for a server from `--server`, which has the role `other` and need not be a Redis.
+   * `name` is its name in the run.
+   */
   readonly other?: { readonly name: string };
 }
 

@@ -31,7 +31,7 @@ export const useExternalServers = (
   if (servers.length === 0) return plan;
   const plannedServers = plan.nodes.filter(({ role }) => role === 'independent');
   // `other` is set for a server of unknown protocol, which has its own name. A Redis gets the name
-  // of the planned server in its place.
+  // of the planned server that it replaces.
   const externalNodes = servers.map(({ endpoint, other }, place): ExternalNode => {
     const name = other?.name ?? plannedServers[place]?.name ?? '';
     return { name, role: other ? 'other' : 'independent', endpoint };

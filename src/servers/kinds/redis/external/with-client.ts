@@ -36,7 +36,7 @@ const authenticate = async (
   { username, password, db }: ExternalServer['endpoint'],
 ): Promise<void> => {
   const ready = once(redis, 'ready');
-  redis.on('error', () => {}); // `ready` rejects with the first one, and every command with its own
+  redis.on('error', () => {}); // `ready` and the commands report the errors
   await ready;
   if (password !== undefined) {
     await (username === undefined ? redis.auth(password) : redis.auth(username, password));

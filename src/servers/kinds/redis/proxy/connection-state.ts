@@ -102,7 +102,8 @@ export class ConnectionState {
     const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
       // Redis ignores SKIP while replies are off.
-      if (mode !== 'SKIP' || this.#replies !== 'OFF') this.#replies = mode;
+      const isIgnored = mode === 'SKIP' && this.#replies === 'OFF';
+      if (!isIgnored) this.#replies = mode;
       return mode === 'ON';
     }
     const getsReply = this.#replies === 'ON';

@@ -88,6 +88,7 @@ const nameOf = ([first = '', second = '']: readonly string[]): string => {
 /** The keys and channels that a command names. Undefined if we do not know where they stand. */
 const keysOf = (name: string, words: readonly string[]): readonly string[] | undefined => {
   if (ONE_KEY.has(name)) return words.slice(1, 2);
+  // As in `EVAL <script> <number of keys> <keys> <arguments>`.
   if (SCRIPTS.has(name)) return words.slice(3, 3 + Math.max(0, Number(words[2])));
   if (ONLY_KEYS.has(name) || SUBSCRIPTIONS.has(name)) return words.slice(1);
   if (TWO_KEYS.has(name)) return words.slice(1, 3);
@@ -96,7 +97,8 @@ const keysOf = (name: string, words: readonly string[]): readonly string[] | und
   if (name === 'MSETEX') {
     return words.slice(2, 2 + 2 * Number(words[1])).filter((_, index) => index % 2 === 0);
   }
-  return WITHOUT_KEYS.has(name) || name.includes(' ') ? [] : undefined;
+  const hasSubcommand = name.includes(' ');
+  return WITHOUT_KEYS.has(name) || hasSubcommand ? [] : undefined;
 };
 
 const firstOptionIndex = (name: string, words: readonly string[]): number => {
@@ -159,7 +161,8 @@ const scriptSourceIn = (name: string, words: readonly string[]): string => {
 
 /**
  * Returns a shape with its purpose, if this command reveals one: by its name, or by the source of
- * the script that it runs or loads.
+ * the script that it runs or loads. For SCRIPT LOAD, the shape is that of the later queries that
+ * run the script.
  */
 export const purposeIn = (
   { name, shape }: Command,
@@ -195,16 +198,16 @@ export const parseCommand = (words: readonly string[]): ParsedCommand => {
 };
 
 /**
- * What may be recorded of the reply if its values may not. Numbers are allowed if one of the keys
- * is the lock's own or is named after it, as `orders:queue` is after `orders`.
+ * What may be recorded of a reply whose values must stay hidden. Numbers are allowed if one of the
+ * keys is the lock's own or is named after it, as `orders:queue` is after `orders`.
  */
 const limitedDisclosure = (relevantKeys: readonly string[], lockKeys: LockKeys): Disclosure =>
   relevantKeys.some((key) => lockKeys.isNamedAfterLock(key)) ? 'numbers' : 'nothing';
 
 /**
  * Describes a command. `lockKeys` knows which keys concern the lock, and which of those certainly
- * hold no data of the user, so that their values may be shown. Without it, the command is described
- * as one that does not concern the lock.
+ * hold no data of the user, so that their values may be shown. Without `lockKeys`, the command is
+ * described as one that does not concern the lock.
  */
 export const describeCommand = (
   words: readonly string[],
@@ -213,7 +216,8 @@ export const describeCommand = (
 ): Command => {
   const isScript = SCRIPTS.has(name);
   const relevantKeys = keys?.filter((key) => lockKeys?.concerns(key)) ?? [];
-  // A script may get its key as an argument, and so may a command that is not listed here.
+  // A script may get the lock's key as a plain argument, and `keysOf` does not know every command.
+  // In both cases, all arguments are searched for the key.
   if (lockKeys && relevantKeys.length === 0 && (isScript || !keys)) {
     relevantKeys.push(...lockKeys.exact.filter((key) => words.includes(key, 1)));
   }

@@ -99,7 +99,8 @@ export const describeResults = (value: RespValue, disclosures: readonly Disclosu
 export const describePush = (value: RespValue, keys: LockKeys): string => {
   const [type = '', first = '', second = ''] = textsOf(value);
   if (!/^[a-z-]{1,24}$/.test(type)) return describeReply(value, 'nothing');
-  // With RESP2, an invalidation is a message whose content is a list of keys.
+  // An invalidation tells a caching client which keys have changed. Its last item is the list of
+  // those keys, also with RESP2, where it comes as an ordinary message.
   const invalidated = textsOf(value.items?.at(-1));
   // A `pmessage` has the pattern first and the channel second. Other pushes begin with the channel.
   const names = [type === 'pmessage' ? second : first, ...invalidated].filter(

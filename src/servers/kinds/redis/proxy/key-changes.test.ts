@@ -22,13 +22,13 @@ describe.each([true, false])('where events come before their command: %s', (even
         keys: lockKeys,
         eventsComeFirst,
         identify: ({ client: by, words }) => {
-          const request = {
+          const query = {
             id: 1,
             topic: 'lock',
             text: '',
             shape: parseCommand(words).shape,
           } as const;
-          return { by, words, isRecorded: true, isAnswered: false, query: request };
+          return { by, words, isRecorded: true, isAnswered: false, query };
         },
         onChange: ({ by, what, entry, value, ttl }) =>
           seen.push([by, what, entry, value, ttl].filter((part) => part !== undefined).join(' ')),
@@ -91,7 +91,7 @@ describe.each([true, false])('where events come before their command: %s', (even
     ).toEqual(['c1 created marker', 'deleted marker']);
   });
 
-  it('asks for a snapshot where it cannot tell which entry has gone', () => {
+  it('asks for a reading where it cannot tell which entry has gone', () => {
     expect(
       changesOf([
         ['c1', 'SADD orders a b', 'sadd'],

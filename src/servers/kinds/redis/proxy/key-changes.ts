@@ -32,8 +32,8 @@ interface Cause {
 export interface KeyChangesOptions {
   readonly keys: LockKeys;
   /**
-   * Since Redis 6.2, MONITOR shows a command after its events. A script always precedes its
-   * commands.
+   * True since Redis 6.2, where MONITOR shows a command after its events. In all versions, the line
+   * of a script comes before those of its commands.
    */
   readonly eventsComeFirst: boolean;
   /** Finds the client's query behind a line of MONITOR. */
@@ -48,7 +48,7 @@ export interface KeyChangesOptions {
 
 /** The events that the server causes by itself, without a command. */
 const BY_SERVER = ['expired', 'hexpired', 'evicted'];
-/** Writes that Redis allows even when it is out of memory, and those that it then refuses. */
+/** Redis allows these writes even when it is out of memory. */
 const WRITE_WITHOUT_MEMORY =
   /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
 const WRITE_WITH_MEMORY = /SET|ADD|PUSH|INCR|DECR|APPEND|INSERT|STORE/i;
@@ -63,8 +63,8 @@ const memoryNeedOf = (name = ''): SentCommand['firstWrite'] => {
 };
 
 /**
- * Whether this command can have caused the event. A push does not explain a pop: it may wake a
- * blocked client, whose pop has events but no line in MONITOR.
+ * Whether this command can have caused the event. LPUSH, RPUSH and ZADD do not explain a removal:
+ * they may wake a blocked client, whose pop has events but no line in MONITOR.
  */
 const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
   !BY_SERVER.includes(event) &&
@@ -204,7 +204,8 @@ export class KeyChanges {
     // on any key.
     const isSampled = keys.isPreflight && cause?.sent?.query.topic === 'lock';
     const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
-    if (!keys.follows(key) && !isSampled && !endsReportedKey) return;
+    const belongsInHistory = keys.follows(key) || isSampled || endsReportedKey;
+    if (!belongsInHistory) return;
     const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
     this.#reported.set(stored, isShown);
     const origin = {

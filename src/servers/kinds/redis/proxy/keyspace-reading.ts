@@ -83,6 +83,7 @@ const entriesOf = (
 ): KeyInReading['entries'] => {
   if (type === 'set') return content.map((member) => [member, undefined]);
   if (type !== 'hash' && type !== 'zset') return [[undefined, content[0]]];
+  // In a hash or a sorted set, each name is followed by its value or score.
   return content.flatMap((name, index) =>
     index % 2 === 0 ? [[name, content[index + 1], ttlOf(ttls[index / 2])] as const] : [],
   );
@@ -94,12 +95,14 @@ export const parseReading = ({
   const [seconds, micros] = textsOf(time);
   const keys = (found?.items ?? []).map((item): KeyInReading => {
     const [db = '', key = '', type = '', ttl] = textsOf(item);
+    const content = textsOf(item.items?.at(-1));
+    const fieldTtls = textsOf(item.items?.at(-2));
     return {
       db,
       key,
       type,
       ttl: ttlOf(ttl),
-      entries: entriesOf(type, textsOf(item.items?.at(-1)), textsOf(item.items?.at(-2))),
+      entries: entriesOf(type, content, fieldTtls),
     };
   });
   return {

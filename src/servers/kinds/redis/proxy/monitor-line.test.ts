@@ -19,10 +19,10 @@ it.each([1, 3, 1_000])('reads the escapes of MONITOR in chunks of %i bytes', (si
   ]);
 });
 
-it('gives a long command the words of its request', () => {
-  const [request] = new RespReader('client').push(
+it('gives a long command the words of its query', () => {
+  const [query] = new RespReader('client').push(
     encodeCommand('MSET', 'report', `a${'ö'.repeat(1_200_000)}`, 'orders', 'c1'),
   );
   const line = `1.5 [0 lua] "MSET" "report" "a${String.raw`\xc3\xb6`.repeat(1_200_000)}" "orders" "c1"`;
-  expect(linesIn(`+${line}\r\n`, 65_536)).toMatchObject([{ words: textsOf(request?.value) }]);
+  expect(linesIn(`+${line}\r\n`, 65_536)).toMatchObject([{ words: textsOf(query?.value) }]);
 });

@@ -22,7 +22,7 @@ const REPLICATION_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
 /**
  * Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value
- * of 512 MB in up to 2 GB.
+ * of 512 MB in up to 2 GB, so the limit is raised above that.
  */
 const OUTPUT_LIMIT = `pubsub ${2 ** 31 + 2 ** 28} 0 0`;
 const EVENT_CHANNEL = /^__keyevent@(\d+)__:(.+)$/;
@@ -46,6 +46,7 @@ const streamIn = (replication: string): string | undefined =>
 
 export class NodeWatch implements KeyWatch {
   readonly senders = new Senders();
+  /** Resolves after the first attempt to attach, even if that has failed. */
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
   #onAttempt = (): void => {};
@@ -82,8 +83,8 @@ export class NodeWatch implements KeyWatch {
       // MONITOR will not show the queries that have run by now.
       this.senders.forgetAnswered();
       const commands = [
-        // A replica in a cluster lets the script read only after this. Other servers answer with an
-        // error.
+        // A replica in a cluster lets the script read only after READONLY. Other servers answer
+        // with an error, which is ignored.
         encodeCommand('READONLY'),
         readingCommand(keys),
         // Add key events (E) of all classes (A) to the notifications that are on already.
@@ -103,7 +104,7 @@ export class NodeWatch implements KeyWatch {
     const { node, keys, write, mayReplicate, onEffect } = this.#options;
     const reading = parseReading(reply);
     this.#isReplica = reading.replication.includes('role:slave');
-    // This makes the clients' connections identify themselves to the new MONITOR, if need be.
+    // Each client connection whose marker MONITOR has not shown now sends it again.
     this.senders.attachments += 1;
     write({ type: 'watch', node, state: 'on' });
     const connection = this.#connection;
@@ -115,10 +116,11 @@ export class NodeWatch implements KeyWatch {
       eventsComeFirst: !this.#earlyLines.some(({ words }) => words[0] === 'PSUBSCRIBE'),
       identify: ({ client, words }) => this.senders.identify(client, words),
       onChange: ({ type, ...change }, sent) => {
-        if (connection !== this.#connection) return;
+        const hasDetached = connection !== this.#connection;
+        if (hasDetached) return;
         if (sent) onEffect(sent, change);
         // Only a primary accepts a client's write, so this server has been promoted.
-        this.#isReplica &&= !sent;
+        if (sent) this.#isReplica = false;
         write({ type, node, ...change, ...(this.#isReplica && { replicated: true }) });
       },
       // `KeyChanges` has lost track of a key, and needs a new reading.

@@ -17,7 +17,7 @@ const open = (
   keys: LockKeySpec = { exact: ['orders'] },
 ) => {
   const seen = {
-    requests: [] as Query[],
+    queries: [] as Query[],
     replies: [] as Reply[],
     toServer: '',
     toClient: '',
@@ -32,7 +32,7 @@ const open = (
       newId: () => ++lastId,
       toServer(bytes, query) {
         seen.toServer += bytes;
-        if (query) seen.requests.push(query);
+        if (query) seen.queries.push(query);
       },
       toClient(bytes, reply) {
         seen.toClient += bytes;
@@ -56,7 +56,7 @@ const open = (
     seen,
     send,
     answer,
-    pairs: () => seen.replies.map(({ request: query, text }) => `${query ?? '-'} ${text}`),
+    pairs: () => seen.replies.map(({ request: queryId, text }) => `${queryId ?? '-'} ${text}`),
   };
 };
 
@@ -76,7 +76,7 @@ it.each([
   const { seen, send, answer } = open();
   send(command);
   answer(reply);
-  const [query] = seen.requests;
+  const [query] = seen.queries;
   expect([query?.topic, query?.text, query?.shape, seen.replies[0]?.text].join(' | ')).toBe(
     expected,
   );
@@ -103,7 +103,7 @@ it.each([
   answer(bulk('c1'), answered);
   const text = expect.any(String);
   const usual = { id: 2, topic: text, text, shape: text, traits: expect.any(Object) };
-  expect(seen.requests[1]).toEqual({ ...usual, ...ofQuery });
+  expect(seen.queries[1]).toEqual({ ...usual, ...ofQuery });
   expect(seen.replies[1]).toEqual({ request: 2, text, ...ofReply });
 });
 
@@ -117,7 +117,7 @@ it.each([
 ])('classifies %s', (command, traits) => {
   const { seen, send } = open();
   send(command);
-  expect(seen.requests[0]?.traits).toEqual(traits);
+  expect(seen.queries[0]?.traits).toEqual(traits);
 });
 
 describe.each([
@@ -154,7 +154,7 @@ describe.each([
       list('>', 'message', 'orders', 'SECRET'),
     );
     expect(seen.replies).toHaveLength(9);
-    expect(JSON.stringify([seen.requests, seen.replies])).not.toContain('SECRET');
+    expect(JSON.stringify([seen.queries, seen.replies])).not.toContain('SECRET');
   });
 });
 
@@ -171,7 +171,7 @@ it("records neither keys nor values of a cache that shares the prefix of a servi
     'DEL order:7:customer',
   );
   answer('+OK\r\n+OK\r\n', bulk('Smith'), bulk('a'), ':1\r\n');
-  expect(seen.requests.map(({ text }) => text)).toEqual([
+  expect(seen.queries.map(({ text }) => text)).toEqual([
     'SET',
     'SET order:7 a NX',
     'GET',
@@ -181,13 +181,13 @@ it("records neither keys nor values of a cache that shares the prefix of a servi
   expect(pairs().slice(2)).toEqual(['3 a string', '4 "a"', '5 a number']);
 });
 
-it('records a sample of the requests for other keys, and counts the rest', () => {
+it('records a sample of the queries for other keys, and counts the rest', () => {
   const { seen, send, answer, pairs } = open();
   send(...Array.from({ length: 1_000 }, () => 'GET page'), 'GET orders', 'INCR visits');
   seen.now = millisToNanos(1_000);
   send('GET page');
   answer('$-1\r\n'.repeat(1_000), bulk('a'), ':1\r\n$-1\r\n');
-  expect(seen.requests.slice(50)).toMatchObject([
+  expect(seen.queries.slice(50)).toMatchObject([
     { text: 'GET orders' },
     { text: 'INCR' },
     { text: 'GET', omitted: 950 },
@@ -198,7 +198,7 @@ it('records a sample of the requests for other keys, and counts the rest', () =>
   ]);
 });
 
-it('records every request of a preflight that may belong to a lock, beside a busy cache', () => {
+it('records every query of a preflight that may belong to a lock, beside a busy cache', () => {
   const { seen, send } = open({}, { exact: [], patterns: ['*'], isPreflight: true });
   send(
     ...Array.from({ length: 1_000 }, (_, page) => [
@@ -206,7 +206,7 @@ it('records every request of a preflight that may belong to a lock, beside a bus
       `GET page:${page}`,
     ]).flat(),
   );
-  expect(seen.requests.splice(0).length).toBeLessThanOrEqual(200);
+  expect(seen.queries.splice(0).length).toBeLessThanOrEqual(200);
   send(
     'SET job a NX',
     'GET job',
@@ -216,7 +216,7 @@ it('records every request of a preflight that may belong to a lock, beside a bus
     'DEL plain',
     'SET plain b',
   );
-  expect(seen.requests.map(({ text }) => text)).toEqual([
+  expect(seen.queries.map(({ text }) => text)).toEqual([
     'SET job',
     'GET job',
     'SET job',
@@ -237,10 +237,10 @@ it('gives a transaction the topic of its commands, and describes each result', (
     'GET customer',
     'EXEC',
   );
-  expect(seen.requests.map(({ topic }) => topic).join(' ')).toBe(
+  expect(seen.queries.map(({ topic }) => topic).join(' ')).toBe(
     'lock lock other lock lock other other other',
   );
-  expect(seen.requests[4]?.text).toBe('WAIT 1 100');
+  expect(seen.queries[4]?.text).toBe('WAIT 1 100');
   answer('+OK\r\n+QUEUED\r\n+QUEUED\r\n', list('*', 'c1', 'Smith'), ':0\r\n');
   expect(pairs().slice(3)).toEqual(['4 ["c1", a string]', '5 0']);
 });
@@ -268,7 +268,7 @@ it.each(['*', '>'])('tells messages from replies where they begin with %s', (kin
     '3 unsubscribe orders:free',
     '4 nil',
   ]);
-  expect(seen.requests.map(({ listens }) => listens)).toEqual([
+  expect(seen.queries.map(({ listens }) => listens)).toEqual([
     undefined,
     true,
     undefined,
@@ -296,10 +296,10 @@ it('inserts nothing into a long message', () => {
   expect(seen.toServer === `${encodeCommand('ECHO', 'redlock-chaos:connection:7')}${query}`).toBe(
     true,
   );
-  expect(protocol.errorsFor(seen.requests[0] as Query)).toEqual([]);
+  expect(protocol.errorsFor(seen.queries[0] as Query)).toEqual([]);
   send('GET orders');
   answer(bulk('marker'), '+OK\r\n', bulk('marker'), push.slice(0, 400_000));
-  protocol.fail(seen.requests[1] as Query, Buffer.alloc(0), 'LOADING');
+  protocol.fail(seen.queries[1] as Query, Buffer.alloc(0), 'LOADING');
   answer(push.slice(400_000));
   expect(seen.toClient.replace(push, '')).toMatch(/^\+OK\r\n-LOADING .*\r\n$/);
 });
@@ -333,7 +333,7 @@ it('gives an injected error in its turn', () => {
   const { protocol, seen, send, answer, pairs } = open();
   send('GET orders', 'DEL orders', 'GET orders');
   expect(
-    protocol.fail(seen.requests[1] as Query, encodeCommand('DEL', 'orders'), 'LOADING'),
+    protocol.fail(seen.queries[1] as Query, encodeCommand('DEL', 'orders'), 'LOADING'),
   ).toHaveLength(0);
   answer(bulk('a'), bulk('b'));
   expect(pairs()).toEqual(['1 "a"', '2 LOADING', '3 "b"']);
@@ -342,13 +342,13 @@ it('gives an injected error in its turn', () => {
 it('names the script in an error that Redis gives at a write', () => {
   const { protocol, seen, send } = open();
   send('EVALSHA abc 1 orders');
-  protocol.fail(seen.requests[0] as Query, Buffer.alloc(0), 'READONLY');
+  protocol.fail(seen.queries[0] as Query, Buffer.alloc(0), 'READONLY');
   expect(seen.toClient).toBe(
     "-READONLY You can't write against a read only replica. script: abc, on @user_script:1.\r\n",
   );
 });
 
-it('offers only errors that the request could get', () => {
+it('offers only errors that the query could get', () => {
   const effects = new Map([
     ['SET NX', 'creates'],
     ['DEL', 'writes'],
@@ -364,7 +364,7 @@ it('offers only errors that the request could get', () => {
     'MULTI',
     'DEL orders',
   );
-  expect(seen.requests.map((query) => protocol.errorsFor(query).join())).toEqual([
+  expect(seen.queries.map((query) => protocol.errorsFor(query).join())).toEqual([
     'READONLY,LOADING,OOM',
     'READONLY,LOADING',
     'LOADING',
@@ -375,7 +375,7 @@ it('offers only errors that the request could get', () => {
   ]);
 });
 
-it('marks the requests that set an expiry, also of a script that another connection has loaded', () => {
+it('marks the queries that set an expiry, also of a script that another connection has loaded', () => {
   const renew = "return(redis.call('PEXPIRE',KEYS[1],9))";
   const purposes = new Map();
   open({ purposes }).send(`SCRIPT LOAD ${renew}`);
@@ -386,7 +386,7 @@ it('marks the requests that set an expiry, also of a script that another connect
     'EVAL return(1) 1 orders',
     'GET orders',
   );
-  expect(seen.requests.map(({ setsExpiry }) => setsExpiry)).toEqual([
+  expect(seen.queries.map(({ setsExpiry }) => setsExpiry)).toEqual([
     true,
     true,
     undefined,

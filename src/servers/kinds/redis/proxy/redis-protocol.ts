@@ -47,8 +47,8 @@ const REJECTIONS =
 /** After these, the server sends a stream that answers no query. */
 const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
 /**
- * The parser keeps this many items of a reply. The history shows only the first, and the lock's
- * keys in an invalidation.
+ * The parser keeps this many items of a reply. The history shows only the first few, but an
+ * invalidation may have the lock's keys anywhere in its list.
  */
 const MAX_ITEMS = 1_000;
 
@@ -135,7 +135,10 @@ export class RedisProtocol implements Protocol {
   /** How often the watch had attached when the last marker was sent. */
   #markedAt: number | undefined;
   #isStream = false;
-  /** The server's current message. Its parsed value would not do, because that is cut short. */
+  /**
+   * Takes in the bytes of the server's current message, if the run records the contents of replies.
+   * The parsed value would not do, because it is cut short.
+   */
   #content: ReplyContent | undefined;
 
   constructor(connection: ConnectionContext, options: RedisProtocolOptions) {
@@ -151,9 +154,9 @@ export class RedisProtocol implements Protocol {
       .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
     const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
     for (const [index, { words, bytes }] of pieces.entries()) {
-      if (words?.length !== 0 && !this.#isMidway.client) this.#insertMarker();
-      // Redis ignores an empty command.
-      if (!words?.length) {
+      const isEmptyCommand = words?.length === 0; // Redis ignores it, and sends no reply
+      if (!isEmptyCommand && !this.#isMidway.client) this.#insertMarker();
+      if (!words || isEmptyCommand) {
         this.#connection.toServer(bytes);
       } else {
         this.#forwardQuery(
@@ -266,17 +269,17 @@ export class RedisProtocol implements Protocol {
     const awaited = typeof next === 'object' ? next : undefined;
     // A push is a pub/sub message or the confirmation of a subscription.
     if (this.#subscriptions.isPush(value, awaited?.command.name)) {
-      const query = this.#confirm(value, awaited);
+      const queryId = this.#confirm(value, awaited);
       const text = describePush(value, keys);
       // The text has a space if it names a channel or key that concerns the lock. In a preflight
       // all of them do, so pushes are sampled there.
       const isRecorded =
-        query !== undefined ||
+        queryId !== undefined ||
         (text.includes(' ') && !keys.isPreflight) ||
         sampler.admit(`${by} push`) !== undefined;
       toClient(
         bytes,
-        isRecorded ? { ...(query !== undefined && { request: query }), text } : undefined,
+        isRecorded ? { ...(queryId !== undefined && { request: queryId }), text } : undefined,
       );
       return;
     }
@@ -299,7 +302,8 @@ export class RedisProtocol implements Protocol {
     const confirmed = this.#subscriptions.confirm(push);
     if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
     awaited.confirmations -= 1;
-    // Without a channel, UNSUBSCRIBE ends all subscriptions of its family.
+    // An UNSUBSCRIBE without a channel starts at 0, so its count is negative now. It ends all
+    // subscriptions of its family, and is complete when none is left.
     if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) {
       this.#awaited.shift();
     }

@@ -127,7 +127,7 @@ const clientOf = async (name: string): Promise<Client> => {
   return { socket, ask };
 };
 
-it('records what each request did to a string', async () => {
+it('records what each query did to a string', async () => {
   const c1 = await clientOf('c1');
   const c2 = await clientOf('c2');
   expect(await c1.ask('SET orders a NX PX 60000')).toBe('OK');
@@ -184,7 +184,7 @@ it('records hashes and sorted sets by entry, also after its watch was cut off', 
   ]);
 });
 
-it('holds a request back, also beyond the end of its connection', async () => {
+it('holds a query back, also beyond the end of its connection', async () => {
   const c1 = await clientOf('c1');
   const c2 = await clientOf('c2');
   const trap = await proxy.setTrap({ ...TRAP, count: 2 });
@@ -220,7 +220,7 @@ it('holds a reply back, and then closes all connections of the contender', async
   expect(c1.socket.bytesRead).toBe(0);
 });
 
-it('answers with errors that the request could get', async () => {
+it('answers with errors that the query could get', async () => {
   const c1 = await clientOf('c1');
   const script = await c1.ask('SCRIPT LOAD', "return redis.call('set', KEYS[1], ARGV[1])");
   await c1.ask(`EVALSHA ${script} 1 orders a`);

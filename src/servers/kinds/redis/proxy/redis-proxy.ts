@@ -11,8 +11,8 @@ import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
 import { Sampler } from './sampler.ts';
 
 export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) => {
-  // A test of the application's data records every query. Others sample the unrelated ones. `admit`
-  // returns how many queries were left out before this one, so 0 leaves none out.
+  // A test of the application's data records every query. Other runs sample the unrelated ones.
+  // `admit` returns how many queries were left out before this one, so 0 leaves none out.
   const sampler = keys.recordsAll ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
@@ -28,7 +28,8 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
   for (const { name: node, role, admin: address } of servers) {
     // We have no direct address for a server that the user runs, and must not watch it.
     if (!address) continue;
-    // These are a standalone Redis of ours, and one of the user. Any other may become a replica.
+    // The role `independent` is a standalone Redis of ours, and `other` is one of the user. A
+    // server with any further role may become a replica.
     const mayReplicate = role !== 'independent' && role !== 'other';
     watches.set(node, new NodeWatch({ node, address, mayReplicate, keys, write, onEffect }));
   }

@@ -171,7 +171,8 @@ export class RespReader {
       this.#held = from < chunk.length ? [chunk.subarray(from)] : [];
       this.#heldLength = 0;
     }
-    // The count is not reset after a partial piece, so the rest of a long message is not held.
+    // The count is not reset after a partial piece, so the rest of a long message is handed over at
+    // once.
     this.#heldLength += chunk.length - from;
     if (this.#heldLength > MAX_HELD_BYTES && !this.#options.lossless) {
       pieces.push({ bytes: this.unread() });
@@ -202,6 +203,7 @@ export class RespReader {
     for (let byte = chunk[at] ?? 0; byte >= ZERO && byte <= NINE; byte = chunk[++at] ?? 0) {
       size = 10 * size + byte - ZERO;
     }
+    // The string has the form `$<size>\r\n<bytes>\r\n`, and `at` should be at the first CR.
     const end = at + 2 + size;
     if (
       size === 0 ||

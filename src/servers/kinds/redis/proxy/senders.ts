@@ -71,8 +71,8 @@ export class Sender {
 /** The connections to one server. */
 export class Senders {
   /**
-   * How often the watch has attached. A marker that was sent before the latest time may have been
-   * missed.
+   * How often the watch has attached. A marker that was sent before the latest attachment may have
+   * been missed.
    */
   attachments = 0;
   readonly #byMarker = new Map<string, Sender>();

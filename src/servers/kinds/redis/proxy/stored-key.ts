@@ -52,6 +52,7 @@ const TIME_OPTIONS: Readonly<Record<string, string>> = {
   EXPIREAT: 'EXAT',
   PEXPIREAT: 'PXAT',
 };
+const UNNAMED: EntryName = undefined;
 const ZADD_OPTION = /^(?:NX|XX|GT|LT|CH|INCR)$/;
 
 const upper = (word = ''): string => word.toUpperCase();
@@ -66,7 +67,7 @@ const pairsOf = (words: readonly string[]): (readonly [string, string])[] =>
 export const scoreOf = (word: string): number =>
   Number(word.replace(/^\(/, '').replace(/inf(inity)?$/i, 'Infinity'));
 
-/** The words after `FIELDS` and their number. */
+/** The words after `FIELDS <count>`, as in `HEXPIRE orders 30 FIELDS 1 c1`. */
 const fieldsOf = (words: readonly string[]): readonly string[] =>
   words.slice(words.map(upper).indexOf('FIELDS', 2) + 2);
 
@@ -124,7 +125,7 @@ export class TrackedKey {
     if (event === 'expired') return this.remove('expired');
     if (event === 'evicted') return this.remove('dropped');
     if (OPAQUE_WRITES.test(event)) {
-      return [{ ...this.#put(undefined, {}, 'overwritten'), adds: true }];
+      return [{ ...this.#put(UNNAMED, {}, 'overwritten'), adds: true }];
     }
     if (event === 'hexpired') return this.#fieldExpired();
     if (!command) return this.#blockedPop(event);
@@ -159,8 +160,8 @@ export class TrackedKey {
       : words[name.endsWith('SETEX') ? 3 : 2];
     if (!optionsOf(name, words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
     // SET replaces a key of any type, so the fields or members that it had are gone.
-    const parts = [...this.entries.keys()].filter((entry) => entry !== undefined);
-    return [...this.remove('deleted', parts), this.#put(undefined, { value })];
+    const parts = [...this.entries.keys()].filter((entry) => entry !== UNNAMED);
+    return [...this.remove('deleted', parts), this.#put(UNNAMED, { value })];
   }
 
   #expire(command: MonitorLine): EntryChange[] {
@@ -228,7 +229,7 @@ export class TrackedKey {
       case 'incrby':
         return [
           this.#increment(
-            undefined,
+            UNNAMED,
             Number(rest[0] ?? 1) * (upper(name).startsWith('DECR') ? -1 : 1),
           ),
         ];
@@ -288,6 +289,7 @@ export class TrackedKey {
         return remove('deleted', ranked.slice(Number(first), Number(second) + 1 || undefined));
       case 'zpopmin':
       case 'zpopmax':
+        // ZMPOP and BZMPOP have their count in an option, which is not parsed here.
         return upper(name).includes('MPOP')
           ? undefined
           : remove('deleted', event === 'zpopmin' ? ranked.slice(0, count) : ranked.slice(-count));
