@@ -8,12 +8,12 @@ import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
 import { keyFamilyOf } from '../model/trap.ts';
 import { hasSucceeded, signatureOf, useOf } from './call-queries.ts';
-import { plainName } from './queries/sql-names.ts';
+import { hasNodeAndShape, tableIn, withOutcome } from './signature.ts';
 import type { Exchange } from './traffic.ts';
 
 /**
- * The signatures of the background queries, and the patterns of their keys, such as
- * `worker:*:alive`.
+ * `background` has the signatures of the background queries. `idleKeys` has the families of their
+ * keys, such as `worker:*:alive`.
  */
 export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 
@@ -21,9 +21,8 @@ export type Background = Pick<CallProfile, 'background' | 'idleKeys'>;
 type CallTimes = Readonly<Record<'from' | 'returnedAt' | 'settledAt', Nanos>>;
 
 /**
- * Learns the background traffic from the queries around the first call. A kind of query counts as
- * background if it comes more than once after the call's reply, and also comes at a time when the
- * call cannot have caused it.
+ * Learns the background from the queries around the first call. Queries are of one kind if they
+ * have the same signature and key family.
  */
 export const backgroundOf = (
   queries: readonly Exchange[],
@@ -32,22 +31,22 @@ export const backgroundOf = (
   const kinds = [
     ...grouped(queries, (query) => `${signatureOf(query)} ${keyFamilyOf(query)}`).values(),
   ];
-  const recurring = kinds
-    .filter(
-      (ofKind) =>
-        ofKind.filter(({ at }) => at > returnedAt).length > 1 &&
-        ofKind.some(({ at }) => at < from || at > settledAt),
-    )
-    .flat();
+  const recursAfterReply = (ofKind: readonly Exchange[]): boolean =>
+    ofKind.filter(({ at }) => at > returnedAt).length > 1;
+  // A call's own jobs may recur too, but not before the call or after all of its work.
+  const occursOutsideCall = (ofKind: readonly Exchange[]): boolean =>
+    ofKind.some(({ at }) => at < from || at > settledAt);
+  const idleQueries = kinds.filter(recursAfterReply).filter(occursOutsideCall).flat();
   return {
-    background: [...new Set(recurring.map(signatureOf))],
-    idleKeys: [...new Set(recurring.map(keyFamilyOf))].filter(Boolean),
+    background: [...new Set(idleQueries.map(signatureOf))],
+    idleKeys: [...new Set(idleQueries.map(keyFamilyOf))].filter(Boolean),
   };
 };
 
 /**
- * The background without the queries that a call is known to send too. A job that awards points may
- * use the same INSERT as a call that spends them, and the call's write must not be dropped.
+ * The background without the queries that the profiled call sends too (`isShared`). A job that
+ * awards points may use the same INSERT as a call that spends them, and the call's write must not
+ * be dropped.
  */
 export const backgroundBeside = ({
   background,
@@ -56,16 +55,19 @@ export const backgroundBeside = ({
 }: Background & Partial<Pick<CallProfile, 'requests'>>): Background => {
   const shared = queries
     .filter(({ isShared }) => isShared)
-    .map(({ node, shape, followedBy = shape }) => ` ${node} ${followedBy}: `);
+    // A profile may locate a query by an earlier statement. Its own shape is then in `followedBy`.
+    .map(({ node, shape, followedBy }) => ({ node, shape: followedBy ?? shape }));
+  const isSentByCall = (signature: string): boolean =>
+    shared.some((query) => hasNodeAndShape(signature, query));
   return {
-    background: background.filter((signature) => !shared.some((part) => signature.includes(part))),
+    background: background.filter((signature) => !isSentByCall(signature)),
     ...(idleKeys && { idleKeys }),
   };
 };
 
-/** Whether the query is one that idle instances send in vain, and has found something this time. */
+/** Whether the query has found something, whereas it comes back empty while instances are idle. */
 export const isPollWithWork = (query: Exchange, { background }: Background): boolean =>
-  hasSucceeded(query) && background.includes(signatureOf(query).replace(/done$/, 'empty'));
+  hasSucceeded(query) && background.includes(withOutcome(signatureOf(query), 'empty'));
 
 /**
  * Removes the background traffic, and the commits of transactions that had no other queries. A poll
@@ -76,10 +78,14 @@ export const withoutBackground = (
   { background, idleKeys = [] }: Background = { background: [] },
 ): Exchange[] => {
   const connectionsWithWork = new Set<number>();
-  // A signature ends with the outcome, and a background query may still lack its reply.
+  // A background query may still lack its reply.
   const idleSignatures = new Set(
-    background.flatMap((signature) => [signature, signature.replace(/\w+$/, 'pending')]),
+    background.flatMap((signature) => [signature, withOutcome(signature, 'pending')]),
   );
+  const hasIdleKeyOrNone = (query: Exchange): boolean => {
+    const family = keyFamilyOf(query);
+    return family === '' || idleKeys.includes(family);
+  };
   return queries.filter((query) => {
     if (useOf(query) === 'commit') {
       const hadWork = connectionsWithWork.delete(query.connection);
@@ -87,23 +93,13 @@ export const withoutBackground = (
     }
     // Bytes that the proxy cannot parse all look alike, so they are always kept.
     const isParsed = query.topic !== 'burst';
-    // A query without a key has the empty key family.
     const isBackground =
-      isParsed &&
-      idleSignatures.has(signatureOf(query)) &&
-      ['', ...idleKeys].includes(keyFamilyOf(query));
+      isParsed && idleSignatures.has(signatureOf(query)) && hasIdleKeyOrNone(query);
     if (isBackground) return false;
     connectionsWithWork.add(query.connection);
     return true;
   });
 };
 
-/**
- * The tables that idle instances query, from signatures such as
- * `read data SELECT jobs 3f2a1b: empty`.
- */
 export const polledTablesOf = ({ background }: Background): string[] =>
-  background.flatMap((signature) => {
-    const table = / [A-Z]+ (.+) [\da-f]{6}: \w+$/.exec(signature)?.[1];
-    return table === undefined ? [] : plainName(table);
-  });
+  background.flatMap((signature) => tableIn(signature) ?? []);

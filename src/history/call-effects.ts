@@ -30,13 +30,16 @@ export const touches = (query: Exchange, name: string | undefined): boolean => {
 };
 
 /**
- * Whether any of these texts, such as `stock.units` or an invariant, names what the query writes.
+ * Whether any of these texts, such as `stock.units` or an invariant, names the key or table that
+ * the query writes. A name with a column does not count if the write is known to set only other
+ * columns.
  */
 export const isNamedIn = (texts: readonly string[], write: Exchange): boolean => {
-  const table = targetOf(write)?.toLowerCase() ?? ' ';
+  const table = targetOf(write)?.toLowerCase();
   const { sets } = write.traits;
   const names = texts.flatMap((text) => text.split(' '));
   if (write.keys?.some((key) => names.some((name) => coversKey(name, key)))) return true;
+  if (table === undefined) return false;
   return texts
     .flatMap((text) => text.toLowerCase().split(/[^\p{L}\w:.-]+/u))
     .some((name) => {
@@ -58,7 +61,8 @@ export const commitAfter = (
   query: Exchange,
   queries: readonly Exchange[],
 ): Exchange | undefined => {
-  // The reply to a write says whether it waits for a commit. The reply to a function does not.
+  // The reply to a successful write says whether it waits for a commit (`deferred`). The reply to
+  // an unsuccessful query or to a function does not.
   const mayBeInTransaction =
     query.reply?.deferred || !hasSucceeded(query) || query.traits.hasUnknownEffects;
   if (!mayBeInTransaction) return undefined;
@@ -115,6 +119,7 @@ export const writesCache = (write: Exchange, queries: readonly Exchange[]): bool
  */
 export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchange): Exchange[] => {
   const lockQueries = lockQueriesIn(queries);
+  // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK, and not with an error.
   const hasWorked = (query: Exchange): boolean =>
     query === unanswered || (hasSucceeded(query) && query.reply?.text !== 'ROLLBACK');
   return queries.filter((query) => {

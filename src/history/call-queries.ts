@@ -5,10 +5,13 @@ import type { QueryUse } from '../model/query-traits.ts';
 import type { Millis } from '../model/time.ts';
 import { without } from '../model/without.ts';
 import { WORK_NODE } from '../model/work-route.ts';
+import { formatSignature, hasUse, type QueryOutcome } from './signature.ts';
 import type { Exchange } from './traffic.ts';
 
 export const useOf = ({ node, topic, traits, isEffect }: Exchange): QueryUse => {
-  if (node === WORK_NODE && topic !== 'burst') return isEffect ? 'write' : 'read';
+  const isParsedWorkCall = node === WORK_NODE && topic !== 'burst';
+  // A call to the work address writes if it changes something there, as a charge does.
+  if (isParsedWorkCall) return isEffect ? 'write' : 'read';
   return traits.use;
 };
 
@@ -20,6 +23,7 @@ export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) &&
   exchange.reply?.errorKind !== 'unknown-script';
 
+/** Only SQL statements that do work have a list of the tables that they read, even an empty one. */
 export const isSqlWork = ({ traits }: Exchange): boolean => traits.reads !== undefined;
 
 export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
@@ -31,18 +35,15 @@ export const deletesKeys = ({ traits }: Exchange): boolean =>
 export const hasSucceeded = ({ reply }: Exchange): boolean =>
   reply !== undefined && !reply.error && !reply.refused;
 
-const outcomeOf = ({ reply }: Exchange): string => {
+const outcomeOf = ({ reply }: Exchange): QueryOutcome => {
   if (!reply) return 'pending';
   if (reply.error) return 'failed';
   return reply.refused ? 'empty' : 'done';
 };
 
-/**
- * A text that is equal for queries that do the same thing with the same outcome. It has the use,
- * the server, the shape and the outcome: `write data UPDATE stock 3f2a1b: done`.
- */
+/** A text that is equal for queries that do the same thing with the same outcome. */
 export const signatureOf = (exchange: Exchange): string =>
-  `${useOf(exchange)} ${exchange.node} ${exchange.shape}: ${outcomeOf(exchange)}`;
+  formatSignature(useOf(exchange), exchange, outcomeOf(exchange));
 
 /**
  * The `signatures` that `available` lacks. Duplicates count: `[a, a]` against `[a]` gives `[a]`.
@@ -61,9 +62,11 @@ export const doesWorkOf = (
   reference: readonly string[],
   signatures: readonly string[],
 ): boolean => {
-  const writes = reference.filter((signature) => /^(?:write|unknown|commit) /.test(signature));
-  const hasWrites = writes.some((signature) => !signature.startsWith('commit '));
-  return missingFrom(signatures, hasWrites ? writes : reference).length === 0;
+  const writesAndCommits = reference.filter((signature) =>
+    hasUse(signature, 'write', 'unknown', 'commit'),
+  );
+  const hasWrites = writesAndCommits.some((signature) => !hasUse(signature, 'commit'));
+  return missingFrom(signatures, hasWrites ? writesAndCommits : reference).length === 0;
 };
 
 export interface CallLock {
@@ -78,15 +81,16 @@ export interface CallLock {
 /** The lock that this query takes, as a list of one. Empty if the query takes none. */
 const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   const { traits, changes, node, keys } = acquire;
-  const lock = hasSucceeded(acquire) ? traits.takesLock : undefined;
-  if (lock === 'session' || lock === 'transaction') {
-    const release = lock === 'session' ? later.find((one) => one.traits.releasesLock) : undefined;
+  const lockKind = hasSucceeded(acquire) ? traits.takesLock : undefined;
+  if (lockKind === 'session' || lockKind === 'transaction') {
+    const release =
+      lockKind === 'session' ? later.find((query) => query.traits.releasesLock) : undefined;
     return [{ acquire, release, key: undefined, lease: undefined }];
   }
   // In Redis, a lock is a key that SET NX or a script has created.
   const createdByScript =
     useOf(acquire) === 'unknown' ? changes.find(({ what }) => what === 'created') : undefined;
-  const key = lock === 'key' ? keys?.[0] : createdByScript?.key;
+  const key = lockKind === 'key' ? keys?.[0] : createdByScript?.key;
   const lastWrite = later.findLast(
     (query) =>
       query.node === node && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
@@ -95,11 +99,11 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
   // The last write to a lock's key deletes it, or is a script that may do so. Such a script finds
   // nothing to delete if the lease has ended. A key that the call never releases is a marker or
   // data.
-  const mayDelete = (write: Exchange): boolean => {
-    const change = write.changes.findLast((one) => one.key === key)?.what;
-    return useOf(write) === 'unknown' && change !== 'overwritten' && change !== 'created';
+  const mayBeDeletingScript = (write: Exchange): boolean => {
+    const what = write.changes.findLast((change) => change.key === key)?.what;
+    return useOf(write) === 'unknown' && what !== 'overwritten' && what !== 'created';
   };
-  const isReleased = lastWrite && (mayDelete(lastWrite) || deletesKeys(lastWrite));
+  const isReleased = lastWrite && (mayBeDeletingScript(lastWrite) || deletesKeys(lastWrite));
   return isReleased ? [{ acquire, release: lastWrite, key, lease }] : [];
 };
 

@@ -24,8 +24,8 @@ export interface DeposedLeader {
 export const instanceOf = ({ contender }: Hold): string => processOf(contender);
 
 /**
- * A program that takes orders is left out. The test decides how long it works, so it never begins
- * new work on its own.
+ * Only self-driven programs count. For a program that takes orders, the test decides how long it
+ * works, so it never begins new work on its own.
  */
 const isElection = ({ begin, contract }: RunState): boolean => {
   const hasLeader =
@@ -38,17 +38,20 @@ export const hasDiedSince = (hold: Hold, until: Nanos, { turns }: RunState): boo
     ({ contender, at }) => contender === instanceOf(hold) && at > hold.enterAt && at <= until,
   );
 
+/** The instance that worked last before the fault, if it was hit and another one took over. */
 const deposedBy = (fault: FaultSpan, run: RunState): DeposedLeader[] => {
   const lastHold = run.holds.all.findLast(({ enterAt }) => enterAt <= fault.injectAt);
   if (!lastHold) return [];
   const instance = instanceOf(lastHold);
   if (!run.faults.disturbing(instance, 'servers').includes(fault)) return [];
-  const lately = fault.injectAt - millisToNanos(run.begin.application?.interval ?? 0) - BUSY_DELAY;
+  // An instance whose work ended at most one work interval ago may still have been active.
+  const justBeforeFault =
+    fault.injectAt - millisToNanos(run.begin.application?.interval ?? 0) - BUSY_DELAY;
   const takeover = run.holds.all.find(
     (hold) =>
       instanceOf(hold) !== instance &&
       hold.key === lastHold.key &&
-      (hold.end === 'open' || hold.endAt > lately) &&
+      (hold.end === 'open' || hold.endAt > justBeforeFault) &&
       !hasDiedSince(hold, fault.injectAt, run),
   );
   // If another instance was at work before the fault too, neither is known to have been the leader.
@@ -73,7 +76,10 @@ export const needsNoHealing = ({ kind, nodes }: FaultSpan, { servers }: RunState
   );
 };
 
-/** When the faults that began before `at` were over. `NEVER` if one of them still acts then. */
+/**
+ * When the faults that began before `at` were over. `NEVER` if one of them still acts then. A fault
+ * that needs no healing is over as soon as it has taken effect.
+ */
 export const faultsEndedAt = (at: Nanos, run: RunState): Nanos => {
   const endOf = (fault: FaultSpan): Nanos => {
     if (fault.healedAt <= at) return fault.healedAt;

@@ -162,13 +162,13 @@ export class Entries {
   readonly #byKey = new SpanIndex<Entry>();
   readonly #byOwner = new SpanIndex<Entry>();
   /** By key: the entries that no contender wrote on that server, such as those of a replica. */
-  readonly #copies = new SpanIndex<Entry>();
+  readonly #authorless = new SpanIndex<Entry>();
   /** By server: the times in which its changes were recorded. */
   readonly #watches = new Map<string, { readonly from: Nanos; to: Nanos }[]>();
   /** By watched server, then by key. */
   readonly #open = new Map<string, Map<string, OpenEntries>>();
-  /** By `placeOf`: the entries that were open when their watch ended. */
-  readonly #unwatched = new Map<string, Entry>();
+  /** By `identityOf`: the entries that were open when their watch ended. */
+  readonly #openAtWatchEnd = new Map<string, Entry>();
   #lastProxyLine = { seq: 0, at: 0 };
 
   constructor(
@@ -227,7 +227,7 @@ export class Entries {
    * began.
    */
   copiesOn(node: string, key: string, from: Nanos, to: Nanos = from): Entry[] {
-    return this.#copies.touching(key, from, to).filter((entry) => entry.node === node);
+    return this.#authorless.touching(key, from, to).filter((entry) => entry.node === node);
   }
 
   /** The start of the watch that covers this server at this time; `NEVER` if none does. */
@@ -268,7 +268,7 @@ export class Entries {
       if (watch?.to === NEVER) watch.to = at;
       for (const ofKey of this.#open.get(node)?.values() ?? []) {
         for (const entry of ofKey.values()) {
-          this.#unwatched.set(placeOf(entry.created), Object.assign(entry, { to: at }));
+          this.#openAtWatchEnd.set(identityOf(entry.created), Object.assign(entry, { to: at }));
         }
       }
       this.#open.delete(node);
@@ -334,12 +334,13 @@ export class Entries {
     const { node = STORE, by, at, replicated } = created;
     const key = this.#firstKeyOf(created.key);
     // An entry without an author may be an old one that a new watch lists. It then keeps its owner.
-    const fromEarlierWatch = by === undefined ? this.#unwatched.get(placeOf(created)) : undefined;
+    const fromEarlierWatch =
+      by === undefined ? this.#openAtWatchEnd.get(identityOf(created)) : undefined;
     const owner =
       fromEarlierWatch && isListedAgain(created, fromEarlierWatch) ? fromEarlierWatch.owner : by;
     const entry: Entry = { node, key, owner, created, updates: [], from: at, to: NEVER };
-    if (this.#unwatched.size > 0) this.#unwatched.delete(placeOf(created));
-    if (by === undefined) this.#copies.add(key, entry);
+    if (this.#openAtWatchEnd.size > 0) this.#openAtWatchEnd.delete(identityOf(created));
+    if (by === undefined) this.#authorless.add(key, entry);
     // A replica only repeats its primary's entry, which must not be counted twice.
     if (replicated) return entry;
     this.all.push(entry);
@@ -369,11 +370,11 @@ export class Entries {
 }
 
 /** Identifies an entry across watches. */
-const placeOf = ({ node, key, entry }: Change): string => JSON.stringify([node, key, entry]);
+const identityOf = ({ node, key, entry }: Change): string => JSON.stringify([node, key, entry]);
 
 /**
- * Whether the written value marks the lock as free, for example with an empty holder. That does not
- * depend on the current time, so 0 is passed for it.
+ * Whether the written value marks the lock as free, for example with an empty holder. The answer
+ * does not depend on the current time, so `decodeLock` gets 0 for that.
  */
 const isFreeing = (change: Change): boolean => decodeLock(fieldsIn(change), 0).isFree;
 

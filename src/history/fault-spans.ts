@@ -40,7 +40,7 @@ export interface FaultSpan {
   /** From here on it certainly does not act. */
   healedAt: Nanos;
   healedLine: number;
-  /** The history says whether it was proved. */
+  /** A `proved` or `unproved` line has been read. */
   judged: boolean;
 }
 
@@ -48,8 +48,8 @@ export interface FaultSpan {
 export const sourceOf = (target: string): string => target.split('>')[0] ?? target;
 
 /**
- * The contenders whose links the fault hits. Empty if it also hits anything else, such as a server
- * or a shared link.
+ * The contenders whose own links the fault hits. Empty if it also hits anything else, such as a
+ * server or a shared link.
  */
 export const ownersOfLinks = ({ targets }: FaultSpan): readonly string[] => {
   const areOwnLinks = targets.every(

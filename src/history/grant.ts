@@ -46,7 +46,6 @@ export interface Grant {
   /** The number of the acquire among the operations of that process. */
   readonly op: number;
   readonly key: string;
-  /** The value that identifies the holder in its key. Empty if the lock reports none. */
   readonly token: string;
   readonly fencing: string | undefined;
   /**
@@ -58,7 +57,6 @@ export interface Grant {
   readonly invokeLine: number;
   readonly okAt: Nanos;
   readonly okLine: number;
-  /** What each server replied. */
   readonly answers: readonly NodeAnswer[];
   /** The end of the lease as the lock reports it, if it does. */
   readonly until: Nanos | undefined;

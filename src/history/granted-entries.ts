@@ -17,12 +17,12 @@ export const entriesSetByAcquire = ({ contender, key, okAt }: Grant, run: RunSta
   const from =
     run.turns.ofProcess(process, okAt, okAt).find(({ asker }) => asker === contender)?.from ?? okAt;
   const sent = run.traffic.lockQueriesOf(process, from, okAt);
-  const lastTo = new Map(sent.map((query) => [query.node, query]));
+  const lastQueryByNode = new Map(sent.map((query) => [query.node, query]));
   return run.entries
     .ofKey(key, from, okAt + RECORDING_LAG)
     .filter(
       ({ node, created: { exchange } }) =>
-        exchange === lastTo.get(node) && (exchange?.reply?.at ?? NEVER) <= okAt,
+        exchange === lastQueryByNode.get(node) && (exchange?.reply?.at ?? NEVER) <= okAt,
     );
 };
 

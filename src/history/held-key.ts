@@ -31,11 +31,11 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
   const { earliestGrant, process, key, entered } = turn;
   // A change may be recorded late, but the query behind it never is. So an entry belongs to the
   // grant if its query was sent (`earliestAt`) before the holder entered.
-  const requestedBy = (moment: Nanos): Entry[] => {
+  const entriesRequestedUntil = (moment: Nanos): Entry[] => {
     const until = Math.max(moment, turn.to);
     const ofKey = entries.ofKey(key, earliestGrant, until).filter(({ owner }) => owner === process);
-    // A program that does not report when it `asked` may use another name for the key than the
-    // servers do, such as `7` for `lock:job:7`. `ofTurn` also matches such names.
+    // Unless the turn has a known attempt (`asked`), the program may use another name for the key
+    // than the servers do, such as `7` for `lock:job:7`. `ofTurn` also matches such names.
     const candidates =
       ofKey.length > 0 || turn.asked ? ofKey : entries.ofTurn(turn, entered.at, until);
     // An entry from before this attempt only counts if it still existed when the holder entered.
@@ -44,16 +44,18 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
         created.earliestAt <= moment &&
         (created.earliestAt >= earliestGrant || (ended?.earliestAt ?? to) >= entered.at),
     );
-    const lastCreation = new Map(own.map(({ node, created }) => [node, created.line]));
+    const lastCreationLineByNode = new Map(own.map(({ node, created }) => [node, created.line]));
     // An attempt may try several times. Only its last try on each server counts.
-    return own.filter(({ node, ended }) => !ended || ended.line > (lastCreation.get(node) ?? 0));
+    return own.filter(
+      ({ node, ended }) => !ended || ended.line > (lastCreationLineByNode.get(node) ?? 0),
+    );
   };
-  const granted = requestedBy(entered.at);
+  const granted = entriesRequestedUntil(entered.at);
   // If the hold is known from the service's log, its time comes from the wall clock and may be a
   // little early. So if no entry was alive at that time, look a moment later.
   const isKnownFromLog = begin.witness === 'log';
   return isKnownFromLog && granted.every(({ to }) => to < entered.at)
-    ? requestedBy(entered.at + CLOCK_ERROR)
+    ? entriesRequestedUntil(entered.at + CLOCK_ERROR)
     : granted;
 };
 
@@ -68,8 +70,8 @@ export interface WatchedLease {
 
 /**
  * `expiryOf` adds the time to live to the time at which the write was seen, which may be late. If
- * the server has reported the expiry (at `entry.to`), and that time is plausible, the earlier one
- * counts.
+ * the server has reported the expiry (at `entry.to`), and the key can have expired by then, the
+ * earlier of the two times counts.
  */
 const endOfLease = (entry: Entry): Nanos =>
   entry.ended?.what === 'expired' && entry.to >= earliestExpiryOf(entry)

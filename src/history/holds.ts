@@ -118,7 +118,10 @@ export class Holds {
   /** If the last line was an outcome: the operation that it ended. */
   endedOperation: InvokedOperation | undefined;
 
-  /** The line of the first reading that showed the token of a grant as the value of its key. */
+  /**
+   * The line from which on the lock is known to store its tokens: the first reading in which a key
+   * had the token of its grant as its value.
+   */
   storesTokensSince = NEVER;
 
   /** Undefined unless the work is due once in each period. */
@@ -210,9 +213,9 @@ export class Holds {
     if (type === 'death') return this.#death(event, line);
     const state = this.#contender(writer, incarnation);
     // Without sequence numbers, a missing line cannot be noticed.
-    const isNext = state.lastSeq === undefined || seq === 0 || seq === state.lastSeq + 1;
+    const followsLastLine = state.lastSeq === undefined || seq === 0 || seq === state.lastSeq + 1;
     state.lastSeq = seq;
-    const closed = isNext
+    const closed = followsLastLine
       ? this.#closeSuperseded(state, event)
       : this.#closeAfterMissingLine(state);
     state.sign.markAlive(line, at);
@@ -451,6 +454,8 @@ export class Holds {
 
   /**
    * Whether the holders are programs that report their own `enter` and `exit`, and nothing else.
+   * They may fail unnoticed in the middle of their work, so only an `exit` proves that they were
+   * inside until then.
    */
   get #isSelfReported(): boolean {
     return this.#selfDriven || !this.#hasSequenceNumbers;
@@ -483,8 +488,6 @@ export class Holds {
       selfReported: this.#isSelfReported,
       period: this.periods?.numberOf(event),
     };
-    // A self-driven program may fail unnoticed in the middle of its work, so only its `exit` proves
-    // that it was inside until then.
     const hold = new OpenHold(event, line, state.sign, context);
     state.holds.set(event.key, hold);
     this.#key(event.key).open.push(hold);

@@ -20,7 +20,7 @@ export const awaitsHandshake = (
   to: Nanos,
   { traffic, faults }: RunState,
 ): boolean => {
-  // The end of a run closes every connection, so the last moments (1.5 s) are left out.
+  // The end of a run closes every connection, so the last moments are left out.
   const end = to - BUSY_DELAY;
   const lastQuery = traffic.sentBy(process, START_OF_RUN, end).at(-1);
   if (lastQuery?.shape !== 'connect' || lastQuery.reply || lastQuery.at > from) return false;

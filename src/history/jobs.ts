@@ -14,9 +14,9 @@ import { type JobAttempt, withEffect } from './work-record.ts';
 
 export interface QueuedJob {
   readonly key: string;
-  /** Empty if the job never began. */
+  /** Its attempts, in order. Empty if the job never began. */
   readonly tries: readonly JobAttempt[];
-  /** When the test submitted it, or else when it first began. */
+  /** When the job first began. If it never did, when the test submitted it. */
   readonly known: Moment;
 }
 
@@ -58,13 +58,14 @@ export const dataLossIn = (
   });
 
 /**
- * Whether an instance broke the attempt off although it lived on and had met no fault. It does so
- * when the job's own timeout ends, because the test or a busy machine has drawn the work out.
+ * Whether an instance broke the attempt off although it lived on, and no fault had hindered its
+ * queries. The job's own timeout may then have ended it, because the test or a busy machine has
+ * drawn the work out.
  */
 export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState): boolean => {
   const { instance, began, ended, outcome } = attempt;
   if (!ended || outcome !== 'interrupted') return false;
-  // The end of a call may be recorded before the death that has caused it.
+  // The end of an attempt may be recorded before the death that has caused it.
   const hasDied = turns.deaths.some(
     ({ contender, at }) => contender === instance && at > began.at && at < ended.at + BUSY_DELAY,
   );
@@ -74,8 +75,8 @@ export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState
 };
 
 /**
- * The time in which a job waited for its next try, as of `now`. Undefined if the job needs no
- * further try: it began and was not interrupted, or the test made it fail.
+ * The time in which a job waited for its next attempt, as of `now`. Undefined if the job needs no
+ * further attempt: it began and was not interrupted, or the test made it fail.
  */
 export const waitOf = (
   job: QueuedJob,
@@ -83,13 +84,13 @@ export const waitOf = (
   { work, faults }: RunState,
 ): TimeSpan | undefined => {
   const { tries, known } = job;
-  // A try that was interrupted or fenced must be repeated.
+  // An attempt that was broken off, or refused for its stale fencing token, must be repeated.
   const lastInterrupted = tries.findLast(
     ({ outcome, ended }) =>
       (outcome === 'interrupted' || outcome === 'fenced') && (ended?.at ?? NEVER) < now,
   );
   if (hasOutcome(job, 'failed') || (tries.length > 0 && !lastInterrupted)) return undefined;
-  // The wait ends with the try that did the job, or that is still running at `now`.
+  // The wait ends with the attempt that did the job, or that is still running at `now`.
   const next = tries.find(
     ({ outcome, ended }) => outcome === 'done' || (ended?.at ?? NEVER) >= now,
   );

@@ -63,14 +63,14 @@ const outlivesOwner = (begin: Begin): Millis => {
   const { ttl, session, unseen, lockDelay, topology } = begin;
   if (session === undefined) return ttl ?? 0;
   // If no server shows the lock (`unseen`), `session` may just be how long the lock was seen to
-  // outlive a killed holder. On Redis, which has no sessions, it always is. Nothing must be added
-  // then.
+  // outlive a killed holder. On Redis, which has no sessions, it always is. That time already
+  // includes every delay of the servers.
   const isObservedLifetime = unseen && (mayBeEstimate(begin) || isRedis(begin));
   if (isObservedLifetime) return ttl ?? session;
   // A real session counts at least twice, because Consul honours it for twice its length, and a new
-  // leader of ZooKeeper starts it again. `lockDelay` is how long the servers may keep the lock
-  // after `session` has passed. If it was not read from them, their default is added to the second
-  // length.
+  // leader of ZooKeeper starts it again. `lockDelay` is how long the servers say that they may keep
+  // the lock after `session` has passed. Without it, assume a second session plus their default
+  // delay.
   const afterSession = lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0);
   return session + Math.max(session, afterSession);
 };
@@ -94,7 +94,7 @@ const evidenceOf = ({ work: isSelfDriven, unseen }: Begin): HoldSource => {
   return unseen ? 'unseen' : 'grants';
 };
 
-/** Older histories call the field `hiddenTtl`. */
+/** Older histories have `hiddenTtl` in place of `askedTtl`. */
 const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
 
 export const lockModelOf = (begin: Begin): LockModel => ({

@@ -60,13 +60,13 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   // The watch of PostgreSQL polls for an expiry. A reading may show the expiry a moment sooner, but
   // names no entry, so it is sorted after the watch's view.
   const isPostgresLock = (): boolean => lockNameOf(hold.key) !== undefined;
-  const order = ({ at, entry }: View): Nanos =>
+  const sortTimeOf = ({ at, entry }: View): Nanos =>
     !entry && isPostgresLock() ? at + RECORDING_LAG : at;
   const views = [
     ...watchedViews(hold, run),
     ...restartOrPromotionViews(hold, run),
     ...readingViews(hold, run),
-  ].toSorted((a, b) => order(a) - order(b));
+  ].toSorted((a, b) => sortTimeOf(a) - sortTimeOf(b));
   for (const { servers, ...view } of views) {
     const promoted = promotionSince(hold, view.at, run);
     const without = decidingServersWithoutKey(servers, promoted, view.line, run);
@@ -97,8 +97,14 @@ const outlivedServerClock = (
   const rivalQueries = begin.contenders.flatMap((rival) =>
     rival === process ? [] : traffic.lockQueriesOf(rival, hold.enterAt, until),
   );
-  const isTaken = rivalQueries.some(({ changes }) => changes.some((change) => change.at < until));
-  return entries.wereWatched && !isTaken && rivalQueries.some(({ reply }) => reply && !reply.error);
+  const wasTakenByRival = rivalQueries.some(({ changes }) =>
+    changes.some((change) => change.at < until),
+  );
+  return (
+    entries.wereWatched &&
+    !wasTakenByRival &&
+    rivalQueries.some(({ reply }) => reply && !reply.error)
+  );
 };
 
 /** The server that was last promoted to primary between the grant and `until`, if any. */
@@ -115,7 +121,10 @@ const promotionSince = (
 const serversIn = (view: View['servers'], presences: readonly Presence[]): string[] =>
   [...view].flatMap(([node, presence]) => (presences.includes(presence) ? node : []));
 
-/** As `decidingServersWithoutKey`, for servers that replicate by majority, such as etcd. */
+/**
+ * The servers that have lost the key, in a cluster that replicates by majority, such as etcd.
+ * Undefined if the holder may still have the lock.
+ */
 const clusterWithoutKey = (
   view: View['servers'],
   nodes: readonly string[],
@@ -200,9 +209,9 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const granted = grantedEntriesOf(hold, run);
   // The proxy cannot name the author of every entry. If a reading shows the key after all known
   // entries had ended, the hold rests on a grant that is not among them.
-  const isOtherGrant =
+  const restsOnUnknownEntry =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
-  if (storesOf(granted).size < servers.grantsNeeded || isOtherGrant) return [];
+  if (storesOf(granted).size < servers.grantsNeeded || restsOnUnknownEntry) return [];
   const turn = turns.of(hold);
   const until = turn.exited?.at ?? entries.end;
   const later = entries

@@ -71,17 +71,17 @@ const withFacts = <E extends HistoryEvent>(event: E, facts: Partial<E>): E =>
  * it remembers the queries for their replies. It leaves current lines as they are.
  */
 export const createLineUpgrader = (): ((event: HistoryEvent) => HistoryEvent) => {
-  const olderQueries = new Map<number | undefined, string>();
+  const textsByQueryId = new Map<number | undefined, string>();
   return (event) => {
     // A current line always has `keys`.
     if (event.type === 'request' && !event.keys) {
-      olderQueries.set(event.id, event.text);
+      textsByQueryId.set(event.id, event.text);
       return withFacts(event, queryFacts(event));
     }
-    if (olderQueries.size === 0 || (event.type !== 'reply' && event.type !== 'change')) {
+    if (textsByQueryId.size === 0 || (event.type !== 'reply' && event.type !== 'change')) {
       return event;
     }
-    const query = olderQueries.get(event.request) ?? '';
+    const query = textsByQueryId.get(event.request) ?? '';
     if (event.type === 'reply') return withFacts(event, replyFacts(event, query));
     return withFacts(event, changeFacts(event.command ?? query));
   };
@@ -106,12 +106,12 @@ const traitsOfStatement = (
   const use = useOfVerb(verb, subject);
   const target = subject === undefined ? undefined : plainName(subject);
   const writes = use === 'write' && target !== undefined ? [target] : [];
-  const { traits } = classifySql(
-    text.includes('…') && target?.includes('advisory') ? `${text}, ${target}()` : text,
-  );
-  const { target: _, reads = [], hasUnknownEffects, ...others } = traits;
+  // The call of an advisory lock may have been in the missing middle, so append it again.
+  const mayLackLockCall = text.includes('…') && target?.includes('advisory');
+  const { traits } = classifySql(mayLackLockCall ? `${text}, ${target}()` : text);
+  const { target: _, reads = [], hasUnknownEffects, ...traitsFromText } = traits;
   return {
-    ...others,
+    ...traitsFromText,
     use,
     verb,
     ...(target !== undefined && { target }),
@@ -132,6 +132,7 @@ const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
   if (commits) return { ...traits, use: 'commit' };
   const isChatter = topic === 'heartbeat' || (topic === 'other' && SETUP.test(shape));
   if (isChatter) return { ...traits, use: 'chatter' };
+  // A query that the proxy gave a topic, such as the lock, is no chatter, whatever its command.
   return traits.use === 'chatter' && topic !== 'other' ? { ...traits, use: 'unknown' } : traits;
 };
 
@@ -142,15 +143,16 @@ const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
  * each WITH query is `unknown` there.
  */
 export const createTraitsReader = (): ((line: EventOf<'request'>) => QueryTraits) => {
-  const known = new Map<string, QueryTraits>();
+  const cache = new Map<string, QueryTraits>();
   return (line) => {
     if (line.traits) return line.traits;
     const { shape, topic, commits, tables, text } = line;
-    // The text of any other query may have values, and then never repeats.
+    // The text of a query that is not SQL may have values, and would never be found in the cache
+    // again.
     const isSql = STATEMENT.test(shape) || SQL_CONTROL.test(shape);
     const key = `${topic} ${commits} ${shape} ${tables} ${isSql ? text : ''}`;
-    const traits = known.get(key) ?? deriveTraits(line);
-    known.set(key, traits);
+    const traits = cache.get(key) ?? deriveTraits(line);
+    cache.set(key, traits);
     return traits;
   };
 };

@@ -10,8 +10,8 @@ import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 
 /**
- * An acquire that failed, or whose outcome is unknown, may still have set its key on the nodes that
- * granted it.
+ * An acquire with any outcome. Even one that failed, or whose outcome is unknown, may have set its
+ * key on some nodes.
  */
 type Attempt = Grant | EventOf<'fail' | 'info'>;
 
@@ -39,7 +39,7 @@ export class Owners {
   }
 
   /** The primary, and when it became one. */
-  #promoted: { readonly node: string; readonly at: Nanos } | undefined;
+  #primary: { readonly node: string; readonly at: Nanos } | undefined;
 
   /**
    * Records that the node has become the primary. If it was a primary before, its old grant may be
@@ -47,7 +47,7 @@ export class Owners {
    * again. As a replica, redis-1 has replaced its keys with those of redis-2.
    */
   promoted(node: string, at: Nanos): void {
-    const previousPrimary = this.#promoted;
+    const previousPrimary = this.#primary;
     const owner = this.#byNode.get(this.#slotOf(node));
     const isOutdated =
       previousPrimary &&
@@ -55,7 +55,7 @@ export class Owners {
       owner &&
       answeredAt(owner, node, this.#sharesKey) < previousPrimary.at;
     if (isOutdated) this.#byNode.delete(this.#slotOf(node));
-    this.#promoted = { node, at };
+    this.#primary = { node, at };
   }
 
   /** The nodes of a replicated quorum share one key, and so one slot. */
@@ -70,8 +70,8 @@ export class Owners {
   attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {
       if (said !== 'granted') continue;
-      const before = this.#byNode.get(this.#slotOf(node));
-      if (!before || answeredAt(before, node, this.#sharesKey) <= at) {
+      const previousOwner = this.#byNode.get(this.#slotOf(node));
+      if (!previousOwner || answeredAt(previousOwner, node, this.#sharesKey) <= at) {
         this.#byNode.set(this.#slotOf(node), attempt);
       }
     }
@@ -118,7 +118,10 @@ export class Owners {
   }
 }
 
-/** An extension counts only on the nodes that confirmed it. */
+/**
+ * The end of the lease on one node. An extension counts there only if that node confirmed it. If
+ * the lock reports no answers, its own confirmation counts for all nodes.
+ */
 const leaseEndOn = (
   node: string,
   { extensions, firstLeaseEnd }: Grant,

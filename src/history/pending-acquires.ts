@@ -12,10 +12,10 @@ import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 
 /**
- * A contender that pauses for longer than this between two attempts has not kept asking. It may
- * sleep for one lease (`ttl`), and `BUSY_DELAY` allows for a slow machine.
+ * A contender that sleeps for longer than this between two attempts has not kept asking. The limit
+ * is one lease (`ttl`), and `BUSY_DELAY` allows for a slow machine.
  */
-const longestPause = (ttl: Millis | undefined): Nanos =>
+const longestSleep = (ttl: Millis | undefined): Nanos =>
   ttl === undefined
     ? Number.POSITIVE_INFINITY
     : Math.max(millisToNanos(ttl), BUSY_DELAY) + BUSY_DELAY;
@@ -32,7 +32,7 @@ export interface PendingAcquire {
   readonly from: Nanos;
   /**
    * Since when it has kept asking for `key`. Unlike `from`, this starts again with another key or
-   * after a long pause between two attempts. It also moves forward by any time in which the process
+   * after a long sleep between two attempts. It also moves forward by any time in which the process
    * did not run.
    */
   readonly since: Nanos;
@@ -62,11 +62,11 @@ interface Slot {
 export class PendingAcquires {
   /** By incarnation, such as `c1#2`: a restarted contender is a new process with a new slot. */
   readonly #slots = new Map<string, Slot>();
-  readonly #longestPause: Nanos;
+  readonly #longestSleep: Nanos;
   #pendingCount = 0;
 
   constructor(ttl: Millis | undefined) {
-    this.#longestPause = longestPause(ttl);
+    this.#longestSleep = longestSleep(ttl);
   }
 
   /** @returns the wait that this line ends, if any */
@@ -118,8 +118,9 @@ export class PendingAcquires {
       });
       return;
     }
-    const startsAnew = slot.answeredAt !== undefined && at - slot.answeredAt > this.#longestPause;
-    if (!slot.isPending || slot.key !== key || startsAnew) slot.since = at;
+    const hasSleptTooLong =
+      slot.answeredAt !== undefined && at - slot.answeredAt > this.#longestSleep;
+    if (!slot.isPending || slot.key !== key || hasSleptTooLong) slot.since = at;
     if (!slot.isPending) {
       this.#pendingCount += 1;
       slot.isPending = true;

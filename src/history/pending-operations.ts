@@ -36,8 +36,8 @@ export class PendingOperations {
   }
 
   #endEarlier(op: number): InvokedOperation | undefined {
-    const at = this.#earlier.findIndex(({ event }) => event.op === op);
-    if (at !== -1) return this.#earlier.splice(at, 1)[0];
+    const index = this.#earlier.findIndex(({ event }) => event.op === op);
+    if (index !== -1) return this.#earlier.splice(index, 1)[0];
     return this.#unknown?.event.op === op ? this.#unknown : undefined;
   }
 

@@ -24,12 +24,16 @@ export const readProgramLine = (line: string): ProgramLine | undefined => {
   if (typeof claim === 'string') return undefined;
   const { who, type, key } = fields;
   const worker = nameIn(who);
-  const change = String(type).trim().toLowerCase();
-  const name = nameIn(key);
-  if (worker === undefined || name === undefined || (change !== 'enter' && change !== 'exit')) {
+  const lineType = String(type).trim().toLowerCase();
+  const keyName = nameIn(key);
+  if (
+    worker === undefined ||
+    keyName === undefined ||
+    (lineType !== 'enter' && lineType !== 'exit')
+  ) {
     return undefined;
   }
-  return { who: worker, type: change, key: name, ...(change === 'enter' && claim) };
+  return { who: worker, type: lineType, key: keyName, ...(lineType === 'enter' && claim) };
 };
 
 const nameIn = (value: unknown): string | undefined => {

@@ -44,7 +44,7 @@ interface RandomContender {
 const NODES = ['redis-1', 'redis-2', 'redis-3'];
 const STOCK = 'lock:stock';
 const TTLS = [null, 20, 100, 10_000];
-const ANYTHING: NextLine = { line: 'other', key: '' };
+const OTHER_LINE: NextLine = { line: 'other', key: '' };
 
 export const randomHistory = (
   seed: string | number,
@@ -53,7 +53,7 @@ export const randomHistory = (
   const random = randomFrom('story', seed);
   const chance = (probability: number): boolean => random() < probability;
   const builder = new HistoryBuilder({ ttl: drawOne(random, TTLS), nodes: NODES });
-  let turns = 4 + Math.floor(random() * 30);
+  let turnsLeft = 4 + Math.floor(random() * 30);
 
   /** The answers of some nodes, at random times since the query. */
   const answers = (said: NodeAnswer['said'], since: Nanos): NodeAnswer[] =>
@@ -63,7 +63,7 @@ export const randomHistory = (
       at: since + random() * (builder.now - since),
     }));
   /** The lease end that some locks report. */
-  const claim = (): { readonly until?: Nanos } =>
+  const reportedLeaseEnd = (): { readonly until?: Nanos } =>
     chance(0.2) ? { until: builder.now + millisToNanos(100 * random()) } : {};
   const addPause = (name: string): void => {
     const from = builder.now;
@@ -74,10 +74,17 @@ export const randomHistory = (
   function* operation(name: string, f: 'extend' | 'release' | 'read', key: string): LineGenerator {
     const op = builder.invoke(name, f, { key, token: name });
     const sent = builder.now;
-    yield ANYTHING;
+    yield OTHER_LINE;
     if (chance(0.1)) return;
     if (chance(0.7)) {
-      builder.line(name, { type: 'ok', op, f, key, ...claim(), answers: answers('1', sent) });
+      builder.line(name, {
+        type: 'ok',
+        op,
+        f,
+        key,
+        ...reportedLeaseEnd(),
+        answers: answers('1', sent),
+      });
     } else {
       builder.line(name, {
         type: chance(0.5) ? 'fail' : 'info',
@@ -88,7 +95,7 @@ export const randomHistory = (
         answers: answers('0', sent),
       });
     }
-    yield ANYTHING;
+    yield OTHER_LINE;
   }
 
   /**
@@ -108,13 +115,13 @@ export const randomHistory = (
   function* turn(name: string, key: string): LineGenerator {
     const op = builder.invoke(name, 'acquire', { key });
     const start = chance(0.3) ? { start: builder.now } : {};
-    yield ANYTHING;
+    yield OTHER_LINE;
     if (chance(0.03)) addPause(name);
     const granted = answers('granted', builder.now);
     if (chance(0.03)) addPause(name);
     if (chance(0.2)) {
       failAcquire(name, op, key, granted);
-      yield ANYTHING;
+      yield OTHER_LINE;
       return;
     }
     builder.line(name, {
@@ -124,7 +131,7 @@ export const randomHistory = (
       key,
       token: name,
       ...start,
-      ...claim(),
+      ...reportedLeaseEnd(),
       answers: granted,
     });
     yield* holdAndRelease(name, op, key);
@@ -133,7 +140,7 @@ export const randomHistory = (
   function* holdAndRelease(name: string, op: number, key: string): LineGenerator {
     yield { line: 'enter', key };
     builder.line(name, { type: 'enter', op, key });
-    yield ANYTHING;
+    yield OTHER_LINE;
     for (const f of ['read', 'extend'] as const) {
       if (chance(0.3)) yield* operation(name, f, key);
     }
@@ -141,26 +148,26 @@ export const randomHistory = (
     if (unusual && chance(0.1)) yield* operation(name, 'release', key);
     yield { line: 'exit', key };
     builder.line(name, { type: 'exit', op: unusual && chance(0.2) ? op + 1_000 : op, key });
-    yield ANYTHING;
+    yield OTHER_LINE;
     yield* operation(name, 'release', key);
   }
   function* life(name: string): LineGenerator {
-    while (turns-- > 0) yield* turn(name, chance(0.8) ? KEY : STOCK);
+    while (turnsLeft-- > 0) yield* turn(name, chance(0.8) ? KEY : STOCK);
   }
 
   const names = ['c1', 'c2', 'c3', 'c4', 'c5'].slice(0, 2 + Math.floor(random() * 4));
   const alive = new Set(
-    names.map((name): RandomContender => ({ name, lines: life(name), next: ANYTHING })),
+    names.map((name): RandomContender => ({ name, lines: life(name), next: OTHER_LINE })),
   );
   const dying: RandomContender[] = [];
   const inside = new Map([KEY, STOCK].map((key) => [key, new Set<RandomContender>()]));
-  const insideOf = ({ next }: RandomContender): number => inside.get(next.key)?.size ?? 0;
+  const holderCountAhead = ({ next }: RandomContender): number => inside.get(next.key)?.size ?? 0;
   let planted = 0;
 
   const advance = (contender: RandomContender): void => {
     const { line, key } = contender.next;
     if (line === 'enter') {
-      planted += insideOf(contender);
+      planted += holderCountAhead(contender);
       inside.get(key)?.add(contender);
     }
     if (line === 'exit') inside.get(key)?.delete(contender);
@@ -177,12 +184,13 @@ export const randomHistory = (
   };
   const restart = (contender: RandomContender): void => {
     builder.death(contender.name).restart(contender.name);
-    alive.add({ ...contender, lines: life(contender.name), next: ANYTHING });
+    alive.add({ ...contender, lines: life(contender.name), next: OTHER_LINE });
   };
 
   while (alive.size + dying.length > 0) {
     const runnable = [...alive].filter(
-      (contender) => contender.next.line !== 'enter' || insideOf(contender) === 0 || chance(early),
+      (contender) =>
+        contender.next.line !== 'enter' || holderCountAhead(contender) === 0 || chance(early),
     );
     const [dead] = dying;
     if (dead && (runnable.length === 0 || chance(0.2))) restart(dying.shift() as RandomContender);

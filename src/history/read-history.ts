@@ -116,7 +116,10 @@ export class HistoryReader {
     return isHistoryEvent(value) ? value : this.#unreadable('not a line of a history');
   }
 
-  /** The gap in the sequence numbers shows later whose line it was. */
+  /**
+   * It adds no hole, since the line's writer is unknown. A skipped sequence number reveals that
+   * later.
+   */
   #unreadable(text: string, kind: Damage['kind'] = 'unreadable'): undefined {
     this.#addDamage(kind, text);
   }

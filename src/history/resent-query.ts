@@ -19,7 +19,10 @@ export interface ResentQuery {
   readonly repeat: Exchange;
 }
 
-/** A query of the lock claims or renews a job, and a blocking read only fetches one. */
+/**
+ * Two kinds of query add no job: those about the lock, which claim or renew one, and blocking reads
+ * (`listens`), which fetch one.
+ */
 const mayAddJob = ({ topic, listens }: Exchange): boolean => topic === 'other' && !listens;
 
 /**
@@ -52,6 +55,6 @@ export const resentQueryBefore = (
   return undefined;
 };
 
-/** Continues a sentence. */
+/** A clause without a full stop, for use inside a sentence. */
 export const resentInWords = ({ unanswered: { by, shape } }: ResentQuery): string =>
   `${by} sent its ${shape} again after it had lost the reply, so the job may have been in the queue twice`;

@@ -38,18 +38,24 @@ export const periodLengthOf = ({ holds: { periods } }: RollCallSubject): Millis 
 /** How soon a healthy instance gets to work after the others were killed. */
 export const takeoverTimeOf = (run: RollCallSubject): Millis => {
   const { application, session } = run.begin;
-  const forLock = application
+  const waitForLock = application
     ? patienceOf({ ...application, lease: session })
     : nanosToMillis(run.lock.longestWait + BUSY_DELAY);
-  return forLock + periodLengthOf(run);
+  return waitForLock + periodLengthOf(run);
 };
 
-/** Whether the holds are those of a leader's log, which shows nothing more while it leads. */
+/**
+ * Whether the holds come from the log of a leader, which reports its election and nothing more
+ * while it leads.
+ */
 export const showsOnlyElections = ({ begin }: RollCallSubject): boolean =>
   begin.application?.leads === true && begin.witness !== 'work';
 
 export class RollCallRecord {
-  /** The instances that were called, and have neither worked nor ended since. */
+  /**
+   * The instances that the roll call named at its start, and that have neither worked nor ended
+   * since.
+   */
   readonly idle = new Set<string>();
   /** The instances that the test has killed while they were idle. */
   readonly killedIdle = new Set<string>();
@@ -77,14 +83,18 @@ export class RollCallRecord {
   }
 
   /**
-   * Whether this work of a fresh instance shows that the idle one of that name had work to do. It
-   * must go on for a while. An application may also give itself some jobs at each start, and the
-   * idle instance may simply have finished those. So the fresh one must do more than it ever did.
+   * Whether the `work` of a fresh instance shows that the idle instance that it has replaced had
+   * work to do. The work must go on for a while. An application may also give itself some jobs at
+   * each start, which the idle instance may simply have finished. So the fresh instance must do
+   * more jobs than the idle one ever did.
    */
   outworks(instance: string, work: readonly Moment[]): boolean {
-    const ownJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
+    const possibleStartupJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
     // One more job may have been left over by the kill.
-    return work.length > ownJobs + 1 && (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0) >= BACKOFF;
+    return (
+      work.length > possibleStartupJobs + 1 &&
+      (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0) >= BACKOFF
+    );
   }
 
   /** Must be called with every event of the history. */
@@ -112,7 +122,8 @@ export class RollCallRecord {
       this.work.push({ instance: processOf(event.writer), at, line });
       this.idle.delete(processOf(event.writer));
     } else if (event.type === 'enter' || event.type === 'rerun') {
-      // It has entered without a grant, or is a command that has ended. Neither is a hang.
+      // The instance has entered without a grant, or is a command that has ended. Neither is a
+      // hang.
       this.idle.delete(processOf(event.writer));
     } else if (event.type === 'kill') {
       if (this.idle.delete(event.contender)) this.killedIdle.add(event.contender);

@@ -93,7 +93,8 @@ export class RunState {
 
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
-    // Only an application works normally until the test keeps one of its holders inside.
+    // With `longWork`, holders work beyond their lease from the start. An application is the
+    // exception: it works normally until the test keeps one of its holders inside (a `kept` line).
     this.provokedLine = begin.longWork && !begin.application ? 0 : Number.POSITIVE_INFINITY;
     this.lock = lockModelOf(begin);
     this.contract = begin.contract ?? MUTEX;
@@ -159,14 +160,14 @@ export class RunState {
   }
 
   /** Extends the lease of a holder that has renewed it by writing a new value to its key. */
-  #followRenewal({ key, by, request, at }: EventOf<'change'>): void {
+  #followRenewal({ key, by, request: queryId, at }: EventOf<'change'>): void {
     for (const hold of this.holds.open(key)) {
       if (!hold.grant || processOf(hold.contender) !== by) continue;
       // Undefined unless the holder has replaced the value that it was granted.
       const end = rewrittenLeaseEndOf(hold, this);
       if (end !== undefined) {
         this.holds.renewed(hold.grant, {
-          sentAt: this.traffic.exchange(request)?.at ?? at,
+          sentAt: this.traffic.exchange(queryId)?.at ?? at,
           answeredAt: at,
           end,
         });

@@ -14,6 +14,7 @@ import type { Nanos } from '../model/time.ts';
 import type { QuorumRule } from '../model/topology.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
+import { NEVER } from './time-span.ts';
 
 /** A replica has become the primary. */
 export interface Promotion {
@@ -119,13 +120,14 @@ export class ServerState {
   #areEnoughUntouched(): boolean {
     const hit = this.#faults.lasting.flatMap((fault) => this.hitBy(fault));
     if (this.needs === 'majority') return this.#countExcept(hit) > this.nodes.length / 2;
+    // While the primary is unknown, a fault of any node may have hit it.
     return this.primary === undefined ? hit.length === 0 : !hit.includes(this.primary);
   }
 
   #areTooManyStopped(): boolean {
-    const isStopping = ({ kind, provedAt, healAt }: FaultSpan): boolean =>
-      effectsOf(kind).stopsNode === true && Number.isFinite(provedAt) && !Number.isFinite(healAt);
-    const stopped = this.#faults.lasting.filter(isStopping).flatMap(({ nodes }) => nodes);
+    const certainlyStopsNodes = ({ kind, provedAt, healAt }: FaultSpan): boolean =>
+      effectsOf(kind).stopsNode === true && provedAt < NEVER && healAt === NEVER;
+    const stopped = this.#faults.lasting.filter(certainlyStopsNodes).flatMap(({ nodes }) => nodes);
     return (
       stopped.length > 0 &&
       this.#countExcept(stopped) <= (this.needs === 'majority' ? this.nodes.length / 2 : 0)

@@ -29,7 +29,8 @@ export class StallWaits {
     if (event.type === 'overtime') {
       this.#isOverdue = true;
     } else if (event.type === 'milestone') {
-      // A run waits in vain only once. After that, each missed deadline is final.
+      // A missed deadline counts as giving up if the test had waited past it. After one such wait
+      // in vain, the test gives no more overtime, so every later missed deadline counts too.
       const isFinal = this.#isOverdue || this.gaveUpAt.length > 0;
       if (isFinal && ['missed', 'stuck'].includes(event.what)) this.gaveUpAt.push(event.at);
       this.#isOverdue = false;

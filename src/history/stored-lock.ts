@@ -27,7 +27,9 @@ export interface StoredLock {
    * field names and values, except for times and counters.
    */
   readonly owner: string;
-  /** The field for the holder, or else that for the end, was cleared. */
+  /**
+   * The field for the holder is empty. In a record without such a field, the one for the end is.
+   */
   readonly isFree: boolean;
   /** The end of its lease, if it states one. */
   readonly end: StoredTime | undefined;
@@ -96,33 +98,33 @@ export const fieldsOf = (value: string): StoredFields =>
 
 /** `now` is the time of the write, in Unix milliseconds. */
 export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
-  const named = Object.entries(fields).map(([name, value]) => ({
+  const namedTexts = Object.entries(fields).map(([name, value]) => ({
     name,
     normalName: normalizeName(name),
     text: textOf(value),
   }));
   const textsOf = (pattern: RegExp): string[] =>
-    named.filter(({ normalName }) => pattern.test(normalName)).map(({ text }) => text);
+    namedTexts.filter(({ normalName }) => pattern.test(normalName)).map(({ text }) => text);
   const timesOf = (texts: readonly string[]): StoredTime[] =>
     texts.flatMap((text) => timesIn(text, now)).toSorted((a, b) => a.ahead - b.ahead);
   const owners = textsOf(OWNER);
   const ends = textsOf(END);
-  const times = timesOf(named.map(({ text }) => text));
+  const times = timesOf(namedTexts.map(({ text }) => text));
   const [renewed] = timesOf(textsOf(RENEWED));
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
   const statedEnds =
     renewed && duration > 0 ? [{ ...renewed, ahead: renewed.ahead + duration }] : timesOf(ends);
-  // A release clears the holder's field. A record without one is released by setting its end to 0
-  // or to nothing.
+  // A release clears the holder's field. A record without such a field is released by setting its
+  // end to 0 or to nothing.
   const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
   // Times and counters change with each renewal. But without a field for the holder, a number may
   // be all that identifies it.
-  const isChanging = ({ normalName, text }: (typeof named)[number]): boolean =>
+  const changesWithRenewal = ({ normalName, text }: (typeof namedTexts)[number]): boolean =>
     !OWNER.test(normalName) &&
     (timesIn(text, now).length > 0 || (owners.length > 0 && Number.isFinite(Number(text))));
   return {
-    owner: named
-      .flatMap((field) => (isChanging(field) ? [field.name] : [field.name, field.text]))
+    owner: namedTexts
+      .flatMap((field) => (changesWithRenewal(field) ? [field.name] : [field.name, field.text]))
       .join(' '),
     isFree: holderMarks.length > 0 && holderMarks.every((text) => text === ''),
     // A field that is named like an end comes first. A time in any other field may be the time of

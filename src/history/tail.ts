@@ -8,6 +8,7 @@ import { PROXY } from '../model/conversation.ts';
 import type { HistoryEvent } from '../model/event.ts';
 
 const CHUNK_BYTES = 64 * 1024;
+const NEWLINE = 0x0a;
 const PROXY_LINE_PREFIX = `{"writer":"${PROXY}",`;
 
 export const isProxyLine = (line: string): boolean => line.startsWith(PROXY_LINE_PREFIX);
@@ -47,13 +48,15 @@ export class Tail implements Disposable {
       const length = readSync(this.#fd, this.#buffer);
       if (length === 0) return lines;
       const data = this.#buffer.subarray(0, length);
-      const end = data.lastIndexOf(0x0a) + 1;
+      const endOfLastLine = data.lastIndexOf(NEWLINE) + 1;
       const complete =
-        end === 0 ? '' : Buffer.concat([...this.#rest.splice(0), data.subarray(0, end)]).toString();
+        endOfLastLine === 0
+          ? ''
+          : Buffer.concat([...this.#rest.splice(0), data.subarray(0, endOfLastLine)]).toString();
       for (const line of complete.split('\n')) {
         if (line !== '') lines.push(line);
       }
-      if (end < length) this.#rest.push(Buffer.from(data.subarray(end)));
+      if (endOfLastLine < length) this.#rest.push(Buffer.from(data.subarray(endOfLastLine)));
     }
   }
 

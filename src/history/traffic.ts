@@ -11,7 +11,9 @@ import { createTraitsReader } from './older-lines.ts';
 import { SpanIndex } from './span-index.ts';
 import type { TimeSpan } from './time-span.ts';
 
-/** The span of an exchange is the moment when its query was sent. */
+/**
+ * `from` and `to` are both the time at which the query was sent, so that a `SpanIndex` can find it.
+ */
 export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly line: number;
   readonly traits: QueryTraits;
@@ -64,7 +66,8 @@ export class Traffic {
 
   #segmentOf({ connection, commits }: EventOf<'request'>, { transaction }: QueryTraits): number {
     const segment = this.#segments.get(connection) ?? 0;
-    if (commits || transaction) this.#segments.set(connection, segment + 1);
+    const beginsOrEndsTransaction = commits || transaction;
+    if (beginsOrEndsTransaction) this.#segments.set(connection, segment + 1);
     return segment;
   }
 
@@ -79,10 +82,10 @@ export class Traffic {
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);
     } else if (event.type === 'reply') {
-      const exchange = this.#byId.get(event.request);
+      const { request: queryId } = event;
+      const exchange = this.#byId.get(queryId);
       if (exchange) exchange.reply ??= event;
-      if (event.request === undefined)
-        this.#notifications.add(event.by, { ...event, from: at, to: at });
+      if (queryId === undefined) this.#notifications.add(event.by, { ...event, from: at, to: at });
     }
   }
 
@@ -110,11 +113,12 @@ export class Traffic {
       ({ listens, shape }) => listens || UNSUBSCRIBES.test(shape),
     );
     if (!last || UNSUBSCRIBES.test(last.shape) || last.reply?.error) return undefined;
-    const isOver = last.reply !== undefined && last.reply.at <= at && !SUBSCRIBES.test(last.shape);
+    const isAnsweredBlockingRead =
+      last.reply !== undefined && last.reply.at <= at && !SUBSCRIBES.test(last.shape);
     const isClosed = this.connectionsOf(process, last.at, at).some(
       ({ connection, state }) => connection === last.connection && state === 'closed',
     );
-    return isOver || isClosed ? undefined : last;
+    return isAnsweredBlockingRead || isClosed ? undefined : last;
   }
 
   /** The lines about connections of the process that opened or closed in this time. */

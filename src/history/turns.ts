@@ -59,7 +59,10 @@ export interface Turn {
     | undefined;
   /** When an `inside` line last confirmed that the holder was still inside. */
   confirmedAt?: Nanos;
-  /** The lock reported a failed extension to the test, which decides what its holder does then. */
+  /**
+   * An extension has failed or gone unanswered. The lock has reported that to the test, which
+   * decides what the holder does then.
+   */
   wasRefusedExtension?: true;
   /** When its lease was last seen or reported to be extended. */
   extendedAt?: Nanos;
@@ -252,6 +255,7 @@ export class Turns {
     if (turn) turn.lateReport = { at, line, said };
   }
 
+  /** The acquire gate ends the asker's turns. At the exit gate, it is detained until it passes. */
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
     for (const turn of this.#open.get(writer)?.values() ?? []) {
       // An acquire with an unknown outcome may still lead to an `enter`. If the asker is back at

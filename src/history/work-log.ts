@@ -6,8 +6,7 @@
  * shared events file, which is polled here. Or another observer, such as a parser of the service's
  * log, passes them to `record`.
  *
- * Each instance of the program is run by a process of the test, which has the contender's name,
- * such as `c1`.
+ * Here the contender, such as `c1`, is the test's process that runs one instance of the program.
  */
 
 import { closeSync, openSync, writeFileSync } from 'node:fs';
@@ -26,7 +25,7 @@ const POLL_INTERVAL: Millis = nanosToMillis(OUTPUT_DELAY) / 5;
 
 interface ProgramHold {
   /** The fields that all history lines of this hold share. `op` is the number of the hold. */
-  readonly line: { readonly writer: string; readonly incarnation: number; readonly op: number };
+  readonly identity: { readonly writer: string; readonly incarnation: number; readonly op: number };
   /** The inner hold of a reentrant lock. The history has only the outer one. */
   readonly isInner: boolean;
 }
@@ -66,7 +65,7 @@ export class WorkLog implements Disposable {
   /** The file descriptor of the history. */
   readonly #history: number;
   /** By process of a writer, such as `c1/work#1`: how many lines it has in the history. */
-  readonly #counts = new Map<string, number>();
+  readonly #lineCounts = new Map<string, number>();
   /**
    * Open holds by writer, process and key, the latest last. A program may enter the same key more
    * than once.
@@ -126,9 +125,9 @@ export class WorkLog implements Disposable {
     const event = this.#eventOf(program, at);
     // A line is normally read within `OUTPUT_DELAY`. One that may be much older also states the
     // earliest time at which it may have been written.
-    const late = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
+    const sinceIfLate = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
     if (event.type === 'enter') {
-      this.#enter({ ...event, ...late });
+      this.#enter({ ...event, ...sinceIfLate });
       return true;
     }
     const holds = this.#holds.get(holdKeyOf(event));
@@ -137,8 +136,8 @@ export class WorkLog implements Disposable {
     if (hold && !hold.isInner) {
       this.#write({
         ...event,
-        ...hold.line,
-        ...late,
+        ...hold.identity,
+        ...sinceIfLate,
         ...(left && { left }),
         ...(rejected && { rejected }),
         ...(unanswered && { unanswered }),
@@ -155,7 +154,7 @@ export class WorkLog implements Disposable {
     // `exit` is only a placeholder, which `type` replaces below.
     const event = this.#eventOf({ who, key, type: 'exit' }, at);
     const hold = this.#holds.get(holdKeyOf(event))?.at(-1);
-    if (hold) this.#write({ ...event, ...hold.line, type });
+    if (hold) this.#write({ ...event, ...hold.identity, type });
   }
 
   #eventOf(program: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
@@ -181,28 +180,30 @@ export class WorkLog implements Disposable {
     this.#holdCount += 1;
     const { writer, incarnation } = event;
     const isInner = holds.length > 0 && this.#options.isReentrant === true;
-    const line = {
+    const identity = {
       // A second hold of the same key gets a writer of its own, so that the two count as an
       // overlap.
       writer: holds.length === 0 || isInner ? writer : `${writer}/${holds.length + 1}`,
       incarnation,
       op: this.#holdCount,
     };
-    holds.push({ line, isInner });
-    if (!isInner) this.#write({ ...event, ...line });
+    holds.push({ identity, isInner });
+    if (!isInner) this.#write({ ...event, ...identity });
   }
 
   #write(event: EventOf<'enter' | 'exit' | 'inside' | 'kept'>): void {
     const processName = incarnationName(event.writer, event.incarnation);
-    const seq = (this.#counts.get(processName) ?? 0) + 1;
-    this.#counts.set(processName, seq);
+    const seq = (this.#lineCounts.get(processName) ?? 0) + 1;
+    this.#lineCounts.set(processName, seq);
     const line: HistoryEvent = { ...event, seq };
     writeLine(this.#history, this.#options.history, JSON.stringify(line));
   }
 
   /** The `op` numbers of all open holds. */
   get inside(): ReadonlySet<number> {
-    return new Set([...this.#holds.values()].flatMap((holds) => holds.map(({ line }) => line.op)));
+    return new Set(
+      [...this.#holds.values()].flatMap((holds) => holds.map(({ identity }) => identity.op)),
+    );
   }
 
   /**
@@ -212,16 +213,22 @@ export class WorkLog implements Disposable {
   died({ contender, of, code, signal }: EventOf<'death'>): readonly Body[] {
     // `of` is the incarnation that has died.
     this.#incarnations.set(contender, of + 1);
-    const deaths = new Set<string>();
+    const deadWriters = new Set<string>();
     for (const holds of this.#holds.values()) {
       const ended = holds
-        .map(({ line }) => line)
+        .map(({ identity }) => identity)
         .filter(({ writer, incarnation }) => processOf(writer) === contender && incarnation === of);
       if (ended.length === 0) continue;
-      for (const { writer } of ended) deaths.add(writer);
+      for (const { writer } of ended) deadWriters.add(writer);
       holds.length = 0;
     }
-    return [...deaths].map((writer) => ({ type: 'death', contender: writer, of, code, signal }));
+    return [...deadWriters].map((writer) => ({
+      type: 'death',
+      contender: writer,
+      of,
+      code,
+      signal,
+    }));
   }
 
   /**

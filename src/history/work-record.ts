@@ -82,7 +82,7 @@ export class WorkRecord {
     } else if (event.type === 'milestone' && event.what === 'drained') {
       this.drained = moment;
     } else if (event.type === 'reply' && event.injected && this.#isWorkBeingFailed()) {
-      // The test's proxy has answered a SQL statement of the instance `by` with an error.
+      // The proxy has answered an SQL statement of the instance with an error.
       this.failures.push({ ...moment, instance: event.by });
     } else if (event.type === 'death') {
       this.#interruptAllOf(event.contender, moment);
@@ -129,7 +129,8 @@ export class WorkRecord {
     if (!attempt) return;
     this.#open.delete(op);
     Object.assign(attempt, { outcome, ended });
-    // To an instance that lives on, a lost answer looks like any other failure.
+    // If the test fails the work by dropping its answer, the instance sees that as any other
+    // failure.
     if (outcome === 'failed' || (attempt.isUnanswered && this.#isWorkBeingFailed())) {
       this.failures.push({ ...ended, instance: attempt.instance, key: attempt.key });
     }

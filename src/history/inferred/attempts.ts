@@ -42,14 +42,14 @@ const continues = (attempt: Attempt, query: Exchange, createdBy: EntriesByQuery)
     !createdBy.has(query);
   if (isQueued) return true;
   // A retry sends the attempt's first query again, or a query that had stored an entry.
-  const isRepeat = attempt.queries.some(
+  const isRetry = attempt.queries.some(
     (earlier, index) =>
       (index === 0 || createdBy.has(earlier)) &&
       earlier.shape === query.shape &&
       earlier.node === query.node,
   );
   const followsAtOnce = query.at - attempt.to < ROUND_TRIP;
-  return !isRepeat && followsAtOnce;
+  return !isRetry && followsAtOnce;
 };
 
 /** The previous attempt ends at this query at the latest. */
@@ -67,29 +67,32 @@ export const attemptsIn = (
   const createdBy = grouped(entries, ({ created }) => created.exchange);
   // No attempt spans the start or the end of a hold. These times are sorted latest first, so that
   // `pop` removes the earliest.
-  const bounds = holds.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => b - a);
-  const nextBound = (): Nanos => bounds.at(-1) ?? NEVER;
+  const holdBoundaries = holds.flatMap(({ from, to }) => [from, to]).toSorted((a, b) => b - a);
+  const nextBoundary = (): Nanos => holdBoundaries.at(-1) ?? NEVER;
   const attempts: Attempt[] = [];
-  let open: Attempt | undefined;
+  let current: Attempt | undefined;
   for (const query of queries) {
-    while (nextBound() < query.at) {
-      bounds.pop();
-      open = undefined;
+    while (nextBoundary() < query.at) {
+      holdBoundaries.pop();
+      current = undefined;
     }
     const created = createdBy.get(query) ?? [];
-    if (open && continues(open, query, createdBy)) {
-      open.queries.push(query);
+    if (current && continues(current, query, createdBy)) {
+      current.queries.push(query);
     } else if (created.length > 0 || mayAsk(query)) {
-      open = beginAttempt(query, open);
-      attempts.push(open);
+      current = beginAttempt(query, current);
+      attempts.push(current);
     } else {
       continue;
     }
-    open.entries.push(...created);
+    current.entries.push(...created);
     // The attempt lasts until its queries are answered and its places in a queue are gone, but not
     // into a hold.
     const waitsUntil = created.flatMap((entry) => (entry.created.queued ? entry.to : []));
-    open.to = Math.min(nextBound(), Math.max(open.to, settledAt(query, traffic), ...waitsUntil));
+    current.to = Math.min(
+      nextBoundary(),
+      Math.max(current.to, settledAt(query, traffic), ...waitsUntil),
+    );
   }
   return attempts;
 };

@@ -45,21 +45,25 @@ const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
  */
 const ONLY_GROUP = '';
 
+/** Whether the entry is more than a place in a queue, and its process has got the reply. */
+const isAnsweredGrant = ({ created }: Entry): boolean =>
+  !created.queued && created.exchange?.reply !== undefined;
+
 class TurnInference {
   readonly #lock: FoundLock;
   readonly #evidence: Evidence;
-  /** The shapes of the queries that release and renew the lock. */
-  readonly #releases: ReadonlySet<string>;
-  readonly #renewals: ReadonlySet<string>;
-  /** The attempts that have led to a hold. */
-  readonly #used = new Set<Attempt>();
-  /** The turns that a grant has led to. */
-  readonly #granted = new Set<Turn>();
+  readonly #releaseShapes: ReadonlySet<string>;
+  readonly #renewalShapes: ReadonlySet<string>;
+  readonly #attemptsWithHold = new Set<Attempt>();
+  /** The turns whose attempt is known to have got the key. */
+  readonly #turnsWithGrant = new Set<Turn>();
   /**
    * The attempts that got the key while an earlier hold of their process still had to release it.
-   * The next release may be that hold's, so it does not show that their own thread has let go.
+   * For example, job A overruns its lease, job B of the same process gets the key, and A's `DEL`
+   * removes it. That looks like B's own release, but B still believes that it has the lock. So
+   * these attempts count as grants even after a release.
    */
-  readonly #besideHold = new Set<Attempt>();
+  readonly #grantedBeforeSiblingRelease = new Set<Attempt>();
   readonly all: Turn[] = [];
   /** For each reported hold: the inferred turn that replaces it. */
   readonly ofHold = new Map<HeldTurn, HeldTurn>();
@@ -67,9 +71,10 @@ class TurnInference {
   constructor(lock: FoundLock, evidence: Evidence) {
     this.#lock = lock;
     this.#evidence = evidence;
-    // A shape that also takes the lock (`lock.acquires`) is left out of both sets.
-    this.#releases = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
-    this.#renewals = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
+    // A shape that also takes the lock (`lock.acquires`) is left out of both sets, since it may
+    // begin an attempt.
+    this.#releaseShapes = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
+    this.#renewalShapes = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
 
   add(activity: KeyActivity): void {
@@ -77,8 +82,8 @@ class TurnInference {
     const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
       !unlocks &&
       shape !== 'disconnect' &&
-      !this.#releases.has(shape) &&
-      !this.#renewals.has(shape);
+      !this.#releaseShapes.has(shape) &&
+      !this.#renewalShapes.has(shape);
     const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
     const held = this.#addHeldTurns(attempts, activity);
     this.#addTurnsWithoutHold(attempts, held, activity);
@@ -89,21 +94,22 @@ class TurnInference {
     const held: HeldTurn[] = [];
     // The attempts that may have led to the present hold.
     let candidates: Attempt[] = [];
-    let seen = 0;
+    let seenCount = 0;
+    // Of the turns with a grant so far, the one whose hold ends last.
     let lastToLeave: HeldTurn | undefined;
     for (const hold of activity.holds) {
-      const count = Math.max(seen, countBefore(attempts, hold.from));
+      const begunCount = Math.max(seenCount, countBefore(attempts, hold.from));
       // An unused grant stays a candidate, since it may wait for its hold while another thread
       // enters. A refused attempt can only explain the next hold.
-      const isSpare = (attempt: Attempt): boolean =>
-        !this.#used.has(attempt) && this.#isGrantAt(attempt, hold.from);
-      const latest = attempts.slice(seen, count);
-      if (lastToLeave) this.#markGrantsBeside(lastToLeave, latest, activity);
-      candidates = [...candidates.filter(isSpare), ...latest];
-      seen = count;
+      const isUnusedGrant = (attempt: Attempt): boolean =>
+        !this.#attemptsWithHold.has(attempt) && this.#isGrantAt(attempt, hold.from);
+      const newAttempts = attempts.slice(seenCount, begunCount);
+      if (lastToLeave) this.#markGrantsBeforeReleaseOf(lastToLeave, newAttempts, activity);
+      candidates = [...candidates.filter(isUnusedGrant), ...newAttempts];
+      seenCount = begunCount;
       const turn = this.#turnOf(hold, held.at(-1), candidates, activity);
       if (turn !== held.at(-1)) held.push(turn);
-      if (this.#granted.has(turn) && turn.to > (lastToLeave?.to ?? 0)) lastToLeave = turn;
+      if (this.#turnsWithGrant.has(turn) && turn.to > (lastToLeave?.to ?? 0)) lastToLeave = turn;
       this.ofHold.set(hold, turn);
     }
     const spans = new SpanIndex<Turn>();
@@ -114,13 +120,15 @@ class TurnInference {
     return spans;
   }
 
-  #markGrantsBeside(turn: HeldTurn, attempts: readonly Attempt[], activity: KeyActivity): void {
+  #markGrantsBeforeReleaseOf(
+    turn: HeldTurn,
+    attempts: readonly Attempt[],
+    activity: KeyActivity,
+  ): void {
     for (const attempt of attempts) {
-      const hasGrant = attempt.entries.some(
-        ({ created }) => !created.queued && created.exchange?.reply,
-      );
+      const hasGrant = attempt.entries.some(isAnsweredGrant);
       if (hasGrant && this.#isUnreleased(turn, attempt.from, activity)) {
-        this.#besideHold.add(attempt);
+        this.#grantedBeforeSiblingRelease.add(attempt);
       }
     }
   }
@@ -130,7 +138,10 @@ class TurnInference {
   }
 
   #isGrantAt(attempt: Attempt, at: Nanos): boolean {
-    return this.#besideHold.has(attempt) || attempt.entries.some((entry) => mayRelyOn(entry, at));
+    return (
+      this.#grantedBeforeSiblingRelease.has(attempt) ||
+      attempt.entries.some((entry) => mayRelyOn(entry, at))
+    );
   }
 
   /** Makes a turn of each remaining attempt, unless it began during a turn in `held`. */
@@ -139,7 +150,7 @@ class TurnInference {
     held: SpanIndex<Turn>,
     activity: KeyActivity,
   ): void {
-    const unused = attempts.filter((attempt) => !this.#used.has(attempt));
+    const unused = attempts.filter((attempt) => !this.#attemptsWithHold.has(attempt));
     for (const { queries, entries, to } of unused) {
       const [{ at, line }] = queries;
       if (held.touching(ONLY_GROUP, at).length > 0) continue;
@@ -155,10 +166,8 @@ class TurnInference {
         to,
       };
       // An instance may take the lock, and then find no work to do. Its entry then outlasts the
-      // attempt, and is more than a place in a queue.
-      const isGranted = entries.some(
-        (entry) => !entry.created.queued && entry.to > to && entry.created.exchange?.reply,
-      );
+      // attempt.
+      const isGranted = entries.some((entry) => isAnsweredGrant(entry) && entry.to > to);
       if (isGranted) {
         this.#addGranted(
           Object.assign(turn, { grantedAt: to }),
@@ -208,19 +217,20 @@ class TurnInference {
     const attempt = grant ?? (isNewAttempt ? candidates.at(-1) : undefined);
     const turn: HeldTurn = {
       ...hold,
+      // The name of a thread is only needed to tell overlapping turns of one process apart.
       asker: overlapsPrevious ? hold.asker : process,
       key,
       isInferred: true,
     };
     if (!attempt) return turn;
-    this.#used.add(attempt);
+    this.#attemptsWithHold.add(attempt);
     const [{ at: from, line }] = attempt.queries;
     // If no entry shows the grant, the application gets the benefit of the doubt: it may have come
     // up to `BACKOFF` (a few seconds) before the hold.
     const grantedAt =
       attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
     const askedTurn = { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
-    if (grant) this.#granted.add(askedTurn);
+    if (grant) this.#turnsWithGrant.add(askedTurn);
     return askedTurn;
   }
 
@@ -241,14 +251,13 @@ class TurnInference {
       ({ owner, from }) => owner === process && from <= previous.entered.at + RECORDING_LAG,
     );
     if (keepsEarlierGrant) return true;
-    // Whether every change on every server has been recorded since the previous turn began.
-    const isWatched = entries.stores.every(
+    const isWatchedThroughout = entries.stores.every(
       (store) => entries.watchedSince(store, at) <= previous.from,
     );
     // A leader, whose grant covers many holds, may work on after another process has taken its key.
     return (
       this.#lock.tenure === 'term' &&
-      isWatched &&
+      isWatchedThroughout &&
       present.every(({ owner }) => owner !== undefined && owner !== process)
     );
   }
@@ -290,7 +299,7 @@ class TurnInference {
       isPostgresLock && grant?.created.ephemeral ? grant.created.exchange?.connection : undefined;
     const isRelease = ({ shape, unlocks, connection }: Exchange): boolean =>
       unlocks === true ||
-      (this.#releases.has(shape) && connection === (ownConnection ?? connection));
+      (this.#releaseShapes.has(shape) && connection === (ownConnection ?? connection));
     // The release follows the end of the hold, which is recorded up to `OUTPUT_DELAY` late. With
     // `left`, that end is unknown.
     const since = turn.exited?.how === 'left' ? heldAt : turn.to - OUTPUT_DELAY;
@@ -299,11 +308,11 @@ class TurnInference {
 
   /**
    * Sets the end of a turn that has a grant, and adds the turn. It ends with its release, and by
-   * `next` at the latest. Without a release, the instance may still be busy under its lock, or keep
-   * it on purpose.
+   * `latestEnd` at the latest. Without a release, the instance may still be busy under its lock, or
+   * keep it on purpose.
    */
-  #addGranted(turn: Turn, heldAt: Nanos, next: Nanos, activity: KeyActivity): void {
-    const release = this.#releaseAfter(turn, heldAt, next, activity);
+  #addGranted(turn: Turn, heldAt: Nanos, latestEnd: Nanos, activity: KeyActivity): void {
+    const release = this.#releaseAfter(turn, heldAt, latestEnd, activity);
     const keptUntil = lastGrantOf(activity, heldAt)?.to ?? turn.to;
     const endWithoutRelease = Math.min(
       keptUntil,
@@ -311,7 +320,7 @@ class TurnInference {
     );
     turn.to = Math.max(
       turn.to,
-      Math.min(next, release ? settledAt(release, this.#evidence.traffic) : endWithoutRelease),
+      Math.min(latestEnd, release ? settledAt(release, this.#evidence.traffic) : endWithoutRelease),
     );
     this.#add(Object.assign(turn, release && { release }));
   }

@@ -19,8 +19,8 @@ export const serverKeysOf = (
   { keys, pattern }: FoundLock,
   { begin, entries }: Pick<Evidence, 'begin' | 'entries'>,
 ): ReadonlyMap<HeldTurn, string> => {
-  const known = new Map(keys);
-  const recorded = new Set(entries.all.map(({ key }) => key));
+  const keysFromPreflight = new Map(keys);
+  const recordedKeys = new Set(entries.all.map(({ key }) => key));
   /** The stored entries that earlier holds have used. */
   const claimed = new Set<Entry>();
 
@@ -44,8 +44,9 @@ export const serverKeysOf = (
           (entry.to >= at || endedWithoutQuery(entry)) &&
           !claimed.has(entry),
       );
-    // Keys that contain the name of the work or job as a word are preferred. For a call to the work
-    // address, the 2 of `c1/2` only numbers the calls that are open at once, and names no job.
+    // Keys that contain the name of the work or of its thread are preferred, as `lock:7` does for
+    // `c1/7`. But at the work address, the 2 of `c1/2` only numbers the calls that are open at
+    // once, so the thread's name is left out there.
     const job = { writer: begin.witness === 'work' ? '' : asker, key: workName };
     const named = own.filter(({ key }) => namingsIn([key], job).length > 0);
     const [key, secondKey] = new Set((named.length > 0 ? named : own).map((entry) => entry.key));
@@ -54,10 +55,12 @@ export const serverKeysOf = (
 
   const serverKeys = new Map<HeldTurn, string>();
   for (const hold of holds) {
-    const byName = pattern === undefined ? [] : [hold.key, pattern.replace('*', () => hold.key)];
+    // The key may be the work's name, or a pattern such as `order:*` with that name filled in.
+    const likelyKeys =
+      pattern === undefined ? [] : [hold.key, pattern.replace('*', () => hold.key)];
     const key =
-      known.get(hold.key) ??
-      byName.find((name) => recorded.has(name)) ??
+      keysFromPreflight.get(hold.key) ??
+      likelyKeys.find((name) => recordedKeys.has(name)) ??
       (pattern && grantedKeyOf(hold));
     if (!key) continue;
     serverKeys.set(hold, key);

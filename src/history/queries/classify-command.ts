@@ -17,7 +17,10 @@ const USES: readonly (readonly [QueryUse, RegExp])[] = [
   ['write', /^(?:[HMP]*SET|H?INCR|DECR|H?DEL\b|UNLINK|[LR]PUSH|[LRS]POP|[SXZ]ADD|[LSZ]REM|APPEND)/],
 ];
 
-/** The use that the versions without recorded traits gave to a command. It must not change. */
+/**
+ * The use that older versions, which recorded no traits, gave to a command. The profiles in their
+ * histories quote it, so `USES` must not change, and further reads go into `MORE_READS`.
+ */
 export const olderUseOf = (shape: string): QueryUse =>
   USES.find(([, pattern]) => pattern.test(shape))?.[0] ?? 'unknown';
 

@@ -64,12 +64,12 @@ const WITHOUT_TABLES = /^(?:NOTIFY|LISTEN)$/;
 const withoutNames = (sql: string): string =>
   sql.replaceAll(/"[^"]*"/g, (name) => `"${'_'.repeat(name.length - 2)}"`);
 
-const kindOf = (part: string): SqlClass['kind'] => {
-  if (CONTROL.test(part)) return 'control';
+const kindOf = (statement: string): SqlClass['kind'] => {
+  if (CONTROL.test(statement)) return 'control';
   // MySQL runs the function in `SET @paid = pay(7)`.
-  if (part.startsWith('set @') && !functionsIn(part).every(touchesNoTable)) return 'work';
-  if (SETUP.test(part)) return 'setup';
-  return PING.test(part) ? 'ping' : 'work';
+  if (statement.startsWith('set @') && !functionsIn(statement).every(touchesNoTable)) return 'work';
+  if (SETUP.test(statement)) return 'setup';
+  return PING.test(statement) ? 'ping' : 'work';
 };
 
 const singleStatementsOf = (sql: string): string[] => {
@@ -91,8 +91,11 @@ const tablesWrittenBy = (write: string): string[] => {
   return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
 };
 
-/** An UPDATE with more columns saves a whole row, and its list would only fill the history. */
-const MOST_SET_COLUMNS = 8;
+/**
+ * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
+ * list would only fill the history.
+ */
+const MAX_SET_COLUMNS = 8;
 
 const columnsSetBy = (work: string): Pick<QueryTraits, 'sets'> => {
   const syntax = withoutNames(work);
@@ -101,7 +104,7 @@ const columnsSetBy = (work: string): Pick<QueryTraits, 'sets'> => {
   const sets = [...syntax.matchAll(/(?:\bset |, ?)([\p{L}\w$."]{1,200}) ?=/dgu)].map(
     ({ indices }) => plainName(work.slice(...(indices?.[1] ?? []))),
   );
-  return sets.length > 0 && sets.length <= MOST_SET_COLUMNS ? { sets } : {};
+  return sets.length > 0 && sets.length <= MAX_SET_COLUMNS ? { sets } : {};
 };
 
 const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTraits> => {
@@ -129,14 +132,15 @@ const traitsOfWork = (
   const changesRows = CHANGES_ROWS.test(syntax);
   const use = useOfVerb(verb === 'WITH' && !changesRows ? 'SELECT' : verb, subject);
   const written = use === 'write' ? tablesWrittenBy(work) : [];
-  const isUnderstood: Record<string, boolean> = {
+  // Whether the lists of tables tell all that the statement does. For `SELECT … INTO` they do not.
+  const isUnderstoodByUse: Record<string, boolean> = {
     read: !changesRows,
     write: written.length > 0,
     unknown: WITHOUT_TABLES.test(verb),
   };
   const hasUnknownEffects =
     use !== 'chatter' &&
-    (hasSeveralStatements || !isUnderstood[use] || !functions.every(touchesNoTable));
+    (hasSeveralStatements || !isUnderstoodByUse[use] || !functions.every(touchesNoTable));
   return {
     use,
     verb,
@@ -169,22 +173,27 @@ const traitsOfControl = (statement: string): QueryTraits => {
  * @param sql must have no values or comments left, because words in them would be taken for SQL
  */
 export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): SqlClass => {
-  const parts = singleStatementsOf(sql.toLowerCase());
-  const workParts = parts.filter((part) => kindOf(part) === 'work');
-  const work = workParts.join('; ');
-  const control = parts.find((part) => CONTROL.test(part));
-  const main = workParts[0] ?? control ?? parts[0] ?? '';
+  const statements = singleStatementsOf(sql.toLowerCase());
+  const workStatements = statements.filter((statement) => kindOf(statement) === 'work');
+  const work = workStatements.join('; ');
+  const control = statements.find((statement) => CONTROL.test(statement));
+  const main = workStatements[0] ?? control ?? statements[0] ?? '';
   const kind = kindOf(main);
   const verb = verbOf(main);
   const syntax = withoutNames(work);
-  const tablePlace = TABLE.exec(syntax)?.indices?.[1];
-  const table = tablePlace && work.slice(...tablePlace);
+  const tableRange = TABLE.exec(syntax)?.indices?.[1];
+  const table = tableRange && work.slice(...tableRange);
+  // The subject is an advisory lock's function, the first table, or else the first function.
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
   const tables = work ? tablesIn(sql) : [];
-  const commits = parts.some((part) => /^(?:commit|end)\b/.test(part));
+  const commits = statements.some((statement) => /^(?:commit|end)\b/.test(statement));
   const traitsOf = (): QueryTraits => {
-    const hasSeveralStatements = parts.filter((part) => part && !CONTROL.test(part)).length > 1;
-    if (!workParts.every((part) => isHousekeeping(part, !hasSeveralStatements, dialect))) {
+    const hasSeveralStatements =
+      statements.filter((statement) => statement && !CONTROL.test(statement)).length > 1;
+    const doesRealWork = workStatements.some(
+      (statement) => !isHousekeeping(statement, !hasSeveralStatements, dialect),
+    );
+    if (doesRealWork) {
       return traitsOfWork({ work, subject, tables }, verb, hasSeveralStatements);
     }
     const shared = { verb, ...locksOf(syntax, functionsIn(work)) };
@@ -206,10 +215,11 @@ export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): Sq
       !traits.skipsLocked &&
       !/\bnowait\b/.test(syntax),
     commits,
-    fitsTransaction: parts.every((part) => ON_ROWS.test(part)),
+    fitsTransaction: statements.every((statement) => ON_ROWS.test(statement)),
     unlocks,
     mayRelease:
-      unlocks || parts.some((part) => /^(?:commit|end|rollback|abort|discard)\b/.test(part)),
+      unlocks ||
+      statements.some((statement) => /^(?:commit|end|rollback|abort|discard)\b/.test(statement)),
     traits,
   };
 };

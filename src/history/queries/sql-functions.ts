@@ -79,25 +79,25 @@ const BEFORE_NO_FUNCTION = setOf('into insert replace ignore as :: ordinality ta
 /** What follows the columns in `WITH totals (id, amount) AS (SELECT …)`. */
 const DEFINES_QUERY = /^as (?:(?:not )?materialized )?\( (?:\(|(?:select|values|with)\b)/;
 
-/** The called functions, with any schema but that of the built-in ones. */
+/** The functions that the statement calls. A name keeps its schema, unless that is `pg_catalog`. */
 export const functionsIn = (sql: string): string[] => {
   const tokens = tokensOf(sql.replaceAll(' . ', '.'));
   /** For each open parenthesis, the token before it, and whether that names a function. */
   const open: { readonly name: string; readonly isCall: boolean }[] = [];
   const functions: string[] = [];
-  let closed: string | undefined;
+  let lastClosedName: string | undefined;
   for (const [at, token] of tokens.entries()) {
     if (token === '(') {
       const name = (tokens[at - 1] ?? '').replace(/^pg_catalog\./, '');
       const before = tokens[at - 2] ?? '';
       // `(VALUES (1)) v (id)` has an alias, whereas `DISTINCT ON (id) pay(id)` has a call.
-      const isAlias = before === ')' && closed !== 'on' && closed !== 'operator';
+      const isAlias = before === ')' && lastClosedName !== 'on' && lastClosedName !== 'operator';
       const isCall =
         NAME.test(name) && !SYNTAX.has(name) && !BEFORE_NO_FUNCTION.has(before) && !isAlias;
       open.push({ name, isCall });
     } else if (token === ')') {
       const { name, isCall } = open.pop() ?? { name: '', isCall: false };
-      closed = name;
+      lastClosedName = name;
       if (isCall && !DEFINES_QUERY.test(tokens.slice(at + 1, at + 6).join(' '))) {
         functions.push(name);
       }

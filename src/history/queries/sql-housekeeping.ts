@@ -30,9 +30,10 @@ export const isHousekeeping = (
   isAlone: boolean,
   dialect: SqlDialect,
 ): boolean => {
-  // By itself, this may be how an application releases its lock.
+  // A pool sends this among other resets. By itself, it may be how an application releases its
+  // lock.
   if (UNLOCKS_ALL.test(statement)) return !isAlone;
-  // On PostgreSQL, the hidden value is a block of code.
+  // In MySQL, `DO 1` does nothing. In PostgreSQL, the value behind the `?` is a block of code.
   if (statement === 'do ?') return dialect === 'mysql';
   return RESETS.test(statement) || inspectsSession(statement);
 };

@@ -31,16 +31,16 @@ export const tokensOf = (sql: string): string[] => sql.toLowerCase().match(TOKEN
 
 /** The statement itself, or what one pair of parentheses encloses. */
 interface Level {
-  readonly isArguments: boolean;
-  isInList: boolean;
+  readonly hasKeywordArguments: boolean;
+  isInTableList: boolean;
 }
 
 /** Whether a table follows this token. It also notes whether a list of tables begins or ends. */
 const introducesTable = (level: Level, token: string, previous: string): boolean => {
-  if (level.isArguments) return false;
+  if (level.hasKeywordArguments) return false;
   const beginsList = BEGINS_LIST.test(token) && !QUALIFIER.test(previous);
-  level.isInList = beginsList || (level.isInList && !ENDS_LIST.test(token));
-  return beginsList || (token === ',' && level.isInList) || BEFORE_TABLE.test(token);
+  level.isInTableList = beginsList || (level.isInTableList && !ENDS_LIST.test(token));
+  return beginsList || (token === ',' && level.isInTableList) || BEFORE_TABLE.test(token);
 };
 
 /** The table after the keyword or comma at `at`, unless a function or a subquery stands there. */
@@ -66,12 +66,12 @@ export const tablesIn = (sql: string): string[] => {
   /** The names that a WITH clause defines, which are no tables. */
   const defined = new Set<string>();
   const outer: Level[] = [];
-  let level: Level = { isArguments: false, isInList: false };
+  let level: Level = { hasKeywordArguments: false, isInTableList: false };
   for (const [at, token] of tokens.entries()) {
     const previous = tokens[at - 1] ?? '';
     if (token === '(') {
       outer.push(level);
-      level = { isArguments: HAS_KEYWORDS.test(previous), isInList: false };
+      level = { hasKeywordArguments: HAS_KEYWORDS.test(previous), isInTableList: false };
     } else if (token === ')') {
       level = outer.pop() ?? level;
     } else if (token === 'as' && tokens[at + 1] === '(') {

@@ -53,8 +53,8 @@ export interface HttpClientOptions {
 }
 
 /**
- * The server's answer as the history of the run records it. Without a definite answer, `unsent` or
- * `error` is recorded instead.
+ * The server's answer as the history records it. `said` applies only if the server has clearly
+ * accepted or refused the request. Otherwise the answer is `unsent` or `error`.
  */
 export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): NodeAnswer => {
   if (reply.failure === undefined || reply.failure === 'refused') return { ...reply.source, said };

@@ -33,7 +33,10 @@ const put = (path: string, body?: object): HttpRequest => ({
 export interface ConsulKey {
   /** Missing if the key is not locked. */
   readonly Session?: string;
-  /** The index of the last change in the whole cluster, so it only grows. */
+  /**
+   * The cluster-wide index of this key's last change. It only grows, even if the key is deleted in
+   * between.
+   */
   readonly ModifyIndex: number;
   /** How often this key was locked since it was created, or last written without a session. */
   readonly LockIndex: number;
@@ -63,7 +66,7 @@ export class ConsulClient extends HttpClient {
     super(context, { timeout, refusalIn });
   }
 
-  /** Reads a key. The query is refused if the key does not exist. */
+  /** Consul refuses the query if the key does not exist. */
   entry(key: string): Promise<HttpReply<readonly ConsulKey[]>> {
     return this.sendToAny({ method: 'GET', path: `/v1/${pathOfKey(key)}` });
   }
@@ -81,7 +84,6 @@ export class ConsulClient extends HttpClient {
     return this.sendToAny(put(`session/destroy/${session}`));
   }
 
-  /** Applies all operations in one transaction. */
   change(
     key: string,
     session: string,

@@ -98,8 +98,8 @@ class ConsulLock {
       };
     }
     const token = session.value.ID;
-    // If the key is taken, the transaction (`change`) fails. The plain `acquire` succeeds with the
-    // value `false`, which the broken variant takes for a grant below.
+    // If the key is taken, the transaction fails. The plain `acquire` succeeds with the value
+    // `false`, which the broken variant takes for a grant below.
     const reply = await (this.#mistakes.ignoresAnswer
       ? this.#client.acquire(key, token)
       : this.#client.change(key, token, 'lock'));
@@ -163,6 +163,7 @@ const outcomeOf = (
     };
   }
   const answers = [answerOf(reply, '0')];
+  // A refusal proves nothing if a server that was asked earlier may have applied the query.
   if (reply.failure === 'refused' && !reply.uncertain) {
     return { outcome: 'refused', reason: refusal, answers };
   }
@@ -173,11 +174,11 @@ const connect =
   (mistakes: ConsulLockMistakes) =>
   async (context: LockContext): Promise<Lock> => {
     if (context.servers.nodes.length === 0) throw new UsageError('this lock needs a Consul');
-    const holder = new ConsulLock(context, mistakes);
+    const lock = new ConsulLock(context, mistakes);
     return {
-      acquire: (key) => holder.acquire(key),
-      release: (key, token) => holder.release(key, token),
-      extend: (_, token) => holder.extend(token),
+      acquire: (key) => lock.acquire(key),
+      release: (key, token) => lock.release(key, token),
+      extend: (_, token) => lock.extend(token),
       async [Symbol.asyncDispose]() {},
     };
   };

@@ -1,6 +1,6 @@
 /**
  * A client for etcd's JSON API, which the built-in etcd locks share. The `ask` methods send a POST
- * to `/v3/PATH`.
+ * to `/v3/PATH`. In that JSON, 64-bit numbers such as revisions are strings.
  */
 
 import { sendRequest } from '../../../model/http.ts';
@@ -28,7 +28,6 @@ const refusalIn = (body: string): Refusal => {
   return { detail: message, certain: NOT_APPLIED_CODES.includes(code) };
 };
 
-/** In etcd's JSON, 64-bit numbers are strings. */
 const post = (path: string, body: object): HttpRequest => ({
   method: 'POST',
   path: `/v3/${path}`,
@@ -75,7 +74,7 @@ export class EtcdClient extends HttpClient {
         if ((chunk as Buffer).includes('"events"')) return;
       }
     } catch {
-      // timeout, or the member is gone: the caller checks the queue again
+      // The time is up, or the member is gone. The caller checks the queue again.
     }
   }
 }

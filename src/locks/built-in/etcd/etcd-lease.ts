@@ -19,7 +19,8 @@ export class EtcdLeases {
   }
 
   /**
-   * Creates a lease. etcd chooses the id if none is given. The time counts from before this query.
+   * Creates a lease. etcd chooses the id if none is given. To be safe, count its time from the
+   * reply's `sentAt`.
    */
   grant(id?: string): Promise<HttpReply<{ readonly ID: string }>> {
     return this.#client.askAny('lease/grant', {
@@ -35,10 +36,8 @@ export class EtcdLeases {
       { ID: lease },
     );
     const answers = [answerOf(reply, '0')];
-    if (
-      reply.failure === 'refused' ||
-      (reply.failure === undefined && reply.value.result?.TTL === undefined)
-    ) {
+    const hasExpired = reply.failure === undefined && reply.value.result?.TTL === undefined;
+    if (reply.failure === 'refused' || hasExpired) {
       return { outcome: 'refused', reason: 'the lease is gone', answers };
     }
     if (reply.failure !== undefined) {
@@ -53,7 +52,7 @@ export class EtcdLeases {
 
   /**
    * Ends the lease, which deletes its keys. A later put with this lease fails.
-   * @returns whether it has certainly ended
+   * @returns whether it has certainly ended. A refusal means that it was gone already.
    */
   async drop(lease: string): Promise<boolean> {
     const { failure } = await this.#client.askAny('lease/revoke', { ID: lease });
@@ -65,6 +64,7 @@ export class EtcdLeases {
     const reply = await this.#client.askAny('lease/revoke', { ID: lease });
     if (reply.failure === undefined) return { outcome: 'done', answers: [answerOf(reply, '1')] };
     const answers = [answerOf(reply, '0')];
+    // A refusal proves nothing if a server that was asked earlier may have applied the query.
     if (reply.failure === 'refused' && !reply.uncertain) {
       return { outcome: 'refused', reason: 'no longer held', answers };
     }

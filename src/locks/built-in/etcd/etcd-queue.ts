@@ -93,7 +93,7 @@ class Queue {
       };
     }
     const ownKey = `${key}/${token}`;
-    // Create the own key, or read it if it exists already.
+    // Create this contender's key. If it exists already, as it may with a shared lease, read it.
     const put = await this.#client.ask<
       { readonly responses?: readonly { readonly response_range?: KeyRange }[] } & Revision
     >('kv/txn', {
@@ -105,7 +105,7 @@ class Queue {
       return this.#abandon(token, put, put.source.detail ?? 'no answer');
     }
     const existingKey = put.value.responses?.[0]?.response_range?.kvs?.[0];
-    return this.#waitForTurn(
+    return this.#waitUntilFirst(
       {
         key,
         ownKey,
@@ -120,7 +120,7 @@ class Queue {
   /**
    * Waits until no older key is left in the queue. It gives up after the time of the option `wait`.
    */
-  async #waitForTurn(
+  async #waitUntilFirst(
     entry: EtcdQueueEntry,
     signal: AbortSignal,
   ): Promise<Granted | Refused | Unanswered> {
@@ -129,27 +129,27 @@ class Queue {
     const maxWait = QUEUE_OPTIONS.wait.read(options);
     let renewedAt = entry.start;
     for (;;) {
-      const predecessor = await this.#predecessor(entry);
-      if (predecessor.failure !== undefined) {
-        return this.#abandon(entry.token, predecessor, predecessor.source.detail ?? 'no answer');
+      const reply = await this.#findPredecessor(entry);
+      if (reply.failure !== undefined) {
+        return this.#abandon(entry.token, reply, reply.source.detail ?? 'no answer');
       }
-      const [ahead] = predecessor.value.kvs ?? [];
-      if (!ahead) return this.#takeTurn(entry, predecessor);
+      const [predecessor] = reply.value.kvs ?? [];
+      if (!predecessor) return this.#takeLock(entry, reply);
       const waited = nanosToMillis(clock.now() - began);
       if (waited >= maxWait || signal.aborted) {
-        return this.#abandon(entry.token, predecessor, 'others are before it');
+        return this.#abandon(entry.token, reply, 'others are before it');
       }
       if (this.#isRenewalDue(renewedAt)) {
         renewedAt = clock.now();
         await this.#leases.renew(entry.token);
       }
       await this.#client.waitUntilDeleted(
-        ahead.key,
-        predecessor.value.header.revision,
+        predecessor.key,
+        reply.value.header.revision,
         Math.min(maxWait - waited, renewEvery(ttl)),
       );
-      if (this.#mistakes.skipsCheck && (await this.#hasGone(ahead.key))) {
-        return this.#takeTurn(entry, predecessor);
+      if (this.#mistakes.skipsCheck && (await this.#hasGone(predecessor.key))) {
+        return this.#takeLock(entry, reply);
       }
     }
   }
@@ -165,7 +165,7 @@ class Queue {
    * Finds the entry just before this one. The range covers all keys with the prefix `KEY/`, since
    * `0` is the character after `/`.
    */
-  #predecessor({ key, revision }: EtcdQueueEntry): Promise<HttpReply<KeyRange & Revision>> {
+  #findPredecessor({ key, revision }: EtcdQueueEntry): Promise<HttpReply<KeyRange & Revision>> {
     return this.#client.ask('kv/range', {
       key: toBase64(`${key}/`),
       range_end: toBase64(`${key}0`),
@@ -183,9 +183,9 @@ class Queue {
 
   /**
    * Takes the lock, once no other entry is ahead. It first renews the lease and checks its own key:
-   * if the lease has expired meanwhile, the key is gone, and it has lost its turn.
+   * if the lease has expired meanwhile, the key is gone, and it has lost its place.
    */
-  async #takeTurn(
+  async #takeLock(
     { ownKey, token, start, revision }: EtcdQueueEntry,
     lastReply: HttpReply<unknown>,
   ): Promise<Granted | Refused | Unanswered> {
@@ -268,18 +268,18 @@ export const etcdQueue: LockDefinition = {
 const broken = withMistake(etcdQueue, 'A queue on etcd');
 
 export const BROKEN_ETCD: readonly LockDefinition[] = [
-  // The lock belongs to the lease, so every contender with this lease already has it
+  // The lock belongs to the lease, so every contender with this lease is taken for its holder
   // (gluster/glusterd2 #1426).
   broken('etcd-one-lease', 'everybody uses one lease', connect({ sharedLease: '4711' })),
-  // etcd-io/etcd #9921, #11456.
+  // This mistake is from etcd-io/etcd #9921 and #11456.
   broken(
     'etcd-blind-turn',
     'when its turn comes it does not look whether its lease has ended meanwhile',
     connect({ skipsRenewal: true }),
   ),
-  // etcd-io/jetcd #291.
+  // This mistake is from etcd-io/jetcd #291.
   broken('etcd-stays-in-line', 'who gives up waiting stays in line', connect({ keepsEntry: true })),
-  // redisson/redisson #4595.
+  // This mistake is from redisson/redisson #4595.
   broken(
     'etcd-long-lease',
     'its lease lasts for an hour, and so does the place of a dead waiter',

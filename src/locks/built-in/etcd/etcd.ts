@@ -20,8 +20,8 @@ import { EtcdClient } from './etcd-client.ts';
 import { EtcdLeases } from './etcd-lease.ts';
 
 /**
- * The default timeout is longer than an election. It is needed because a query that is pending when
- * the leader dies gets no answer for seven seconds.
+ * Without a timeout, a query that is pending when the leader dies would wait for seven seconds. The
+ * default is long enough for the cluster to elect a new leader.
  */
 export const ETCD_OPTIONS = {
   timeout: numberOption(
@@ -93,7 +93,7 @@ const connect = async (context: LockContext): Promise<Lock> => {
         };
       }
       const answers = [answerOf(reply, 'refused')];
-      // The key may exist all the same. Ending the lease deletes it.
+      // If the reply was lost, the key may have been created. Ending the lease deletes it.
       const isLeaseEnded = await leases.drop(token);
       if (reply.failure === undefined) {
         return { outcome: 'refused', reason: 'held by another', answers };

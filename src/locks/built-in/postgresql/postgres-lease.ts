@@ -22,7 +22,10 @@ import {
  * Without a ttl the lease never ends.
  */
 const UNTIL = "coalesce(clock_timestamp() + $3 * interval '1 ms', 'infinity')";
-/** The columns are `name`, `owner`, `until` and `token`, which is the counter of grants. */
+/**
+ * The columns are `name`, `owner`, `until` and `token`. The last is the fencing token, whereas the
+ * owner's token goes into `owner`.
+ */
 const ACQUIRE = `insert into redlock_chaos.lease as l values ($1, $2, ${UNTIL}, 1)
 on conflict (name) do update set owner = excluded.owner, until = excluded.until, token = l.token + 1
 where l.until <= clock_timestamp() returning token`;

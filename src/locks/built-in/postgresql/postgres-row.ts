@@ -45,7 +45,7 @@ const connectWith =
     const node = await PostgresNode.connect(context);
     /** The session whose transaction has locked the row. */
     let lockingSession: string | undefined;
-    const ended = (): Refused => ({
+    const lockEndedRefusal = (): Refused => ({
       outcome: 'refused',
       reason: 'its transaction has ended',
       answers: [node.said('0')],
@@ -61,17 +61,18 @@ const connectWith =
       text: string,
       ...values: readonly unknown[]
     ): Promise<Stored | Refused | Unanswered> => {
-      if (!isHeldBy(token)) return ended();
+      if (!isHeldBy(token)) return lockEndedRefusal();
       const reply = await node.ask(text, ...values);
       if (reply.rows === undefined) {
         node.endSession();
-        // An uncommitted change is not stored, whether the query arrived or not.
+        // In a transaction, the end of the session undoes the query, whether it arrived or not. In
+        // autocommit mode, it may have been stored.
         return begin
           ? { ...unansweredOutcome(reply), outcome: 'refused' }
           : unansweredOutcome(reply);
       }
       const [row] = reply.rows;
-      return row ? { outcome: 'done', value: String(row['value']) } : ended();
+      return row ? { outcome: 'done', value: String(row['value']) } : lockEndedRefusal();
     };
 
     return {
@@ -89,13 +90,13 @@ const connectWith =
           return { outcome: 'refused', reason: 'held by another', answers };
         }
         // The connection closed right after the answer, and the lock ended with it.
-        if (token === undefined) return { ...ended(), answers: [node.said('error')] };
+        if (token === undefined) return { ...lockEndedRefusal(), answers: [node.said('error')] };
         lockingSession = token;
         return { outcome: 'granted', token, answers: [node.said('granted')] };
       },
 
       async release(_, token) {
-        if (!isHeldBy(token)) return ended();
+        if (!isHeldBy(token)) return lockEndedRefusal();
         lockingSession = undefined;
         const reply = await node.ask('commit');
         if (reply.rows !== undefined) return { outcome: 'done', answers: [node.said('1')] };
@@ -107,7 +108,7 @@ const connectWith =
       async extend(_, token) {
         const reply = isHeldBy(token) ? await node.ask('select 1') : undefined;
         // `ask` reconnects if necessary, so the session is compared again afterwards.
-        if (reply === undefined || node.session !== token) return ended();
+        if (reply === undefined || node.session !== token) return lockEndedRefusal();
         return reply.rows === undefined
           ? unansweredOutcome(reply)
           : { outcome: 'done', answers: [node.said('1')] };

@@ -16,8 +16,8 @@ import {
 } from './postgres-node.ts';
 
 /**
- * `ADVISORY_NUMBER` hashes the key ($1) to the number of an advisory lock. `fencing` is null if the
- * lock is taken. `session` identifies the server's session, and becomes the token.
+ * `ADVISORY_NUMBER` hashes the key ($1) to the number of an advisory lock. `fencing` is null if
+ * another session has the lock. `session` identifies the server's session, and becomes the token.
  */
 const ACQUIRE = `select case when pg_try_advisory_lock(${ADVISORY_NUMBER}) then nextval('redlock_chaos.fence') end as fencing, ${SESSION} as session
 from pg_stat_activity where pid = pg_backend_pid()`;
@@ -37,7 +37,7 @@ const connectWith = async (
   let held: { readonly connection: string; readonly token: string } | undefined;
   const isHeld = (token: string): boolean =>
     held?.token === token && held.connection === node.session;
-  const ended = () =>
+  const lockEndedRefusal = () =>
     ({ outcome: 'refused', reason: 'its session has ended', answers: [node.said('0')] }) as const;
   return {
     async acquire(key) {
@@ -52,7 +52,7 @@ const connectWith = async (
         return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
       }
       // The connection closed right after the answer.
-      if (connection === undefined) return { ...ended(), answers: [node.said('error')] };
+      if (connection === undefined) return { ...lockEndedRefusal(), answers: [node.said('error')] };
       const token = String(reply.rows[0]?.['session']);
       held = { connection, token };
       return {
@@ -64,7 +64,7 @@ const connectWith = async (
     },
 
     async release(key, token) {
-      if (!isHeld(token)) return ended();
+      if (!isHeld(token)) return lockEndedRefusal();
       const reply = await node.ask(RELEASE, key);
       if (reply.rows === undefined) node.endSession();
       return outcomeOfChange(node, reply);
@@ -75,7 +75,9 @@ const connectWith = async (
       if (!detectsReconnect) return outcomeOfChange(node, await node.ask('select 1'));
       const reply = isHeld(token) ? await node.ask(IS_STILL_HELD, key) : undefined;
       // `ask` reconnects if necessary, so the connection is compared again afterwards.
-      return reply === undefined || !isHeld(token) ? ended() : outcomeOfChange(node, reply);
+      return reply === undefined || !isHeld(token)
+        ? lockEndedRefusal()
+        : outcomeOfChange(node, reply);
     },
 
     [Symbol.asyncDispose]: () => node[Symbol.asyncDispose](),

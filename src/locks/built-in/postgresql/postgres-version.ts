@@ -24,9 +24,8 @@ const CHANGE =
   'update redlock_chaos.resource set value = $2, replaced = value, version = version + 1 where name = $1';
 const RETURNING = 'returning replaced as value';
 
-/** `compares` says whether a write checks the version. */
 const connectWith =
-  ({ compares }: { readonly compares: boolean }) =>
+  ({ checksVersion }: { readonly checksVersion: boolean }) =>
   async (context: LockContext): Promise<Lock> => {
     const node = await PostgresNode.connect(context);
     /** The value that was read with the version. */
@@ -48,10 +47,15 @@ const connectWith =
         // Tells the test that this is optimistic locking. The broken variant claims that too.
         compares: true,
         read: async () => ({ outcome: 'done', value }),
-        async write(key, version, next) {
-          const reply = await (compares
-            ? node.askOrEndSession(`${CHANGE} and version = $3 ${RETURNING}`, key, next, version)
-            : node.askOrEndSession(`${CHANGE} ${RETURNING}`, key, next));
+        async write(key, version, newValue) {
+          const reply = await (checksVersion
+            ? node.askOrEndSession(
+                `${CHANGE} and version = $3 ${RETURNING}`,
+                key,
+                newValue,
+                version,
+              )
+            : node.askOrEndSession(`${CHANGE} ${RETURNING}`, key, newValue));
           if (reply.rows === undefined) return unansweredOutcome(reply);
           const [row] = reply.rows;
           if (row) return { outcome: 'done', value: String(row['value']) };
@@ -75,7 +79,7 @@ export const postgresVersion: LockDefinition = {
   stores: 'compare',
   options: POSTGRES_OPTIONS,
   keys: (resource) => [`lock:${resource}`],
-  connect: connectWith({ compares: true }),
+  connect: connectWith({ checksVersion: true }),
 };
 
 /** What happens with an ORM that reads the version, but updates by id only. */
@@ -85,5 +89,5 @@ export const postgresVersionUnchecked = withMistake(
 )(
   'postgres-version-unchecked',
   'the version is counted, and nobody looks at it',
-  connectWith({ compares: false }),
+  connectWith({ checksVersion: false }),
 );

@@ -49,8 +49,7 @@ const plainDel = withOperations(
   }),
 );
 
-/** Milliseconds between SETNX and PEXPIRE. */
-const GAP = 20;
+const MILLIS_BEFORE_PEXPIRE = 20;
 
 /**
  * If the process dies between the two commands, the lock is never free again (redis/redis-py #818).
@@ -73,7 +72,7 @@ const setnxThenPexpire = withOperations(
           answers: [answer],
         };
       }
-      await pause(GAP);
+      await pause(MILLIS_BEFORE_PEXPIRE);
       await node.expire(key, ttl);
       return { outcome: 'granted', token, start, answers: [answer] };
     },

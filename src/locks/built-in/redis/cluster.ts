@@ -37,7 +37,8 @@ export const connectCluster = (
       natMap: { ...natMap },
       enableOfflineQueue,
       clusterRetryStrategy: retryStrategy,
-      // No retries: the caller may have given up by then.
+      // A delay of 0 turns the retries off. A late retry could take the lock after its caller has
+      // given up.
       retryDelayOnFailover: 0,
       retryDelayOnClusterDown: 0,
     },
@@ -45,7 +46,8 @@ export const connectCluster = (
   // The name of the current master, for the record of which server answered. `natMap` translates
   // the addresses that the cluster announces to those of the proxy.
   const currentServerName = (): string => {
-    // After a redirection, ioredis stores the announced address instead of the translated one.
+    // After a redirection, ioredis stores the announced address instead of the translated one, so
+    // both forms are tried.
     const [master = ''] = cluster.slots[SLOT] ?? [];
     return (
       nodes.find(({ address }) => [master, addressIn(natMap[master])].includes(addressIn(address)))

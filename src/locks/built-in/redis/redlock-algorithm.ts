@@ -97,20 +97,22 @@ const connectNodes = async (
     const reachable = await Promise.all(nodes.map((node) => node.reachable(limit)));
     return nodes.filter((_, index) => reachable[index]);
   };
-  const found = await reachedWithin(REACHABLE_LIMIT);
+  const reached = await reachedWithin(REACHABLE_LIMIT);
   if (rules.nodes !== 'reachable') {
     // A minority may be down at the start. ioredis connects to it later.
     const quorum = rules.quorum(nodes.length);
-    if (found.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) {
+    if (reached.length >= quorum || (await reachedWithin(QUORUM_LIMIT)).length >= quorum) {
       return nodes;
     }
     for (const node of nodes) node.close();
-    throw new InfrastructureError(`only ${found.length} of ${nodes.length} nodes could be reached`);
+    throw new InfrastructureError(
+      `only ${reached.length} of ${nodes.length} nodes could be reached`,
+    );
   }
   for (const node of nodes) {
-    if (!found.includes(node)) node.close();
+    if (!reached.includes(node)) node.close();
   }
-  return found;
+  return reached;
 };
 
 const count = (answers: readonly NodeAnswer[], said: NodeAnswer['said']): number =>
@@ -139,8 +141,8 @@ class Redlock implements Lock {
     const answers = await this.#ask(this.#nodes, (node) => node.set(key, token, ttl));
     const grants = count(answers, 'granted');
     const needed = this.#rules.quorum(this.#nodes.length);
-    if (grants >= needed && lease.left() > 0) {
-      return { outcome: 'granted', token, start: lease.start, ...lease.claim, answers };
+    if (grants >= needed && lease.timeLeft() > 0) {
+      return { outcome: 'granted', token, start: lease.start, ...lease.reportedEnd, answers };
     }
     await this.#ask(this.#nodesToRollBack(answers), (node) => this.#rollBack(node, key, token));
     const reason =
@@ -155,7 +157,7 @@ class Redlock implements Lock {
     const answers = await this.#ask(this.#nodes, (node) => this.#release(node, key, token));
     if (count(answers, '1') > 0) return { outcome: 'done', answers };
     const confirmationsNeeded = 1;
-    return failedAnswer(answers, confirmationsNeeded, 'no longer held');
+    return unconfirmedOutcome(answers, confirmationsNeeded, 'no longer held');
   }
 
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
@@ -164,13 +166,13 @@ class Redlock implements Lock {
     const answers = await this.#ask(this.#nodes, (node) => this.#extend(node, key, token, ttl));
     const needed = this.#rules.extendedBy ?? this.#rules.quorum(this.#nodes.length);
     if (count(answers, '1') < needed) {
-      return failedAnswer(answers, needed, 'a majority no longer has it');
+      return unconfirmedOutcome(answers, needed, 'a majority no longer has it');
     }
     // A majority extended the lock, but too late. So it is lost, whatever the other nodes did.
-    if (lease.left() <= 0) {
+    if (lease.timeLeft() <= 0) {
       return { outcome: 'refused', reason: 'no validity left after the quorum', answers };
     }
-    return { outcome: 'done', ...lease.claim, answers };
+    return { outcome: 'done', ...lease.reportedEnd, answers };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -178,24 +180,26 @@ class Redlock implements Lock {
   }
 
   /**
-   * Starts to measure the lease, and must be called before the first query. `left` returns the time
-   * that remains, and `claim` is the end of the lease that the lock reports, if any.
+   * Starts to measure the lease, and must be called before the first query. `reportedEnd` has the
+   * end of the lease for the history, if the lock measures it with the monotonic clock.
    */
   #startLease(): {
     readonly start: Nanos;
-    readonly left: () => number;
-    readonly claim: { readonly until?: Nanos };
+    readonly timeLeft: () => number;
+    readonly reportedEnd: { readonly until?: Nanos };
   } {
     const { clock } = this.#context;
     const { validity } = this.#rules;
     const start = clock.now();
-    if (validity === 'unchecked') return { start, left: () => Number.POSITIVE_INFINITY, claim: {} };
+    if (validity === 'unchecked') {
+      return { start, timeLeft: () => Number.POSITIVE_INFINITY, reportedEnd: {} };
+    }
     if (validity === 'wall') {
       const end = clock.wall() + nanosToMillis(this.#usableTtl);
-      return { start, left: () => end - clock.wall(), claim: {} };
+      return { start, timeLeft: () => end - clock.wall(), reportedEnd: {} };
     }
     const until = start + this.#usableTtl;
-    return { start, left: () => until - clock.now(), claim: { until } };
+    return { start, timeLeft: () => until - clock.now(), reportedEnd: { until } };
   }
 
   async #ask(
@@ -238,7 +242,7 @@ class Redlock implements Lock {
  * The outcome of a release or an extension that too few nodes confirmed. It is unknown only if the
  * silent nodes could have made up the `needed` number.
  */
-const failedAnswer = (
+const unconfirmedOutcome = (
   answers: readonly NodeAnswer[],
   needed: number,
   reason: string,

@@ -45,8 +45,8 @@ const replicationCheck = (
   const limit = OPTIONS.waitTimeout.read(options);
   if (wanted === 0) return undefined;
   return async () => {
-    const had = await node.replicated(wanted, limit).catch(() => 0);
-    return had >= wanted ? undefined : `WAIT said ${had} of ${wanted}`;
+    const confirmed = await node.replicated(wanted, limit).catch(() => 0);
+    return confirmed >= wanted ? undefined : `WAIT said ${confirmed} of ${wanted}`;
   };
 };
 

@@ -1,7 +1,7 @@
 /**
- * A broken lock on ZooKeeper. The lock is one ephemeral node with a fixed name. A release without
- * an answer is repeated over a new connection, and by then the node may be another holder's. The
- * sound lock in zookeeper.ts avoids this, because each holder's node has a unique name.
+ * A broken lock on ZooKeeper. The lock is one ephemeral znode with a fixed name. A release without
+ * an answer is repeated over a new connection, and by then the znode may be another holder's. The
+ * sound lock in zookeeper.ts avoids this, because each holder's znode has a unique name.
  */
 
 import { pause } from '../../../model/deadline.ts';
@@ -28,7 +28,7 @@ import {
 } from './zookeeper.ts';
 import { UnsentError, ZookeeperSession } from './zookeeper-session.ts';
 
-/** ZooKeeper's flag for a node that ends with its session. */
+/** ZooKeeper's flag for a znode that ends with its session. */
 const EPHEMERAL = 1;
 const RETRY_DELAY: Millis = 50;
 

@@ -1,8 +1,8 @@
 /**
- * The client session of the built-in ZooKeeper locks. Their nodes exist only while the session
- * does. It keeps the session alive in the background, over any server that answers. It also tracks
- * until when the session is certainly valid, so that a holder can stop its work before the lock may
- * pass to somebody else.
+ * The client session of the built-in ZooKeeper locks. Their znodes exist only while the session
+ * does. This class keeps the session alive in the background, over any server that answers. It also
+ * tracks until when the session is certainly valid, so that a holder can stop its work before the
+ * lock may pass to somebody else.
  */
 
 import { abortedAfter, pause, until as pollUntil, within } from '../../../model/deadline.ts';
@@ -40,8 +40,10 @@ export class ZookeeperSession implements AsyncDisposable {
   readonly #context: LockContext;
   readonly #queryLimit: Millis;
   readonly #stop = new AbortController();
-  /** The index of the current server, or the last one. */
-  #server = 0;
+  /**
+   * Selects the current server. It grows with each reconnect, and wraps around the list of servers.
+   */
+  #serverIndex = 0;
   #connection: ZookeeperConnection | undefined;
   #session: Session | undefined;
   /**
@@ -102,16 +104,16 @@ export class ZookeeperSession implements AsyncDisposable {
   /** An answer of the current server, as the history of the run records it. */
   said(said: NodeAnswer['said'], detail?: string): NodeAnswer {
     return {
-      node: this.#node.name,
+      node: this.#server.name,
       said,
       at: this.#context.clock.now(),
       ...(detail !== undefined && { detail }),
     };
   }
 
-  get #node(): LockContext['servers']['nodes'][number] {
+  get #server(): LockContext['servers']['nodes'][number] {
     const { nodes } = this.#context.servers;
-    return nodes[this.#server % nodes.length] as (typeof nodes)[number];
+    return nodes[this.#serverIndex % nodes.length] as (typeof nodes)[number];
   }
 
   /** Connects, and reconnects whenever the connection is lost or silent. */
@@ -121,7 +123,7 @@ export class ZookeeperSession implements AsyncDisposable {
       const connection = await this.#connect().catch(() => undefined);
       if (connection) await this.#keepAlive(connection);
       if (signal.aborted) return;
-      this.#server += 1;
+      this.#serverIndex += 1;
       await pause(RETRY_DELAY, signal).catch(() => {});
     }
   }
@@ -139,7 +141,11 @@ export class ZookeeperSession implements AsyncDisposable {
         timeout: ttl,
         seen: this.#lastSeenTransaction,
       };
-      const connection = await ZookeeperConnection.open(this.#node.address, sessionOptions, signal);
+      const connection = await ZookeeperConnection.open(
+        this.#server.address,
+        sessionOptions,
+        signal,
+      );
       this.#session = connection.session;
       this.#connection = connection;
       this.#confirm(sentAt);
@@ -172,7 +178,7 @@ export class ZookeeperSession implements AsyncDisposable {
     operation: ZookeeperQuery,
   ): Promise<ZookeeperMessage> {
     const sentAt = this.#context.clock.now();
-    const answer = await within(limit, this.#node.name, connection.ask(...operation));
+    const answer = await within(limit, this.#server.name, connection.ask(...operation));
     if (LEADER_QUERIES.includes(operation[0])) this.#confirm(sentAt);
     return answer;
   }
@@ -212,7 +218,7 @@ export class ZookeeperSession implements AsyncDisposable {
     return this.#ask(connection, this.#queryLimit, operation);
   }
 
-  /** Resolves when the node is deleted, the connection ends, or after `limit`. */
+  /** Resolves when the znode is deleted, the connection ends, or after `limit`. */
   async waitUntilGone(path: string, limit: Millis): Promise<void> {
     await within(
       Math.max(1, limit),
@@ -221,7 +227,7 @@ export class ZookeeperSession implements AsyncDisposable {
     ).catch(() => {});
   }
 
-  /** Closes the session, which deletes its nodes, if a server is reachable. */
+  /** Closes the session, which deletes its znodes, if a server is reachable. */
   async [Symbol.asyncDispose](): Promise<void> {
     const connection = this.#connection;
     if (connection) {

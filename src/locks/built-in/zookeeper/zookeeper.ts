@@ -1,7 +1,7 @@
 /**
  * The built-in lock on ZooKeeper, and its broken variants. Each contender creates an ephemeral
- * sequential node under the lock's path, and the lowest number has the lock. A waiter watches the
- * node just before its own. The fencing token is the node's czxid, the id of the transaction that
+ * sequential znode under the lock's path, and the lowest number has the lock. A waiter watches the
+ * znode just before its own. The fencing token is the znode's czxid, the id of the transaction that
  * created it.
  *
  * https://zookeeper.apache.org/doc/current/recipes.html#sc_recipes_Locks
@@ -47,7 +47,7 @@ export const ZOOKEEPER_OPTIONS = {
 /** How a broken variant differs. The sound lock sets none of these. */
 interface ZookeeperLockMistakes {
   /**
-   * It sorts nodes by their whole names instead of their numbers. This variant also picks names
+   * It sorts znodes by their whole names instead of their numbers. This variant also picks names
    * that decrease with time, so that the order is always wrong. Random names could be in the right
    * order by chance.
    */
@@ -58,18 +58,18 @@ interface ZookeeperLockMistakes {
   readonly hidesLoss?: true;
 }
 
-/** The node's name, and the id of the transaction that created it. */
+/** The znode's name, and the id of the transaction that created it. */
 interface SequentialNode {
-  readonly own: string;
+  readonly ownName: string;
   readonly fencing: string;
 }
 
 /**
- * The permissions of a new node: a list of one entry, which gives all five rights (31) to all
+ * The permissions of a new znode: a list of one entry, which gives all five rights (31) to all
  * clients.
  */
 export const EVERYBODY = [int(1), int(31), text('world'), text('anyone')];
-/** The flags for the kind of a new node. */
+/** The flags for the kind of a new znode. */
 const PERSISTENT = 0;
 const EPHEMERAL_SEQUENTIAL = 3;
 const NO_DATA = int(0);
@@ -80,7 +80,7 @@ const RETRY_DELAY: Millis = 50;
 export const isRefusedWith = (error: unknown, code: number): boolean =>
   error instanceof ZookeeperRefusal && error.code === code;
 
-/** The name of a contender's node is also its token for the release. */
+/** The name of a contender's znode is also its token for the release. */
 class WaitQueue {
   readonly #session: ZookeeperSession;
   readonly #context: LockContext;
@@ -97,36 +97,36 @@ class WaitQueue {
     this.#mistakes = mistakes;
   }
 
-  async #create(folder: string, name: string): Promise<SequentialNode> {
+  async #create(queuePath: string, prefix: string): Promise<SequentialNode> {
     const answer = await this.#session.ask(
       'create',
-      text(`${folder}/${name}`),
+      text(`${queuePath}/${prefix}`),
       NO_DATA,
       ...EVERYBODY,
       int(EPHEMERAL_SEQUENTIAL),
     );
-    // Each call reads the next field of the answer: the node's full path, and then its czxid.
-    return { own: answer.text().slice(folder.length + 1), fencing: String(answer.long()) };
+    // Each call reads the next field of the answer: the znode's full path, and then its czxid.
+    return { ownName: answer.text().slice(queuePath.length + 1), fencing: String(answer.long()) };
   }
 
-  /** Joins the queue. The first contender must create the lock's parent node first. */
-  async #enter(folder: string, name: string): Promise<SequentialNode> {
+  /** Joins the queue. The first contender must create the lock's parent znode first. */
+  async #joinQueue(queuePath: string, prefix: string): Promise<SequentialNode> {
     try {
-      return await this.#create(folder, name);
+      return await this.#create(queuePath, prefix);
     } catch (error) {
       if (!isRefusedWith(error, NO_NODE)) throw error;
     }
     await this.#session
-      .ask('create', text(folder), NO_DATA, ...EVERYBODY, int(PERSISTENT))
+      .ask('create', text(queuePath), NO_DATA, ...EVERYBODY, int(PERSISTENT))
       .catch((error: unknown) => {
         if (!isRefusedWith(error, NODE_EXISTS)) throw error;
       });
-    return this.#create(folder, name);
+    return this.#create(queuePath, prefix);
   }
 
-  /** The names of the nodes in the queue, in their order. */
-  async #nodes(folder: string): Promise<string[]> {
-    const answer = await this.#session.ask('children', text(folder), NO_WATCH);
+  /** The names of the znodes in the queue, in their order. */
+  async #queuedNames(queuePath: string): Promise<string[]> {
+    const answer = await this.#session.ask('children', text(queuePath), NO_WATCH);
     // The answer is a count, followed by that many names.
     return Array.from({ length: answer.int() }, answer.text).sort(
       this.#mistakes.byName ? undefined : byNumber,
@@ -138,7 +138,7 @@ class WaitQueue {
   }
 
   /**
-   * A prefix by which the contender can find its node again, if the reply to its creation is lost.
+   * A prefix by which the contender can find its znode again, if the reply to its creation is lost.
    */
   #uniquePrefix(): string {
     return this.#mistakes.byName
@@ -147,16 +147,16 @@ class WaitQueue {
   }
 
   async acquire(key: string, signal: AbortSignal): Promise<Granted | Refused | Unanswered> {
-    const folder = queuePathOf(key);
-    const name = `${this.#uniquePrefix()}-`;
+    const queuePath = queuePathOf(key);
+    const prefix = `${this.#uniquePrefix()}-`;
     let isQueued = false;
     try {
-      const { own, fencing } = await this.#enter(folder, name);
+      const { ownName, fencing } = await this.#joinQueue(queuePath, prefix);
       isQueued = true;
-      const reason = await this.#waitForTurn(folder, own, signal);
-      if (reason === undefined) return this.#granted(own, fencing);
-      await this.#delete(`${folder}/${own}`).catch((error: unknown) => {
-        if (!isRefusedWith(error, NO_NODE)) void this.#removeEntry(folder, name);
+      const reason = await this.#waitUntilFirst(queuePath, ownName, signal);
+      if (reason === undefined) return this.#granted(ownName, fencing);
+      await this.#delete(`${queuePath}/${ownName}`).catch((error: unknown) => {
+        if (!isRefusedWith(error, NO_NODE)) void this.#removeEntry(queuePath, prefix);
       });
       return { outcome: 'refused', reason, answers: [this.#session.said('refused')] };
     } catch (error) {
@@ -164,35 +164,35 @@ class WaitQueue {
       if (error instanceof UnsentError && !isQueued) {
         return { outcome: 'refused', reason, answers: [this.#session.said('unsent', reason)] };
       }
-      void this.#removeEntry(folder, name); // the node may exist all the same
+      void this.#removeEntry(queuePath, prefix); // the znode may exist all the same
       return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
     }
   }
 
   /**
-   * Waits until the contender's node is the first in the queue.
+   * Waits until the contender's znode is the first in the queue.
    * @returns undefined if it has the lock, and otherwise why it gave up
    */
-  async #waitForTurn(
-    folder: string,
-    own: string,
+  async #waitUntilFirst(
+    queuePath: string,
+    ownName: string,
     signal: AbortSignal,
   ): Promise<string | undefined> {
     const { clock, options } = this.#context;
     const began = clock.now();
     const maxWait = ZOOKEEPER_OPTIONS.wait.read(options);
     for (;;) {
-      const nodes = await this.#nodes(folder);
-      const place = nodes.indexOf(own);
+      const names = await this.#queuedNames(queuePath);
+      const place = names.indexOf(ownName);
       if (place === 0) return undefined;
       if (place < 0) return 'its session has ended meanwhile';
-      const left = maxWait - nanosToMillis(clock.now() - began);
-      if (left <= 0 || signal.aborted) return 'others are before it';
-      await this.#session.waitUntilGone(`${folder}/${nodes[place - 1]}`, left);
+      const timeLeft = maxWait - nanosToMillis(clock.now() - began);
+      if (timeLeft <= 0 || signal.aborted) return 'others are before it';
+      await this.#session.waitUntilGone(`${queuePath}/${names[place - 1]}`, timeLeft);
     }
   }
 
-  #granted(own: string, fencing: string): Granted {
+  #granted(ownName: string, fencing: string): Granted {
     const { confirmedAt, until, alive } = this.#session;
     this.#alive = alive;
     const reportsLoss =
@@ -202,7 +202,7 @@ class WaitQueue {
     const holder: HolderStatus = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
       outcome: 'granted',
-      token: own,
+      token: ownName,
       fencing,
       // The lease counts from the last confirmed query, not from the start of the acquire.
       start: confirmedAt,
@@ -214,16 +214,18 @@ class WaitQueue {
   }
 
   /**
-   * Removes a node that may exist, since it would block the queue as long as the session lives.
-   * Tries until the result is known. When `sync` is answered, earlier queries over other
-   * connections have been handled.
+   * Removes a znode that may exist, since it would block the queue as long as the session lives. It
+   * tries until the result is known. The `sync` comes first, so that the list includes a znode that
+   * was still being created over an earlier connection.
    */
-  async #removeEntry(folder: string, name: string): Promise<void> {
+  async #removeEntry(queuePath: string, prefix: string): Promise<void> {
     while (!this.#mistakes.skipsCleanUp && !this.#stop.signal.aborted) {
       try {
-        await this.#session.ask('sync', text(folder));
-        const left = (await this.#nodes(folder)).filter((node) => node.startsWith(name));
-        for (const node of left) await this.#delete(`${folder}/${node}`);
+        await this.#session.ask('sync', text(queuePath));
+        const leftovers = (await this.#queuedNames(queuePath)).filter((name) =>
+          name.startsWith(prefix),
+        );
+        for (const name of leftovers) await this.#delete(`${queuePath}/${name}`);
         return;
       } catch (error) {
         if (isRefusedWith(error, NO_NODE)) return;
@@ -233,16 +235,16 @@ class WaitQueue {
   }
 
   async release(key: string, token: string): Promise<ReleaseOrExtension> {
-    const folder = queuePathOf(key);
+    const queuePath = queuePathOf(key);
     try {
-      await this.#delete(`${folder}/${token}`);
+      await this.#delete(`${queuePath}/${token}`);
       return { outcome: 'done', answers: [this.#session.said('1')] };
     } catch (error) {
       const reason = messageOf(error);
       if (isRefusedWith(error, NO_NODE)) {
         return { outcome: 'refused', reason: 'no longer held', answers: [this.#session.said('0')] };
       }
-      void this.#removeEntry(folder, token);
+      void this.#removeEntry(queuePath, token);
       return { outcome: 'unknown', reason, answers: [this.#session.said('error', reason)] };
     }
   }
@@ -318,13 +320,13 @@ export const BROKEN_ZOOKEEPER: readonly LockDefinition[] = [
     'nodes are sorted by name, and not by the number at its end',
     connect({ byName: true }),
   ),
-  // python-zk/kazoo #732.
+  // This mistake is from python-zk/kazoo #732.
   broken(
     'zookeeper-stays-in-line',
     'who gives up while its connection is lost stays in line',
     connect({ skipsCleanUp: true }),
   ),
-  // apache/curator #727.
+  // This mistake is from apache/curator #727.
   broken(
     'zookeeper-untold',
     'its holder is not told that the session is over',

@@ -41,10 +41,10 @@ export const election: LockDefinition = {
   connect: connectWith(SCRIPTS),
 };
 
-const mistaken = withMistake(election, 'An election');
+const broken = withMistake(election, 'An election');
 
 export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
-  mistaken(
+  broken(
     'election-in-seconds',
     'it adds the lease in seconds to a time in milliseconds',
     connectWith({
@@ -52,7 +52,7 @@ export const BROKEN_ELECTIONS: readonly LockDefinition[] = [
       acquire: SCRIPTS.acquire.replace('now + ttl', 'now + math.floor(ttl / 1000)'),
     }),
   ),
-  mistaken(
+  broken(
     'election-for-life',
     'a candidate takes over only an empty record',
     connectWith({

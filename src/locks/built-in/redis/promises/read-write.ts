@@ -1,7 +1,7 @@
 /**
  * A built-in read-write lock on Redis, and a broken variant. The key is a sorted set with one
- * member for each holder, scored with the end of its lease. A member is the holder's token after
- * `r` for a reader, or after `w` for a writer.
+ * member for each holder, scored with the end of its lease. A member is the holder's token, with
+ * the prefix `r` for a reader or `w` for a writer.
  *
  * In the scripts, `setting` is 1 for a reader, and 0 for a writer.
  */

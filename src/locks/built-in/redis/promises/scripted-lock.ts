@@ -36,7 +36,7 @@ export const ON_ONE_PRIMARY = {
 } as const satisfies Partial<LockDefinition>;
 
 export interface ScriptedLock extends Lock {
-  /** An attempt with the token of an earlier grant. */
+  /** Like `acquire`, but with this token instead of a new random one. */
   acquireAs(key: string, token: string): Promise<Granted | Refused | Unanswered>;
 }
 

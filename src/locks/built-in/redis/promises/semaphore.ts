@@ -35,15 +35,15 @@ export const semaphore: LockDefinition = {
   connect: connectWith(scriptsWith(`redis.call('zcard', key) >= setting`)),
 };
 
-const mistaken = withMistake(semaphore, 'A semaphore');
+const broken = withMistake(semaphore, 'A semaphore');
 
 export const BROKEN_SEMAPHORES: readonly LockDefinition[] = [
-  mistaken(
+  broken(
     'semaphore-off-by-one',
     'it admits one holder too many',
     connectWith(scriptsWith(`redis.call('zcard', key) > setting`)),
   ),
-  mistaken(
+  broken(
     'semaphore-counter',
     'it only counts its holders, so a dead one keeps its permit',
     connectWith({
