@@ -75,8 +75,8 @@ const pullBasicImages = async (
 };
 
 /**
- * Whether the default socket of Docker is simply missing, which is an ordinary case. If the user
- * has named an engine, or the engine refuses us, its error is shown instead.
+ * Whether the default socket of Docker is missing. That is ordinary, so the user gets a calm note
+ * instead of the error. The error is shown if the user has named an engine, or if it refuses us.
  */
 const isWithoutDocker = (error: unknown): boolean =>
   ((error as Error).cause as NodeJS.ErrnoException | undefined)?.code === 'ENOENT' &&

@@ -34,7 +34,8 @@ import type { Assignment } from './contender/protocol.ts';
 const LOADING_LIMIT: Millis = 1_000;
 
 /**
- * Whether the process is a Go program. Go's linker puts this note into the first pages of the file.
+ * Whether the process is a Go program. Go's linker puts an ELF note with the name `Go` into the
+ * first pages of the file.
  */
 const isGo = (pid: number): boolean => {
   const file = openSync(`/proc/${pid}/exe`, 'r');
@@ -65,6 +66,7 @@ const followsClock = (pid: number, file: string): boolean => {
 
 export class ContenderClocks implements Disposable {
   readonly #folder: string;
+  /** The lock is a program of the user. Known from the first assignment on. */
   #hasPrograms = false;
 
   constructor(project: string) {
@@ -83,7 +85,7 @@ export class ContenderClocks implements Disposable {
 
   /**
    * Adds the library to the environment in a contender's assignment, if the lock is a program of
-   * the user. Also notes that for `checkProgram`.
+   * the user.
    */
   assign(assignment: Assignment): Assignment {
     const { customLock, name } = assignment;

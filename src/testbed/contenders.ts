@@ -46,7 +46,7 @@ const START_SLOT_LIMIT: Millis = 750;
 const HOLD_CHECK_LIMIT: Millis = 100;
 /** How long a running contender may take to answer a message. */
 const REPLY_LIMIT: Millis = 30_000;
-/** A program that keeps ending will never hold the lock. */
+/** Limits the restarts, since a program that keeps ending will never hold the lock. */
 const MAX_INCARNATIONS = 60;
 /**
  * How long `restart` waits. During another fault, a contender connects only when its servers are
@@ -392,7 +392,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
       );
       member.tell({ ...assignment, waiting });
     }
-    for (const asker of askers.filter((one) => this.#closedExitGates.has(one))) {
+    // An assignment carries only the acquire gates, so the exit gates are closed by messages.
+    for (const asker of askers.filter((asker) => this.#closedExitGates.has(asker))) {
       const atMost = this.#closedExitGates.get(asker);
       member
         .ask((id) => ({

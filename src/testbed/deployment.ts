@@ -46,6 +46,7 @@ export const withUsersServers = (
     case 'external':
       return useExternalServers(plan, usersServers.servers, mode);
     case 'compose': {
+      // With `--on single`, the stack's only Redis takes over the name and the links of ours.
       const redis = topology === 'single' ? soleRedisOf(usersServers) : undefined;
       return redis ? useStackRedis(plan, usersServers, redis) : useStack(plan, usersServers);
     }
@@ -100,8 +101,9 @@ export const modeFor = async (
   try {
     return await chooseMode('local', context);
   } catch (cause) {
-    // Local mode is not available. Docker is used if its engine answers. A UsageError means that
-    // this system cannot have local mode at all, so Docker's error would be the more useful one.
+    // Local mode is not available, so Docker is used if its engine answers. If this system can
+    // never have local mode (a UsageError), Docker is tried in any case, since its error is the
+    // more useful one.
     if (cause instanceof UsageError || (await engineAnswers())) {
       return chooseMode('docker', context);
     }

@@ -1,7 +1,10 @@
 /**
- * For work that is due once in each period, notes in the history until when the servers held no
- * data. No schedule can be older than that, which limits how many ticks a scheduler can have to
- * catch up on when it starts. The judge counts its first jobs against that limit.
+ * Notes in the history until when the servers held no data. The judge needs that for work that is
+ * due once in each period.
+ *
+ * A scheduler that starts may catch up on the periods that it has missed since its schedule was
+ * stored. No schedule is older than the last moment at which the servers were empty, so that moment
+ * limits how many jobs it may rightly run at its start.
  */
 
 import { pause } from '../model/deadline.ts';
@@ -13,7 +16,10 @@ import type { LiveHistory } from './live-history.ts';
 
 const LOOK_INTERVAL: Millis = 250;
 
-/** The user's own servers and containers may bring a schedule with them. */
+/**
+ * Only our servers are known to start empty. The user's servers and containers may bring a schedule
+ * with them.
+ */
 export const shouldNoteEmptyServers = (
   { watch }: LiveHistory,
   { source }: UsersProgram,

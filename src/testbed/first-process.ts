@@ -13,11 +13,11 @@ export interface FirstProcess {
   readonly name: string;
   /**
    * Why SIGTERM would not reach the application, as a clause. Undefined if it would, or if the
-   * system does not tell. Some programs show it only when they get the signal, so `mayEnd` allows
-   * trying that on an idle instance.
+   * system does not tell. Some programs show that they ignore the signal only when they get it.
+   * `mayEnd` allows sending it to find out, and is meant for an idle instance.
    */
   whyDeaf(options?: { readonly mayEnd?: boolean }): Promise<string | undefined>;
-  /** What to change if it is deaf, as a sentence. */
+  /** What the user should change if SIGTERM does not reach the application, as a sentence. */
   readonly remedy: string;
   /** Sends SIGTERM, or the stop signal that a container names. */
   terminate(): Promise<void>;
@@ -52,13 +52,14 @@ export const localProcess = (pid: number): FirstProcess => ({
 
 /** The first process of a container that runs now. */
 export const containerProcess = (container: InstanceContainer): FirstProcess => {
-  const start = container.starts;
+  const startsSoFar = container.starts;
   return {
     name: "its container's first process",
     whyDeaf: ({ mayEnd = false } = {}) => container.whyDeaf(mayEnd),
     remedy:
       'Handle the signal in the application, and let a script start it with exec. `init: true` in the compose file makes it exit at once.',
     terminate: () => container.terminate(),
-    hasExited: async () => container.state === 'ended' || container.starts !== start,
+    // If the container has been started again, its first process is another one.
+    hasExited: async () => container.state === 'ended' || container.starts !== startsSoFar,
   };
 };

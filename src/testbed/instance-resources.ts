@@ -91,8 +91,8 @@ export class InstanceResources implements Disposable {
       { ...databaseDefaults, ...environment },
       hasUsersServers,
     );
-    // The program must get each port that `--load` uses. A replay may lack one, since `--env` is
-    // not stored with a run.
+    // The user's options were checked before, but a replay may lack a port that `--load` uses,
+    // since `--env` is not stored with a run.
     checkFreePorts(source, this.#templates);
     const programPlaceholders = placeholderNamesIn(templateTextsOf(source, this.#templates));
     this.needsLocalhost = programPlaceholders.some(

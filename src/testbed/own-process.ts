@@ -69,7 +69,7 @@ export class OwnProcess implements ContenderHost {
     const { group } = this;
     if (group === undefined) return;
     if (signal === 'SIGKILL') this.#isKilled = true;
-    // The search stops each stray that it finds, so that none can fork meanwhile. Its result has
+    // `stopFamily` stops each stray that it finds, so that none can fork meanwhile. Its result has
     // the group as a negative id. SIGCONT needs no search: it goes to the strays that were stopped.
     const searchesForStrays = this.#hasFamily && signal !== 'SIGCONT';
     const strays = searchesForStrays

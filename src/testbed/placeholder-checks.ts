@@ -56,13 +56,14 @@ export const checkNamesServer = (
 };
 
 /** What an error calls the option that has this shell command. */
-const ownerOf = (script: string, options: ServiceOptions): string => {
+const optionNameOf = (script: string, options: ServiceOptions): string => {
   if (script === options.load) return '--load';
   if (script === options.client) return '--client';
   if (script === options.prepare) return '--prepare';
   if (script === options.state) return '--state';
   const request = appRequestsOf(options).find(
-    (one) => one.prepare === script || ('command' in one && one.command === script),
+    (candidate) =>
+      candidate.prepare === script || ('command' in candidate && candidate.command === script),
   );
   return `the request "${request?.name}"`;
 };
@@ -80,7 +81,7 @@ export const checkFreePorts = (source: Source, templates: Templates): void => {
     );
     if (missing === undefined) continue;
     throw new UsageError(
-      `${ownerOf(script, options)} uses {${missing}}, and the service does not get that port`,
+      `${optionNameOf(script, options)} uses {${missing}}, and the service does not get that port`,
       {
         hint: `Pass it as an argument (--port {${missing}}), or as a variable (--env PORT={${missing}}).`,
       },

@@ -19,7 +19,7 @@ const FOREIGN_FOLDER = /^(\..*|node_modules|vendor|venv|env|dist|build|target|tm
 
 export interface ProjectFiles {
   has(path: string): boolean;
-  /** Where a file that it has is on this machine. */
+  /** The path of this file on this machine. */
   locate(path: string): string;
   /** Empty if there is no such file. */
   read(path: string): string;
@@ -71,7 +71,10 @@ const depthOf = (path: string): number => path.split('/').length;
 const pathFrom = (folder: string, path: string): string =>
   posix.isAbsolute(path) ? path : posix.join(folder, path);
 
-/** `locate` turns a path of the application into one on this machine. */
+/**
+ * `locate` turns a path of the application into one on this machine. Relative paths start at the
+ * folder `here`.
+ */
 const filesAt = (locate: (path: string) => string, here = '.'): ProjectFiles => ({
   has: (path) => statsOf(locate(pathFrom(here, path))) !== undefined,
   locate: (path) => locate(pathFrom(here, path)),
@@ -106,7 +109,9 @@ export const filesInContainer = (project: Project, name: string): ProjectFiles =
   const mounts = service.volumes
     .filter(({ type }) => type === 'bind')
     .map(({ source = '', target }) => ({ source: unescaped(source), target }));
-  // The last resort is right for most images that copy their files from an earlier stage.
+  // A mount hides what the image has, and a later COPY hides an earlier one. As a last resort, the
+  // build context stands for the working folder. That is right for most images that copy their
+  // files from an earlier stage.
   const origins = [...mounts, ...copies.toReversed(), { source: context, target: workdir }];
   return filesAt((path) => {
     const wanted = posix.resolve(workdir, path);

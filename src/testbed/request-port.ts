@@ -1,7 +1,7 @@
 /**
  * Gives each instance of a service the variable PORT if the test sends it requests, so that the
- * user need not write `--env 'PORT={listen}'`. It follows from the stored requests, and so it also
- * holds in a replay, which has no `--env`.
+ * user need not write `--env 'PORT={listen}'`. Only the requests decide that. They are stored with
+ * the run, so a replay gets PORT too, although it has no `--env`.
  */
 
 import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
@@ -24,7 +24,10 @@ const namesPort = (script: string): boolean =>
 export const requestsUsePort = (options: ServiceOptions): boolean =>
   sendsHttp(options) || requestScriptsOf(options).some(namesPort);
 
-/** For a single command, `--load` never implies the variable PORT. */
+/**
+ * For a program without roles. A port in `--load` does not count here, so the user must pass that
+ * port to the program.
+ */
 const needsPort = (options: ServiceOptions): boolean =>
   options.load === undefined ? requestsUsePort(options) : sendsHttp(options);
 
@@ -36,18 +39,18 @@ const needsPort = (options: ServiceOptions): boolean =>
 export const templatesWithPort = (
   source: Source,
   environment: Templates['variables'],
-  hasOwnServers: boolean,
+  hasUsersServers: boolean,
 ): Templates => {
-  const templates = templatesOf(environment, hasOwnServers);
+  const templates = templatesOf(environment, hasUsersServers);
   const withPort = { ...templates, variables: { ...templates.variables, PORT: LISTEN } };
-  // As in a Procfile, each process finds its port in PORT. A container has a network of its own and
-  // keeps its variables, so there only the user's commands get this one.
-  const isPortFree = environment['PORT'] === undefined || runsInContainers(source);
-  if (rolesOf(source).length > 0 && isPortFree) {
+  // An application with roles finds its port in PORT, as with a Procfile. The user's own PORT is no
+  // obstacle in containers: they keep it, and only the user's commands get ours.
+  const maySetPort = environment['PORT'] === undefined || runsInContainers(source);
+  if (rolesOf(source).length > 0 && maySetPort) {
     return requestsUsePort(serviceOptionsOf(source)) ? withPort : templates;
   }
-  const hasPort = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');
-  if (hasPort || !needsPort(serviceOptionsOf(source))) return templates;
+  const getsListen = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');
+  if (getsListen || !needsPort(serviceOptionsOf(source))) return templates;
   if (environment['PORT'] !== undefined) {
     throw new UsageError('--env PORT gives every instance the same port, and each needs its own', {
       hint: `Leave it out, and the test sets PORT itself. If the service takes its HTTP port from elsewhere, put ${LISTEN} there, such as --port ${LISTEN}.`,

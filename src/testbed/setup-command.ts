@@ -87,8 +87,8 @@ export const setupOf = (script: string, program: UsersProgram, context: SetupCon
         withoutLinks(cluster, servers, open, tlsSigns),
       );
     const command = async (): Promise<void> => {
-      // The command gets a separate shell, so that the connections of the stores are not taken for
-      // its connections.
+      // The command gets a shell with forwarders of its own, which note signs of TLS to explain a
+      // failure. The connections of our stores must not be mixed into those signs.
       const tlsSigns = new Map<string, ReadonlySet<TlsSign>>();
       await using shell = await shellWith(tlsSigns);
       await runCommand(script, shell, context).catch((error: unknown) => {

@@ -9,7 +9,7 @@ import { asStoreError, StoreError, type Stores } from './stores.ts';
 
 /** Below this, loading a dump saves little. */
 const SLOW_SETUP: Millis = 2_000;
-/** No test lasts longer. */
+/** A timestamp within this time may fall due during the test. No test lasts longer. */
 const SOON: Millis = 3_600_000;
 const TIMESTAMP = /\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d/g;
 

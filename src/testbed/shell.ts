@@ -82,9 +82,10 @@ const runScript = async (
   // in a variable, and the outer shell also stores it in a resource limit, which survives a cleared
   // environment. That shell then becomes the script, which it gets as `$0`.
   const mark = newMark();
-  // The shell prints an empty line, and waits for the end of its input.
-  const gate = startsWhen ? 'echo; read -r _; ' : '';
-  const start = `${markingCommand('$$')}; ${gate}exec /bin/sh -c "$0" 2>&1 </dev/null`;
+  // For `startsWhen`, the shell prints an empty line to say that it is ready. It then waits until
+  // we close its input.
+  const waitForStart = startsWhen ? 'echo; read -r _; ' : '';
+  const start = `${markingCommand('$$')}; ${waitForStart}exec /bin/sh -c "$0" 2>&1 </dev/null`;
   const child = spawn(...shellUnderGuard(guard, name, ['-c', start, script]), {
     env: { ...variables, [FAMILY_VARIABLE]: mark },
     detached: true,
@@ -123,6 +124,7 @@ export const withoutLinks = async (
     new TlsWatch((sign) => {
       tlsSigns?.set(name, new Set([sign]));
       const node = cluster.nodes.get(name);
+      // A Redis without TLS never answers a TLS hello, so the client might wait for ever.
       const wouldWait = node && ignoresHandshakes(node, servers.known?.[name]?.product);
       if (sign === 'hello' && wouldWait) client.destroy();
     });

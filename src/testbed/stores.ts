@@ -64,7 +64,9 @@ const withStore = async <T>(
 /** What each store has saved, by the name of its server. */
 export type SavedData = ReadonlyMap<string, unknown>;
 
-/** How far the id generators of each SQL server have come, by its name. */
+/**
+ * For each SQL server by name, the statements that advance id generators to where its own are now.
+ */
 export type Generators = ReadonlyMap<string, readonly string[]>;
 
 /** What the servers store at one moment. */
@@ -80,6 +82,7 @@ const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
   return () => withStore(server, 'comparing', readChanges);
 };
 
+/** The keys of each Redis primary that answers. */
 const readPrimaries = async (servers: readonly KeyServer[]): Promise<Primaries> => {
   const limit = servers.length > 1 ? SILENCE_LIMIT : STATEMENT_LIMIT;
   const answers = servers.map(async (server) => {
@@ -122,7 +125,7 @@ export class Stores implements AsyncDisposable {
   /** Whether the server of this name, as the history has it, is an SQL database. */
   isSqlServer(node: string): boolean {
     const server = this.#servers.find(({ name }) => name === node);
-    // The nodes of our PostgreSQL share one store.
+    // The nodes of our PostgreSQL are not listed by their names, since they share one store.
     return server ? isSql(server) : this.#servers.some(({ name }) => name === POSTGRESQL);
   }
 
@@ -167,6 +170,7 @@ export class Stores implements AsyncDisposable {
       for (const [part, checksum] of parts instanceof StoreError ? [] : parts) {
         // The name of a key begins with the number of its database.
         const name = isSql(server) ? plainName(part) : part.replace(/^\d+:/, '');
+        // Tables or keys of the same name, in several schemas or servers, share one entry.
         checksums.set(name, `${checksums.get(name) ?? ''}${checksum}`);
       }
     }
@@ -222,7 +226,7 @@ export class Stores implements AsyncDisposable {
   }
 
   /**
-   * @param earlier the result shares with it what has not changed
+   * @param earlier an earlier result, whose unchanged parts are reused
    * @throws StoreError if the test cannot save all of the data
    */
   async save(earlier?: SavedData): Promise<SavedData> {

@@ -107,10 +107,12 @@ const setUp = async (
   if (!resources || !program || !dockerGuard || !databaseGuard) return;
   const { source } = program;
   // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
-  // dump from an earlier run may then replace the command. A schedule in it would be of any age.
+  // dump from an earlier run may then replace the command.
   const sharedDump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
+  // A dump may bring a schedule of any age, so empty servers before it would prove nothing.
   const notesEmpty = !sharedDump && shouldNoteEmptyServers(history, program);
-  // Each run has new volumes and support services, and a dump would leave those empty.
+  // A dump has only the database. If the stack has volumes or support services, which are new in
+  // each run, the setup must run again to fill those.
   const dump = runtime.stackServices?.hasStateOutsideServers ? undefined : sharedDump;
   if (notesEmpty) noteEmptyServers(history, history.clock.now());
   if (source.setup === undefined) return;
@@ -131,7 +133,7 @@ const setUp = async (
   };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
     setupOf(script, program, { ...context, emptinessTo });
-  // With `--data`, the schedule may be on either of two servers.
+  // With `--data`, a schedule may be on either of two servers, so an empty database proves nothing.
   await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
   // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
   // separate database, which no fault wipes.
@@ -165,6 +167,8 @@ export class Testbed implements AsyncDisposable {
     this.cluster = cluster;
     if (options.program?.source.kind === 'program') {
       contenders.trafficOf = (name) => this.#trafficOf(name);
+      // The first query (stored as `request`) shows whether the user's command has started a
+      // container, which no signal of ours would reach.
       const stopListening = options.history.watch.onEvent((event) => {
         if (event.type !== 'request') return;
         stopListening();
@@ -325,7 +329,10 @@ export class Testbed implements AsyncDisposable {
     );
   }
 
-  /** What a process on this machine gets as the instance `name`. */
+  /**
+   * The resources of the instance `name`, with both guards in front of its commands.
+   * @param beside the instance whose network is shared by any container that those commands start
+   */
   #guardedInstance(name: string, beside: string | undefined): InstanceAssignment | undefined {
     const instance = this.#instances.get(name);
     const withDockerGuard = instance && this.#dockerGuard?.guarded(instance, beside);

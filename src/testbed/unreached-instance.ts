@@ -1,8 +1,9 @@
 /**
  * Checks that signals reach an instance of the user's program. With a command such as `docker run`,
  * a daemon starts the real program, and our signals reach only the client. Every pause and kill
- * would then test nothing, so such a program is refused. Docker's own client shows that at the
- * instance's first query, and any other daemon at the first kill.
+ * would then test nothing, so such a program is refused. `checkNoContainer` recognises a
+ * container's client at the instance's first query. `checkDeath` catches any other daemon at the
+ * first kill.
  */
 
 import { pause, until } from '../model/deadline.ts';
@@ -17,7 +18,6 @@ import { kill, processTable } from '../servers/runtime/process-table.ts';
 const MAX_CHECKS = 500;
 const CHECK_INTERVAL: Millis = 10;
 
-/** The hint for the user. */
 export const START_DIRECTLY =
   'Name a command that starts the program itself. To test your containers, name no command, and use --stack compose.yaml.';
 
@@ -53,7 +53,8 @@ export const checkNoContainer = async (instance: string, instances: Instances): 
   const connections = (await connectionsOfGroups([group]))?.get(group);
   if (connections?.size !== 0 || containerClientsIn([group]).length === 0) return;
   const clients = containerClientsIn([...instances.groups.values()]);
-  // A paused instance is not started again when its client ends.
+  // Pausing the instances keeps them from being restarted when their clients end. It stops the
+  // clients too, so those need SIGCONT to handle their SIGTERM.
   for (const name of instances.groups.keys()) instances.stop(name);
   const haveEndedNow = async (): Promise<true | undefined> => {
     const running = clients.filter((pid) => processTable.startOf(pid) !== undefined);
@@ -71,7 +72,8 @@ export const checkNoContainer = async (instance: string, instances: Instances): 
 };
 
 /**
- * The kernel closes the connections of a killed process.
+ * Waits until the connections of a killed instance have closed, as they do if the kill has reached
+ * the program.
  * @throws BypassError if one stays open
  */
 export const checkDeath = async (

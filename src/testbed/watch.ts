@@ -73,7 +73,7 @@ export class Watch {
 
   /**
    * Resolves with the first event since the mark for which `wanted` is true. `wanted` is called
-   * once for each event, in order, so it may count.
+   * once for each event, in order, so it may keep a count of them.
    * @throws TooLateError after `limit`
    */
   async next(

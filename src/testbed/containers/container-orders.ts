@@ -5,7 +5,10 @@ import type { InstanceContainer } from '../../servers/runtime/application.ts';
 import type { ContainerOrder } from '../drivers/program-container.ts';
 import type { ProgramEnd } from '../drivers/program-process.ts';
 
-/** The state of a container as that of a process in proc(5), from which faults take their proof. */
+/**
+ * Translates the state of a container into the letters of proc(5): `S` for sleeping, and `T` for
+ * stopped. A fault reads them to prove that it has taken effect, as it does for a process.
+ */
 export const statesOfContainer = ({ state }: InstanceContainer): string[] =>
   ({ running: ['S'], paused: ['T'], ended: [] })[state];
 

@@ -24,7 +24,8 @@ import type { UsersProgram } from '../instance-resources.ts';
 import { filesInContainer, type ProjectFiles } from '../project-files.ts';
 
 /**
- * Matches a command that says where it runs. A mere argument such as `--profile docker` does not.
+ * Matches a command that calls Docker or Podman itself, and so chooses its own container. A mere
+ * argument such as `--profile docker` does not match.
  */
 const CALLS_DOCKER =
   /\b(?:docker|podman)[ -]compose\b|(?:^|[;&|(`]|\b(?:do|then|sudo)\s)\s*(?:\w+=\S*\s+)*(?:\S*\/bin\/)?(?:docker|podman)\s/m;
@@ -32,8 +33,8 @@ const CALLS_DOCKER =
 const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
 
 /**
- * A setup needs the application's runtime, so it runs in the first service unless it says where to
- * run. An image may have no shell, so a simple command gets none.
+ * A setup needs the application's runtime, so it runs in the first service unless it calls Docker
+ * itself. An image may have no shell, so a simple command gets none.
  * @returns the script to run on this machine, and advice for a failure if we have wrapped the
  * user's command
  */
@@ -73,7 +74,8 @@ const variablesOf = (
   const nodes = servers.map((address) => ({ name: address.host, address }));
   const urls = servers.map(({ host, port }) => `${host}:${port}`);
   const addresses = { nodes: urls, url: urls[0] ?? '', sentinels: [], variables: {} };
-  // The test's own PORT is a port of this machine, which only the user's commands get.
+  // The PORT that the test adds is a port of this machine, and is meant for the user's commands.
+  // The container gets it only if the user has asked for that, with `--env 'PORT={listen}'`.
   const { PORT: _, ...templates } = resources.variables;
   const variables = hasPlaceholder(environment['PORT'], LISTEN)
     ? { ...templates, PORT: LISTEN }
@@ -119,7 +121,7 @@ export class Containers {
     const { source, environment } = this.#program;
     const { resources, servers, work } = access;
     const role = roleOf(source, instance) as Role;
-    const position = rolesOf(source).indexOf(role);
+    const roleIndex = rolesOf(source).indexOf(role);
     const variables = variablesOf(this.#program, access, this.#application);
     const port = Number(resources.values['listen']);
     // `--env` can change the port in the container, as with `PORT=9000` or `HTTP_PORT={listen}`.
@@ -128,13 +130,15 @@ export class Containers {
     const container = await this.#application.openInstance(
       {
         role: role.name,
-        number: Number(instance.slice(1)) - position * INSTANCES_PER_ROLE,
+        // Its number within its role: `c3` is the first instance of the second role.
+        number: Number(instance.slice(1)) - roleIndex * INSTANCES_PER_ROLE,
         // The first host name of a server is that of its service.
         servers: new Map(
           servers.announced?.map(({ hostNames: [name = ''], link }) => [name, link]),
         ),
         sharedPorts: work[WORK_URL] ? [Number(new URL(work[WORK_URL]).port)] : [],
-        entrance: position === 0 && port ? { port, inside } : undefined,
+        // Only the first role gets requests.
+        entrance: roleIndex === 0 && port ? { port, inside } : undefined,
         variables,
         output: join(logs, serviceOutputOf(instance)),
       },

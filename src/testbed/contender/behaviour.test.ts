@@ -14,7 +14,7 @@ const workload: ContenderSettings = {
   },
 };
 
-it('a role changes only the settings that it names, and only for its contender', () => {
+it('a behaviour changes only the settings that it names, and only for its contender', () => {
   expect(behaviourOf(workload, 'c1')).toEqual({
     hold: [0, 0],
     recoveryHold: [1, 2],

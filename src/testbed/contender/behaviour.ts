@@ -1,7 +1,7 @@
 /**
- * How one contender behaves in its loop. A story has settings for all contenders, which its `roles`
- * may override for single contenders. For example, `c1` may hold the lock for longer than its
- * lease. Each `Range` is a span of milliseconds, from which a time is drawn at random.
+ * How one contender behaves in its loop. A story has settings for all contenders, and may override
+ * them for single contenders (stored as `roles`). For example, `c1` may hold the lock for longer
+ * than its lease. Each `Range` is a span of milliseconds, from which a time is drawn at random.
  */
 
 import { type Contract, MUTEX } from '../../model/contract.ts';
@@ -23,7 +23,6 @@ export interface LoopBehaviour {
   readonly extend: Extension | undefined;
   /** It connects to the servers only when the test first lets it acquire. */
   readonly late: boolean;
-  /** What the lock promises, such as one holder or several. */
   readonly contract: Contract;
   /** It is a reader of a read-write lock. */
   readonly shared: boolean;

@@ -66,8 +66,9 @@ export class ActiveHold {
   endEarly(stay: AbortController): Disposable {
     const signal = this.#holder?.leaveSignal;
     const end = (): void => {
-      // A program that reports a lost lock waits for our answer, so it is still in the critical
-      // section. But if this process has just been paused (`standsStill`), the report may be old.
+      // A program that reports a lost lock waits for our answer, so it can be recorded as still in
+      // the critical section. But if this process has just been paused (`standsStill`), the report
+      // may be old.
       if (!this.#recorder.standsStill) void this.#recorder.recordIfInside?.();
       stay.abort();
     };

@@ -263,7 +263,7 @@ export class Loop {
 
   /**
    * Waits for the rest of the hold time, and then at the exit gate, unless `stay` aborts first.
-   * Aborts it at the end.
+   * Then it aborts `stay`, which ends the extensions of the lease.
    */
   async #stay({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
     const { gates, behaviour, random } = this.#options;
@@ -274,9 +274,9 @@ export class Loop {
   }
 
   /**
-   * A writer stores its update. Other holders (readers, holders of a semaphore, and periodic jobs)
-   * only read again, which also proves that they are still inside. `basis` is the value that was
-   * read first.
+   * An exclusive holder stores its update. Other holders (readers, holders of a semaphore, and
+   * periodic jobs) only read again, which also proves that they are still inside. `basis` is the
+   * value that was read first.
    */
   async #finishWork(basis: string, grant: GrantedLock): Promise<void> {
     const { behaviour, ledger, resource, who } = this.#options;
@@ -354,10 +354,10 @@ export class Loop {
   }
 
   /**
-   * Extends the lease until `done` aborts. Aborts it if an extension is refused and the holder must
-   * leave then.
+   * Extends the lease until `stay` aborts. If an extension is refused, and the scenario wants the
+   * holder to leave then, this aborts `stay` itself.
    */
-  async #keepExtending(token: string, done: AbortController): Promise<void> {
+  async #keepExtending(token: string, stay: AbortController): Promise<void> {
     const { behaviour, lock } = this.#options;
     const { extend } = behaviour;
     if (!extend) return;
@@ -365,10 +365,10 @@ export class Loop {
       throw new UsageError('this lock cannot extend a lease, and the scenario asks for it');
     }
     for (;;) {
-      await pause(extend.every, done.signal).catch(() => {});
-      if (done.signal.aborted) return;
+      await pause(extend.every, stay.signal).catch(() => {});
+      if (stay.signal.aborted) return;
       const extended = await this.#extend(lock.extend.bind(lock), token);
-      if (!extended && extend.onRefusal === 'leave') return done.abort();
+      if (!extended && extend.onRefusal === 'leave') return stay.abort();
     }
   }
 

@@ -93,8 +93,8 @@ process.on('message', (message: ToContender) => {
         error instanceof EndedError ? reportEnd(error, run).then(killGroup) : fail(error),
       );
     case 'log':
-      // The first message of another run. A `stop` for the last one may still have come after
-      // `idle`.
+      // `log` is the first message of the next run. The state is reset only now, since a late
+      // `stop` for the previous run may arrive after we have said `idle`.
       run = newRun();
       return writeOutputTo(message.file);
     // A spare process imports its code before a run needs it.

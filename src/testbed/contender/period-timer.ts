@@ -14,7 +14,7 @@ import type { Millis } from '../../model/time.ts';
 
 /**
  * The time from `wallClock` until the timer fires. A run cannot wait for a long period to begin, so
- * then the first tick comes after the offset.
+ * with a long period the first tick waits only for the offset.
  */
 export const untilTick = (
   period: Period,

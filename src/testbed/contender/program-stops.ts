@@ -40,7 +40,7 @@ export interface ProgramStopsOptions {
 }
 
 /** How long the processes have run and waited for a CPU since the last measurement. */
-interface Share {
+interface CpuUse {
   readonly ran: Nanos;
   /** The longest wait of a single thread, which may be the one that renews the lease. */
   readonly waited: Nanos;
@@ -49,7 +49,7 @@ interface Share {
 export class ProgramStops implements Disposable {
   readonly #options: ProgramStopsOptions;
   readonly #meter = new ProgramMeter();
-  readonly #look: () => ProgramTime;
+  readonly #measure: () => ProgramTime;
   #timer: Disposable | undefined;
   #isDisposed = false;
   #threads: ReadonlyMap<number, ThreadTime> = new Map();
@@ -63,13 +63,13 @@ export class ProgramStops implements Disposable {
 
   constructor(options: ProgramStopsOptions) {
     this.#options = options;
-    this.#look = options.look ?? lookAtProgram(this.#meter, options.leader);
+    this.#measure = options.look ?? measurerOf(this.#meter, options.leader);
   }
 
   /** Stops are recorded from now on. */
   start(): void {
     if (this.#timer || this.#isDisposed) return;
-    this.#threads = this.#look().threads;
+    this.#threads = this.#measure().threads;
     this.#lastAt = this.#options.clock.now();
     this.#cpuTotals.push({ at: this.#lastAt, sum: 0 });
     this.#timer = this.#options.every(LOOK_EVERY, () => this.look());
@@ -80,10 +80,10 @@ export class ProgramStops implements Disposable {
    * last one, a stop begins or goes on.
    */
   look(): void {
-    const { threads, stopped } = this.#look();
+    const { threads, stopped } = this.#measure();
     const now = this.#options.clock.now();
     const since = this.#lastAt;
-    const { ran, waited } = shareSince(this.#threads, threads);
+    const { ran, waited } = cpuUseSince(this.#threads, threads);
     this.#cpuTotals.push({ at: now, sum: (this.#cpuTotals.at(-1)?.sum ?? 0) + ran });
     if (this.#cpuTotals.length > MEASUREMENTS_KEPT) this.#cpuTotals.shift();
     // A program that a signal had stopped at both measurements has lost the whole interval.
@@ -124,10 +124,10 @@ export class ProgramStops implements Disposable {
   }
 }
 
-const shareSince = (
+const cpuUseSince = (
   before: ReadonlyMap<number, ThreadTime>,
   now: ReadonlyMap<number, ThreadTime>,
-): Share => {
+): CpuUse => {
   let ran = 0;
   let waited = 0;
   for (const [thread, time] of now) {
@@ -138,7 +138,7 @@ const shareSince = (
   return { ran, waited };
 };
 
-const lookAtProgram = (
+const measurerOf = (
   meter: ProgramMeter,
   leader: ProgramStopsOptions['leader'],
 ): (() => ProgramTime) => {

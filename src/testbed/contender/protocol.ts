@@ -118,8 +118,8 @@ export type FromContender =
   /** Nothing is left of the run, and another one may follow. */
   | { readonly type: 'idle' }
   /**
-   * The user's program has ended by itself. `message`: how, with its last output.
-   * `wasAcquiring`: it did not hold the lock.
+   * The user's program has ended by itself. `message`: how, with its last output. `wasAcquiring`:
+   * it had asked for the lock, and had not got it.
    */
   | {
       readonly type: 'ended';
@@ -165,7 +165,10 @@ export type FromSupervised =
   /** Its last message. Its program has ended. */
   | { readonly type: 'gone'; readonly code: number | null; readonly signal: NodeJS.Signals | null };
 
-/** `contender` is a number here, and each incarnation has one of its own. */
+/**
+ * `contender` is the number that the conductor has given to one incarnation. `open` adds that
+ * contender, and `to` carries a message to it.
+ */
 export type ToSupervisor =
   | ProcessMessage
   | ({ readonly type: 'open'; readonly contender: number } & Opening)

@@ -31,8 +31,8 @@ export interface Ticks {
   readonly interval: Millis;
   readonly every: typeof every;
   /**
-   * How long this thread has waited for a CPU so far. Rare ticks miss the short gaps between them,
-   * so the kernel must tell these.
+   * How long this thread has waited for a CPU so far. If ticks are rare, a short gap fits between
+   * two of them, and only this counter of the kernel reveals it.
    */
   readonly waited: () => Nanos;
   /** The contender's CPU time so far. */

@@ -78,7 +78,7 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
   // A lock that takes `orders` acquires and releases when our loop tells it to.
   const doesOwnWork = customLock && steeringOf(customLock.traits) !== 'orders';
   if (doesOwnWork) {
-    // Usually the scenario's start does this, but this program does not wait for it.
+    // Usually the `go` message starts the recording of pauses, but this program starts before `go`.
     run.watchPauses();
     ready();
     await first.gates.pass('acquire');
@@ -158,7 +158,8 @@ const preparePauseRecording = (
   const ticksRarely =
     stops &&
     (customLock?.traits?.service || customLock?.onlyKeepsRunning || customLock?.mayBackOff);
-  // With a `host`, this process runs all contenders, and none of its CPU time is the lock's.
+  // A `host` means that this process is the supervisor. The lock runs in the user's program, so
+  // none of the supervisor's CPU time counts as the lock's.
   const ticks: Partial<Ticks> = {
     every,
     ...(host && { used: () => 0 }),
@@ -261,11 +262,11 @@ export const reportEnd = (
   run: Run,
 ): Promise<void> => {
   const count = run.end({ type: 'error', message });
-  run.finish(); // the loops of its other askers
+  run.finish(); // ends the loops of its other askers
   return run.tell({ type: 'ended', message, wasAcquiring, lastLines, count });
 };
 
-/** Reports an error of the contender itself, also if the history cannot take it. */
+/** Reports an error of the contender itself, even if the history cannot be written. */
 export const reportFailure = (error: unknown, run: Run): Promise<void> => {
   const message = messageOf(error);
   let count = 0;

@@ -1,124 +1,52 @@
 /**
- * Runs one instance of the user's service. It starts the service, starts it again if it is a
- * command that ends after each job, and runs the user's `--load` command in a loop.
+ * Runs one instance of the user's service under load, and decides when it starts.
  *
- * The load pauses while the instance's `acquire` gate is closed, which is how a scenario decides
- * who may work. `traits` are undefined during the preflight.
+ * Some services exit after each job, as a cron job does. This file starts such a service again
+ * within the same incarnation, which is a *rerun*. Any other exit ends the incarnation, and the
+ * conductor decides on a *restart*.
+ *
+ * `traits` are undefined during the preflight.
  */
 
-import { startsWithStory, USUAL_WORK } from '../../model/application.ts';
+import { startsWithStory } from '../../model/application.ts';
 import type { CustomLockAssignment } from '../../model/custom-lock.ts';
 import { pause } from '../../model/deadline.ts';
-import { JOB } from '../../model/delivery.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
-import { hasPlaceholder } from '../../model/placeholder.ts';
 import type { Millis } from '../../model/time.ts';
-import type { ProgramHost } from '../drivers/connect.ts';
 import { EndedError } from '../drivers/driver.ts';
-import type { ServiceProcess } from '../drivers/service-process.ts';
-import type { Gates } from './gates.ts';
 import type { Assignment } from './protocol.ts';
+import { type LoadContext, loadPaceOf, sendLoad } from './service-load.ts';
 
-/**
- * The pause between two runs of `--load`, so that other instances get the lock too. A scenario's
- * `retry` may ask for more.
- */
-const LEAST_LOAD_PAUSE: Millis = 30;
-/**
- * The pause for a service that calls `WORK_URL`. Each run of `--load` costs a process, so it is
- * longer. Such a call lasts for two of these pauses, so another instance still asks for the lock
- * during each.
- */
-const WORK_LOAD_PAUSE: Millis = USUAL_WORK / 2;
-
-/**
- * The pause between two submitted jobs, so that one worker keeps up with the jobs of all instances.
- */
-const JOB_PAUSE: Millis = 4 * USUAL_WORK;
-/**
- * A scenario begins with a backlog, so that its fault meets a worker that has fetched more jobs
- * than it has begun.
- */
-const FIRST_JOBS = 3;
-/** The pause before a command that has ended is started again. */
+/** The pause before a rerun. */
 export const RERUN_PAUSE: Millis = 200;
 /**
- * After this many ends, a command whose work is done only once, such as a migration, is started
+ * After this many reruns, a service whose work is done only once, such as a migration, is rerun
  * more slowly. A migration behind a stuck lock fails for a minute, and each start takes CPU time
  * from the other runs.
  */
 const QUICK_RERUNS = 8;
 const SLOW_RERUN_PAUSE = 2_000;
 /**
- * After this many starts, an instance is started more slowly. The number of starts is limited, and
- * an instance that keeps ending while its server is down must not use them up.
+ * Later incarnations start more slowly. Their number is limited, and an instance that keeps
+ * crashing while its server is down must not use them up.
  */
-const QUICK_STARTS = 20;
-const SLOW_START_PAUSE = 1_000;
+const QUICK_INCARNATIONS = 20;
+const SLOW_RESTART_PAUSE = 1_000;
 
-export interface ServiceContext {
-  readonly host: ProgramHost;
-  readonly gates: Gates;
-  readonly whenUnpaused: () => Promise<void>;
+export interface ServiceContext extends LoadContext {
   /** Reports that the run may begin. */
   readonly ready: () => void;
   /** Reports that the command has ended, and is started again. */
   readonly rerun: (code: number | undefined) => void;
   /** Reports that the service has asked a Redis Sentinel where the primary is. */
   readonly onDiscovery: () => void;
-  /** Reports that `--load` has submitted a job. */
-  readonly submitted: (job: string) => void;
-  /** Resolves when the scenario begins. */
-  readonly started: Promise<void>;
-  readonly stop: AbortSignal;
 }
-
-interface LoadPace {
-  /** The pause between two rounds. */
-  readonly rest: Millis;
-  /** The first round makes this many calls at once. */
-  readonly burst: number;
-}
-
-/** Runs `--load` again and again, and logs its outcome whenever that changes. Throws at `stop`. */
-const sendLoad = async (
-  service: ServiceProcess,
-  { rest, burst }: LoadPace,
-  { host, gates, whenUnpaused, started, stop, submitted }: ServiceContext,
-): Promise<never> => {
-  await started;
-  await service.listening(stop);
-  let reported: string | undefined;
-  for (let calls = burst; ; calls = 1) {
-    await whenUnpaused();
-    await gates.pass('acquire');
-    stop.throwIfAborted();
-    const [outcome] = await Promise.all(
-      Array.from({ length: calls }, () => service.load((job) => stop.aborted || submitted(job))),
-    );
-    if (outcome !== undefined && outcome !== reported) host.log(`${outcome}\n`);
-    reported = outcome;
-    await pause(rest, stop);
-  }
-};
-
-const loadPaceOf = (
-  { workload }: Assignment,
-  { traits, source }: CustomLockAssignment,
-): LoadPace => {
-  const [retry] = workload.retry; // the lower end of a range
-  // The command has the placeholder `{job}`, so each run of it submits a new job.
-  const submitsJobs = source.kind === 'program' && hasPlaceholder(source.service?.load, JOB);
-  if (submitsJobs) return { rest: Math.max(JOB_PAUSE, retry), burst: traits ? FIRST_JOBS : 1 };
-  const shortestPause = traits?.service?.callsWork ? WORK_LOAD_PAUSE : LEAST_LOAD_PAUSE;
-  return { rest: Math.max(shortestPause, retry), burst: 1 };
-};
 
 /**
- * Runs the command once. Resolves when the contender must stop.
- * @throws EndedError if the command ends
+ * Starts the service once, and sends it load. Resolves when the contender must stop.
+ * @throws EndedError if the service exits
  */
-const runCommand = async (
+const runUntilExit = async (
   assignment: Assignment,
   customLock: CustomLockAssignment,
   context: ServiceContext,
@@ -158,51 +86,51 @@ const runCommand = async (
   }
 };
 
-/** Waits before the start of an instance that has already been started many times. */
 export const slowDownRestarts = async (
   { incarnation }: Assignment,
   stop: AbortSignal,
 ): Promise<void> => {
-  if (incarnation > QUICK_STARTS) await pause(SLOW_START_PAUSE, stop).catch(() => {});
+  if (incarnation > QUICK_INCARNATIONS) await pause(SLOW_RESTART_PAUSE, stop).catch(() => {});
 };
 
-/** Whether the service works without any load, for example on a timer. */
+/**
+ * Whether the service works without any load, for example on a timer. The preflight does not know
+ * that yet, and treats it as a service that needs load.
+ */
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
-/** Whether this end of the command is part of its normal life, so that it is started again. */
-const isRunAgain = (
+/** Whether a rerun follows this exit. */
+const isNormalExit = (
   { code }: EndedError,
-  isFirstEnd: boolean,
+  isFirstExit: boolean,
   { name, incarnation, workload }: Assignment,
   { traits }: CustomLockAssignment,
 ): boolean => {
-  // `runsOnce`: the preflight has seen that the command ends after each job.
-  if (traits) return traits.service?.application?.runsOnce === true;
+  const exitsAfterEachJob = traits?.service?.application?.runsOnce === true;
+  if (traits) return exitsAfterEachJob;
   // In the preflight, a command may fail just because another instance has, or had, the lock. Only
-  // the very first run of a single instance has no such excuse.
-  const isFirstRunAlone =
-    isFirstEnd && name === 'c1' && incarnation === 1 && workload.contenders === 1;
-  return code === 0 || !isFirstRunAlone;
+  // the very first start of a single instance has no such excuse.
+  const isFirstStartAlone =
+    isFirstExit && name === 'c1' && incarnation === 1 && workload.contenders === 1;
+  return code === 0 || !isFirstStartAlone;
 };
 
-/** Runs the command, and again after each end that is part of its normal life. */
 const runRepeatedly = async (
   assignment: Assignment,
   customLock: CustomLockAssignment,
   context: ServiceContext,
 ): Promise<void> => {
-  const { rerun, stop } = context;
+  const { rerun: recordRerun, stop } = context;
   const worksOnce = customLock.traits?.service?.application?.worksOnce;
-  for (let ends = 0; !stop.aborted; ends += 1) {
+  for (let reruns = 0; !stop.aborted; reruns += 1) {
     try {
-      await runCommand(assignment, customLock, context);
+      await runUntilExit(assignment, customLock, context);
     } catch (error) {
-      if (!(error instanceof EndedError && isRunAgain(error, ends === 0, assignment, customLock))) {
-        throw error;
-      }
-      rerun(error.code);
-      const rerunPause = worksOnce && ends >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE;
+      if (!(error instanceof EndedError)) throw error;
+      if (!isNormalExit(error, reruns === 0, assignment, customLock)) throw error;
+      recordRerun(error.code);
+      const rerunPause = worksOnce && reruns >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE;
       await pause(rerunPause, stop).catch(() => {});
     }
   }
@@ -210,7 +138,7 @@ const runRepeatedly = async (
 
 /**
  * Resolves when the contender must stop.
- * @throws EndedError if the service ends
+ * @throws EndedError if the service exits, and no rerun follows
  */
 export const runService = async (
   assignment: Assignment,
@@ -218,7 +146,9 @@ export const runService = async (
   context: ServiceContext,
 ): Promise<void> => {
   const { gates, started, stop } = context;
-  const service = customLock.traits?.service;
+  // Only a service that is judged by its work alone has these traits.
+  const application = customLock.traits?.service?.application;
+  // Each rerun reports that it is ready, but the conductor is told only once.
   let isReady = false;
   const ready = (): void => {
     if (!isReady) context.ready();
@@ -226,18 +156,16 @@ export const runService = async (
   };
   const worksWithoutLoad = hasOwnWork(customLock);
   const startsLate = assignment.workload.roles?.[assignment.name]?.connects === 'late';
-  // The run does not wait for such a service to start. Any other service is ready when it listens.
+  // These two kinds may start only during the scenario, so the run must not wait for them. Any
+  // other service is ready when it listens.
   if (worksWithoutLoad || startsLate) ready();
   // Pausing the load does not stop a service's own work. If the test knows the lock's key, its
   // proxy can hold the service's queries back. Otherwise the service must not start before its gate
   // opens.
   const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
   if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
-  // `application` is set for a service that is judged by its work alone. If that work is rare, or
-  // done only once, an earlier start would let the scenario miss it.
-  if (worksWithoutLoad && service?.application && startsWithStory(service.application)) {
-    await started;
-  }
-  if (service?.application) await slowDownRestarts(assignment, stop);
+  // If the work is rare, or done only once, an earlier start would let the scenario miss it.
+  if (worksWithoutLoad && application && startsWithStory(application)) await started;
+  if (application) await slowDownRestarts(assignment, stop);
   await runRepeatedly(assignment, customLock, { ...context, ready });
 };

@@ -7,7 +7,7 @@
 import type { Body } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
-import type { ProgramHost } from '../drivers/connect.ts';
+import type { ProgramHost } from '../drivers/contender-context.ts';
 import type { Asker } from './asker.ts';
 import type { FromContender, RunMessage } from './protocol.ts';
 import { Suspension } from './suspension.ts';

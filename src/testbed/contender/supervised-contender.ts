@@ -52,7 +52,7 @@ export class SupervisedContender {
   }
 
   receive(message: ToSupervised): void {
-    // Even a contender that has been killed waits for this.
+    // Even a dead contender needs this message, since `end` waits for its container to end.
     if (message.type === 'container-ended') this.#family.container?.onEnd(message.end);
     if (message.type === 'container-ended' || this.#isDead) return;
     if (message.type === 'signal') {

@@ -29,9 +29,9 @@ export class Suspension {
     else action();
   }
 
-  /** Resolves when the contender runs. */
+  /** Resolves when the suspension is over, or at once if there is none. */
   readonly over = async (): Promise<void> => {
-    // The next suspension may begin before this continues.
+    // It takes a loop, since the next suspension may begin before the `await` has returned.
     while (this.#deferred) await new Promise<void>((resolve) => this.defer(() => resolve()));
   };
 

@@ -32,7 +32,9 @@ export const addressInWords = (address: DatabaseAddress): string => {
   return address.port === undefined ? host : `${host}:${address.port}`;
 };
 
-/** On many systems `/var/run` is a link to `/run`. */
+/**
+ * Resolves links, so that paths can be compared. On many systems `/var/run` is a link to `/run`.
+ */
 export const realPathOf = (path: string): string => {
   if (path.startsWith('@')) return path; // an abstract socket
   try {
@@ -48,8 +50,11 @@ const ipAddressesOf = async (host: string): Promise<string[]> =>
     ? [host]
     : (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
 
-/** The port that a local server has beside this socket. Clients use either for `localhost`. */
-const portBeside = (socket: string): number | undefined => {
+/**
+ * The TCP port of the server behind this Unix socket, or undefined if the socket's name is not that
+ * of a database. A client that is told `localhost` may use either the port or the socket.
+ */
+const portOfSocket = (socket: string): number | undefined => {
   const [, port] = /^\.s\.PGSQL\.(\d+)$/.exec(basename(socket)) ?? [];
   if (port !== undefined) return Number(port);
   const isUsualMysql = /^(\/run|\/var|\/tmp)\/([^/]+\/){0,2}mysqld?\.sock$/.test(socket);
@@ -61,17 +66,19 @@ const hasPort = ({ port }: HostAddress, wanted: number | undefined): boolean =>
     ? Object.values(USUAL_PORTS).some((usual) => usual === wanted)
     : port === wanted;
 
+/** Whether a client that is given `address` may connect to `destination`. */
 export const leadsTo = async (
   address: DatabaseAddress,
   destination: Destination,
 ): Promise<boolean> => {
   if ('path' in destination) {
     if ('path' in address) {
-      const isSocket = portBeside(destination.path) !== undefined;
-      const paths = [destination.path, ...(isSocket ? [dirname(destination.path)] : [])];
+      // A socket may also be named by its folder, but a SQLite file only by its own path.
+      const isDatabaseSocket = portOfSocket(destination.path) !== undefined;
+      const paths = [destination.path, ...(isDatabaseSocket ? [dirname(destination.path)] : [])];
       return paths.includes(realPathOf(address.path));
     }
-    return isLocalhost(address.host) && hasPort(address, portBeside(destination.path));
+    return isLocalhost(address.host) && hasPort(address, portOfSocket(destination.path));
   }
   if ('path' in address || !hasPort(address, destination.port)) return false;
   if (isLocalhost(address.host)) return isLocalhost(destination.host);
@@ -92,7 +99,7 @@ export const destinationsOf = async (address: DatabaseAddress): Promise<Destinat
   return hosts.flatMap((host) => ports.map((port) => ({ host, port })));
 };
 
-/** An IPv4 address inside an IPv6 one becomes the plain one. */
+/** Writes the bytes of an IP address as text. `::ffff:127.0.0.1` becomes `127.0.0.1`. */
 export const ipAddressIn = (bytes: Buffer): string => {
   const isMapped =
     bytes.length === 16 && bytes.toString('hex', 0, 12) === '00000000000000000000ffff';

@@ -45,8 +45,9 @@ export interface DatabaseGuardOptions {
 const TOOL_FOLDER = /^(\.[^.].*|node_modules|vendor|venv|tmp|cache)$/;
 
 /**
- * A file that the setup has made in this command holds none of the user's data. The folders above
- * the working folder do not count, since a whole project may lie in `/tmp`.
+ * Whether a SQLite file may hold the user's data: it is older than this process, and lies in no
+ * tool's folder. The folders above the working folder do not count, since a whole project may lie
+ * in `/tmp`.
  */
 const isUsersFile = (path: string): boolean => {
   const folders = relative(realPathOf('.'), path).split(sep).slice(0, -1);
@@ -125,7 +126,8 @@ export class DatabaseGuard implements Disposable {
 
   async #start(): Promise<void> {
     const { program, plan, project, others } = this.#options;
-    // A module runs inside a process of ours, where it only takes and releases its lock.
+    // A module without a setup has no commands to guard. It runs inside a process of ours, where it
+    // only takes and releases its lock.
     const commands = commandsOf(program, plan);
     if (commands.length === 0) return;
     const reason = await whyNoGuard(this.#folder);
@@ -147,7 +149,8 @@ export class DatabaseGuard implements Disposable {
       onTrespass: (trespass) => this.#fail(() => trespassError(trespass, this.advice)),
       onUnguardable: (error) => this.#fail(async () => error),
     });
-    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
+    // SQLite files are guarded only if the test has an SQL server. Without one, a SQLite file is
+    // how the application keeps its data.
     const options = this.#sqlServer ? ['--sqlite'] : [];
     this.#guardCommand = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
   }
@@ -159,7 +162,10 @@ export class DatabaseGuard implements Disposable {
     return await anyLeadsTo(this.#allowed, destination);
   }
 
-  /** The command ends before the guard answers, so the crash that follows cannot hide the cause. */
+  /**
+   * Ends the test with the first refusal. The guard gets its answer only afterwards, so the crash
+   * of the refused process cannot hide the cause.
+   */
   async #fail(errorOf: () => Promise<BypassError>): Promise<void> {
     this.#failure ??= errorOf();
     this.#options.onRefusal(await this.#failure);
@@ -191,8 +197,8 @@ export class DatabaseGuard implements Disposable {
     const { setupCommand } = plan;
     if (!this.#guardCommand || !setupCommand) return plan;
     const { service } = setupCommand;
-    // A plan names its first program without a path. Its texts are templates, in which `$$` stands
-    // for a dollar sign.
+    // A plan must name its first program without a path, so `sh` starts the guard. The words of a
+    // plan are templates, in which a dollar sign is written `$$`.
     const guard = ['sh', '-c', 'exec "$0" "$@"', ...this.#guardCommand, '--setup'].map((word) =>
       word.split('$').join('$$'),
     );
@@ -205,8 +211,8 @@ export class DatabaseGuard implements Disposable {
    * would not show that they are ours.
    */
   addServersOf(cluster: Cluster): void {
-    // The other direct addresses are those of a container, and the ports that the user's own
-    // containers publish on this machine.
+    // A node's direct addresses include those of its container, which are ours. Those on localhost
+    // are left out, since they may be ports that the user's own containers publish.
     const ofContainers = [...cluster.nodes.keys()]
       .flatMap((node) => cluster.directAddresses(node))
       .flatMap((address) => hostAddressIn(address) ?? [])
@@ -222,8 +228,8 @@ export class DatabaseGuard implements Disposable {
   }
 
   /**
-   * Allows the instance's own addresses. That spares it the search for their owners, which takes
-   * milliseconds.
+   * Allows the instance's own addresses. Otherwise its connections would wait for milliseconds,
+   * while /proc is searched for the process that listens there.
    */
   addInstance({ values }: InstanceAssignment, { nodes, data }: LockServers): void {
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
@@ -234,7 +240,10 @@ export class DatabaseGuard implements Disposable {
     );
   }
 
-  /** The server that a process means with its connection to this `host:port`. */
+  /**
+   * The real destination of a connection to `peer` (`host:port`), if the guard has redirected it.
+   * Otherwise `peer` itself.
+   */
   destinationOf(peer: string): string {
     return this.#server?.destinationOf(peer) ?? peer;
   }

@@ -18,7 +18,10 @@ const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
 export const usualPortOf = (word: string): number | undefined =>
   PORTS_BY_SCHEME.find(([scheme]) => scheme.test(word.toLowerCase()))?.[1];
 
-/** libpq takes a host that begins with a slash for the folder of its socket. */
+/**
+ * A host that begins with `/` or `@` stands for a Unix socket. As in libpq, it may name only the
+ * socket's folder: `/tmp` with the port 5432 means `/tmp/.s.PGSQL.5432`.
+ */
 export const addressAt = (host: string, port: number | undefined): DatabaseAddress => {
   if (!/^[/@]/.test(host)) return { host, port };
   const isFolder = port !== undefined && !/\.sock$|\.s\.PGSQL\./.test(host);
@@ -39,9 +42,10 @@ export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
     const usualPort = usualPortOf(scheme);
     // A bare scheme is no address, as in `replace('postgres://', 'postgresql://')`.
     if (usualPort === undefined || `${hosts}${rest}` === '') return [];
+    // Parameters override the host, as in `postgresql:///shop?host=/tmp`.
     const query = new URLSearchParams(rest.split('?')[1]);
     const port = Number(query.get('port') ?? usualPort);
     const host = query.get('unix_socket') ?? query.get('socket') ?? query.get('host');
     if (host !== null) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
-    return hosts.split(',').flatMap((one) => hostAddressIn(one, port) ?? []);
+    return hosts.split(',').flatMap((hostAndPort) => hostAddressIn(hostAndPort, port) ?? []);
   });

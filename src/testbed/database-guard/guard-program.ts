@@ -8,8 +8,8 @@ import { guardPath } from '../../servers/runtime/package-root.ts';
 import { OWN_ARCHITECTURE } from '../../servers/runtime/preload.ts';
 
 /**
- * The user's command cannot run under the guard, as with sudo. The message is a clause. The guard
- * cannot be lifted from a process, so `withGuardFallback` begins the whole command again.
+ * One of the user's commands cannot run under the guard, for example because it uses sudo. The
+ * message is a clause that can follow "because".
  */
 export class UnguardableError extends BypassError {}
 
@@ -42,7 +42,7 @@ const findObstacle = async (folder: string): Promise<string | undefined> => {
     : undefined;
 };
 
-/** Undefined if the guard works here. It is tried once for each command. */
+/** Undefined if the guard works here. All runs of this process share one check. */
 export const whyNoGuard = (folder: string): Promise<string | undefined> => {
   obstacle ??= findObstacle(folder);
   return obstacle;
@@ -54,12 +54,17 @@ const errorsIn = (thrown: unknown): unknown[] =>
     ? [thrown.suppressed, thrown.error].flatMap(errorsIn)
     : [thrown];
 
-/** What a guard has stopped is the cause of whatever else has failed. */
+/**
+ * Rethrows the refusal of a guard if there is one among the errors, since it has caused the others.
+ */
 const throwCause = (thrown: unknown): never => {
   throw errorsIn(thrown).find((error) => error instanceof BypassError) ?? thrown;
 };
 
-/** Runs a command. If the guard was in its way, it runs again without one. */
+/**
+ * Runs a command of redlock-chaos, such as `test`. After an UnguardableError, the command starts
+ * over without the guard, since the guard cannot be lifted from a running process.
+ */
 export const withGuardFallback = async <T>(command: () => Promise<T>): Promise<T> => {
   try {
     return await command().catch(throwCause);

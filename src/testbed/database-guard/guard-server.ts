@@ -1,6 +1,10 @@
 /**
  * Answers the questions of one run's guards. Each command of the user runs under a guard of its own
- * (native/guard.c), which stops a process at `connect` until the answer has come.
+ * (native/guard.c), which stops a process at `connect` until the answer has come. It also asks
+ * before a SQLite file is changed.
+ *
+ * A connection to a server of the test, or to an allowed one, goes ahead. Any other is redirected
+ * to a watched connection, whose first bytes show whether the server is an SQL database.
  */
 
 import { once } from 'node:events';
@@ -15,7 +19,10 @@ import { destinationIn, encodedLike, type Message, onMessages, send } from './me
 import type { SqlProduct } from './sql-greeting.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
-/** `open` is for WAL mode, in which a write looks like a read. */
+/**
+ * What a process was about to do to a SQLite file. In WAL mode even opening it counts, since a
+ * write looks like a read there.
+ */
 type FileAction = 'change' | 'remove or replace' | 'open';
 
 /** An attempt to use a database that is not the test's. */
@@ -35,9 +42,12 @@ export interface GuardServerOptions {
   readonly folder: string;
   /** Whether it is known to be a server of the test, or one that the user has allowed. */
   readonly isAllowed: (destination: Destination) => Promise<boolean>;
-  /** Whether this SQLite file is a database of the user, unless it is allowed. */
+  /** Whether this SQLite file may hold data of the user. */
   readonly isUsersFile: (path: string) => boolean;
-  /** The process learns of its failure only when these two callbacks have resolved. */
+  /**
+   * The refused process learns of its failure only when this has resolved. The same holds for
+   * `onUnguardable`.
+   */
   readonly onTrespass: (trespass: Trespass) => Promise<void>;
   readonly onUnguardable: (error: UnguardableError) => Promise<void>;
 }
@@ -50,11 +60,14 @@ interface Guard {
   readonly connections: Map<bigint, WatchedConnection>;
 }
 
-const ALLOW: Answer = { kind: 'allow' };
-const TRUST: Answer = { kind: 'trust' };
+const ALLOW_ONCE: Answer = { kind: 'allow' };
+const ALLOW_ALWAYS: Answer = { kind: 'trust' };
 const DENY: Answer = { kind: 'fail', number: constants.errno.EACCES };
 
-/** Node.js 20 cannot connect to an abstract socket, so only its name can tell what it is. */
+/**
+ * Guesses the product from the name of an abstract Unix socket. Its first bytes cannot be watched,
+ * since Node.js 20 cannot connect to such a socket.
+ */
 const productOfAbstract = (name: string): SqlProduct | undefined => {
   if (name.includes('.s.PGSQL.')) return 'PostgreSQL';
   return /mysql|mariadb/.test(name) ? 'MySQL' : undefined;
@@ -64,7 +77,7 @@ const productOfAbstract = (name: string): SqlProduct | undefined => {
 const sharesNetwork = (pid: number): boolean =>
   readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
 
-const pathFor = (pid: number, path: string): string =>
+const pathAsSeenBy = (pid: number, path: string): string =>
   realPathOf(resolve(path.startsWith('/') ? '/' : readlinkSync(`/proc/${pid}/cwd`), path));
 
 export class GuardServer implements Disposable {
@@ -90,7 +103,10 @@ export class GuardServer implements Disposable {
     return server;
   }
 
-  /** The server that a process means with its connection to this `host:port`. */
+  /**
+   * The real destination of a connection to `peer` (`host:port`), if it was redirected. Otherwise
+   * `peer` itself.
+   */
   destinationOf(peer: string): string {
     return this.#redirects.get(peer) ?? peer;
   }
@@ -132,9 +148,11 @@ export class GuardServer implements Disposable {
         return await this.#giveUp(`${guard.name} runs ${program}, which the test may not inspect`);
       }
       case 'withdrawn':
+        // A signal has interrupted the `connect`, so nobody will use its redirect.
         guard.connections.get(id)?.[Symbol.dispose]();
         return undefined;
       default:
+        // The only other message of a guard is `hello`.
         guard.name = String(data);
         return undefined;
     }
@@ -148,30 +166,30 @@ export class GuardServer implements Disposable {
   async #onFile(path: string, action: FileAction, { name }: Guard): Promise<Answer> {
     const { isUsersFile, isAllowed, onTrespass } = this.#options;
     const destination = { path: realPathOf(path) };
-    if (!isUsersFile(destination.path) || (await isAllowed(destination))) return ALLOW;
+    if (!isUsersFile(destination.path) || (await isAllowed(destination))) return ALLOW_ONCE;
     await onTrespass({ by: name, product: 'SQLite', destination, action });
     return DENY;
   }
 
   async #onConnect(question: Message, guard: Guard): Promise<Answer> {
     const { pid, data } = question;
-    const written = destinationIn(data);
-    if (!written) return ALLOW;
-    if (!('path' in written)) {
-      if (await this.#mayReachDirectly(written)) return TRUST;
-      return sharesNetwork(pid) ? await this.#watch(written, question, guard) : ALLOW;
+    const requested = destinationIn(data);
+    if (!requested) return ALLOW_ONCE;
+    if (!('path' in requested)) {
+      if (await this.#mayReachDirectly(requested)) return ALLOW_ALWAYS;
+      return sharesNetwork(pid) ? await this.#watch(requested, question, guard) : ALLOW_ONCE;
     }
-    if (written.path.startsWith('@')) return await this.#onAbstractSocket(written, guard);
-    const destination = { path: pathFor(pid, written.path) };
+    if (requested.path.startsWith('@')) return await this.#onAbstractSocket(requested, guard);
+    const destination = { path: pathAsSeenBy(pid, requested.path) };
     // A relative path may mean another socket the next time.
-    const permission = written.path.startsWith('/') ? TRUST : ALLOW;
+    const permission = requested.path.startsWith('/') ? ALLOW_ALWAYS : ALLOW_ONCE;
     if (await this.#mayReachDirectly(destination)) return permission;
     return await this.#watch(destination, question, guard);
   }
 
   async #onAbstractSocket(destination: { path: string }, { name }: Guard): Promise<Answer> {
     const product = productOfAbstract(destination.path);
-    if (!product || (await this.#options.isAllowed(destination))) return TRUST;
+    if (!product || (await this.#options.isAllowed(destination))) return ALLOW_ALWAYS;
     await this.#options.onTrespass({ by: name, product, destination });
     return DENY;
   }
@@ -181,6 +199,7 @@ export class GuardServer implements Disposable {
     if (await isAllowed(destination)) return true;
     const address = addressInWords(destination);
     const owner = this.#owners.get(address) ?? ownerOf(destination, project);
+    // `nobody` is not kept, since a server may begin to listen there later.
     if (owner !== 'nobody') this.#owners.set(address, owner);
     return owner === 'test';
   }

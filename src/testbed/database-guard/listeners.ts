@@ -10,16 +10,20 @@ import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
 import { type Destination, ipAddressIn, realPathOf } from './database-address.ts';
 
-/** The local address, the port and the inode of a listening socket. */
+/**
+ * Captures the address, the port and the inode of a listening socket (state 0A) in /proc/net/tcp.
+ */
 const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
-/** The inode and the path. */
+/** Captures the inode and the path of a listening socket (flags 00010000) in /proc/net/unix. */
 const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
 const EVERY_ADDRESS = ['0.0.0.0', '::'];
 
 const isOfThisMachine = (host: string): boolean =>
   host.startsWith('127.') ||
   EVERY_ADDRESS.includes(host) ||
-  Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === host));
+  Object.values(networkInterfaces()).some((addresses) =>
+    addresses?.some(({ address }) => address === host),
+  );
 
 /** The inodes of the sockets that would accept a connection to the destination. */
 const listenersAt = (destination: Destination): string[] => {
@@ -33,6 +37,7 @@ const listenersAt = (destination: Destination): string[] => {
   }
   if (!isOfThisMachine(destination.host)) return [];
   const accepted = [...EVERY_ADDRESS, destination.host];
+  // The tables are in hexadecimal, and each four bytes of an address are in reverse order.
   return ['tcp', 'tcp6']
     .flatMap((table) => linesOf(table, TCP_LISTENER))
     .filter(([, , port = '']) => Number.parseInt(port, 16) === destination.port)
@@ -55,16 +60,18 @@ const openFilesOf = (pid: number): string[] =>
 export const ownerOf = (destination: Destination, project: string): 'test' | 'other' | 'nobody' => {
   const sockets = listenersAt(destination).map((inode) => `socket:[${inode}]`);
   if (sockets.length === 0) return 'nobody';
-  const hasListener = (files: string[]): boolean => sockets.some((one) => files.includes(one));
+  const hasListener = (files: string[]): boolean =>
+    sockets.some((socket) => files.includes(socket));
   if (hasListener(openFilesOf(process.pid))) return 'test';
-  const all = new Map(processTable.relations().map((entry) => [entry.pid, entry]));
+  const processes = new Map(processTable.relations().map((entry) => [entry.pid, entry]));
   const descendsFromUs = (pid: number | undefined): boolean =>
-    pid !== undefined && (pid === process.pid || descendsFromUs(all.get(pid)?.parent));
-  const ownStart = all.get(process.pid)?.startedAt ?? 0;
-  const isOurs = [...all.values()].some(({ pid, startedAt }) => {
+    pid !== undefined && (pid === process.pid || descendsFromUs(processes.get(pid)?.parent));
+  const ownStart = processes.get(process.pid)?.startedAt ?? 0;
+  const isOurs = [...processes.values()].some(({ pid, startedAt }) => {
+    // A process that is older than this one cannot belong to the test.
     const files = startedAt >= ownStart ? openFilesOf(pid) : [];
     return (
-      hasListener(files) && (descendsFromUs(pid) || files.some((one) => one.includes(project)))
+      hasListener(files) && (descendsFromUs(pid) || files.some((file) => file.includes(project)))
     );
   });
   return isOurs ? 'test' : 'other';

@@ -1,4 +1,7 @@
-/** The messages between native/guard.c and the test. Both architectures are little-endian. */
+/**
+ * The messages between native/guard.c and the test. Each has a fixed size. Numbers are
+ * little-endian, as on both architectures for which the guard is built.
+ */
 
 import type { Socket } from 'node:net';
 import { type Destination, ipAddressIn } from './database-address.ts';
@@ -35,7 +38,7 @@ export interface Message {
   readonly id: bigint;
   /** The thread that makes the call. */
   readonly pid: number;
-  /** The descriptor of its socket. */
+  /** In a question, the descriptor of the socket. In the answer `fail`, the errno. */
   readonly number: number;
   readonly data: Buffer;
 }

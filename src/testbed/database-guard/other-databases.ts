@@ -1,6 +1,7 @@
 /**
- * What all runs of one command share about the user's own data: whether a guard has ended the
- * command, and the question that replaces the database guard where that cannot run.
+ * Protects the user's own databases across all runs of one command. When a guard has refused
+ * something in one run, this ends all runs. Where the database guard cannot run, this asks the user
+ * once whether the application leaves the databases in the project's settings alone.
  */
 
 import { once } from 'node:events';
@@ -22,13 +23,13 @@ import {
   isLocalhost,
 } from './database-address.ts';
 import {
-  databasesInSettings,
   type ProjectDatabase,
   projectDatabaseInWords,
   projectDatabases,
 } from './project-databases.ts';
+import { databasesInSettings } from './settings-patterns.ts';
 
-/** The addresses for which the user has answered the question with yes, one on each line. */
+/** The file with the databases that the user has confirmed as unused, one address on each line. */
 const ANSWERS = join(RUNS, 'unused-databases.txt');
 const CONNECT_LIMIT: Millis = 2_000;
 
@@ -52,7 +53,7 @@ export interface UnguardedStart {
   readonly advice: string;
 }
 
-/** Another machine is not contacted, so it is enough that its name is known. */
+/** Only a server on this machine is probed. One on another machine is assumed to exist. */
 const mayExist = async (destination: Destination): Promise<boolean> => {
   if ('path' in destination) return existsSync(destination.path);
   if (!isLocalhost(destination.host)) return true;
@@ -108,6 +109,7 @@ export class OtherDatabases {
         .flatMap(databasesInSettings)
         .map((address) => ({ address, file: 'your command' })),
     ]
+      // Without an SQL server in the test, a SQLite file is how the application keeps its data.
       .filter(({ isSqlite }: ProjectDatabase) => start.hasSqlServer || !isSqlite)
       .filter(({ address }) => !answered.includes(addressInWords(address)));
     const risks = await Promise.all(named.map(({ address }) => isAtRisk(address, start.allowed)));
@@ -119,7 +121,7 @@ export class OtherDatabases {
     const cannotStop = `the test cannot stop a connection to another database, because ${start.reason}`;
     const found = await this.#databasesAtRisk(start);
     if (found.length === 0) {
-      // On other systems that is the normal state, which the manual describes.
+      // Only Linux gets this warning. Other systems never have a guard, as the manual says.
       if (process.platform === 'linux') say?.(`Take care: ${cannotStop}.`);
       return;
     }

@@ -13,7 +13,10 @@ export interface OwnSqlServer {
   readonly setsUrl: boolean;
 }
 
-/** Undefined if the run has none, or only one that a command of the user starts. */
+/**
+ * The server is that of `--data`, or else that of `--on`, or else one in the user's compose file.
+ * Undefined if the run has none, or only one that a command of the user starts.
+ */
 export const ownSqlServerOf = (
   { source, on }: { readonly source: Source; readonly on: TopologyKind },
   plan: ClusterPlan,

@@ -24,7 +24,7 @@ interface HostAndPort {
   readonly port: string | undefined;
 }
 
-const WITH_PORT = /(?<![\w.{}$-])(\[[\da-f:]+\]|[\w.-]+):(\d{2,5})\b/gi;
+const HOST_WITH_PORT = /(?<![\w.{}$-])(\[[\da-f:]+\]|[\w.-]+):(\d{2,5})\b/gi;
 const DATABASE_CLIENT = /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*)\s/;
 const DATABASE_VARIABLE = /(^|_)(db|pg)|db(_|$)|database|postgres|mysql|maria|sql/i;
 
@@ -55,7 +55,10 @@ const inObjects = (text: string): HostAndPort[] =>
     ([, host, port]) => ({ host, port }),
   );
 
-/** As in `REPORTS_DB_HOST=db` with `REPORTS_DB_PORT=5433`. */
+/**
+ * As in `REPORTS_DB_HOST=db` with `REPORTS_DB_PORT=5433`. A host without a port counts only if the
+ * variable's name suggests a database.
+ */
 const inVariables = (variables: PassedSettings['variables']): HostAndPort[] => {
   const prefixes = Object.keys(variables).flatMap(
     (name) => /^(.+?)(?:HOST|(?:TCP_)?PORT)$/i.exec(name)?.[1] ?? [],
@@ -83,13 +86,17 @@ const assignmentsIn = (text: string): PassedSettings['variables'] =>
   );
 
 const addressOf = ({ host, port }: HostAndPort, hasSqlServer: boolean): DatabaseAddress[] => {
-  if (/[{$]/.test(`${host}${port}`) || (host === undefined && port === undefined)) return [];
+  const hasPlaceholderOrVariable = /[{$]/.test(`${host}${port}`);
+  if (hasPlaceholderOrVariable || (host === undefined && port === undefined)) return [];
   if (port !== undefined) return [addressAt(host ?? 'localhost', Number(port))];
   const isLocal = host === undefined || isLocalhost(host);
   return isLocal && hasSqlServer ? [] : [addressAt(host ?? '', undefined)];
 };
 
-/** A socket or a SQLite file. A folder does not count, since `/tmp` is named for many reasons. */
+/**
+ * The existing paths with an extension in a text, each of which may be a socket or a SQLite file. A
+ * plain folder does not count, since `/tmp` is named for many reasons.
+ */
 const filesIn = (text: string): DatabaseAddress[] =>
   text
     .split(/[\s"'=()?;]+/)
@@ -114,7 +121,7 @@ export const passedDatabases = ({
     ...pairs.flatMap((pair) => addressOf(pair, hasSqlServer)),
     ...texts.flatMap((text) => [
       ...databaseUrlsIn(text),
-      ...[...text.matchAll(WITH_PORT)].flatMap(([address]) => hostAddressIn(address) ?? []),
+      ...[...text.matchAll(HOST_WITH_PORT)].flatMap(([address]) => hostAddressIn(address) ?? []),
       ...filesIn(text),
     ]),
   ];

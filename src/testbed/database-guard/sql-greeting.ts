@@ -17,9 +17,15 @@ export const OPENING_SIZE = 4_096;
 const startsWith = (bytes: Buffer, hex: string): boolean =>
   bytes.toString('hex', 0, hex.length / 2) === hex;
 
-/** ALPN lists each protocol with its length before it. */
+/**
+ * Whether the client's TLS hello (`16 03`) offers this protocol. Its ALPN extension lists each
+ * protocol with its length before it.
+ */
 const offersInTls = (client: Buffer, protocol: string): boolean =>
   startsWith(client, '1603') && client.includes(String.fromCharCode(protocol.length) + protocol);
+
+const POSTGRES_TLS_REQUEST = '0000000804d2162f';
+const POSTGRES_GSSAPI_REQUEST = '0000000804d21630';
 
 /**
  * The client asks for TLS or GSSAPI, or sends a startup message of version 3. The server accepts no
@@ -27,9 +33,11 @@ const offersInTls = (client: Buffer, protocol: string): boolean =>
  */
 const isPostgres = ({ client }: Opening): boolean => {
   if (offersInTls(client, 'postgresql')) return true;
-  if (startsWith(client, '0000000804d2162f') || startsWith(client, '0000000804d21630')) return true;
+  if (startsWith(client, POSTGRES_TLS_REQUEST) || startsWith(client, POSTGRES_GSSAPI_REQUEST))
+    return true;
   if (client.length < 10 || client.readUInt32BE(0) > 10_000) return false;
-  // Kafka's messages begin alike, but with no name of a parameter.
+  // The name of a parameter, such as `user`, must follow the version. That rules out Kafka, whose
+  // messages begin alike.
   return client.readUInt16BE(4) === 3 && /^[a-z_]{2}/i.test(client.toString('latin1', 8, 10));
 };
 

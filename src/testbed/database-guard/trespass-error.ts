@@ -10,7 +10,10 @@ import { mentionsOfDatabases } from './project-databases.ts';
 
 const MOST_FILES = 4;
 
-/** The guard cannot tell which of several files the command has read. */
+/**
+ * A sentence that lists the project's files with this address, or nothing if there are none. It
+ * lists several, since the guard cannot tell which of them the command has read.
+ */
 const originOf = async (destination: Destination): Promise<string> => {
   const mentions = mentionsOfDatabases();
   const fits = await Promise.all(mentions.map(({ address }) => leadsTo(address, destination)));

@@ -24,7 +24,10 @@ export interface WatchOptions {
   readonly socketPath: string;
   /** Is asked before the server gets the bytes with which the client would begin its login. */
   readonly mayLogIn: () => boolean;
-  /** The server's side is closed by then. The client's side closes when this has resolved. */
+  /**
+   * Is called when a login has been refused. The server's side is closed by then, and the client's
+   * side closes when this has resolved.
+   */
   readonly onStopped: (product: SqlProduct) => Promise<void>;
   readonly onClose: () => void;
 }
@@ -32,7 +35,7 @@ export interface WatchOptions {
 const openingWith = (opening: Buffer, chunk: Buffer): Buffer =>
   opening.length < OPENING_SIZE ? Buffer.concat([opening, chunk]) : opening;
 
-/** A client of TCP must see the difference between an orderly end and a failure. */
+/** Resets the connection, so that its peer can tell this failure from an orderly end. */
 const abort = (socket: Socket | undefined): void => {
   // Node.js can reset neither a Unix socket, nor one whose side is closed already.
   if (socket?.remotePort !== undefined && socket.writable) socket.resetAndDestroy();
@@ -62,7 +65,8 @@ export class WatchedConnection implements Disposable {
   async open(): Promise<Destination> {
     const { destination, socketPath } = this.#options;
     await within(LONGEST_WAIT, 'the server', once(this.#server, 'connect')).catch((error) => {
-      if (!(error instanceof InfrastructureError)) throw error;
+      const isTimeout = error instanceof InfrastructureError;
+      if (!isTimeout) throw error;
     });
     if ('path' in destination) {
       await once(this.#entrance.listen(socketPath), 'listening');
@@ -110,6 +114,7 @@ export class WatchedConnection implements Disposable {
     this.#entrance.close();
     this.#server.destroy();
     this.#client?.destroy();
+    // With a client, `#carry` calls this when both sockets have closed.
     if (!this.#client) this.#options.onClose();
   }
 }

@@ -30,7 +30,9 @@ interface Option {
   readonly value: string | undefined;
 }
 
-/** The options that take a value, each with its letter if it has one. */
+/**
+ * Declares the options that take a value, for `parseArgs`. `user/u` stands for `--user` and `-u`.
+ */
 const valueOptions = (names: string) =>
   Object.fromEntries(
     names.split(' ').map((pair) => {
@@ -53,11 +55,11 @@ const SETTINGS = ['user', 'workdir', 'entrypoint'];
 const SKIPPED_OPTION =
   /^(?:[Titq]|rm|no-deps|no-tty|tty|interactive|build|quiet.*|remove-orphans|index|pull)$/i;
 
-/** What Compose may do with the user's own project. */
+/** The verbs of Compose that may run on the user's own project. */
 const HARMLESS_COMPOSE = /^(?:|help|version|config|ls|ps|images|build|pull)$/;
 /** With `--stack`, the engine proxy leads these verbs to the copy. */
 const COMPOSE_FOR_PROXY = /^(?:logs|top|cp)$/;
-/** What cannot enter or change an existing container or volume. */
+/** The verbs of Docker that cannot enter or change an existing container or volume. */
 const HARMLESS_VERB = /^(?:|help|version|info|ps|inspect|images?|build|buildx|pull|tag|login)$/;
 /** An option of `run` that uses another container or a named volume, or a network by its name. */
 const SHARING_OPTION =
@@ -145,6 +147,10 @@ interface CommandLine {
   readonly isProxied: boolean;
 }
 
+/**
+ * Finds the verb behind sudo and the options. `docker-compose exec` is read like `docker compose
+ * exec`, and `docker container exec` like `docker exec`.
+ */
 const commandLineOf = (typed: readonly string[], { usesProxy }: GuardContext): CommandLine => {
   const isSudo = typed[0] === 'sudo';
   const [path = '', ...words] = isSudo ? splitOptions(typed.slice(1), SUDO_OPTIONS).rest : typed;
@@ -169,7 +175,7 @@ const commandLineOf = (typed: readonly string[], { usesProxy }: GuardContext): C
   };
 };
 
-/** Where the engine proxy cannot tell whose containers a command uses, only its words can. */
+/** Judges a command by its words alone, for when the engine proxy will not see its requests. */
 const isHarmless = ({ verb, rest }: CommandLine): boolean =>
   HARMLESS_VERB.test(verb) || (verb === 'run' && !SHARING_OPTION.test(` ${rest.join(' ')} `));
 
@@ -192,7 +198,8 @@ export const commandInCopyFor = (
     throw refused();
   }
   if (hasStack && (verb === 'run' || verb === 'exec')) return composeCommand(verb, rest, call);
-  // A one-off container may need nothing of the user's, and the engine proxy sees whether it does.
+  // Without a stack, `compose run` is left to the engine proxy, which sees whether the new
+  // container would use anything of the user's.
   const isForProxy = hasStack ? COMPOSE_FOR_PROXY.test(verb) : verb === 'run';
   if (HARMLESS_COMPOSE.test(verb) || (isProxied && isForProxy)) return undefined;
   throw refused();

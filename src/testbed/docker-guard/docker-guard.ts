@@ -1,6 +1,6 @@
 /**
  * Keeps the Docker commands in the user's commands, such as `--setup` and `--verify`, away from the
- * user's own containers and volumes. They are written as the team knows them:
+ * user's own containers and volumes. The user writes them as usual:
  *
  *     docker compose exec db psql -c 'select count(*) from orders'
  *
@@ -72,7 +72,7 @@ const writeStandIns = (folder: string, socket: string, hasStack: boolean): void 
   for (const name of CLIENTS) {
     if ((hasStack && DOCKER.includes(name)) || lookForProgram(name)) write(name, standInFor(name));
   }
-  // sudo has a PATH of its own.
+  // sudo has a PATH of its own, so `sudo docker` would miss the stand-in. So sudo gets one too.
   const sudo = lookForProgram('sudo');
   if (sudo === undefined) return;
   const clients = CLIENTS.flatMap((name) => [name, `*/${name}`]).join('|');
@@ -190,7 +190,8 @@ export class DockerGuard implements Disposable {
       DOCKER_HOST === this.#dockerHost && DOCKER.includes(program) && !isPodman(program);
     const command = commandInCopyFor(call, { services, usesProxy });
     if (!command || !services) {
-      // A script may have respelled our folder, and the stand-in would then call itself for ever.
+      // The stand-in runs the real program, from a PATH without our folder, or it would call itself
+      // for ever. Only the folder's name is compared, since a script may have respelled its path.
       const ours = basename(this.#folder);
       const folders = PATH.split(delimiter).filter((folder) => basename(folder) !== ours);
       return { realPath: folders.join(delimiter) };

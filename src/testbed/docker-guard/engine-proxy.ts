@@ -56,7 +56,7 @@ export class EngineProxy implements Disposable {
   readonly #rules: RequestRules;
   /** The connections to the engine, which end with the run. */
   readonly #connections = new Set<Duplex>();
-  /** A build may take any time to send its files. */
+  /** Requests have no timeout, since a build may take any time to send its files. */
   readonly server = createServer({ requestTimeout: 0 }, (incoming, response) => {
     this.#forward(incoming, response).catch((error: unknown) => {
       const { status, body } = this.#failureOf(error);
@@ -93,7 +93,8 @@ export class EngineProxy implements Disposable {
       createConnection: () => connection,
     });
     outgoing.once('response', (answer) => answer.once('close', () => connection.destroy()));
-    // After the response has begun, its own stream shows an error.
+    // This listener only prevents a crash. The caller sees an early error while it waits for the
+    // response, and a later one on the response's stream.
     return outgoing.on('error', () => {});
   }
 
@@ -109,13 +110,23 @@ export class EngineProxy implements Disposable {
   async #forward(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const asked = requestOf(incoming);
     const { path, body } = await this.#rules.admit(asked);
-    const { 'content-length': _, 'transfer-encoding': __, ...unsized } = incoming.headers;
-    const outgoing = this.#request(asked.method, path, body ? unsized : incoming.headers);
+    // A body that the rules have replaced may have another length.
+    const {
+      'content-length': _,
+      'transfer-encoding': __,
+      ...headersWithoutLength
+    } = incoming.headers;
+    const outgoing = this.#request(
+      asked.method,
+      path,
+      body ? headersWithoutLength : incoming.headers,
+    );
     response.once('close', () => outgoing.destroy());
     if (body) outgoing.end(JSON.stringify(body));
     else incoming.pipe(outgoing);
     const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
-    // `docker run` starts its container only when the header of the answer to its `wait` has come.
+    // The headers go out at once, since `docker run` starts its container only when it has the
+    // headers of the answer to its `wait` request.
     response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
     pipeline(answer, response, () => incoming.unpipe().resume());
   }

@@ -15,7 +15,10 @@ export interface EngineRequest {
   readonly readBody: () => Promise<unknown>;
 }
 
-/** The request to pass on. Without a `body`, the client's own has not been read. */
+/**
+ * The request to pass on. `body` is set if the rules have consumed the client's body, and replaces
+ * it.
+ */
 interface Admitted {
   readonly path: string;
   readonly body?: object;
@@ -57,15 +60,22 @@ const PROJECT_LABEL = 'com.docker.compose.project';
 const SERVICE_LABEL = 'com.docker.compose.service';
 const ONE_OFF_LABEL = 'com.docker.compose.oneoff';
 
+/** In `/v1.47/containers/shop-db/stop`, the group is `containers`, and the action is `stop`. */
 const PATH = /^(?<version>\/v[\d.]+)?\/(?<group>[^/?]*)\/?(?<name>[^/?]*)\/?(?<action>[^?]*)/;
-/** These have no data of the user. The id of an `exec` comes from a request that was admitted. */
+/**
+ * These parts of the API have no data of the user. `exec` is safe, since its id comes from an
+ * earlier request that was admitted.
+ */
 const FREE_GROUPS = ['images', 'build', 'session', 'grpc', 'auth', 'exec'];
 const KINDS = new Map<string, Kind>([
   ['containers', 'container'],
   ['volumes', 'volume'],
   ['networks', 'network'],
 ]);
-/** Only faults may stop or change a container of the copy. */
+/**
+ * What a command may do to a container of the copy (`json` inspects it). Only faults may stop or
+ * change it.
+ */
 const ACTIONS_ON_COPY = ['json', 'exec', 'archive', 'logs', 'top'];
 const BUILT_IN_NETWORK = /^(?:|default|bridge|host|none|container:.*)$/;
 const ENGINE_SOCKET = /\/(?:docker|podman)\.sock$/;
@@ -115,7 +125,8 @@ export class RequestRules {
     const { version = '', group = '', name = '', action = '' } = PATH.exec(path)?.groups ?? {};
     const kind = KINDS.get(group);
     const onlyReads = method === 'GET' || method === 'HEAD';
-    if (kind === 'container' && name === 'json') return { path: this.#listingOfCopy(path) };
+    const listsContainers = kind === 'container' && name === 'json';
+    if (listsContainers) return { path: this.#listingOfCopy(path) };
     if (kind === 'container' && (action !== '' || method === 'DELETE')) {
       const container = await this.#containerFor(decodeURIComponent(name), action);
       const start = `${version}/containers/`;
@@ -130,6 +141,7 @@ export class RequestRules {
     if (name === 'prune') throw this.#refusal(`would prune your own ${group}`);
     const body = (await readBody()) as RequestBody;
     if (name === 'create') return { path, body: await this.#creation(kind, body) };
+    // What is left changes an existing object, such as connecting a container to a network.
     await this.#checkAllowed(kind, decodeURIComponent(name));
     if (body.Container) await this.#checkAllowed('container', body.Container);
     return { path, body };
@@ -144,7 +156,10 @@ export class RequestRules {
     return this.#engine('GET', `/${kind}s/${encodeURIComponent(name)}${ending}`);
   }
 
-  /** @returns whether it exists. If it does not, the engine's own answer harms nothing. */
+  /**
+   * Refuses an object that lacks our label. A missing object passes, since nothing can harm it.
+   * @returns whether the object exists
+   */
   async #checkAllowed(kind: Kind, name: string): Promise<boolean> {
     const found = await this.#inspect(kind, name);
     if (!found || isAllowed(labelsOf(found))) return found !== undefined;
@@ -154,7 +169,10 @@ export class RequestRules {
     );
   }
 
-  /** Compose finds the containers of a project by this filter. */
+  /**
+   * Compose lists its containers with a filter on the project's label. This rewrites that filter,
+   * so that it finds the containers of the copy.
+   */
   #listingOfCopy(path: string): string {
     const url = new URL(path, 'http://docker');
     const filters = url.searchParams.get('filters');
@@ -165,7 +183,10 @@ export class RequestRules {
     return `${url.pathname}${url.search}`;
   }
 
-  /** A container may also be named by its id, as in `docker exec $(docker ps -qf name=db)`. */
+  /**
+   * The service of the stack to which a container belongs, if any. Its labels tell if it is named
+   * by its id, as in `docker exec $(docker ps -qf name=db)`.
+   */
   async #serviceOf(container: string): Promise<string | undefined> {
     if (!this.#services) return undefined;
     const named = this.#services.serviceNamed(container);
@@ -178,10 +199,12 @@ export class RequestRules {
     return isOfStack && !isAllowed(labels) ? labels?.[SERVICE_LABEL] : undefined;
   }
 
+  /** The container that the action is sent to: the copy of a service, or else the named one. */
   async #containerFor(name: string, action: string): Promise<string> {
     const service = await this.#serviceOf(name);
     const copy = service && this.#services?.lastingContainerOf(service);
     if (copy && ACTIONS_ON_COPY.includes(action)) return copy;
+    // Any container may be inspected.
     if (action === 'json') return name;
     if (service !== undefined) {
       throw this.#refusal(`would reach the container of your service ${service}`);
@@ -190,7 +213,10 @@ export class RequestRules {
     return name;
   }
 
-  /** What Compose creates is part of the user's own project, so it never gets our label. */
+  /**
+   * Checks a request that creates something, and adds our label to its body. A volume or a network
+   * that Compose creates is part of the user's own project, so it gets no label.
+   */
   async #creation(kind: Kind, options: RequestBody): Promise<object> {
     const { Labels } = options;
     const project = Labels?.[PROJECT_LABEL];
@@ -213,7 +239,8 @@ export class RequestRules {
     for (const name of networks) await this.#checkAllowed('network', name);
     for (const Name of volumes) {
       if (await this.#checkAllowed('volume', Name)) continue;
-      // The engine would create it without the label, and the next command could not use it.
+      // The volume is new. The engine would create it without our label, and the next command could
+      // then not use it.
       await this.#engine('POST', '/volumes/create', { Name, Labels: withLabel({}) });
     }
   }

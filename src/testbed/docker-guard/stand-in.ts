@@ -27,7 +27,7 @@ const call: StandInCall = { words, environment: process.env };
 const socket = connect({ path, allowHalfOpen: true });
 let hasReadInput = false;
 
-// Unless an exit code arrives, the run has ended in the meantime.
+// This code stays if the run ends before the conductor has answered.
 process.exitCode = NOT_RUN;
 socket.write(`${JSON.stringify(call)}\n`);
 for await (const line of createInterface({ input: socket })) {

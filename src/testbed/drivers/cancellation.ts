@@ -16,7 +16,7 @@ export class Cancellation {
   async run<T>(operation: Cancellable, perform: (signal: AbortSignal) => Promise<T>): Promise<T> {
     const pending = { operation, controller: new AbortController() };
     this.#pending = pending;
-    // This cancels nothing if the operation is an acquire.
+    // Carries out `cancelNextRelease`. If this operation is an acquire, that order is dropped.
     if (this.#onNextRelease) this.cancel('release', this.#onNextRelease);
     this.#onNextRelease = undefined;
     try {

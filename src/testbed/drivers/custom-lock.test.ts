@@ -37,7 +37,7 @@ it('asks servers that do not show the lock only when an attempt is over', async 
 });
 
 it.each([
-  ['a late request has set on other servers is no lease', ['redis-4', 'redis-5'], false],
+  ['a late query has set on other servers is no lease', ['redis-4', 'redis-5'], false],
   ['a minority of its servers has renewed is no lease', ['redis-1', 'redis-2'], false],
   ['a majority has is a lease', ['redis-1', 'redis-2', 'redis-5'], true],
 ])('a key that %s', async (_, later, isRunning) => {

@@ -41,7 +41,7 @@ import type { OtherHolders } from './other-holders.ts';
 /** After this time, the outcome of a release is unknown. */
 const RELEASE_LIMIT: Millis = 10_000;
 const LOOKUP_INTERVAL: Millis = 50;
-/** Longer than a released key may stay on a server. */
+/** The longest wait for a released key to disappear. No server should keep it for that long. */
 const REMOVAL_LIMIT: Nanos = millisToNanos(800);
 /**
  * If a holder's key was gone before its release, the missing key does not show that the release is
@@ -126,7 +126,8 @@ export class ObservedCustomLock implements Lock {
 
   async lockRequested(signal: AbortSignal): Promise<void> {
     await this.#options.driver.wantsLock(signal);
-    // `asks`: the lock waits for our go-ahead before each attempt, so its attempt can be delayed.
+    // A lock without a lease belongs to a session, which must let go of its key first. We can wait
+    // for that only if the lock `asks` for our go-ahead before each attempt.
     if (!this.#options.hasLease && this.#options.traits().asks) await this.#awaitKeyRemoval(signal);
   }
 
@@ -309,8 +310,8 @@ export class ObservedCustomLock implements Lock {
     // Where all holders write the same value, the key may be another holder's.
     if (!found || otherHolders.knows(token)) return undefined;
     const own = found.held.find((heldKey) => heldKey.token === token);
-    // A late query or a failed renewal leaves younger keys on a minority. They outlive the lease,
-    // and do not renew it.
+    // A late query or a failed renewal may leave younger keys on a minority of the servers. Those
+    // keys outlive the lease, and must not be taken for its renewal.
     const hasLostQuorum = this.#hadQuorum && own?.isMinority === true;
     if (own && !hasLostQuorum) return own;
     // Some locks change the value of their key. Only a missing key means that the lease is over.

@@ -35,8 +35,8 @@ export interface AskerDriver {
   /** One attempt. It may wait until the lock is free. */
   acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal>;
   /**
-   * Ends the hold, and resolves when the driver reports the lock released. `cancelled`: it was
-   * cancelled, and not repeated.
+   * Ends the hold, and resolves when the driver reports the lock released. The result is
+   * `cancelled` if the release was cancelled, and the lock has not tried it again.
    */
   release(cancel?: AbortSignal): Promise<'released' | 'cancelled'>;
   /** Extends the lease. Absent where the lock does not support it. */

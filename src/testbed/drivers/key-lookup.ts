@@ -19,9 +19,9 @@ interface ConnectedServer extends OpenServer {
 
 /**
  * The key on one server: its `value` and its milliseconds left (`pttl`), `null` if it is absent, or
- * an `error`. `follows` means that the server is a replica, which grants no lock.
+ * an `error`. `replica` means that the server is a replica, which grants no lock.
  */
-type KeyOnNode = ObservedKey | 'follows';
+type KeyOnNode = ObservedKey | 'replica';
 
 interface NodeState {
   readonly name: string;
@@ -68,7 +68,10 @@ export interface KeyLookupOptions {
   readonly leaseStep: Millis;
   /** Keys last as long as a session, whose end no server reports. */
   readonly sessions: boolean;
-  /** The lease is in the value, and a time to live only cleans up. */
+  /**
+   * Set for a lock that keeps its lease in the key's value, and uses the key's ttl only to clean
+   * up.
+   */
   readonly ignoresTtl?: boolean;
   readonly clock: Clock;
 }
@@ -78,9 +81,9 @@ export class KeyLookup implements AsyncDisposable {
   readonly #options: KeyLookupOptions;
 
   constructor(servers: readonly OpenServer[], options: KeyLookupOptions) {
-    this.#servers = servers.map((one) => ({
-      ...one,
-      server: kindOf(one.role).connect(one.name, one.endpoint),
+    this.#servers = servers.map((node) => ({
+      ...node,
+      server: kindOf(node.role).connect(node.name, node.endpoint),
     }));
     this.#options = options;
   }
@@ -93,7 +96,7 @@ export class KeyLookup implements AsyncDisposable {
   async find(key: string): Promise<LookupResult> {
     const { clock, quorum, leaseStep, sessions, ignoresTtl } = this.#options;
     const from = clock.now();
-    const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'follows');
+    const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'replica');
     const values = new Set(nodes.flatMap(({ state }) => (hasValue(state) ? [state.value] : [])));
     const held = [...values].map((token): HeldKey & { readonly count: number } => {
       const keysWithValue = nodes.flatMap(({ state }) =>
@@ -113,7 +116,7 @@ export class KeyLookup implements AsyncDisposable {
       const inferredAnswers = nodes.map(({ name, state, at }) => answerOf(name, state, token, at));
       // The servers were read between `from` and now, and have rounded down. That gives the two
       // bounds.
-      const atMost =
+      const latestEnd =
         leases.length === 0
           ? Number.POSITIVE_INFINITY
           : clock.now() + leaseLeft + millisToNanos(leaseStep);
@@ -122,7 +125,7 @@ export class KeyLookup implements AsyncDisposable {
         inferredAnswers,
         isMinority: keysWithValue.length < quorum,
         until: from + leaseLeft,
-        latestEnd: atMost,
+        latestEnd,
         count: keysWithValue.length,
       };
     });
@@ -139,7 +142,7 @@ export class KeyLookup implements AsyncDisposable {
    */
   async refusals(key: string): Promise<readonly NodeAnswer[]> {
     return (await this.#nodeStates(key)).flatMap(({ name, state, at }) => {
-      if (state === null || state === 'follows') return [];
+      if (state === null || state === 'replica') return [];
       return [{ node: name, said: 'error' in state ? 'timeout' : 'refused', at } as const];
     });
   }
@@ -162,7 +165,7 @@ export class KeyLookup implements AsyncDisposable {
       // Both queries are sent at once. A replica's answer about the key does not matter, and
       // neither does its error.
       const [isReplica] = await Promise.all([follows, observed.catch(() => null)]);
-      return isReplica ? 'follows' : observed;
+      return isReplica ? 'replica' : observed;
     };
     return within(this.#options.limit, name, read()).catch((error: unknown) => ({
       error: String(error),
@@ -175,7 +178,7 @@ export class KeyLookup implements AsyncDisposable {
 }
 
 const hasValue = (state: KeyOnNode): state is { readonly value: string; readonly pttl?: Millis } =>
-  state !== null && state !== 'follows' && 'value' in state;
+  state !== null && state !== 'replica' && 'value' in state;
 
 const answerOf = (node: string, state: KeyOnNode, value: string, at: Nanos): NodeAnswer => {
   if (state !== null && !hasValue(state)) return { node, said: 'timeout', at };

@@ -23,8 +23,8 @@ const takesShared = (operation: Operation<never>): boolean =>
   /^[^)]*,\s*\{[^}]*\bshared\b/.test(String(operation));
 
 /**
- * A function that declares no signal gets none: its second parameter may be an optional one with
- * another meaning.
+ * Calls a function of the module. It gets the signal only if it declares a parameter for the signal
+ * or for `shared`, since an optional second parameter may mean something else.
  */
 const call = <Subject>(
   lock: OwnLock,
@@ -58,7 +58,8 @@ export class ModuleAsker implements AskerDriver {
     if (lock.extend) {
       this.extend = async () => {
         const answer = await lock.extend?.(this.#grant);
-        // Many libraries return nothing on success. A script that compares the token answers 0.
+        // Only `false` and 0 are refusals, since many libraries return nothing on success. A script
+        // answers 0 if the token is no longer its own.
         if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
       };
     }

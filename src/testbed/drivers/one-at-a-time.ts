@@ -10,8 +10,8 @@ import type { Millis } from '../../model/time.ts';
 
 const RETRY_INTERVAL: Millis = 10;
 /**
- * After this time the work goes ahead anyway. A lock that is slow to change hands must not delay
- * the start by that time for each contender.
+ * After this time the work goes ahead without the mutex. Otherwise a user's lock that is slow to
+ * change hands would delay the run's start once for each contender.
  */
 const LONGEST_WAIT: Millis = 5_000;
 
@@ -29,7 +29,7 @@ const tryToClaim = (marker: string): boolean => {
   }
 };
 
-/** `marker` is the path of the directory, which exists while a process has its turn. */
+/** `marker` is the path of the directory, which exists while a process holds the mutex. */
 export const oneAtATime = async <T>(marker: string, work: () => Promise<T>): Promise<T> => {
   for (let waited = 0; waited < LONGEST_WAIT; waited += RETRY_INTERVAL) {
     if (tryToClaim(marker)) {

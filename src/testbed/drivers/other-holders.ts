@@ -11,7 +11,9 @@ import { processOf } from '../../model/life.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
 
 const REMEMBERED_GRANTS = 1_000;
-/** Two lookups of the same lease find ends that differ by the time of the lookups. */
+/**
+ * Two ends this close belong to one lease. They differ a little, because each lookup takes time.
+ */
 const SAME_END: Nanos = millisToNanos(50);
 
 interface OtherGrant {

@@ -54,23 +54,23 @@ const fileOf = (path: string): Templates['files'][string] | undefined => {
 
 /**
  * Sorts the variables of `--env` into plain values and the files that `@path` names.
- * @param hasOwnServers True with `--server` or `--stack`, where `@` always names a file. With
+ * @param hasUsersServers True with `--server` or `--stack`, where `@` always names a file. With
  *   `--on` it does only if that file exists and has a placeholder, so that `@daily` or Java's
  *   `@argfile` is passed on as it is.
  * @throws UsageError if a file is missing
  */
-export const templatesOf = (userVariables: Variables, hasOwnServers: boolean): Templates => {
+export const templatesOf = (userVariables: Variables, hasUsersServers: boolean): Templates => {
   const variables: Record<string, string> = {};
   const files: Record<string, Templates['files'][string]> = {};
   for (const [name, value] of Object.entries(userVariables)) {
-    // `--env NAME` passes on our own variable. That may be a secret with any characters, so it is
-    // no template, unless it has `{listen}`. It reaches the program unchanged.
+    // `--env NAME` passes on a variable of the user's shell. That may be a secret with any
+    // characters, so it is no template, unless it has `{listen}`. It reaches the program unchanged.
     const isPassedByName = process.env[name] === value;
     if (isPassedByName && !hasPlaceholder(value, LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
-    if (file && (hasOwnServers || placeholderNamesIn([file.text]).length > 0)) {
+    if (file && (hasUsersServers || placeholderNamesIn([file.text]).length > 0)) {
       files[name] = file;
-    } else if (!hasOwnServers || !value.startsWith('@')) {
+    } else if (!hasUsersServers || !value.startsWith('@')) {
       variables[name] = value;
     } else {
       throw new UsageError(
@@ -147,7 +147,7 @@ const serverValues = (
       .reverse(), // the last entry wins, so a server that is called `host` overrides the default
   );
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
-  const isShrunk = on !== 'other' && names.length === 1;
+  const hasOneMember = on !== 'other' && names.length === 1;
   // `{data}`, `{data.host}` and `{data.port}` stand for the database of `--data`.
   const { data } = servers;
   const dataValues = new Map(
@@ -160,7 +160,7 @@ const serverValues = (
   return (name) =>
     dataValues.get(name) ??
     values.get(name) ??
-    (isShrunk ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
+    (hasOneMember ? values.get(name.replace(/-\d+\b/, '-1')) : undefined);
 };
 
 interface ServerAddresses {
@@ -175,8 +175,8 @@ export interface FilledIn {
 }
 
 /**
- * Writes the files of one instance. It may be called for each start, since the address of a
- * forwarder changes.
+ * Fills in the variables of one instance, and writes its files. It may be called for each start,
+ * since the address of a forwarder changes.
  */
 export const fillPlaceholders = (
   lock: Pick<CustomLockAssignment, 'on' | 'environment' | 'resources'>,

@@ -30,7 +30,7 @@ const SILENCE: Millis = 300;
 const TERMINATION_LIMIT: Millis = 300;
 
 export interface ProgramOptions {
-  /** Undefined in the preflight. */
+  /** The lock's name in the program's messages. Undefined in the preflight, which finds it out. */
   readonly messageKey: string | undefined;
   /** `LOCK_KEY` in the program's environment: most programs use it as the key of their messages. */
   readonly lockName: string;
@@ -222,8 +222,9 @@ export class ProgramDriver implements LockDriver {
   }
 
   /**
-   * The program does not wait for a line while it holds the lock, so it took `leave` for the next
-   * `go`. The preflight, in which no key is given, reports that itself. Any other run ends.
+   * Handles an `enter` that came without our `go`. The program does not wait for a line while it
+   * holds the lock, so it has taken our `leave` for the next `go`. The preflight, in which no key
+   * is given, reports that itself. Any other run ends.
    */
   #enteredUnasked(key: string): void {
     this.#entersUnasked = true;

@@ -20,8 +20,8 @@ export interface ProgramStart {
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   /**
-   * A pipe, or the descriptor of a file. Standard input is a pipe that stays open: some programs
-   * end with it.
+   * Where its output goes: a pipe, or the descriptor of a file. Its input is always a pipe that
+   * stays open, since some programs exit when their input ends.
    */
   readonly output: 'pipe' | number;
   readonly guard?: InstanceAssignment['databaseGuard'];
@@ -127,7 +127,7 @@ export class ProgramProcess {
     return this.#hasEnded ? undefined : Number.parseInt(this.#report, 10) || undefined;
   }
 
-  /** On a busy machine the leader reports that late, so the system is asked too. */
+  /** On a busy machine the leader reports the program's end late, so the system is asked too. */
   get hasEnded(): boolean {
     return this.#hasEnded || (this.pid !== undefined && hasJustEnded(this.pid));
   }

@@ -1,6 +1,6 @@
 /**
- * Keeps the books of the work address in a test of the data: which calls have arrived there, as a
- * payment provider would know. Their keys are the user's data, so they stay in memory.
+ * Remembers the calls that have arrived at the work address in a test of the data, as a payment
+ * provider would. Their keys are the user's data, so they are never written to a file.
  */
 
 import { createHash } from 'node:crypto';
@@ -14,8 +14,9 @@ export interface WorkCall extends WorkRoute {
   readonly instance: string;
   readonly at: Nanos;
   /**
-   * Which work it is about, such as an order: the key that `--call` or `--call-key` names, or else
-   * the request itself. Undefined if it lacks the field of `--call-key`.
+   * Which work it is about, such as an order: the key that `--call` or `--call-key` names, or
+   * without `--call` its path or a digest of the whole call. Undefined if it lacks the field of
+   * `--call-key`.
    */
   readonly subject: string | undefined;
   readonly idempotencyKey: string | undefined;
@@ -28,9 +29,10 @@ export class CallLedger {
   constructor(options: ServiceOptions) {
     const pattern = options.call === undefined ? undefined : callPatternOf(options.call);
     const keyOf = routeOf(options);
-    // Two requests of the test may rightly send equal bodies, such as two deposits of one amount.
-    // In an application that works by itself, only the body may tell one job from the next.
-
+    // Without `--call`, the subject must be guessed. In an application that works by itself, the
+    // body may be all that tells one job from the next, so it counts. If the test sends the
+    // requests, only the path counts: two of them may rightly lead to equal bodies, such as two
+    // deposits of one amount.
     const unnamedSubjectOf = ({ path, query, body }: ApiRequest): string =>
       isSelfDriven(options)
         ? createHash('sha256').update(`${path}?${query} ${body}`).digest('hex')

@@ -131,7 +131,10 @@ export class WorkAddresses implements Disposable {
     this.onCall(call);
   }
 
-  /** A proxy counts the traffic itself, and may keep its own connection after the caller's end. */
+  /**
+   * Zero if the instance calls through a proxy. The proxy counts that traffic itself, and may keep
+   * its connection to us open after the caller has ended.
+   */
   trafficOf(instance: string): ClientTraffic {
     return { openConnections: 0, sent: 0, ...(!this.proxyFor && this.#traffic.get(instance)) };
   }

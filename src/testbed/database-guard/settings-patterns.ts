@@ -1,0 +1,167 @@
+/**
+ * Finds the addresses of SQL databases in the text of a settings file or a command. The text may be
+ * in any language, so it is not parsed. Each function `in…` matches one common way to write an
+ * address.
+ */
+
+import { join } from 'node:path';
+import type { DatabaseAddress } from './database-address.ts';
+import { addressAt, databaseUrlsIn, usualPortOf } from './database-urls.ts';
+
+/** As in `adapter: postgresql`, `'ENGINE': 'django.db.backends.mysql'` or `DB_CONNECTION=pgsql`. */
+const ENGINE =
+  /(?:adapter|engine|client|dialect|type|driver|db_connection)["']?\s*(?:=>|[:=]).*?\b(postgres(?:ql)?|postgis|pgsql|pg|mysql2?|mariadb|trilogy|mssql)(?:_psycopg2)?\b/i;
+/** The settings of one database stand within this many lines of its engine. */
+const BLOCK_REACH = 14;
+const LONGEST_LINE = 2_000;
+/** The host and the port stand within this many characters of the database's name. */
+const ARGUMENT_REACH = 300;
+/**
+ * As in `sudo -u postgres psql`. sudo drops the variables that lead to the test's server, so the
+ * client reaches the usual port on localhost.
+ */
+const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|mariadb)\b/g;
+
+/** `${DB_HOST:localhost}` becomes `localhost`, since the test sets few such variables. */
+const withDefaults = (text: string): string => text.replace(/\$\{[\w.]+:-?([^}]*)\}/g, '$1');
+
+const COMMENT_LINE = /^\s*(#|\/\/|\*)/;
+
+/**
+ * Leaves out comments, and the long lines of minified code, on which the patterns would be slow.
+ */
+const searchableTextOf = (text: string): string =>
+  text
+    .split('\n')
+    .map((line) => (line.length > LONGEST_LINE || COMMENT_LINE.test(line) ? '' : line))
+    .join('\n');
+
+/** A value that is one word without quotes, as in YAML. A comma or a comment may follow. */
+const BARE_WORD = /^([\w./-]+)\s*,?\s*(?:#.*)?$/;
+const VARIABLE_ACCESS = /^(process\.env|env|config)\./;
+const STRING_OR_PORT = /["']([\w./-]+)["']|\b(\d{2,5})\b/g;
+const VARIABLE_NAME = /^[A-Z][A-Z\d_]+$/;
+
+/**
+ * The literal in a value, such as `localhost` in `os.getenv('DB_HOST', 'localhost')`. Undefined if
+ * the value is only a variable.
+ */
+const literalIn = (value: string): string | undefined => {
+  const [, plain] = BARE_WORD.exec(value) ?? [];
+  if (plain !== undefined) return VARIABLE_ACCESS.test(plain) ? undefined : plain;
+  const literals = [...value.matchAll(STRING_OR_PORT)];
+  return literals
+    .map(([, text, number]) => text ?? number ?? '')
+    .findLast((literal) => !VARIABLE_NAME.test(literal));
+};
+
+/** Like `literalIn`, but for code, where a bare word other than `localhost` is a variable. */
+const literalInCode = (value: string): string | undefined =>
+  /["'][\w./-]+["']|^localhost\s*$/.test(value) ? literalIn(value) : undefined;
+
+/** What follows a value on its line: the next key, as in `, port: 5432`, or a closing brace. */
+const AFTER_VALUE = /,\s*["']?\w+["']?\s*:.*|\s*\}.*/;
+
+/**
+ * The first literal that these lines give to a key, as in `key: x`, `key=x` or `'key' => x`. `key`
+ * is a regular expression.
+ */
+const valueIn = (lines: readonly string[], key: string, read = literalIn): string | undefined => {
+  const setting = new RegExp(`(?:^|[\\s{,"'])(?:${key})["']?\\s*(?:=>|[:=])\\s*(.+)`, 'i');
+  return lines
+    .map((line) => setting.exec(line)?.[1]?.replace(AFTER_VALUE, '') ?? '')
+    .map(read)
+    .find((literal) => literal !== undefined);
+};
+
+/**
+ * Settings with a key for each part, as Django, Rails, Knex and Laravel have them. A block begins
+ * at the line that names its engine. For example, `adapter: postgresql` followed by `database:
+ * shop` gives localhost:5432. An engine with neither a host nor a database is ignored.
+ */
+const inBlocks = (text: string): DatabaseAddress[] => {
+  const lines = text.split('\n');
+  const engines = lines.flatMap((line, at) => {
+    const port = usualPortOf(ENGINE.exec(line)?.[1] ?? '');
+    return port === undefined ? [] : [{ at, port }];
+  });
+  return engines.flatMap(({ at, port }, index) => {
+    const end = Math.min(at + BLOCK_REACH, engines[index + 1]?.at ?? lines.length);
+    const block = lines.slice(at, end);
+    const host = valueIn(block, '(?:db_)?(?:host|socket)');
+    if (host === undefined && !valueIn(block, '(?:db_)?(?:database|name)')) return [];
+    return [addressAt(host ?? 'localhost', Number(valueIn(block, '(?:db_)?port')) || port)];
+  });
+};
+
+/** Captures `POSTGRES_` and `db` in `POSTGRES_HOST=db`. */
+const HOST_VARIABLE = /^(?:export )?(DB_|DATABASE_|PG|POSTGRES_|MYSQL_)HOST=["']?([\w./-]+)/gm;
+
+/** Variables such as `POSTGRES_HOST` and `POSTGRES_PORT`, which name no engine beside them. */
+const inVariables = (text: string): DatabaseAddress[] =>
+  [...text.matchAll(HOST_VARIABLE)].map(([, prefix = '', host = '']) => {
+    const [, port] = new RegExp(`^(?:export )?${prefix}PORT=["']?(\\d+)`, 'm').exec(text) ?? [];
+    return addressAt(
+      host,
+      port === undefined ? usualPortOf(prefix.replace('_', '')) : Number(port),
+    );
+  });
+
+const DATABASE_KEY = /\b(?:dbname|database)["']?\s*(?:=>|[:=])/gi;
+/** A blank line or a brace bounds the arguments that belong together. */
+const ARGUMENTS_START = /\n\s*\n|\{/;
+const ARGUMENTS_END = /\n\s*\n|\}/;
+/** A line break, or the `(` or `,` in front of a key. */
+const ARGUMENT_SEPARATOR = /\n|[(,](?=\s*["']?\w+["']?\s*[:=])/;
+
+/**
+ * The arguments of a client, as in `connect(host="localhost", dbname="shop")`, or the keys of an
+ * object. Other servers have a host and a port too, so the search starts at the name of a database,
+ * and looks around it.
+ */
+const inArguments = (text: string): DatabaseAddress[] =>
+  [...text.matchAll(DATABASE_KEY)].flatMap(({ index }) => {
+    const before = text
+      .slice(Math.max(0, index - ARGUMENT_REACH), index)
+      .split(ARGUMENTS_START)
+      .at(-1);
+    const [after] = text.slice(index, index + ARGUMENT_REACH).split(ARGUMENTS_END);
+    const lines = `${before}${after}`.split(ARGUMENT_SEPARATOR);
+    const host = valueIn(lines, 'host|unix_socket|socketPath', literalInCode);
+    const port = Number(valueIn(lines, 'port')) || undefined;
+    return host === undefined && port === undefined ? [] : [addressAt(host ?? 'localhost', port)];
+  });
+
+/** As in libpq's `"host=db dbname=shop"`, or .NET's `"Server=db;Database=shop"`. */
+const CONNECTION_STRING =
+  /["'`](\w+=[^"'`\n]*\b(?:dbname|Database)=[^"'`\n]*|(?:dbname|Database)=[^"'`\n]*)/g;
+/** As in `app@tcp(db:3306)/shop`. */
+const GO_MYSQL_ADDRESS = /@tcp\(([\w.-]+):(\d+)\)/g;
+
+const inConnectionStrings = (text: string): DatabaseAddress[] => [
+  ...[...text.matchAll(CONNECTION_STRING)].flatMap(([, line = '']) => {
+    const [, host] = /\b(?:host|server)=([\w./-]+)/i.exec(line) ?? [];
+    const [, port] = /\bport=(\d+)/i.exec(line) ?? [];
+    return host === undefined
+      ? []
+      : [addressAt(host, port === undefined ? undefined : Number(port))];
+  }),
+  ...[...text.matchAll(GO_MYSQL_ADDRESS)].map(([, host = '', port]) =>
+    addressAt(host, Number(port)),
+  ),
+];
+
+/** The databases that one file or command names. */
+export const databasesInSettings = (settings: string): DatabaseAddress[] => {
+  const text = withDefaults(searchableTextOf(settings));
+  const blocks = inBlocks(text);
+  const underSudo = [...text.matchAll(CLIENT_UNDER_SUDO)].map(([, client = '']) =>
+    addressAt('localhost', usualPortOf(client.startsWith('m') ? 'mysql' : 'postgresql')),
+  );
+  return [
+    ...databaseUrlsIn(text),
+    ...(blocks.length > 0 ? blocks : [...inVariables(text), ...inArguments(text)]),
+    ...inConnectionStrings(text),
+    ...underSudo,
+  ];
+};
