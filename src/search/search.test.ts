@@ -199,5 +199,5 @@ it('does not count a bug as confirmed if its confirmation has crashed', async ()
     rules: { confirm },
     onInternalError() {},
   });
-  expect(decisions).toEqual(['b not-repeated']);
+  expect(decisions).toEqual(['b not-repeated', 'a not-repeated']);
 });
