@@ -49,7 +49,7 @@ export type ServerOption = (typeof SERVER_OPTIONS)[number];
  * Which of `--server` and `--stack` is given, if any. Unlike `--own-redis`, they accept any kind of
  * server.
  */
-export const anyServerOption = (flags: Partial<RunFlags>): ServerOption | undefined =>
+export const serverOrStackOption = (flags: Partial<RunFlags>): ServerOption | undefined =>
   SERVER_OPTIONS.find((option) => option !== 'nodes' && flags[option]);
 
 const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
@@ -95,7 +95,7 @@ export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
  * application's data: with `--data`, `--on mysql`, an invariant, or the serial check.
  */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
-  !anyServerOption(flags) ||
+  !serverOrStackOption(flags) ||
   flags.data !== undefined ||
   flags.server?.join() === MYSQL ||
   asksForDataCheck(flags);
@@ -163,14 +163,14 @@ const MOST_WAITING_JOBS = 12;
 export const concurrencyOf = ({
   jobs,
   infra,
-}: RunFlags): ((mode: Deployment['mode'], waiting?: number) => Jobs) => {
+}: RunFlags): ((mode: Deployment['mode'], waitingRuns?: number) => Jobs) => {
   if (jobs !== undefined && jobs < 1) throw new UsageError(`--jobs ${jobs}: not a number of runs`);
   // All runs share the same external servers, so by default they are made one by one.
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
-  return (mode, waiting = 0) => {
+  return (mode, waitingRuns = 0) => {
     const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
     // The waiting runs wait side by side, and one more job is left for all other runs.
-    const jobsForWaiting = Math.min(waiting + 1, MOST_WAITING_JOBS);
+    const jobsForWaiting = Math.min(waitingRuns + 1, MOST_WAITING_JOBS);
     const total = (perProcessor: number): number =>
       fixed ?? Math.max(Math.min(perProcessor * availableParallelism(), limit), jobsForWaiting);
     return {

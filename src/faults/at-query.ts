@@ -26,17 +26,17 @@ export const isServerError = (fault: unknown): fault is ServerError =>
 /**
  * Whether the trap must hold back the query itself, or let it be applied and hold back its reply.
  */
-export const heldFor = (fault: QueryFault): TrapSpec['holds'] =>
+export const sideHeldBy = (fault: QueryFault): TrapSpec['holds'] =>
   fault === 'late-reply' || fault === 'close-after' ? 'reply' : 'request';
 
 export const kindOfQueryFault = (fault: QueryFault): FaultKind =>
   isServerError(fault) ? 'server-error' : fault;
 
 const wordsOf = (fault: QueryFault, query: string, hitsAllTraffic: boolean): string => {
-  const more = hitsAllTraffic ? ', and all that follows' : '';
+  const andLaterTraffic = hitsAllTraffic ? ', and all that follows' : '';
   const connections = hitsAllTraffic ? 'all connections' : 'the connection';
-  if (fault === 'late-request') return `hold back ${query}${more}`;
-  if (fault === 'late-reply') return `hold back the reply to ${query}${more}`;
+  if (fault === 'late-request') return `hold back ${query}${andLaterTraffic}`;
+  if (fault === 'late-reply') return `hold back the reply to ${query}${andLaterTraffic}`;
   if (fault === 'close-before') return `close ${connections} before ${query} arrives`;
   if (fault === 'close-after') return `close ${connections} before the reply to ${query}`;
   return fault === 'NOSCRIPT'

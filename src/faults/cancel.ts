@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { until } from '../model/deadline.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { ASKER_NAME } from '../model/scenario.ts';
 import type { Millis } from '../model/time.ts';
 import { aimAtContenders, mustRun } from './contender-fault.ts';

@@ -36,14 +36,15 @@ export const isolatePrimary = defineFault({
     // `usualDelay` is how long a marker takes without the fault.
     const usualDelay = replication ? await awaitReplicas(primary, replicas, context) : 0;
     const prove = async (): Promise<Proof> => {
-      const cut = replication
+      const replicationProof = replication
         ? await proveReplicationCut(primary, replicas, usualDelay, context)
         : undefined;
-      const silent = await successionOf(context).isIsolated(primary.name, context.signal);
+      const isIsolated = await successionOf(context).isIsolated(primary.name, context.signal);
       const answers = await primary.server.answers();
       return {
-        proved: (cut === undefined || cut.proved) && silent && answers,
-        detail: `${cut ? `${cut.detail}; ` : ''}${observers} ${silent ? 'hear nothing of' : 'still hear'} it; ${primary.name} ${answers ? 'answers' : 'does not answer'} its admin link`,
+        proved:
+          (replicationProof === undefined || replicationProof.proved) && isIsolated && answers,
+        detail: `${replicationProof ? `${replicationProof.detail}; ` : ''}${observers} ${isIsolated ? 'hear nothing of' : 'still hear'} it; ${primary.name} ${answers ? 'answers' : 'does not answer'} its admin link`,
       };
     };
     return {

@@ -67,13 +67,13 @@ export const isolate = defineFault({
         const prove = async (): Promise<Proof> => {
           const seen = await Promise.all(arrivals.map((seeArrival) => seeArrival()));
           // Silence proves nothing on a connection that was closed.
-          const leakingProbes = seen.filter(
+          const failedProbes = seen.filter(
             ({ isSameConnection, answered, arrived }) => !isSameConnection || answered || arrived,
           ).length;
           const answersDirectly = await node.server.answers();
           return {
-            proved: leakingProbes === 0 && answersDirectly,
-            detail: `${leakingProbes} of ${probed.length} probes to ${node.name} got through or lost their connection; it ${answersDirectly ? 'answers' : 'does not answer'} its admin link`,
+            proved: failedProbes === 0 && answersDirectly,
+            detail: `${failedProbes} of ${probed.length} probes to ${node.name} got through or lost their connection; it ${answersDirectly ? 'answers' : 'does not answer'} its admin link`,
           };
         };
         return {

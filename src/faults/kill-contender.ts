@@ -40,10 +40,10 @@ export const killContender = defineFault({
   async aim({ contender, unnoticed, afterWork }, context) {
     const { contenders, activeEffects } = context;
     const death = aimAtContenders(context, contender, 'kill', (name) => {
-      const effect = `death of ${name}`;
+      const effectTarget = `death of ${name}`;
       // Several faults may kill one contender, which restarts when the last of them is healed.
       return {
-        ...activeEffects.add(effect, 1, (activeKills) =>
+        ...activeEffects.add(effectTarget, 1, (activeKills) =>
           activeKills.length > 0
             ? contenders.kill(name, 'the nemesis killed it')
             : contenders.restart(name),
@@ -56,7 +56,7 @@ export const killContender = defineFault({
           };
         },
         async proveHealed(): Promise<Proof> {
-          if (activeEffects.valuesFor(effect).length > 0) {
+          if (activeEffects.valuesFor(effectTarget).length > 0) {
             return { proved: true, detail: `another fault has killed ${name} since` };
           }
           const alive = contenders.alive.includes(name);
@@ -74,16 +74,18 @@ export const killContender = defineFault({
  * quick instance would record it before the signal arrives.
  */
 const afterItsWork = (death: AimedFault, { failWork }: FaultContext): AimedFault => {
-  let idle: readonly string[] = [];
+  let withoutOpenCall: readonly string[] = [];
   return {
     ...death,
     words: `let the work call take effect, and ${death.words}`,
     async inject() {
-      idle = death.targets.filter((name) => failWork?.(name, 'no-answer') === undefined);
+      withoutOpenCall = death.targets.filter((name) => failWork?.(name, 'no-answer') === undefined);
       await death.inject();
     },
     prove: async () =>
-      idle.length > 0 ? { proved: false, detail: `${list(idle)} had no open call` } : death.prove(),
+      withoutOpenCall.length > 0
+        ? { proved: false, detail: `${list(withoutOpenCall)} had no open call` }
+        : death.prove(),
   };
 };
 

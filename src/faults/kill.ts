@@ -50,15 +50,15 @@ const parameters = z.strictObject({
 const behindClosedLinks = async (
   context: FaultContext,
   node: Node,
-  work: () => Promise<void>,
+  restart: () => Promise<void>,
 ): Promise<void> => {
-  const ofNode = context.cluster.links.filter(
+  const linksToClose = context.cluster.links.filter(
     ({ to, ofContenders }) => node.role === 'independent' && to === node.name && ofContenders,
   );
-  const links = ofNode.map((link) => closeLink(context, link));
+  const links = linksToClose.map((link) => closeLink(context, link));
   await Promise.all(links.map((link) => link.inject()));
   try {
-    await work();
+    await restart();
   } finally {
     await Promise.all(links.map((link) => link.heal()));
   }
@@ -77,7 +77,7 @@ const isVolatile = async ({ server, role }: Node): Promise<boolean> =>
  */
 const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Promise<void> => {
   const settled = new AbortController();
-  const failure = async (): Promise<never> => {
+  const throwOnExit = async (): Promise<never> => {
     do {
       await pause(STATE_POLL_INTERVAL, settled.signal);
     } while ((await runtime.state(name)) !== 'exited');
@@ -95,7 +95,7 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
       `${name} does not answer: it ended after its restart. The last line of its log: ${line ?? 'none'}`,
     );
   };
-  await Promise.race([server.answered(RESTART_LIMIT, settled.signal), failure()]).finally(() =>
+  await Promise.race([server.answered(RESTART_LIMIT, settled.signal), throwOnExit()]).finally(() =>
     settled.abort(),
   );
 };

@@ -41,7 +41,7 @@ type LatencyParameters = z.infer<typeof parameters>;
  */
 const lateness = (
   { latency, jitter }: LatencyParameters,
-  ways: 1 | 2,
+  delayedDirections: 1 | 2,
 ): { readonly late: Millis; readonly percent: number } => {
   // With little jitter, every answer is clearly late: 100 ± 20 ms gives at least 80 ms. One more
   // millisecond allows for the rounding of Toxiproxy's timers.
@@ -50,7 +50,7 @@ const lateness = (
   // distributed: 100 ± 100 ms is below 50 ms for a quarter of them.
   const earlyOneWay = (jitter - latency / 2) / (2 * jitter);
   // The sum of two such delays has a triangular distribution, and is early less often.
-  const earlyShare = ways === 1 ? earlyOneWay : 2 * earlyOneWay ** 2;
+  const earlyShare = delayedDirections === 1 ? earlyOneWay : 2 * earlyOneWay ** 2;
   return {
     late: latency / 2,
     percent: Math.min(99, 100 * (1 - earlyShare)),
@@ -63,11 +63,11 @@ const slowDown = (
   { clock }: FaultContext,
 ): LinkFaultActions => {
   const { direction: way, latency, jitter } = spec;
-  const ways = way === 'both' ? 2 : 1;
+  const delayedDirections = way === 'both' ? 2 : 1;
   const { link, usual, floor } = probed;
-  const limit = Math.max(...usual) + ways * (latency + jitter) + SLACK;
-  const { late, percent } = lateness(spec, ways);
-  const slowing = { usual, slow: floor + ways * late, percent };
+  const limit = Math.max(...usual) + delayedDirections * (latency + jitter) + SLACK;
+  const { late, percent } = lateness(spec, delayedDirections);
+  const slowing = { usual, slow: floor + delayedDirections * late, percent };
   const toxics = eachWay(way, (stream) => ({
     name: `latency-${stream}`,
     type: 'latency',

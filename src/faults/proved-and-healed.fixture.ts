@@ -26,15 +26,15 @@ export const COMMON_FAULTS: readonly FaultSpec[] = [
 /** These faults find their target themselves, and take no `nodes`. */
 const OF_THE_PRIMARY = ['cut-replication', 'isolate-primary', 'planned-failover'];
 
-const seenIn = ({ proved, detail }: Proof): true | string => proved || detail;
+const trueOrDetail = ({ proved, detail }: Proof): true | string => proved || detail;
 
 /** `nodes` selects the target of the faults that need one. */
 export const expectProvedAndHealed = async (
   cluster: Cluster,
   nodes: string,
-  kinds: readonly FaultSpec[],
+  specs: readonly FaultSpec[],
 ): Promise<void> => {
-  const faults = kinds.map((spec) => ({
+  const faults = specs.map((spec) => ({
     ...spec,
     ...(!OF_THE_PRIMARY.includes(spec.kind) && { nodes }),
   }));
@@ -44,7 +44,7 @@ export const expectProvedAndHealed = async (
     await fault.inject();
     const proof = await fault.prove();
     await fault.heal();
-    seen.push([spec, seenIn(proof), seenIn(await fault.proveHealed())]);
+    seen.push([spec, trueOrDetail(proof), trueOrDetail(await fault.proveHealed())]);
   }
   expect(seen).toEqual(faults.map((spec) => [spec, true, true]));
 };

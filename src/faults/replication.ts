@@ -25,7 +25,7 @@ const MIN_WAIT: Millis = 100;
  * Repeats the question until it is answered: a replica closes its connections when it is made to
  * follow another primary.
  */
-const ask = async <T>(
+const askReplication = async <T>(
   { name, server }: Node,
   question: (replication: Replication) => Promise<T>,
   signal: AbortSignal,
@@ -48,8 +48,8 @@ const ask = async <T>(
  * @returns the position in its log
  */
 const writeMarker = async (primary: Node, signal: AbortSignal): Promise<string> => {
-  await ask(primary, (replication) => replication.writeMarker(), signal);
-  return ask(primary, (replication) => replication.position(), signal);
+  await askReplication(primary, (replication) => replication.writeMarker(), signal);
+  return askReplication(primary, (replication) => replication.position(), signal);
 };
 
 const replicasThatReached = async (
@@ -57,10 +57,12 @@ const replicasThatReached = async (
   position: string,
   signal: AbortSignal,
 ): Promise<readonly string[]> => {
-  const have = await Promise.all(
-    replicas.map((node) => ask(node, (replication) => replication.hasReached(position), signal)),
+  const haveReached = await Promise.all(
+    replicas.map((node) =>
+      askReplication(node, (replication) => replication.hasReached(position), signal),
+    ),
   );
-  return replicas.filter((_, index) => have[index]).map(({ name }) => name);
+  return replicas.filter((_, index) => haveReached[index]).map(({ name }) => name);
 };
 
 /**

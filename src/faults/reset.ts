@@ -39,7 +39,7 @@ export const reset = defineFault({
       const { server } = node;
       // The server's IDs of the probe's connection, and of all connections before the fault.
       const probeId = await probe.id?.();
-      const before = (await server.connections?.()) ?? [];
+      const idsBeforeFault = (await server.connections?.()) ?? [];
       const toxic: Toxic = {
         name: 'reset',
         type: 'reset_peer',
@@ -47,18 +47,20 @@ export const reset = defineFault({
         attributes: { timeout: 0 },
       };
       /** How many connections have survived the fault. Undefined if the server does not answer. */
-      let idle: number | undefined;
+      let idleCount: number | undefined;
       const countIdle = async (): Promise<number> => {
         // The server notices the end of a connection later than the client. The probe's connection
         // was the last to end, so wait until that one is gone.
-        const settled = async (): Promise<readonly string[] | undefined> => {
-          const now = (await server.connections?.()) ?? [];
-          return probeId !== undefined && now.includes(probeId) ? undefined : now;
+        const idsOnceProbeIsGone = async (): Promise<readonly string[] | undefined> => {
+          const openIds = (await server.connections?.()) ?? [];
+          return probeId !== undefined && openIds.includes(probeId) ? undefined : openIds;
         };
-        const now = await until(GONE_LIMIT, 'the end of the connection', settled).catch(
-          async () => (await server.connections?.()) ?? [],
-        );
-        return before.filter((id) => now.includes(id)).length;
+        const openIds = await until(
+          GONE_LIMIT,
+          'the end of the connection',
+          idsOnceProbeIsGone,
+        ).catch(async () => (await server.connections?.()) ?? []);
+        return idsBeforeFault.filter((id) => openIds.includes(id)).length;
       };
       /**
        * The probe's own command moves data, so its connection must end before the answer comes. A
@@ -74,13 +76,13 @@ export const reset = defineFault({
       return {
         ...actions,
         async heal() {
-          idle = await countIdle().catch(() => undefined);
+          idleCount = await countIdle().catch(() => undefined);
           await actions.heal();
         },
         healed: () =>
-          idle === undefined || !server.connections
+          idleCount === undefined || !server.connections
             ? `${node.name} could not be asked how many connections lay idle`
-            : `${plural(idle, 'connection')} of ${before.length} to ${node.name} lay idle and ${idle === 1 ? 'was' : 'were'} not reset`,
+            : `${plural(idleCount, 'connection')} of ${idsBeforeFault.length} to ${node.name} lay idle and ${idleCount === 1 ? 'was' : 'were'} not reset`,
       };
     }),
 });

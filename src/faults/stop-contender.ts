@@ -63,7 +63,7 @@ const stopOf = (context: FaultContext, name: string): FaultActions => {
   const sentSoFar = async (): Promise<number | undefined> =>
     (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;
   let timer: NodeJS.Timeout | undefined;
-  let sentBeforePause: Promise<number | undefined> | undefined;
+  let sentAtStartOfPause: Promise<number | undefined> | undefined;
   let hasSentDuringPause = false;
   const isResumed = (): boolean =>
     !contenders.supervisionOf?.(name)?.isSuspended && !contenders.states(name).includes(STOPPED);
@@ -72,13 +72,13 @@ const stopOf = (context: FaultContext, name: string): FaultActions => {
     async prove() {
       await waitFor(name, () => isStopped(context, name));
       timer = setTimeout(() => {
-        sentBeforePause = sentSoFar();
+        sentAtStartOfPause = sentSoFar();
       }, IN_FLIGHT);
       return proofOfStop(context, name);
     },
     async heal() {
       clearTimeout(timer);
-      const before = await sentBeforePause;
+      const before = await sentAtStartOfPause;
       // Traffic only counts if the contender is still stopped. Another fault may have killed it
       // meanwhile, and started it again.
       hasSentDuringPause =

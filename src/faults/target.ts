@@ -144,16 +144,17 @@ const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
 };
 
 /** The contender in `votes of c1`; undefined for any other word. */
-const voterIn = (word: string): string | undefined => /^votes of (c\d+)$/.exec(word)?.[1];
+const contenderInVotesOf = (word: string): string | undefined =>
+  /^votes of (c\d+)$/.exec(word)?.[1];
 
 export const isAboutVotes = (word: string): boolean =>
-  WORDS[word]?.ofVotes === true || voterIn(word) !== undefined;
+  WORDS[word]?.ofVotes === true || contenderInVotesOf(word) !== undefined;
 
 export const needsMinority = (word: string): boolean => WORDS[word]?.needs === 'a minority';
 
 /** The names in a selector, without the words. */
 export const nodeNamesIn = (wanted: NodeSelector): string[] =>
-  [wanted].flat().filter((name) => !Object.hasOwn(WORDS, name) && !voterIn(name));
+  [wanted].flat().filter((name) => !Object.hasOwn(WORDS, name) && !contenderInVotesOf(name));
 
 const hasWhatIsNeeded = (
   needed: NonNullable<TargetWord['needs']>,
@@ -176,11 +177,14 @@ export const isAvailable = (word: string, nodes: readonly Pick<Node, 'role'>[]):
 export const nodeWordsFor = (nodes: readonly Pick<Node, 'role'>[]): string[] =>
   Object.keys(WORDS).filter((word) => isAvailable(word, nodes));
 
-const findEach = async (context: FaultContext, wanted: string): Promise<readonly Node[]> => {
+const findByNameOrWord = async (
+  context: FaultContext,
+  wanted: string,
+): Promise<readonly Node[]> => {
   // A real name wins over a word, since the user may have a service called `primary`.
   const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
-  const contender = voterIn(wanted);
+  const contender = contenderInVotesOf(wanted);
   return contender === undefined
     ? [nodeNamed(wanted, context.cluster.nodes.values())]
     : votes(context, contender);
@@ -191,7 +195,9 @@ const findEach = async (context: FaultContext, wanted: string): Promise<readonly
  * @throws UsageError for an unknown name, InfrastructureError if a word matches no node now
  */
 export const findNodes = async (context: FaultContext, wanted: NodeSelector): Promise<Node[]> => {
-  const found = (await Promise.all([wanted].flat().map((name) => findEach(context, name)))).flat();
+  const found = (
+    await Promise.all([wanted].flat().map((name) => findByNameOrWord(context, name)))
+  ).flat();
   if (found.length === 0) {
     throw new InfrastructureError(`there is no node now that is "${String(wanted)}"`);
   }

@@ -48,7 +48,7 @@ export const backgroundOf = (
  * awards points may use the same INSERT as a call that spends them, and the call's write must not
  * be dropped.
  */
-export const backgroundBeside = ({
+export const unsharedBackground = ({
   background,
   idleKeys,
   requests: queries = [],

@@ -4,7 +4,7 @@
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BUSY_DELAY, timeToLearnOfLoss } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';

@@ -9,7 +9,7 @@
 
 import type { EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Millis, Nanos } from '../model/time.ts';
 import { longestWithin, NEVER } from './time-span.ts';

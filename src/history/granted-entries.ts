@@ -4,7 +4,7 @@
  * expired, and the keys of a rival that has yet to enter may be taken for its own.
  */
 
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { RECORDING_LAG } from '../model/tolerances.ts';
 import { type Entry, storesOf } from './entries.ts';
 import type { Grant, Hold } from './holds.ts';

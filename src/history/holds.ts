@@ -14,7 +14,7 @@
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
-import { endedIncarnation, incarnationName } from '../model/life.ts';
+import { endedIncarnation, incarnationName } from '../model/incarnation.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import type { FaultSpans } from './fault-spans.ts';

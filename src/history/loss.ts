@@ -9,7 +9,7 @@
 
 import type { ObservedKey } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { lockNameOf } from '../model/postgres-lock.ts';
 import type { Nanos } from '../model/time.ts';
 import { CLOCK_ERROR, nearlyAll, RECORDING_LAG } from '../model/tolerances.ts';

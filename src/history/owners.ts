@@ -5,7 +5,7 @@
  */
 
 import type { EventOf, Outcome } from '../model/event.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Grant, Theft } from './grant.ts';
 

@@ -7,7 +7,7 @@
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
-import { endedIncarnation, incarnationOf } from '../model/life.ts';
+import { endedIncarnation, incarnationOf } from '../model/incarnation.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BUSY_DELAY } from '../model/tolerances.ts';
 

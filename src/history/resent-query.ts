@@ -8,7 +8,7 @@
  * therefore a reason not to accuse the lock, and no proof of anything.
  */
 
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import type { Nanos } from '../model/time.ts';
 import type { RunState } from './run-state.ts';
 import type { Exchange } from './traffic.ts';

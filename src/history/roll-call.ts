@@ -8,7 +8,7 @@
 
 import { patienceOf } from '../model/application.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { isGrant } from './is-grant.ts';

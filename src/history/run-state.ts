@@ -10,7 +10,7 @@
 
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import type { Nanos } from '../model/time.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';

@@ -6,7 +6,7 @@
  */
 
 import type { EventOf, HistoryEvent } from '../model/event.ts';
-import { incarnationName } from '../model/life.ts';
+import { incarnationName } from '../model/incarnation.ts';
 import type { Damage } from './damage.ts';
 import type { Hole, Holes } from './holes.ts';
 

@@ -5,7 +5,7 @@
  */
 
 import type { Begin, HistoryEvent } from '../model/event.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import type { Nanos } from '../model/time.ts';
 import { isGrant } from './is-grant.ts';
 import type { TimeSpan } from './time-span.ts';
@@ -55,8 +55,8 @@ export class StallWaits {
   }
 
   /**
-   * Whether this waiter may have been merely slow. That is never so in a run without overtime, whose
-   * deadlines are final.
+   * Whether this waiter may have been merely slow. That is never so in a run without overtime,
+   * whose deadlines are final.
    */
   mayBeSlow(waiter: string, from: Nanos): boolean {
     return this.#begin.overtime !== undefined && !this.gaveUpOn(waiter, from);

@@ -7,8 +7,8 @@
 
 import { blockersOf, type Claim, type Contract } from '../model/contract.ts';
 import type { EventOf, HistoryEvent, Outcome } from '../model/event.ts';
+import { processOf } from '../model/incarnation.ts';
 import { namingsIn } from '../model/job-lock.ts';
-import { processOf } from '../model/life.ts';
 import type { Nanos } from '../model/time.ts';
 import type { Hold } from './grant.ts';
 import { SpanIndex } from './span-index.ts';

@@ -12,7 +12,7 @@
 import { closeSync, openSync, writeFileSync } from 'node:fs';
 import { InfrastructureError } from '../model/errors.ts';
 import type { Body, EventOf, Exit, HistoryEvent } from '../model/event.ts';
-import { incarnationName, processOf } from '../model/life.ts';
+import { incarnationName, processOf } from '../model/incarnation.ts';
 import { every } from '../model/ticks.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { OUTPUT_DELAY } from '../model/tolerances.ts';

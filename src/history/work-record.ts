@@ -7,7 +7,7 @@
 import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { grouped } from '../model/grouped.ts';
-import { processOf } from '../model/life.ts';
+import { processOf } from '../model/incarnation.ts';
 import type { FaultSpans } from './fault-spans.ts';
 import type { Moment } from './time-span.ts';
 

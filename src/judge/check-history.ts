@@ -127,14 +127,16 @@ export const checkHistory = async (
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a
   // line (`torn`).
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
-  const breaches = blindSpot.before(isWhole && !begin?.data?.trials ? breachesIn(facts.run) : []);
+  const breaches = blindSpot.keepReliable(
+    isWhole && !begin?.data?.trials ? breachesIn(facts.run) : [],
+  );
   const rawResults: CheckResult[] = [];
   for (const checker of checkers) rawResults.push(checker.conclude(dispatcher.lastAt, rawResults));
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
   const checks = rawResults.map((result) => {
     // Discount the findings that a missing line or an unrecorded query could refute.
-    const reliable = blindSpot.limit(withoutRefutableFindings(result, reader.holes));
+    const reliable = blindSpot.reliablePartOf(withoutRefutableFindings(result, reader.holes));
     const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
     return {
       ...check,

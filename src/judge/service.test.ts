@@ -35,16 +35,16 @@ class ServiceHistory extends HistoryBuilder {
     });
   }
 
-  logs(type: 'enter' | 'exit', copy: string, at?: Nanos, key = KEY): this {
-    return this.line(`${copy}/1`, { type, op: 1, key }, at);
+  logs(type: 'enter' | 'exit', instance: string, at?: Nanos, key = KEY): this {
+    return this.line(`${instance}/1`, { type, op: 1, key }, at);
   }
 
-  takes(copy: string, key = KEY): this {
-    return this.changes('created', copy, key).logs('enter', copy, undefined, key);
+  takes(instance: string, key = KEY): this {
+    return this.changes('created', instance, key).logs('enter', instance, undefined, key);
   }
 
-  releases(copy: string, key = KEY): this {
-    return this.logs('exit', copy, undefined, key).changes('deleted', copy, key);
+  releases(instance: string, key = KEY): this {
+    return this.logs('exit', instance, undefined, key).changes('deleted', instance, key);
   }
 
   asks(by: string, key = KEY): this {

@@ -4,20 +4,27 @@
  */
 import { describe, expect, it } from 'vitest';
 import { asUtf8 } from '../history/encoding.ts';
-import { type Deed, logFile, NOON, verdictOn, verdictOnLines, WRITERS } from './logs.fixture.ts';
+import {
+  type Deed,
+  logFile,
+  START_TIME,
+  verdictOn,
+  verdictOnLines,
+  WRITERS,
+} from './logs.fixture.ts';
 import type { JudgeLogsOptions } from './overlaps/judge-logs.ts';
 
 /** billing-1 hands over to billing-2, and billing-3 enters while billing-2 is inside. */
 const STORY: readonly Deed[] = [
-  { who: 'billing-1', did: 'acquired', key: 'ledger', at: NOON + 1_100 },
-  { who: 'billing-2', did: 'waiting', key: 'ledger', at: NOON + 1_400 },
-  { who: 'billing-1', did: 'released', key: 'ledger', at: NOON + 3_200 },
-  { who: 'billing-2', did: 'acquired', key: 'ledger', at: NOON + 3_206 },
-  { who: 'billing-3', did: 'acquired', key: 'ledger', at: NOON + 6_500 },
-  { who: 'billing-1', did: 'acquired', key: 'refunds', at: NOON + 7_000 },
-  { who: 'billing-1', did: 'released', key: 'refunds', at: NOON + 7_300 },
-  { who: 'billing-2', did: 'released', key: 'ledger', at: NOON + 8_900 },
-  { who: 'billing-3', did: 'released', key: 'ledger', at: NOON + 9_700 },
+  { who: 'billing-1', did: 'acquired', key: 'ledger', at: START_TIME + 1_100 },
+  { who: 'billing-2', did: 'waiting', key: 'ledger', at: START_TIME + 1_400 },
+  { who: 'billing-1', did: 'released', key: 'ledger', at: START_TIME + 3_200 },
+  { who: 'billing-2', did: 'acquired', key: 'ledger', at: START_TIME + 3_206 },
+  { who: 'billing-3', did: 'acquired', key: 'ledger', at: START_TIME + 6_500 },
+  { who: 'billing-1', did: 'acquired', key: 'refunds', at: START_TIME + 7_000 },
+  { who: 'billing-1', did: 'released', key: 'refunds', at: START_TIME + 7_300 },
+  { who: 'billing-2', did: 'released', key: 'ledger', at: START_TIME + 8_900 },
+  { who: 'billing-3', did: 'released', key: 'ledger', at: START_TIME + 9_700 },
 ];
 
 const MET =
@@ -207,7 +214,7 @@ describe('a history of operations', () => {
   });
 
   it('is read as Go writes the operations of Porcupine', async () => {
-    const nanos = (millis: number): string => `${NOON + millis}000000`;
+    const nanos = (millis: number): string => `${START_TIME + millis}000000`;
     const operation = (
       client: number,
       op: string,
@@ -234,7 +241,7 @@ describe('a history of operations', () => {
 });
 
 describe("Redis' MONITOR", () => {
-  const at = (millis: number): string => ((NOON + millis) / 1_000).toFixed(6);
+  const at = (millis: number): string => ((START_TIME + millis) / 1_000).toFixed(6);
   const take = (millis: number, port: number, token: string, lease = 4_000): string =>
     `${at(millis)} [0 127.0.0.1:${port}] "SET" "lock:ledger" "${token}" "NX" "PX" "${lease}"`;
   const release = (millis: number, port: number, token: string, owns = true): string[] => [

@@ -6,7 +6,14 @@ import { describe, expect } from 'vitest';
 import { randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
 import type { Finding } from '../model/verdict.ts';
-import { type Deed, logFile, NOON, verdictOn, WRITERS, type WriterName } from './logs.fixture.ts';
+import {
+  type Deed,
+  logFile,
+  START_TIME,
+  verdictOn,
+  WRITERS,
+  type WriterName,
+} from './logs.fixture.ts';
 
 const CLOCKS_DIFFER = 40;
 const CLOCK_ERROR = 50;
@@ -33,7 +40,7 @@ const story = (writer: string, seed: number) => {
   const hasOverlap = random() < 0.5;
   const holds: TrueHold[] = [];
   for (const key of ['orders', 'invoices'].slice(0, 1 + below(2))) {
-    let free = NOON + below(1_000);
+    let free = START_TIME + below(1_000);
     for (let turn = 0; turn < 12; turn += 1) {
       const others = workers.filter(({ name }) => name !== holds.at(-1)?.who);
       const { name = '' } = others[below(others.length)] ?? {};

@@ -4,7 +4,7 @@
  */
 import { expect, it } from 'vitest';
 import { isoDate } from '../model/time.ts';
-import { NOON, verdictOnLines } from './logs.fixture.ts';
+import { START_TIME, verdictOnLines } from './logs.fixture.ts';
 
 type Write = (did: 'acquired' | 'released', order: number) => string;
 
@@ -14,8 +14,8 @@ const ORDERS = [4_711, 4_712, 4_711, 4_713, 4_712, 4_711];
 const logOf = (write: Write, orders: readonly number[] = ORDERS): readonly string[] =>
   orders
     .flatMap((order, turn) => [
-      { at: NOON + 1_000 * turn, who: turn % 2, text: write('acquired', order) },
-      { at: NOON + 1_000 * turn + 1_500, who: turn % 2, text: write('released', order) },
+      { at: START_TIME + 1_000 * turn, who: turn % 2, text: write('acquired', order) },
+      { at: START_TIME + 1_000 * turn + 1_500, who: turn % 2, text: write('released', order) },
     ])
     .toSorted((one, other) => one.at - other.at)
     .map(({ at, who, text }) => `${isoDate(at)} INFO worker-${who} ${text}`);
@@ -79,7 +79,7 @@ it('takes a release that failed for the end of the work', async () => {
     [32_000, 'worker-2 released lock orders'],
   ] as const;
   const { outcome } = await verdictOnLines(
-    log.map(([at, text]) => `${isoDate(NOON + at)} INFO ${text}`),
+    log.map(([at, text]) => `${isoDate(START_TIME + at)} INFO ${text}`),
   );
   expect(outcome[0]).toMatch(
     /^worker-1 and worker-2 were both in the critical section of orders for 1.0 s/,
@@ -89,7 +89,7 @@ it('takes a release that failed for the end of the work', async () => {
 /** One line each, a second apart. */
 const judged = async (...lines: readonly string[]) => {
   const { verdict, exitCode } = await verdictOnLines(
-    lines.map((text, at) => `${isoDate(NOON + 1_000 * at)} ${text}`),
+    lines.map((text, at) => `${isoDate(START_TIME + 1_000 * at)} ${text}`),
   );
   return exitCode === 3 ? 'open' : verdict;
 };

@@ -42,17 +42,17 @@ const post = (message: ThreadMessage, transferred: ArrayBuffer[] = []): void =>
   parentPort?.postMessage(message, transferred);
 
 try {
-  const [source] = logFiles([path], process.stdin);
-  if (!source) throw new UsageError(`cannot read ${path}`);
+  const [file] = logFiles([path], process.stdin);
+  if (!file) throw new UsageError(`cannot read ${path}`);
   const open = async function* (): AsyncGenerator<Uint8Array> {
     let bytesRead = 0;
-    for await (const chunk of source.open()) {
+    for await (const chunk of file.open()) {
       yield chunk;
       bytesRead += chunk.length;
       post({ bytesRead });
     }
   };
-  const log = new LogEvents({ ...source, name, open }, reading, options);
+  const log = new LogEvents({ ...file, name, open }, reading, options);
   const workerNames = new SentNames();
   const lockNames = new SentNames();
   // What is known about the log so far, besides its events. It goes with every batch.

@@ -21,14 +21,14 @@ export interface Deed {
 }
 
 /** 2026-03-04 10:15:00 UTC. */
-export const NOON = Date.UTC(2026, 2, 4, 10, 15);
+export const START_TIME = Date.UTC(2026, 2, 4, 10, 15);
 
-const local = (at: number): string => isoDate(at).slice(0, 23).replace('T', ' ');
+const withoutZone = (at: number): string => isoDate(at).slice(0, 23).replace('T', ' ');
 
 export const WRITERS = {
   text: ({ who, did, key, at }: Deed) => `${isoDate(at)} ${who} INFO  lock ${key} ${did}`,
   sentence: ({ who, did, key, at }: Deed) =>
-    `${local(at)} INFO [${who}] com.example.Billing - ${did} lock ${key}`,
+    `${withoutZone(at)} INFO [${who}] com.example.Billing - ${did} lock ${key}`,
   pino: ({ who, did, key, at }: Deed) =>
     JSON.stringify({
       level: 30,
@@ -60,7 +60,7 @@ export const WRITERS = {
   logfmt: ({ who, did, key, at }: Deed) =>
     `time="${isoDate(at)}" level=info msg="lock ${did}" lock=${key} pod=${who}`,
   python: ({ who, did, key, at }: Deed) =>
-    `[${local(at).replace('.', ',')}: INFO/${who}] lock ${key}: ${did}`,
+    `[${withoutZone(at).replace('.', ',')}: INFO/${who}] lock ${key}: ${did}`,
   compose: ({ who, did, key, at }: Deed) => `${who}  | ${isoDate(at)} ${did} lock ${key}`,
   short: ({ who, did, key, at }: Deed) =>
     JSON.stringify({
@@ -81,13 +81,14 @@ export const logFile = (name: string, text: string | Uint8Array): LogFile => ({
   },
 });
 
-const HOLDS: Expectation = { kind: 'violations', required: [], allowed: [] };
+const NO_VIOLATIONS: Expectation = { kind: 'violations', required: [], allowed: [] };
 
 /** What `check` says of these logs. */
 export const examined = (
   logs: readonly LogFile[],
   options: JudgeLogsOptions = {},
-): Promise<Examined> => examineLogs(logs, { ...options, expectation: HOLDS, version: '1.0.0' });
+): Promise<Examined> =>
+  examineLogs(logs, { ...options, expectation: NO_VIOLATIONS, version: '1.0.0' });
 
 export const verdictOn = async (
   logs: readonly LogFile[],
@@ -107,7 +108,7 @@ export const answerOn = async (
   logs: readonly (readonly string[])[],
   options?: JudgeLogsOptions,
 ): Promise<string> => {
-  const sources = logs.map((lines, index) => logFile(`${'abcdef'[index]}.log`, lines.join('\n')));
-  const { exitCode, outcome, doubts } = await verdictOn(sources, options);
+  const files = logs.map((lines, index) => logFile(`${'abcdef'[index]}.log`, lines.join('\n')));
+  const { exitCode, outcome, doubts } = await verdictOn(files, options);
   return `${exitCode}: ${[...outcome, ...doubts].join(' ')}`;
 };

@@ -1,13 +1,13 @@
 /** Real logs are mostly about other things than locks, and each program has its own words. */
 import { describe, expect, it } from 'vitest';
 import { isoDate } from '../model/time.ts';
-import { answerOn, NOON } from './logs.fixture.ts';
+import { answerOn, START_TIME } from './logs.fixture.ts';
 
 const ORDERS = { lock: 'orders' };
 const text = (second: number, message: string): string =>
-  `${isoDate(NOON + 1_000 * second)} INFO ${message}`;
+  `${isoDate(START_TIME + 1_000 * second)} INFO ${message}`;
 const json = (second: number, hostname: string, fields: object): string =>
-  JSON.stringify({ time: NOON + 1_000 * second, hostname, ...fields });
+  JSON.stringify({ time: START_TIME + 1_000 * second, hostname, ...fields });
 const hold = (
   who: string,
   from: number,
@@ -241,7 +241,7 @@ describe('the habits of common loggers', () => {
       [31, 4],
     ].map(([second = 0, ThreadId], index) =>
       JSON.stringify({
-        '@t': isoDate(NOON + 1_000 * second),
+        '@t': isoDate(START_TIME + 1_000 * second),
         '@mt': `Lock ${index % 2 ? 'released' : 'acquired'}`,
         Resource: 'orders',
         ThreadId,

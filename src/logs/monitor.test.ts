@@ -1,11 +1,11 @@
 /** MONITOR shows no replies, so who has a key is inferred, and later lines may refute it. */
 import { expect, it } from 'vitest';
-import { answerOn, NOON } from './logs.fixture.ts';
+import { answerOn, START_TIME } from './logs.fixture.ts';
 
 /** `2 a SET k v; get k`: the second, the client, its command, and what its script ran. */
 const monitor = (row: string): string[] => {
   const [second, client, ...words] = row.split(' ');
-  const time = (NOON / 1_000 + Number(second)).toFixed(6);
+  const time = (START_TIME / 1_000 + Number(second)).toFixed(6);
   return words
     .join(' ')
     .split('; ')

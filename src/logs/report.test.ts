@@ -1,11 +1,11 @@
 /** What the report on logs says beside its verdict. */
 import { expect, it } from 'vitest';
 import { millisToNanos } from '../model/time.ts';
-import { answerOn, NOON, verdictOnLines, WRITERS } from './logs.fixture.ts';
+import { answerOn, START_TIME, verdictOnLines, WRITERS } from './logs.fixture.ts';
 
 const hold = (who: string, from: number, to: number): string[] => [
-  WRITERS.text({ who, did: 'acquired', key: 'orders', at: NOON + 1_000 * from }),
-  WRITERS.text({ who, did: 'released', key: 'orders', at: NOON + 1_000 * to }),
+  WRITERS.text({ who, did: 'acquired', key: 'orders', at: START_TIME + 1_000 * from }),
+  WRITERS.text({ who, did: 'released', key: 'orders', at: START_TIME + 1_000 * to }),
 ];
 
 it('says on what a pass rests', async () => {

@@ -5,7 +5,7 @@
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../model/period.ts';
 import { isoDate } from '../model/time.ts';
-import { answerOn, NOON } from './logs.fixture.ts';
+import { answerOn, START_TIME } from './logs.fixture.ts';
 
 const between = (who: string, from: string, to: string): string[] => [
   `${from} ${who} acquired lock orders`,
@@ -136,7 +136,7 @@ describe('a date beside the time', () => {
 });
 
 describe('a line with two times', () => {
-  const iso = (millis: number): string => isoDate(NOON + millis);
+  const iso = (millis: number): string => isoDate(START_TIME + millis);
   type Write = (received: string, written: string, message: string) => string;
   /** `left`: when w1 wrote its exit. The line arrives after w2's entry at 20 s. */
   const shipped = (write: Write, left: number, lag: number): string[] => {

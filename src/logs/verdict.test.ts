@@ -4,7 +4,7 @@ import { parsePeriod } from '../model/period.ts';
 import { randomFrom } from '../model/random.ts';
 import { itForSeeds } from '../model/seeds.fixture.ts';
 import { isoDate, millisToNanos } from '../model/time.ts';
-import { answerOn, logFile, NOON, verdictOn, verdictOnLines } from './logs.fixture.ts';
+import { answerOn, logFile, START_TIME, verdictOn, verdictOnLines } from './logs.fixture.ts';
 
 type Time = string | number | undefined;
 
@@ -387,7 +387,7 @@ it.each([
 it('passes the starts of one worker only if the user says that there is no other', async () => {
   const log = [0, 1].map(
     (day) =>
-      `beat-1 | ${isoDate(NOON + 86_400_000 * day)} Scheduler: Sending due task mail (shop.mail)`,
+      `beat-1 | ${isoDate(START_TIME + 86_400_000 * day)} Scheduler: Sending due task mail (shop.mail)`,
   );
   expect(await answerOn([log], { oncePer: parsePeriod('1d') })).toMatch(
     /^3: These logs show only one process/,

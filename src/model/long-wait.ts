@@ -45,7 +45,7 @@ export const isLongWait = (text: string): boolean => text.includes(STILL_WAITING
  * @param readOutput returns the end of what the command has printed so far
  */
 export const showWait = (
-  doing: ((text: string) => void) | undefined,
+  showProgress: ((text: string) => void) | undefined,
   what: () => string,
   readOutput: () => string | Promise<string>,
 ): Disposable => {
@@ -56,9 +56,10 @@ export const showWait = (
     const waited = timeWaited();
     if (waited < LONG_WAIT) return;
     const lastLine = lastLineInWords(await readOutput());
-    if (!isOver) doing?.(`${STILL_WAITING} ${what()} after ${duration(waited)}; ${lastLine}`);
+    if (!isOver)
+      showProgress?.(`${STILL_WAITING} ${what()} after ${duration(waited)}; ${lastLine}`);
   };
-  doing?.(`waiting for ${what()}`);
+  showProgress?.(`waiting for ${what()}`);
   // Output that cannot be read must not end the wait.
   const timer = setInterval(() => refresh().catch(() => {}), REFRESH).unref();
   return {
@@ -67,7 +68,7 @@ export const showWait = (
       isOver = true;
       clearInterval(timer);
       // Otherwise the details would stay on the screen, as if the wait went on.
-      if (timeWaited() >= LONG_WAIT) doing?.('continuing');
+      if (timeWaited() >= LONG_WAIT) showProgress?.('continuing');
     },
   };
 };

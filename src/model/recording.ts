@@ -84,7 +84,9 @@ export const withRoutesLeftOut = (
 ): RecordingFacts => ({
   ...facts,
   leftOut: [
-    ...new Map([...facts.leftOut, ...more].map((one) => [`${one.route} ${one.why}`, one])).values(),
+    ...new Map(
+      [...facts.leftOut, ...more].map((leftOut) => [`${leftOut.route} ${leftOut.why}`, leftOut]),
+    ).values(),
   ],
 });
 
@@ -94,7 +96,7 @@ export const withRoutesLeftOut = (
  */
 export const joinedRecordings = (first: RecordingFacts, second: RecordingFacts): RecordingFacts => {
   const routes = [...new Set([...first.routes, ...second.routes])];
-  const uneven = routes
+  const missedByOnePart = routes
     .filter((route) => !first.routes.includes(route) || !second.routes.includes(route))
     .map(
       (route): RouteLeftOut => ({
@@ -111,5 +113,8 @@ export const joinedRecordings = (first: RecordingFacts, second: RecordingFacts):
     overLimit: sumOf('overLimit'),
     left: sumOf('left'),
   };
-  return withRoutesLeftOut({ ...first, routes, sticky, pairs }, [...second.leftOut, ...uneven]);
+  return withRoutesLeftOut({ ...first, routes, sticky, pairs }, [
+    ...second.leftOut,
+    ...missedByOnePart,
+  ]);
 };

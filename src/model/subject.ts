@@ -53,7 +53,9 @@ export interface SubjectWords {
   readonly situations: Readonly<Record<QuestionId, string>>;
   /** The situation without any fault, in which two pieces of work only overlap. */
   readonly race: string;
-  /** These situations do not exist for the subject, so a report omits them unless one was tested. */
+  /**
+   * These situations do not exist for the subject, so a report omits them unless one was tested.
+   */
   readonly inapplicable: readonly QuestionId[];
   /**
    * What a pass leaves open because of the `inapplicable` situations, if a user could expect it to

@@ -14,11 +14,11 @@ const joined = async (parts: AsyncIterable<string>): Promise<string> => {
   return text;
 };
 
-export const FORMATS: Readonly<Record<string, (all: Reported) => string | Promise<string>>> = {
-  answer: (all) => renderConclusion(all, {}, all.display),
-  verbose: (all) => renderConclusion(all, { verbose: true }, all.display),
-  replay: ({ test: _, ...all }) => joined(renderTerminalReports(all)),
-  html: (all) => joined(renderHtml(all)),
+export const FORMATS: Readonly<Record<string, (reported: Reported) => string | Promise<string>>> = {
+  answer: (reported) => renderConclusion(reported, {}, reported.display),
+  verbose: (reported) => renderConclusion(reported, { verbose: true }, reported.display),
+  replay: ({ test: _, ...reported }) => joined(renderTerminalReports(reported)),
+  html: (reported) => joined(renderHtml(reported)),
   markdown: renderMarkdown,
   junit: renderJunit,
   github: renderGithub,

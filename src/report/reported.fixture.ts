@@ -69,10 +69,10 @@ export const hostile = (): Reported => {
 
 /** One run that held at its second try. */
 export const repeated = (): Reported => {
-  const all = reported();
+  const command = reported();
   const tries = [
-    { seed: '7f3a', verdict: 'inconclusive', folder: `${all.display.cwd}/runs/first` },
-    { seed: '7f3a-2', verdict: 'holds', folder: `${all.display.cwd}/runs/second` },
+    { seed: '7f3a', verdict: 'inconclusive', folder: `${command.display.cwd}/runs/first` },
+    { seed: '7f3a-2', verdict: 'holds', folder: `${command.display.cwd}/runs/second` },
   ] as const;
-  return { ...all, runs: [result({ tries })] };
+  return { ...command, runs: [result({ tries })] };
 };

@@ -32,7 +32,7 @@ export const runBatches = async <Trial extends PlannedTrial>(
   const errors: unknown[] = [];
   // An overloaded run lowers this to one less than are running. Every other run raises it by a
   // half.
-  let limit = Number.POSITIVE_INFINITY;
+  let maxRunsAtOnce = Number.POSITIVE_INFINITY;
   const goesOn = (): boolean => !signal.aborted && errors.length === 0;
   const runNext = async (place: Disposable): Promise<void> => {
     using _ = place;
@@ -46,10 +46,13 @@ export const runBatches = async <Trial extends PlannedTrial>(
     // There is no outcome after an internal error. Each trial then gets a run of its own, so that
     // the error costs only the trial that causes it.
     if (!outcome && batch.planned.length > 1) queue.separate(batch.taken);
-    limit = outcome === 'overloaded' ? Math.max(1, Math.min(limit, running.size) - 1) : limit + 0.5;
+    maxRunsAtOnce =
+      outcome === 'overloaded'
+        ? Math.max(1, Math.min(maxRunsAtOnce, running.size) - 1)
+        : maxRunsAtOnce + 0.5;
   };
   while (goesOn() && (queue.needsRun || running.size > 0)) {
-    if (!queue.needsRun || running.size + 1 > limit) {
+    if (!queue.needsRun || running.size + 1 > maxRunsAtOnce) {
       // Look again when a run ends, or when a batch stops taking trials and so leaves some to
       // others.
       await Promise.race([...running, queue.nextClose()]);

@@ -53,7 +53,7 @@ const STARTING_PROCESSORS = 2;
 const EARLY_RUNS = 5;
 
 /** Waiting trials that can share a run. This is unrelated to the groups that a workload defines. */
-interface Group<Trial> {
+interface SharingGroup<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
   /** How many runs work on them, now or after finishing a series. */
   readonly runs: number;
@@ -119,10 +119,10 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     // Two aims alternate: to start early on the plain trials, and to leave no group without a run.
     // The 1st, 3rd, … 9th run go to plain trials. The 2nd, 4th, … go to a group that has no run
     // yet. In all other cases, the run goes to the group that gains most from it.
-    const starts = this.#batches.length;
-    const isNext = ({ trials: [first], runs }: Group<Trial>): boolean =>
-      starts % 2 === 1 ? runs === 0 : starts < 2 * EARLY_RUNS && isPlain(first);
-    const group = groups.find(isNext) ?? groups[0];
+    const startedRuns = this.#batches.length;
+    const isPreferred = ({ trials: [first], runs }: SharingGroup<Trial>): boolean =>
+      startedRuns % 2 === 1 ? runs === 0 : startedRuns < 2 * EARLY_RUNS && isPlain(first);
+    const group = groups.find(isPreferred) ?? groups[0];
     if (!group) return undefined;
     const [first, ...rest] = group.trials;
     const followers = this.#trials.filter(
@@ -188,7 +188,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
    * The groups that have no run, or would gain enough from another. A start takes processor time
    * from all other runs, so the gain must be larger than that cost.
    */
-  #groupsInNeed(): Group<Trial>[] {
+  #groupsInNeed(): SharingGroup<Trial>[] {
     const { hasIdleRun, warmUp = 0, processors = availableParallelism() } = this.#options;
     const startTimeOf = ([first]: readonly [Trial, ...Trial[]]): Millis =>
       isPlain(first) && hasIdleRun?.() ? 0 : this.#options.startTime;

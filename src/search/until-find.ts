@@ -27,21 +27,21 @@ const hasBreach = ({ checks }: RunFindings): boolean =>
  */
 export const claimUntilFind = <Trial extends PlannedTrial>(
   batch: Batch<Trial>,
-  hasFind: (soFar: RunFindings) => boolean,
+  hasNewBug: (soFar: RunFindings) => boolean,
 ): NonNullable<StoryRun['isWanted']> => {
   const { now } = clockFrom(newOrigin()); // counts from this moment
   let nextCheck = SHORTEST_INTERVAL;
   return async (step, history) => {
-    const next = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
-    const endsSeries = next !== undefined && next.series !== batch.taken.at(-1)?.series;
-    if (endsSeries || (next && now() >= nextCheck)) {
+    const nextTrial = batch.planned.find((trial) => trial.name === step && batch.canTake(trial));
+    const endsSeries = nextTrial !== undefined && nextTrial.series !== batch.taken.at(-1)?.series;
+    if (endsSeries || (nextTrial && now() >= nextCheck)) {
       // Each check reads the whole history, so checks get rarer as that grows.
       nextCheck = now() + Math.max(SHORTEST_INTERVAL, now() / 4);
       const soFar = judgedOutcome(await checkHistory(history));
       // Some series test a lock by its behaviour alone. A breach in such a series hides all other
       // breaches of the run from the verdict, even if it is a known or ignored bug. So the history
       // is checked after every series, and any breach then ends the batch.
-      if (hasFind(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
+      if (hasNewBug(soFar) || (endsSeries && hasBreach(soFar))) batch.close();
     }
     return batch.claim(step);
   };

@@ -8,7 +8,7 @@ import { ARRANGEMENTS, type NodeRole, type TopologyKind } from '../model/topolog
 import { kindsOf } from './kinds.ts';
 import type { ComposeFile } from './runtime/compose/file.ts';
 import { connectEngine } from './runtime/docker/engine.ts';
-import { checkCounters } from './runtime/docker/engine-kind.ts';
+import { checkThrottleCounters } from './runtime/docker/engine-kind.ts';
 import { chooseImage } from './runtime/docker/images.ts';
 import { ownProgram } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
@@ -37,7 +37,7 @@ export const checkMode = async (
     await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
     return;
   }
-  if (counters) await checkCounters(await connectEngine());
+  if (counters) await checkThrottleCounters(await connectEngine());
   // Only optional images are checked here. Few runs need them, so they may be missing.
   for (const { image, labels } of Object.values(compose.services)) {
     const role = labels['redlock-chaos.role'] as NodeRole;

@@ -10,7 +10,7 @@ import { readComposeFile } from '../servers/runtime/compose/file.ts';
 import { interpolate, userValue } from '../servers/runtime/compose/interpolate.ts';
 import { findEndpoint } from '../servers/runtime/docker/endpoint.ts';
 import { connectEngine } from '../servers/runtime/docker/engine.ts';
-import { openPorts } from '../servers/runtime/docker/engine-kind.ts';
+import { openPortsWarning } from '../servers/runtime/docker/engine-kind.ts';
 import { chooseImage } from '../servers/runtime/docker/images.ts';
 import { portAccessTo } from '../servers/runtime/docker/port-access.ts';
 import { DockerRuntime } from '../servers/runtime/docker/runtime.ts';
@@ -128,7 +128,7 @@ export const chooseMode = async (
   }
   // Old versions of Docker expose loopback ports to the local network. With `publishAddress`, the
   // user has chosen the exposure.
-  const warning = publishAddress === undefined ? await openPorts(docker) : undefined;
+  const warning = publishAddress === undefined ? await openPortsWarning(docker) : undefined;
   if (warning !== undefined) say(warning);
   return 'docker';
 };

@@ -11,7 +11,7 @@ import type { ReportedTraits, Source } from '../model/custom-lock.ts';
 import { within } from '../model/deadline.ts';
 import { CrashError, InfrastructureError } from '../model/errors.ts';
 import type { Cancellable, GateName } from '../model/event.ts';
-import { incarnationName, processOf } from '../model/life.ts';
+import { incarnationName, processOf } from '../model/incarnation.ts';
 import { askersOf } from '../model/scenario.ts';
 import { startLimitOf } from '../model/service.ts';
 import {

@@ -30,7 +30,7 @@ import { Contenders, type ContendersOptions } from './contenders.ts';
 import { DatabaseGuard } from './database-guard/database-guard.ts';
 import { OtherDatabases } from './database-guard/other-databases.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
-import { showStart } from './drivers/service-start.ts';
+import { showStart } from './drivers/slow-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
 import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';

@@ -143,7 +143,7 @@ export interface LockTest {
 }
 
 /** The rules for the options of `method`. Without a method, they are those of `testLock` itself. */
-const rulesOf = <Options>(method?: ApiMethod) =>
+const optionRulesOf = <Options>(method?: ApiMethod) =>
   Object.fromEntries(
     Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {
       const isTaken = method ? apiMethods?.includes(method) : !apiMethods;
@@ -154,10 +154,10 @@ const rulesOf = <Options>(method?: ApiMethod) =>
 const LOCK_OPTIONS: OptionRules<LockToTest> = {
   module: ['a path or a URL', (value) => typeof value === 'string' || value instanceof URL],
   command: ["a list of words, such as ['python', 'worker.py']", isNames],
-  ...rulesOf<Omit<LockToTest, 'module' | 'command'>>(),
+  ...optionRulesOf<Omit<LockToTest, 'module' | 'command'>>(),
 };
-const SURVIVES_OPTIONS = { signal: SIGNAL, ...rulesOf('survives') };
-const TEST_OPTIONS = { signal: SIGNAL, ...rulesOf('test') };
+const SURVIVES_OPTIONS = { signal: SIGNAL, ...optionRulesOf('survives') };
+const TEST_OPTIONS = { signal: SIGNAL, ...optionRulesOf('test') };
 
 const SEVERAL_SCENARIOS =
   "Pass several scenarios as a list: survives(['failover', 'pause-holder']).";
@@ -178,14 +178,14 @@ const checkScenarios = (scenarios: unknown, options: unknown): void => {
 type Flags = Omit<LockTestOrder, 'lock'>;
 
 /** The options as the command line has them: without plural names, and without `false`. */
-const flagsOfTest = (options: Readonly<Record<string, unknown>>): Flags =>
+const asFlags = (options: Readonly<Record<string, unknown>>): Flags =>
   Object.fromEntries(
     Object.entries(OPTIONS).flatMap(([name, { plural }]) => {
-      const ofPlural = plural === undefined ? undefined : options[plural];
-      if (ofPlural !== undefined && options[name] !== undefined) {
+      const valueUnderPlural = plural === undefined ? undefined : options[plural];
+      if (valueUnderPlural !== undefined && options[name] !== undefined) {
         throw new UsageError(`testLock: give ${name} or ${plural}, not both`);
       }
-      const value = options[name] ?? ofPlural;
+      const value = options[name] ?? valueUnderPlural;
       return value === undefined || value === false ? [] : [[name, value]];
     }),
   );
@@ -195,8 +195,8 @@ const flagsOfTest = (options: Readonly<Record<string, unknown>>): Flags =>
  * check is one of those, so `settle` is dropped too, unless an invariant needs it.
  */
 const flagsOfScenarios = (flags: Flags): Flags => {
-  const isOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
-  const ignored = [...ONLY_OF_TEST, ...(isOnlyForSerialCheck ? ['settle'] : [])];
+  const isSettleOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
+  const ignored = [...ONLY_OF_TEST, ...(isSettleOnlyForSerialCheck ? ['settle'] : [])];
   return Object.fromEntries(Object.entries(flags).filter(([name]) => !ignored.includes(name)));
 };
 
@@ -212,7 +212,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
   );
   checkOptions('testLock', lockToTest, LOCK_OPTIONS);
   const { module, command, ...options } = lockToTest;
-  const flags = flagsOfTest(options);
+  const flags = asFlags(options);
   if (module !== undefined && command !== undefined) {
     throw new UsageError('testLock: name a module or a command, not both');
   }
@@ -227,7 +227,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
       checkOptions('test', testOptions, TEST_OPTIONS);
       const { signal, ...settings } = testOptions;
-      return runsOrThrow(await makeRuns({ lock, ...flags, ...flagsOfTest(settings) }, signal));
+      return runsOrThrow(await makeRuns({ lock, ...flags, ...asFlags(settings) }, signal));
     },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);

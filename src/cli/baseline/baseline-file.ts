@@ -20,7 +20,7 @@ import { readYaml } from '../../model/read-yaml.ts';
 import { readSaved } from '../stored-runs/read-saved.ts';
 import { writtenDate } from './written-date.ts';
 
-const EXAMPLE =
+const RUN_ENTRY_EXAMPLE =
   "Such as: { scenario: failover, lock: redlock, accepts: unavailable, reason: 'jobs can wait', date: 2026-12-21 }.";
 
 /** Any scalar as a trimmed string, because YAML reads `reason: 42` as a number. */
@@ -28,7 +28,7 @@ const scalarText = z
   .union([z.string(), z.number(), z.boolean(), z.null()])
   .transform((value) => (value === null ? '' : String(value)).trim());
 
-const entrySchema = z.strictObject({
+const runEntrySchema = z.strictObject({
   scenario: scalarText.refine((name) => name !== '', 'the name is empty'),
   lock: scalarText.refine((name) => name !== '', 'the name is empty'),
   topology: scalarText.optional(),
@@ -54,9 +54,12 @@ const dayOf = (date: string, where: string): string => {
   return day;
 };
 
-const parseEntry = (value: unknown, where: string): Accepted => {
-  const { data, error } = entrySchema.safeParse(withLowerCaseKeys(value));
-  if (error) throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: EXAMPLE });
+const parseRunEntry = (value: unknown, where: string): Accepted => {
+  const { data, error } = runEntrySchema.safeParse(withLowerCaseKeys(value));
+  if (error)
+    throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, {
+      hint: RUN_ENTRY_EXAMPLE,
+    });
   const { scenario, lock, topology, reason, date } = data;
   return {
     scenario,
@@ -142,16 +145,20 @@ const itemsIn = (file: string): unknown[] => {
 export const readFindings = (file: string): AcceptedFinding[] =>
   itemsIn(file).flatMap((item, index) => {
     const entry = withLowerCaseKeys(item);
-    const isOfRun = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
+    const isForRunCommand = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
     // An item that fits neither command is parsed as a finding, so that its mistake is reported.
-    return isOfRun && !isFinding(item) ? [] : parseFinding(item, `${file}, entry ${index + 1}`);
+    return isForRunCommand && !isFinding(item)
+      ? []
+      : parseFinding(item, `${file}, entry ${index + 1}`);
   });
 
 /** @throws UsageError that names the file, the entry and its mistake */
 export const readBaseline = (file: string): BaselineFile => {
   const items = itemsIn(file);
   const entries = items.flatMap((item, index) =>
-    isScenarioList(item) || isFinding(item) ? [] : parseEntry(item, `${file}, entry ${index + 1}`),
+    isScenarioList(item) || isFinding(item)
+      ? []
+      : parseRunEntry(item, `${file}, entry ${index + 1}`),
   );
   const scenarioLists = items.filter(isScenarioList);
   return {
@@ -162,7 +169,7 @@ export const readBaseline = (file: string): BaselineFile => {
   };
 };
 
-const FILE_COMMENT = ` Accepted failures of these locks.
+const RUNS_COMMENT = ` Accepted failures of these locks.
  \`redlock-chaos run --baseline\` reads this file, and --update-baseline writes it. Add your own reasons.`;
 
 const fieldOf = (entry: YAMLMap, name: string): { value: unknown } | undefined =>
@@ -237,7 +244,7 @@ export const writeBaseline = (
   changes: readonly BaselineChange[],
   knownScenarios: readonly string[],
 ): void =>
-  rewrite(file, FILE_COMMENT, (items, document) => {
+  rewrite(file, RUNS_COMMENT, (items, document) => {
     const entries = items.filter((item) => !isScenarioListNode(item) && !isFindingNode(item));
     const scenarioList = items.find(isScenarioListNode) ?? newScenarioList(document);
     scenarioList.set(SCENARIOS_KEY, document.createNode(knownScenarios, { flow: true }));

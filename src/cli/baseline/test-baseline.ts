@@ -33,10 +33,11 @@ export const withUpdatedBaseline = (
   writeFindings(file, changes);
   say(changesInWords(file, changes));
   const entries = changes.flatMap(({ after }) => after ?? []);
-  const occurrences = (data.occurrences ?? []).map((one) => {
+  const occurrences = (data.occurrences ?? []).map((occurrence) => {
     // A failure that was seen only once may be anything, so it is never accepted.
-    const entry = isAcceptable(one) && entries.find(({ finding }) => finding === one.id);
-    return entry ? { ...one, accepted: entry.reason } : one;
+    const entry =
+      isAcceptable(occurrence) && entries.find(({ finding }) => finding === occurrence.id);
+    return entry ? { ...occurrence, accepted: entry.reason } : occurrence;
   });
   return { ...test, baseline: { file, entries }, data: { ...data, occurrences } };
 };

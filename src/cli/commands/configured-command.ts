@@ -19,7 +19,7 @@ import { sendsRequests } from '../requests/service-flags.ts';
  * Both commands read a baseline, so its entries say for which it was written. A missing or empty
  * file is taken to be for `run`, unless the configuration has requests, which only `test` sends.
  */
-const hasBaselineOfRun = ({ flags: { baseline }, ofTest }: Configuration): boolean => {
+const isBaselineForRun = ({ flags: { baseline }, ofTest }: Configuration): boolean => {
   if (baseline === undefined) return false;
   if (!existsSync(baseline)) return !sendsRequests(ofTest);
   const { entries, knownScenarios } = readBaseline(baseline);
@@ -36,7 +36,7 @@ export const commandFor = (configuration: Configuration): 'test' | 'run' => {
   const { lock = [], scenario = [] } = flags;
   // `test` runs the user's own scenario files too, and only it can send their requests.
   const areScenariosForTest = sendsRequests(ofTest) && scenario.every(isScenarioFile);
-  const hasOptionOfRun = optionsWhere(({ groups }) => !groups.test).some(
+  const hasRunOnlyOption = optionsWhere(({ groups }) => !groups.test).some(
     (name) => flags[name] !== undefined && !(name === 'scenario' && areScenariosForTest),
   );
   const hasProgram = command.length > 0 || (flags.process ?? flags.servers) !== undefined;
@@ -44,7 +44,7 @@ export const commandFor = (configuration: Configuration): 'test' | 'run' => {
   const isForBuiltInLocks =
     !hasProgram && !hasOneModule && !ofTest && Object.keys(flags).length > 0;
   const hasOtherLocks = lock.length > 0 && !hasOneModule;
-  return hasOptionOfRun || hasBaselineOfRun(configuration) || isForBuiltInLocks || hasOtherLocks
+  return hasRunOnlyOption || isBaselineForRun(configuration) || isForBuiltInLocks || hasOtherLocks
     ? 'run'
     : 'test';
 };

@@ -70,8 +70,8 @@ const lockFor = async (
       doing: statusLine.doing,
     });
   }
-  const [name, ...others] = flags.lock ?? [];
-  if (name === undefined || others.length > 0) {
+  const [name, ...otherNames] = flags.lock ?? [];
+  if (name === undefined || otherNames.length > 0) {
     throw new UsageError('hunt needs exactly one lock to test', {
       hint: 'Name a module with --lock ./lock.mjs, or a program with --on sentinel -- python worker.py.',
     });
@@ -159,8 +159,8 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
     const onFind = async (find: Find): Promise<void> => {
       finds.push(await handBack(find, bed));
     };
-    const parts: readonly string[] = flags.only ? [flags.only] : HUNT_PARTS;
-    const stages = (['single', 'further'] as const).filter((stage) => parts.includes(stage));
+    const searches: readonly string[] = flags.only ? [flags.only] : HUNT_PARTS;
+    const stages = (['single', 'further'] as const).filter((stage) => searches.includes(stage));
     const onProgress = (progress: SweepProgress): void => {
       sweepProgress = progress;
       statusLine.doing(STAGE_IN_WORDS[progress.stage]);
@@ -169,7 +169,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
     sweepProgress = undefined;
     // A safety violation ends the hunt. If the sweep has only found that the lock keeps everybody
     // waiting (a standstill), the random schedules still look for a violation.
-    if (parts.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
+    if (searches.includes('drawn') && finds.every(({ cause }) => cause.isStandstill)) {
       const onTally = (latest: HuntTally): void => {
         options.onTally(latest);
         statusLine.doing(progressInWords(latest, combinationCount));

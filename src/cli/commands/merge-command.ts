@@ -76,16 +76,16 @@ export const merge = async (
   checkBaselineApplies(flags, parts);
   clearReportFiles(reports);
   const { runs, skipped, test, ...merged } = mergeParts(parts);
-  const troubles = [...found.troubles, ...merged.troubles];
-  for (const trouble of troubles) say(trouble);
+  const problems = [...found.troubles, ...merged.troubles];
+  for (const problem of problems) say(problem);
   const mergedRuns = {
     runs,
     skipped,
     ...(test && {
       // The baseline of a test is updated only if all parts could be merged.
-      test: troubles.length > 0 ? test : withUpdatedBaseline(test, flags, { clock, say }),
+      test: problems.length > 0 ? test : withUpdatedBaseline(test, flags, { clock, say }),
     }),
-    ...(troubles.length > 0 && { failure: troubles.join(' ') }),
+    ...(problems.length > 0 && { failure: problems.join(' ') }),
   };
   const codes = [
     ...(test ? [] : baseline.exitCodes(mergedRuns, say)),
@@ -101,7 +101,7 @@ export const merge = async (
   const leftOutCodes = parts.flatMap((part) =>
     part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode),
   );
-  if (troubles.length > 0) codes.push(EXIT.infrastructure);
+  if (problems.length > 0) codes.push(EXIT.infrastructure);
   // Without any code, the parts have not made a single run.
   const exitCode =
     codes.length === 0

@@ -91,10 +91,12 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
  */
 const printFindings = async (ids: readonly string[]): Promise<void> => {
   for (const id of ids) {
-    const ofTest = lastOccurrencesOf(id);
-    const found =
-      ofTest.length > 0 ? ofTest : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
-    const findings = findingsAmong(found.filter((one) => one.id === id));
+    const inLastTest = lastOccurrencesOf(id);
+    const occurrences =
+      inLastTest.length > 0
+        ? inLastTest
+        : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
+    const findings = findingsAmong(occurrences.filter((occurrence) => occurrence.id === id));
     process.stdout.write(renderWholeFindings(findings, styleOf(terminalOptions())));
   }
 };

@@ -111,8 +111,8 @@ export const addRunCommand = (
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const complete = withStoredOptions(withDefaults(effective.flags), configuration.flags);
     await runAll(complete, scenarios, effective.command).catch((error) => {
-      const hasOnlyRequests = configuration.ofTest?.request && !effective.flags.load;
-      throw hasOnlyRequests && !isRepeat ? withUnsentRequests(error) : error;
+      const hasRequestsButNoLoad = configuration.ofTest?.request && !effective.flags.load;
+      throw hasRequestsButNoLoad && !isRepeat ? withUnsentRequests(error) : error;
     });
   });
 };

@@ -47,9 +47,9 @@ const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunP
  *   counts all
  */
 const shrinkOn = async (bed: HuntBed, failure: Failure, scope: Scope): Promise<number> => {
-  using line = bed.progress.ofRun(`shrink ${failure.result.scenario}`);
-  const find = await investigate(failure, { ...bed, scope, doing: line.doing });
-  line[Symbol.dispose]();
+  using statusLine = bed.progress.ofRun(`shrink ${failure.result.scenario}`);
+  const find = await investigate(failure, { ...bed, scope, doing: statusLine.doing });
+  statusLine[Symbol.dispose]();
   // `shared`: the built-in lock fails in the same way. The user has asked to shrink this failure
   // all the same, so start again and count every failure.
   if (find === 'shared') return shrinkOn(bed, failure, 'any');

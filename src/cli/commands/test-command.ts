@@ -28,10 +28,10 @@ export const addTestCommand = (
     .usage('[options] [-- program...]')
     .allowExcessArguments();
   test.action(async (typed: Partial<RunFlags>) => {
-    const [stray] = test.args;
-    if (stray !== undefined) {
-      throw new UsageError(`test: "${stray}" is not an option`, {
-        hint: strayWordHint(stray, typed),
+    const [strayWord] = test.args;
+    if (strayWord !== undefined) {
+      throw new UsageError(`test: "${strayWord}" is not an option`, {
+        hint: strayWordHint(strayWord, typed),
       });
     }
     const { flags, ofTest, ...configuration } = readConfiguration(scenarios);
@@ -40,7 +40,7 @@ export const addTestCommand = (
       baseline,
       updateBaseline: _,
       reason: __,
-      ...shared
+      ...sharedFlags
     } = valuesOf(
       flags,
       optionsWhere(({ groups }) => groups.test),
@@ -48,10 +48,10 @@ export const addTestCommand = (
     // The configured baseline may be meant for `run` alone. So a test ignores the configured
     // `update-baseline` and `reason`, and does not stop if the baseline is missing.
     const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
-    const usable = { ...shared, ...(hasBaseline && { baseline }) };
+    const usableFlags = { ...sharedFlags, ...(hasBaseline && { baseline }) };
     const configured = withConfiguration(
       { flags: typed, command },
-      { ...configuration, flags: { ...usable, ...ofTest } },
+      { ...configuration, flags: { ...usableFlags, ...ofTest } },
     );
     // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
     // files.

@@ -20,7 +20,7 @@ import { UsageError } from '../../model/errors.ts';
 import { COMMAND, formOf } from './configuration-keys.ts';
 import { isPlaceholder, sourceOf } from './written-values.ts';
 
-const hasCode = (key: string): boolean =>
+const takesCode = (key: string): boolean =>
   key === COMMAND || formOf(key) === 'code' || formOf(key) === 'named code';
 
 const PUT_IN_QUOTES = 'Put it in quotes.';
@@ -28,7 +28,7 @@ const PUT_IN_QUOTES = 'Put it in quotes.';
 /** Whether the last of these lines belongs to an option whose text may need quotes. */
 export const endsInCode = (lines: readonly string[]): boolean => {
   const option = lines.flatMap((line) => /^([\w-]+)\s*:/.exec(line)?.[1] ?? []).at(-1);
-  return hasCode(option ?? '');
+  return takesCode(option ?? '');
 };
 
 /** Matches a condition of the shell's `[ … ]`, such as `-e file` or `$(./stock now) -ge 0`. */
@@ -45,7 +45,7 @@ const isShellTest = (node: Node): boolean => {
  * Whether YAML has made a map of what was meant as one text. Code is never a map. `server` may be a
  * map from names to commands, but a key with a space in it cannot be such a name.
  */
-const isSplitText = (option: string, node: Node): boolean =>
+const isTextReadAsMap = (option: string, node: Node): boolean =>
   isMap(node) &&
   (formOf(option) === 'code' ||
     (option === 'server' && node.items.some(({ key }) => /\s/.test(String(key)))));
@@ -77,7 +77,8 @@ const misreadingOf = (
     return node.resolve(document) ? undefined : 'YAML reads the * at its start as an alias';
   }
   if (node.tag?.startsWith('!')) return 'YAML reads the ! at its start as a tag, and drops it';
-  if (isSplitText(option, node)) return 'YAML reads it as a map, because of its ": " or its braces';
+  if (isTextReadAsMap(option, node))
+    return 'YAML reads it as a map, because of its ": " or its braces';
   if (option === 'refused-if' && isSeq(node)) return 'YAML reads it as a list';
   if (isCutAtComment(option, node, source)) return 'YAML reads its # as the start of a comment';
   return isShellTest(node) ? 'YAML reads its brackets as a list, and drops them' : undefined;
@@ -97,7 +98,7 @@ export const checkNotMisread = (
   visit(document, (_, node, path) => {
     const pair = path.find(isPair);
     const option = String(pair?.key);
-    if (!isNode(node) || node === pair?.key || !hasCode(option)) return;
+    if (!isNode(node) || node === pair?.key || !takesCode(option)) return;
     // `restoreTexts` turns a lone placeholder back into text.
     if (node.tag === undefined && isPlaceholder(sourceOf(node, source))) return;
     const misreading = misreadingOf(option, node, document, source);

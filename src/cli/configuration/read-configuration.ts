@@ -133,13 +133,13 @@ const entriesOfPackage = (): Entry[] => {
 };
 
 const readEntries = (): Entry[] => {
-  const ofPackage = existsSync(PACKAGE) ? entriesOfPackage() : [];
-  const [file, second] = CONFIGURATION_FILES.filter(existsSync);
-  if (file === undefined) return ofPackage;
-  if (second !== undefined) {
-    throw new UsageError(`${file} and ${second} both exist`, { hint: 'Remove one of them.' });
+  const packageEntries = existsSync(PACKAGE) ? entriesOfPackage() : [];
+  const [file, secondFile] = CONFIGURATION_FILES.filter(existsSync);
+  if (file === undefined) return packageEntries;
+  if (secondFile !== undefined) {
+    throw new UsageError(`${file} and ${secondFile} both exist`, { hint: 'Remove one of them.' });
   }
-  if (ofPackage.length > 0) {
+  if (packageEntries.length > 0) {
     throw new UsageError(`${file} and the key ${KEY} in ${PACKAGE} both have options`, {
       hint: 'Remove one of them.',
     });
@@ -299,8 +299,8 @@ export const readConfiguration = (scenarios: readonly Scenario[]): Configuration
       checkNames(flag, scenarios);
       // `skip` may also name scenarios of the user's own file, which is not loaded yet.
       if (!hasScenarioFile) checkSkippedNames(flag, scenarios);
-      const part = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';
-      configuration = { ...configuration, [part]: { ...configuration[part], ...flag } };
+      const section = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';
+      configuration = { ...configuration, [section]: { ...configuration[section], ...flag } };
     } catch (cause) {
       throw withPlace(entry, cause);
     }

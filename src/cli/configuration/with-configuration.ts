@@ -16,10 +16,10 @@ import {
 } from '../requests/service-flags.ts';
 import {
   ALL,
-  anyServerOption,
   type RunFlags,
   SERVER_OPTIONS,
   type ServerOption,
+  serverOrStackOption,
 } from '../run-flags.ts';
 import type { Configuration } from './read-configuration.ts';
 
@@ -75,16 +75,16 @@ const dropReplacedLock = (remaining: MutableFlags, typed: Configuration): void =
  */
 const dropReplacedRequests = (remaining: MutableFlags, typed: Flags): void => {
   if (!sendsRequests(typed) && typed.load === undefined) return;
-  const unusable = recordsClient(typed)
+  const optionsOfOtherKind = recordsClient(typed)
     ? OF_WRITTEN_REQUESTS
     : optionsWhere(({ needs }) => needs?.includes('recording'));
-  for (const option of ['request', 'load', 'client', ...unusable] as const)
+  for (const option of ['request', 'load', 'client', ...optionsOfOtherKind] as const)
     delete remaining[option];
 };
 
 const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
   // A typed `--server` or `--stack` replaces every configured choice of servers.
-  if (anyServerOption(typed)) {
+  if (serverOrStackOption(typed)) {
     for (const option of ['on', 'infra', ...SERVER_OPTIONS] as const) delete remaining[option];
   }
   const isBuiltInLock = typed.lock && !typed.lock.some(isModule);
@@ -111,7 +111,7 @@ const isSetupObsolete = (typed: Flags, configured: Flags, remaining: Flags): boo
 };
 
 const merged = (configured: Flags, typed: Flags): Flags => {
-  const maps = optionsWhere(({ mergesByName }) => mergesByName)
+  const mergedMaps = optionsWhere(({ mergesByName }) => mergesByName)
     .filter((name) => configured[name] && typed[name])
     .map((name) => [
       name,
@@ -120,7 +120,7 @@ const merged = (configured: Flags, typed: Flags): Flags => {
         ? readHeaders('--header', [configured.header, typed.header].flat())
         : Object.assign({}, configured[name], typed[name]),
     ]);
-  return { ...configured, ...typed, ...Object.fromEntries(maps) };
+  return { ...configured, ...typed, ...Object.fromEntries(mergedMaps) };
 };
 
 /**
@@ -131,7 +131,7 @@ const merged = (configured: Flags, typed: Flags): Flags => {
  */
 export const withConfiguration = (
   typed: Configuration,
-  { flags, ofTest = {}, command }: Configuration,
+  { flags, ofTest: testOnlyFlags = {}, command }: Configuration,
   neededServerOption?: () => ServerOption | undefined,
 ): Configuration => {
   if (neededServerOption) {
@@ -145,7 +145,7 @@ export const withConfiguration = (
   dropReplacedServers(remaining, typed.flags);
   // `test` has merged its own options into `flags` by now, so this applies to the other commands.
   // They make no serial check, and so need `settle` only for an invariant.
-  if (asksForSerialCheck(ofTest) && !hasInvariant({ ...remaining, ...typed.flags })) {
+  if (asksForSerialCheck(testOnlyFlags) && !hasInvariant({ ...remaining, ...typed.flags })) {
     delete remaining.settle;
   }
   // With a compose file and no program, `setup` belongs to the application in that file, unless it
@@ -153,7 +153,9 @@ export const withConfiguration = (
   const isStackTested =
     flags.server === undefined &&
     (typed.flags.servers ?? remaining.servers) !== undefined &&
-    [typed, { flags, command }].every((one) => one.command.length === 0 && !one.flags.lock);
+    [typed, { flags, command }].every(
+      (configuration) => configuration.command.length === 0 && !configuration.flags.lock,
+    );
   if (!isStackTested && isSetupObsolete(typed.flags, flags, remaining)) delete remaining.setup;
   return {
     flags: merged(remaining, typed.flags),

@@ -47,7 +47,7 @@ import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
 import { unusedLoadsNotice } from '../requests/unused-requests.ts';
-import { anyServerOption, type RunFlags, setsUpAsProgram } from '../run-flags.ts';
+import { type RunFlags, serverOrStackOption, setsUpAsProgram } from '../run-flags.ts';
 import { rolesIn } from './role-options.ts';
 import { serviceOptionsIn } from './service-options.ts';
 
@@ -56,10 +56,10 @@ import { serviceOptionsIn } from './service-options.ts';
  * program's variables. Otherwise it runs as part of starting the servers of `--server`.
  */
 const sourceOptionsOf = (flags: RunFlags, hasRoles: boolean): SourceOptions => {
-  const { setup, ...others } = valuesOf(flags, optionsStoredIn('source'));
+  const { setup, ...otherOptions } = valuesOf(flags, optionsStoredIn('source'));
   return {
     ...((hasRoles || setsUpAsProgram(flags)) && setup !== undefined && { setup }),
-    ...others,
+    ...otherOptions,
   };
 };
 
@@ -74,7 +74,7 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   const { lock = [], replay, on } = flags;
   const roles = rolesIn(flags, typedCommand);
   const command = roles?.[0] ? wordsOfRole(roles[0]) : typedCommand;
-  const serverOption = anyServerOption(flags);
+  const serverOption = serverOrStackOption(flags);
   const files = lock.filter(isModule);
   const isProgram = command.length > 0;
   const service = serviceOptionsIn(flags, command, roles);
@@ -105,8 +105,8 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
   if (missing !== undefined) throw new UsageError(`${missing}: there is no such file`);
   const options = sourceOptionsOf(flags, roles !== undefined);
   if (isProgram) {
-    const traits = { ...(service && { service }), ...(roles && { roles }) };
-    return [{ kind: 'program', command, ...traits, ...options }];
+    const application = { ...(service && { service }), ...(roles && { roles }) };
+    return [{ kind: 'program', command, ...application, ...options }];
   }
   return [...new Set(files.map((file) => resolve(file)))].map((file) => ({
     kind: 'module',
@@ -122,7 +122,7 @@ const nothingToTest = (premise: string): UsageError =>
 
 /** @throws UsageError if a flag names servers, which only makes sense for a custom lock */
 const checkNeedsNoCustomLock = (flags: RunFlags): void => {
-  const serverOption = anyServerOption(flags);
+  const serverOption = serverOrStackOption(flags);
   // With `--replay`, the lock comes from the stored run.
   if (serverOption && flags.replay === undefined) {
     throw nothingToTest(`${flagOf(serverOption)} names the servers`);
@@ -193,12 +193,13 @@ export const observeCustomLock = async (
   const usersServers = usersServersIn(flags, source);
   // The watchdog removes the preflight's servers and processes if this process is killed.
   using _ = startWatchdog();
-  if (anyServerOption(flags)) return await loadOnOpaqueServer(source, flags, usersServers, context);
+  if (serverOrStackOption(flags))
+    return await loadOnOpaqueServer(source, flags, usersServers, context);
   // External servers are the running Redis servers of `--own-redis`. Their number fixes the kind: a
   // single Redis, or several independent ones.
   const externalCount = externalServersOf(usersServers).length;
-  const possible = externalCount > 0 ? [externalTopology(externalCount)] : CUSTOM_LOCK_SERVERS;
-  const on = await serversFor(source, environment, possible, flags.on);
+  const possibleKinds = externalCount > 0 ? [externalTopology(externalCount)] : CUSTOM_LOCK_SERVERS;
+  const on = await serversFor(source, environment, possibleKinds, flags.on);
   const compose = readComposeFile(flags.composeFile ?? composePath());
   // The servers are planned here only for their names, which are valid placeholders in `--env`.
   // Text that merely looks like a placeholder gets a warning.
@@ -239,7 +240,7 @@ export const observeCustomLock = async (
  * The preflight on the Redis of the user's compose file. If the file has a database too, the lock
  * may be there instead, and the result is undefined unless the lock was seen on that Redis.
  */
-const lockOnRedis = async (
+const preflightOnStackRedis = async (
   source: Source,
   options: PreflightOptions,
   isOnlyServer: boolean,
@@ -301,7 +302,7 @@ const loadOnOpaqueServer = async (
   };
   const onRedis =
     deployment.usersServers?.kind === 'compose' && soleRedisOf(deployment.usersServers)
-      ? await lockOnRedis(source, options, deployment.usersServers.servers.length === 1)
+      ? await preflightOnStackRedis(source, options, deployment.usersServers.servers.length === 1)
       : undefined;
   return onRedis ?? preflightOnOpaqueServers(source, { ...options, stories: storiesOn('other') });
 };
@@ -314,19 +315,23 @@ const loadOnOpaqueServer = async (
 export const serversFor = async (
   source: Source,
   environment: Readonly<Record<string, string>>,
-  possible: readonly TopologyKind[],
+  possibleKinds: readonly TopologyKind[],
   wanted: TopologyKind | undefined,
 ): Promise<TopologyKind> => {
   const asksModule = wanted === undefined && source.kind === 'module';
-  const named = asksModule
+  const namedKinds = asksModule
     ? await describeModule(source.file, environmentOfPrograms(environment))
     : wanted && [wanted];
   // If nothing is named, every possible kind remains.
-  const [kind, ...more] = possible.filter((candidate) => named?.includes(candidate) ?? true);
-  if (kind !== undefined && more.length === 0) return kind;
+  const [kind, ...otherKinds] = possibleKinds.filter(
+    (candidate) => namedKinds?.includes(candidate) ?? true,
+  );
+  if (kind !== undefined && otherKinds.length === 0) return kind;
   const mismatch =
-    named && kind === undefined ? `, because ${named.join(', ')} cannot be used here` : '';
+    namedKinds && kind === undefined
+      ? `, because ${namedKinds.join(', ')} cannot be used here`
+      : '';
   throw new UsageError(`the test does not know which servers to start${mismatch}`, {
-    hint: `Add --on with one of these: ${possible.join(', ')}.`,
+    hint: `Add --on with one of these: ${possibleKinds.join(', ')}.`,
   });
 };

@@ -25,21 +25,24 @@ const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>
  * which role does what.
  */
 const checkSeveralRoles = (roles: readonly Role[], flags: RunFlags): void => {
-  const all = list(roles.map(({ name }) => name));
+  const roleNames = list(roles.map(({ name }) => name));
   if (roles.length > MOST_ROLES) {
-    throw new UsageError(`a test starts at most ${MOST_ROLES} kinds of process, and has ${all}`, {
-      hint: 'Name only the processes or services that handle your requests and their jobs.',
-    });
+    throw new UsageError(
+      `a test starts at most ${MOST_ROLES} kinds of process, and has ${roleNames}`,
+      {
+        hint: 'Name only the processes or services that handle your requests and their jobs.',
+      },
+    );
   }
   const hasRequests = sendsRequests(flags) || flags.load !== undefined;
   if (!hasRequests) {
-    throw new UsageError(`the test of ${all} needs a request to send`, {
+    throw new UsageError(`the test of ${roleNames} needs a request to send`, {
       hint: "Name one that changes data, as in: npx redlock-chaos test --request 'POST /orders'. With --record or --client, the test records your own requests. To test a worker that needs no request, name only that one.",
     });
   }
   if (!asksForDataCheck(flags)) {
     throw new UsageError(
-      `${all} can be tested together only by checking their data, and no such check is given`,
+      `${roleNames} can be tested together only by checking their data, and no such check is given`,
       {
         hint: 'Add --verify-serial, or an invariant such as --verify-sql.',
       },
@@ -74,7 +77,7 @@ const checkOneSubject = (flags: RunFlags, command: readonly string[]): void => {
  * The roles among the services of `--stack`. Undefined if a program, a lock or a replay is named,
  * since the compose file then supplies only the servers.
  */
-const serviceRoles = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
+const composeRoles = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
   const { servers, lock, replay } = flags;
   if (!servers || command.length > 0 || lock || replay !== undefined) return undefined;
   const hasNamedPort = (role: string) => flags.service?.some((text) => text.startsWith(`${role}:`));
@@ -90,7 +93,7 @@ const serviceRoles = (flags: RunFlags, command: readonly string[]): Role[] | und
  */
 export const rolesIn = (flags: RunFlags, command: readonly string[]): Role[] | undefined => {
   checkOneSubject(flags, command);
-  const roles = flags.process ? processRoles(flags.process) : serviceRoles(flags, command);
+  const roles = flags.process ? processRoles(flags.process) : composeRoles(flags, command);
   if (roles && roles.length > 1) checkSeveralRoles(roles, flags);
   return roles;
 };

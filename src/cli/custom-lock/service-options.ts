@@ -10,10 +10,10 @@ import { LISTEN, type ServiceOptions, timeIn } from '../../model/service.ts';
 import { templateTextsOf } from '../../testbed/drivers/placeholders.ts';
 import { checkFreePorts } from '../../testbed/placeholder-checks.ts';
 import { templatesWithPort } from '../../testbed/request-port.ts';
-import { routeOf } from '../../testbed/work-address/call-route.ts';
+import { keyReaderOf } from '../../testbed/work-address/call-route.ts';
 import { requestOptionsIn } from '../requests/request-options.ts';
 import { asksForDataCheck, loadsOf } from '../requests/service-flags.ts';
-import { anyServerOption, type RunFlags } from '../run-flags.ts';
+import { type RunFlags, serverOrStackOption } from '../run-flags.ts';
 
 const checkInvariants = (flags: RunFlags): void => {
   for (const name of ['verify', 'verifySql'] as const) {
@@ -85,7 +85,7 @@ export const serviceOptionsIn = (
     ...requestOptionsIn(flags),
   };
   const source = { kind: 'program', command, service, ...(roles && { roles }) } as const;
-  const hasOwnServers = anyServerOption(flags) !== undefined;
+  const hasOwnServers = serverOrStackOption(flags) !== undefined;
   // The values of `--env`, and the files that they name. Both may contain placeholders.
   const templates = templatesWithPort(source, env, hasOwnServers);
   // Only a service needs a port to listen on, or the work address.
@@ -110,6 +110,6 @@ export const serviceOptionsIn = (
   }
   checkJobOptions(flags);
   // This throws if the route of `--call` cannot be parsed.
-  routeOf(service);
+  keyReaderOf(service);
   return service;
 };

@@ -21,7 +21,7 @@ import { wordsOfRoles } from '../custom-lock/role-options.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { seemsToHoldSecret } from '../stored-runs/secrets.ts';
 
-const wordsOfPromises = ({
+const wordsOfContract = ({
   permits,
   readWrite,
   reentrant,
@@ -84,15 +84,15 @@ const optionsFor = (
   if (!program) return [...compose, '--lock', name];
   const { source } = program;
   const service = serviceOptionsOf(source);
-  const needsTest =
+  const hasTestOnlyOption =
     service.requests !== undefined ||
     Object.keys(service).some((key) => ONLY_OF_TEST.includes(key));
   const hasSecretVariable = Boolean(storedOptions?.withheldEnv?.length);
-  if (needsTest || hasSecretVariable) return undefined;
+  if (hasTestOnlyOption || hasSecretVariable) return undefined;
   const options = [
     ...compose,
     ...wordsOfServers(source, topology, flags),
-    ...wordsOfPromises(lock?.contract),
+    ...wordsOfContract(lock?.contract),
     ...wordsOfOptions(
       { ...source, ...valuesOf(flags, ['setup']) } as SourceOptions,
       optionsStoredIn('source'),

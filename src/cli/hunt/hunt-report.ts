@@ -25,9 +25,12 @@ const nearestInWords = ({ apart, servers }: NearestCall): string =>
     ...(servers === undefined ? [] : [`a holder's key on only ${plural(servers, 'server')}`]),
   ].join('; ');
 
-export const progressInWords = ({ runs, tried, nearest }: HuntTally, known: number): string => {
-  const call = nearestInWords(nearest);
-  return `${plural(runs, 'run')}, ${tried.length} of ${known} combinations tried${call && `, closest call: ${call}`}`;
+export const progressInWords = (
+  { runs, tried, nearest }: HuntTally,
+  combinationCount: number,
+): string => {
+  const closestCall = nearestInWords(nearest);
+  return `${plural(runs, 'run')}, ${tried.length} of ${combinationCount} combinations tried${closestCall && `, closest call: ${closestCall}`}`;
 };
 
 export const STAGE_IN_WORDS: Readonly<Record<SweepStage, string>> = {
@@ -109,12 +112,12 @@ export interface HuntSummary {
 }
 
 /** Of the planned `trials` of one stage of the sweep, `tried` have an answer. */
-interface Share {
+interface StageCounts {
   readonly trials: number;
   readonly tried: number;
 }
 
-const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
+const faultsLeftIn = ({ single, further }: Record<SweepStage, StageCounts>): number =>
   single.trials - single.tried + further.trials - further.tried;
 
 /**
@@ -122,18 +125,18 @@ const faultsLeftIn = ({ single, further }: Record<SweepStage, Share>): number =>
  * lock's queries that got faults, and `leftOut` counts its other queries.
  */
 export const sweepInWords = ({
-  requests,
+  requests: queryCount,
   leftOut = 0,
   single,
   further,
-}: Pick<SweepTally, 'requests' | 'leftOut'> & Record<SweepStage, Share>): string => {
-  const share = ({ tried, trials }: Share): string =>
+}: Pick<SweepTally, 'requests' | 'leftOut'> & Record<SweepStage, StageCounts>): string => {
+  const triedInWords = ({ tried, trials }: StageCounts): string =>
     tried === trials ? `all ${trials}` : `${tried} of ${trials}`;
-  const all = single.tried === single.trials && requests > 1 ? 'all ' : '';
-  const where = `${leftOut > 0 ? `${requests} of ` : all}${plural(requests + leftOut, 'request')}`;
+  const all = single.tried === single.trials && queryCount > 1 ? 'all ' : '';
+  const where = `${leftOut > 0 ? `${queryCount} of ` : all}${plural(queryCount + leftOut, 'request')}`;
   const stages = [
-    single.trials > 0 && `${share(single)} single faults at ${where}`,
-    further.trials > 0 && `${share(further)} pairs of faults, long waits and server faults`,
+    single.trials > 0 && `${triedInWords(single)} single faults at ${where}`,
+    further.trials > 0 && `${triedInWords(further)} pairs of faults, long waits and server faults`,
   ];
   const left = faultsLeftIn({ single, further });
   const rest = left > 0 ? ` ${plural(left, 'fault is', 'faults are')} left.` : '';
@@ -143,16 +146,16 @@ export const sweepInWords = ({
 /**
  * The answer of a hunt without a find. Faults that the sweep has not tried may still show a bug.
  */
-export const noFindInWords = (sweep: Record<SweepStage, Share> | undefined): string =>
+export const noFindInWords = (sweep: Record<SweepStage, StageCounts> | undefined): string =>
   sweep && faultsLeftIn(sweep) > 0 ? 'Unfinished, and nothing found so far' : 'Nothing found';
 
 /** The number of trials and random runs that proved something. */
-const provedIn = ({ judged, sweep }: HuntTally): number =>
-  judged + (sweep ? sweep.single.tried + sweep.further.tried : 0);
+const answeredCountIn = ({ judged: runsWithVerdict, sweep }: HuntTally): number =>
+  runsWithVerdict + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
 /** A failure is `undecided` if a busy machine may have caused it, and it was not yet repeated. */
 const hasAnswer = (tally: HuntTally): boolean =>
-  provedIn(tally) > 0 && tally.undecided.length === 0;
+  answeredCountIn(tally) > 0 && tally.undecided.length === 0;
 
 const outcomeInWords = (finds: readonly Find[], tally: HuntTally): string => {
   if (finds.length > 0) return plural(finds.length, 'find');
@@ -160,17 +163,27 @@ const outcomeInWords = (finds: readonly Find[], tally: HuntTally): string => {
 };
 
 export const summaryInWords = (
-  { failure, seed, tally, known, finds }: HuntSummary,
+  { failure, seed, tally, known: combinationCount, finds }: HuntSummary,
   options: TerminalOptions,
 ): string => {
-  const { runs, judged, shared, unconfirmed, undecided, tried, nearest, doubt, sweep } = tally;
+  const {
+    runs,
+    judged: runsWithVerdict,
+    shared: runsFailingAsBuiltIn,
+    unconfirmed,
+    undecided,
+    tried,
+    nearest,
+    doubt,
+    sweep,
+  } = tally;
   const style = styleOf(options);
   const outcome = outcomeInWords(finds, tally);
-  const combinations = `tried ${tried.length} of ${known} combinations of moment, fault and duration`;
+  const combinations = `tried ${tried.length} of ${combinationCount} combinations of moment, fault and duration`;
   const isSweepUnfinished = sweep ? faultsLeftIn(sweep) > 0 : runs === 0;
   // `doubt` says why the latest run without a verdict has none. If every random run has a verdict,
   // that run must be a trial of the sweep.
-  const isDoubtFromSweep = isSweepUnfinished && judged === runs && doubt !== undefined;
+  const isDoubtFromSweep = isSweepUnfinished && runsWithVerdict === runs && doubt !== undefined;
   const sentences = [
     sweep
       ? `${outcome} with seed ${seed}. ${sweepInWords(sweep)}`
@@ -180,13 +193,14 @@ export const summaryInWords = (
     finds.length === 0 &&
       nearestInWords(nearest) &&
       `Closest call in a safe run: ${nearestInWords(nearest)}.`,
-    shared > 0 &&
-      `In ${plural(shared, 'run')} the lock failed where a correct lock of its kind fails too, as when a holder is paused past its lease. --any-failure shows such a run.`,
+    runsFailingAsBuiltIn > 0 &&
+      `In ${plural(runsFailingAsBuiltIn, 'run')} the lock failed where a correct lock of its kind fails too, as when a holder is paused past its lease. --any-failure shows such a run.`,
     unconfirmed > 0 &&
       `${plural(unconfirmed, 'failure')} that a busy machine can cause could not be repeated.`,
     undecided.length > 0 &&
       `There was no time to repeat ${plural(undecided.length, 'failure')} that the lock or a busy machine may have caused. --resume begins there.`,
-    judged < runs && `${plural(runs - judged, 'run')} proved nothing. The last reason: ${doubt}`,
+    runsWithVerdict < runs &&
+      `${plural(runs - runsWithVerdict, 'run')} proved nothing. The last reason: ${doubt}`,
     failure !== undefined && `Failed: ${failure}`,
     runs === 0 && !sweep && doubt === undefined && 'The hunt ended before its first run finished.',
     finds.length === 0 &&
@@ -214,7 +228,7 @@ export const exitCodeOfHunt = (
     return combineExitCodes([EXIT.infrastructure, ...finds.map(exitCodeOf)]);
   }
   if (finds.length > 0) return combineExitCodes(finds.map(exitCodeOf));
-  return provedIn(tally) > provedIn(before) && tally.undecided.length === 0
+  return answeredCountIn(tally) > answeredCountIn(before) && tally.undecided.length === 0
     ? EXIT.asExpected
     : EXIT.inconclusive;
 };
@@ -248,20 +262,29 @@ export const findAsData = ({
 
 export const summaryAsData = ({
   seed,
-  tally: { runs, judged, shared, unconfirmed, undecided, tried, nearest, sweep },
-  known,
+  tally: {
+    runs,
+    judged: runsWithVerdict,
+    shared: runsFailingAsBuiltIn,
+    unconfirmed,
+    undecided,
+    tried,
+    nearest,
+    sweep,
+  },
+  known: combinationCount,
   finds,
   failure,
 }: HuntSummary): object => ({
   seed,
   ...(failure !== undefined && { failure }),
   runs,
-  judged,
-  shared,
+  judged: runsWithVerdict,
+  shared: runsFailingAsBuiltIn,
   unconfirmed,
   undecided: undecided.length,
   tried: tried.length,
-  known,
+  known: combinationCount,
   nearest,
   ...(sweep && {
     sweep: {

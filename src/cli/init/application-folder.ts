@@ -50,27 +50,27 @@ const rankOf = ({ folder, framework, usesServers, isNode }: Candidate): number =
 
 export const applicationIn = (project: ProjectFiles): Application => {
   const top = candidateIn(project, '.');
-  const atTop = { folder: '.', files: project, otherFolders: [] };
+  const topApplication = { folder: '.', files: project, otherFolders: [] };
   // A frontend may have a server of its own, but hardly a database.
-  if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return atTop;
+  if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return topApplication;
   // A project with a Procfile and a database client at its top may be in a language that we do not
   // know, and use Node.js only for its tools. Its Node.js subfolders are then no candidates.
   const isDescribedAtTop = project.has('Procfile') && top.usesServers;
   const folders = project
     .list(DEEPEST_FOLDER)
     .flatMap((path) => FRAMEWORK_FILE.exec(path)?.groups?.['folder'] ?? []);
-  const [best, ...others] = [...new Set(folders)]
+  const [best, ...runnersUp] = [...new Set(folders)]
     .filter((folder) => !NOT_THE_PRODUCT.test(folder))
     .map((folder) => candidateIn(project, folder))
     .filter(({ framework, isNode }) =>
       isNode ? framework?.isSurelyService && !isDescribedAtTop : framework,
     )
     .toSorted((one, other) => rankOf(other) - rankOf(one));
-  if (best === undefined) return atTop;
+  if (best === undefined) return topApplication;
   const isNoBetterThanTop = top.framework?.isSurelyService && best.isNode && !best.usesServers;
-  if (isNoBetterThanTop) return atTop;
+  if (isNoBetterThanTop) return topApplication;
   // Beside a sure service, a folder that may be only a library is not worth mentioning.
-  const otherFolders = others
+  const otherFolders = runnersUp
     .filter((other) => other.framework?.isSurelyService === best.framework?.isSurelyService)
     .map(({ folder }) => folder);
   return { folder: best.folder, files: best.files, otherFolders };

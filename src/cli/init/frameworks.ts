@@ -86,7 +86,7 @@ const django: Recogniser = (files, { hasRedis }) => {
 const rails: Recogniser = (files, servers) => {
   if (!files.has('bin/rails')) return undefined;
   const adapter = dependenciesIn(files).includes('trilogy') ? 'trilogy' : 'mysql2';
-  const development = ['config/application.rb', 'config/environments/development.rb'];
+  const developmentSettings = ['config/application.rb', 'config/environments/development.rb'];
   const framework = {
     name: 'Rails',
     // Each instance needs a pid file of its own, or the second refuses to start.
@@ -102,7 +102,9 @@ const rails: Recogniser = (files, servers) => {
     isSurelyService: true,
   };
   // A new application has the gem for Solid Queue, but uses it only in production.
-  const usesSolidQueue = development.some((file) => files.read(file).includes(':solid_queue'));
+  const usesSolidQueue = developmentSettings.some((file) =>
+    files.read(file).includes(':solid_queue'),
+  );
   return withQueue(framework, files, [
     ['sidekiq', 'Sidekiq', 'bundle exec sidekiq'],
     ['good_job', 'GoodJob', 'bundle exec good_job start'],

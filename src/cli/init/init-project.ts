@@ -43,26 +43,27 @@ const proposeBesideCompose = (file: string, files: ProjectFiles): Proposal | und
 const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
   // Reading the file in full needs Docker Compose, which we can do without if the text shows that
   // it has only servers.
-  const mayBuild = filesToMerge([file]).some((path) =>
+  const mayHaveApplication = filesToMerge([file]).some((path) =>
     /\b(build|include|extends|redlock-chaos\.role)["']?\s*[:=]/.test(
       files.read(path).replace(/#.*/g, ''),
     ),
   );
-  const withoutCompose = mayBuild ? undefined : proposeBesideCompose(file, files);
+  const withoutCompose = mayHaveApplication ? undefined : proposeBesideCompose(file, files);
   if (withoutCompose) return withoutCompose;
   const project = readComposeProject(file);
-  const profiles = profilesNoteOf(project);
+  const profilesNote = profilesNoteOf(project);
   try {
     const proposal = proposeContainers(project);
-    const notes = [profiles, unsetNoteOf(project)].filter((note) => note !== undefined);
+    const notes = [profilesNote, unsetNoteOf(project)].filter((note) => note !== undefined);
     return { ...proposal, findings: [...proposal.findings, ...notes] };
   } catch (cause) {
     if (!(cause instanceof UsageError)) throw cause;
     const lacksService = cause instanceof MissingServiceError;
     // The missing service may only be hidden by an inactive Compose profile.
-    if (profiles && lacksService) throw new UsageError(cause.message, { hint: profiles, cause });
-    const beside = cause instanceof NoApplicationError && proposeBesideCompose(file, files);
-    if (beside) return beside;
+    if (profilesNote && lacksService)
+      throw new UsageError(cause.message, { hint: profilesNote, cause });
+    const localProposal = cause instanceof NoApplicationError && proposeBesideCompose(file, files);
+    if (localProposal) return localProposal;
     if (cause.suggests === undefined) throw cause;
     // The hint proposes an option, and `init` takes none.
     const hint = `${cause.hint} Options go to \`npx redlock-chaos test --stack ${shellWords([file])}\`.`;

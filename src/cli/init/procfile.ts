@@ -26,21 +26,21 @@ export const parseProcfile = (text: string): Procfile => {
       hint: 'Write it as `web: node web.js`.',
     });
   });
-  const running = entries.filter(([name]) => name !== 'release');
-  if (running.length === 0) {
+  const longRunning = entries.filter(([name]) => name !== 'release');
+  if (longRunning.length === 0) {
     throw new UsageError('Procfile: it names no process to test', {
       hint: 'Add one, such as `web: node web.js`.',
     });
   }
   // A single process is tested even if it looks like a scheduler, since nothing else would be left.
   const isScheduler = ([name, command]: readonly [string, string]): boolean =>
-    running.length > 1 && (SCHEDULER_WORD.test(name) || SCHEDULER_COMMAND.test(command));
-  const tested = running
+    longRunning.length > 1 && (SCHEDULER_WORD.test(name) || SCHEDULER_COMMAND.test(command));
+  const tested = longRunning
     .filter((entry) => !isScheduler(entry))
     .toSorted(([one], [other]) => Number(other === 'web') - Number(one === 'web'));
   return {
     processes: Object.fromEntries(tested),
     release: entries.find(([name]) => name === 'release')?.[1],
-    schedulers: running.filter(isScheduler).map(([name]) => name),
+    schedulers: longRunning.filter(isScheduler).map(([name]) => name),
   };
 };

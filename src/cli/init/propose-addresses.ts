@@ -1,6 +1,7 @@
 /**
  * Tells the user how their application must find the test's servers. No look at the code can show
- * that it does, since a project often reads DATABASE_URL only in production. So this is always said.
+ * that it does, since a project often reads DATABASE_URL only in production. So this is always
+ * said.
  */
 import { list } from '../../model/phrases.ts';
 import {
@@ -13,20 +14,30 @@ import type { Proposal } from './proposal.ts';
 
 const MOST_NAMED = 5;
 
-const whatToRead = ({ sql, hasRedis }: Servers, framework: Framework | undefined): string => {
-  const set = Object.keys(framework?.env ?? {}).filter((name) => name.endsWith('_URL'));
-  const isUnknown = sql === undefined && !hasRedis;
-  const usual = [...(sql || isUnknown ? ['DATABASE_URL'] : []), ...(hasRedis ? ['REDIS_URL'] : [])];
-  const names = [...new Set([...(framework?.ignoresUsualVariables ? [] : usual), ...set])];
+const variablesAdvice = ({ sql, hasRedis }: Servers, framework: Framework | undefined): string => {
+  const frameworkVariables = Object.keys(framework?.env ?? {}).filter((name) =>
+    name.endsWith('_URL'),
+  );
+  const areServersUnknown = sql === undefined && !hasRedis;
+  const usualVariables = [
+    ...(sql || areServersUnknown ? ['DATABASE_URL'] : []),
+    ...(hasRedis ? ['REDIS_URL'] : []),
+  ];
+  const names = [
+    ...new Set([
+      ...(framework?.ignoresUsualVariables ? [] : usualVariables),
+      ...frameworkVariables,
+    ]),
+  ];
   const port = hasRedis && sql ? 'data.port' : 'port';
   return [
-    `Your application must take its servers from ${list(names.length > 0 ? names : usual)}, in the settings that it uses on this machine.`,
+    `Your application must take its servers from ${list(names.length > 0 ? names : usualVariables)}, in the settings that it uses on this machine.`,
     ...(sql && framework?.addressCaveat ? [framework.addressCaveat] : []),
     `If it reads other variables, set those under \`env\`, as in DB_PORT: "{${port}}".`,
   ].join(' ');
 };
 
-const otherDatabases = (): string[] => {
+const otherDatabasesAdvice = (): string[] => {
   const found = projectDatabases().map(projectDatabaseInWords);
   if (found.length === 0) return [];
   const more = found.length > MOST_NAMED ? [`${found.length - MOST_NAMED} more`] : [];
@@ -41,6 +52,6 @@ export const proposeAddresses = (servers: Servers, framework: Framework | undefi
   return {
     findings: [],
     settings: Object.keys(env).length > 0 ? [{ key: 'env', value: env, comment }] : [],
-    todo: [whatToRead(servers, framework), ...otherDatabases()],
+    todo: [variablesAdvice(servers, framework), ...otherDatabasesAdvice()],
   };
 };

@@ -24,7 +24,7 @@ import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from
 /** The official images of PostgreSQL and MySQL run the scripts in this folder on a new database. */
 const INIT_FOLDER = '/docker-entrypoint-initdb.d';
 /** The files in which a team writes down its everyday commands. */
-const NOTES = /^(Makefile|justfile|(readme|contributing|develop\w*)\.(md|rst))$/i;
+const DOCUMENTATION_FILE = /^(Makefile|justfile|(readme|contributing|develop\w*)\.(md|rst))$/i;
 
 const sqlServersOf = ({ servers }: Stack): string[] =>
   servers.filter(({ product }) => product && product !== 'redis').map(({ name }) => name);
@@ -113,49 +113,53 @@ const PREPARATION: Setting = {
 const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   if (sqlServersOf(stack).length === 0) return { findings: [], settings: [] };
   const { project, application } = stack;
-  const first = application[0]?.name ?? '';
-  const inSetupService = migratingSetup(stack);
-  const atStart = inSetupService === undefined ? migratingRole(stack) : undefined;
-  if (atStart !== undefined) return { findings: [atStart], settings: [PREPARATION] };
+  const firstRole = application[0]?.name ?? '';
+  const setupServiceNote = migratingSetup(stack);
+  const migratingRoleNote = setupServiceNote === undefined ? migratingRole(stack) : undefined;
+  if (migratingRoleNote !== undefined)
+    return { findings: [migratingRoleNote], settings: [PREPARATION] };
 
   const here = filesInFolder('.');
-  const notes = [...project.files, ...here.list(0).filter((path) => NOTES.test(path))];
-  const documented = documentedCalls(notes.map(here.read).join('\n'), first);
-  const files = filesInContainer(project, first);
-  const builtIn = inSetupService ?? initScripts(stack);
-  const migration = builtIn
+  const documentationFiles = [
+    ...project.files,
+    ...here.list(0).filter((path) => DOCUMENTATION_FILE.test(path)),
+  ];
+  const documented = documentedCalls(documentationFiles.map(here.read).join('\n'), firstRole);
+  const files = filesInContainer(project, firstRole);
+  const existingMigrationNote = setupServiceNote ?? initScripts(stack);
+  const migration = existingMigrationNote
     ? undefined
     : (documented.find(({ command }) => migrates(command, files)) ?? usualMigration(stack));
-  const place = `Write it as you would after \`docker compose run ${first}\`.`;
-  if (builtIn === undefined && migration === undefined) {
-    const comment = `${UNKNOWN_SETUP.comment}\n${place}`;
+  const howToWrite = `Write it as you would after \`docker compose run ${firstRole}\`.`;
+  if (existingMigrationNote === undefined && migration === undefined) {
+    const comment = `${UNKNOWN_SETUP.comment}\n${howToWrite}`;
     return { findings: [NO_MIGRATION], settings: [{ ...UNKNOWN_SETUP, comment }] };
   }
 
   const seed = documented.find((call) => call !== migration && seeds(call.command));
   const calls = [migration, seed].filter((call) => call !== undefined);
-  const task = migration
+  const purpose = migration
     ? 'Creates the tables in the empty database, and should add the rows that your requests need.'
     : 'Adds the rows that your requests need.';
   // Without any command, `seed` is written as an example for the user to replace.
-  const value = scriptOf(calls, project, first) || 'seed';
+  const value = scriptOf(calls, project, firstRole) || 'seed';
   return {
     findings: [
-      builtIn ??
+      existingMigrationNote ??
         `Found no service that creates the tables, so the setup runs \`${migration?.command}\`.`,
       ...(seed ? [`The setup adds your example rows with \`${seed.command}\`.`] : []),
     ],
     settings: [
-      { key: 'setup', value, comment: `${task}\n${place}`, isExample: calls.length === 0 },
+      { key: 'setup', value, comment: `${purpose}\n${howToWrite}`, isExample: calls.length === 0 },
     ],
   };
 };
 
 /** @throws UsageError if the project has no application or no server, or cannot be isolated */
 export const proposeContainers = (project: Project): Proposal => {
-  const whole = chooseApplicationStack(project, { services: [], servers: [] });
-  const services = whole.application.slice(0, MOST_ROLES).map(({ name }) => name);
-  const leftOut = whole.application.slice(MOST_ROLES).map(({ name }) => name);
+  const fullStack = chooseApplicationStack(project, { services: [], servers: [] });
+  const services = fullStack.application.slice(0, MOST_ROLES).map(({ name }) => name);
+  const leftOut = fullStack.application.slice(MOST_ROLES).map(({ name }) => name);
   const stack = chooseApplicationStack(project, { services, servers: [] });
   const setup = proposeSetup(stack);
   return {

@@ -15,17 +15,17 @@ import { proposeAddresses } from './propose-addresses.ts';
 
 const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };
 
-const part = (some: Partial<Proposal>): Proposal => ({
+const proposalOf = (fields: Partial<Proposal>): Proposal => ({
   findings: [],
   settings: [],
   todo: [],
-  ...some,
+  ...fields,
 });
 
 const proposeServers = ({ sql, hasRedis }: Servers): Proposal => {
   const comment = 'The test starts its own servers, and passes DATABASE_URL or REDIS_URL.';
   if (sql === undefined && !hasRedis) {
-    return part({
+    return proposalOf({
       settings: [{ key: 'on', value: 'postgresql-single', comment, isExample: true }],
       todo: [
         'Its dependencies name no client for PostgreSQL, MySQL or Redis. Set `on` to postgresql-single, mysql or single (one Redis), or start another server with --server.',
@@ -38,7 +38,7 @@ const proposeServers = ({ sql, hasRedis }: Servers): Proposal => {
     ? { key: 'on', value: 'single', comment: `${comment}\n\`single\` is one Redis.` }
     : { key: 'on', value: sqlOnly, comment };
   const data = { key: 'data', value: sql ?? '', comment: 'The database beside Redis.' };
-  return part({
+  return proposalOf({
     findings: [`Its dependencies show that it uses ${list(names)}.`],
     settings: sql && hasRedis ? [on, data] : [on],
     todo: sql ? [] : [NO_SQL],
@@ -60,7 +60,7 @@ const proposeSetup = (
   release?: string,
 ) => {
   if (release !== undefined && CHANGES_FILES.test(release)) {
-    return part({
+    return proposalOf({
       settings: [{ ...UNKNOWN_SETUP, value: release }],
       todo: [`${fileWarning('release', 'setup')} Until then, it is only a comment there.`],
     });
@@ -72,10 +72,10 @@ const proposeSetup = (
     const finding = migratesAtStart
       ? 'It seems to create its tables when it starts.'
       : NO_MIGRATION;
-    return part({ findings: [finding], settings: [UNKNOWN_SETUP] });
+    return proposalOf({ findings: [finding], settings: [UNKNOWN_SETUP] });
   }
   const comment = 'Creates the tables in the empty database. Add the rows that your requests need.';
-  return part({
+  return proposalOf({
     findings: [`The setup is \`${value}\`.`],
     settings: [{ key: 'setup', value, comment }],
   });
@@ -86,11 +86,11 @@ const proposeRoles = (origin: string, processes: Framework['processes']): Propos
   const names = entries.map(([name]) => name);
   const comment = `The test starts two instances of each. ${names[0]} gets the requests, and must listen on $PORT.`;
   const value = Object.fromEntries(entries.slice(0, MOST_ROLES));
-  const leftOut = `A test has at most ${MOST_ROLES} kinds of process, so it leaves out ${list(names.slice(MOST_ROLES))}.`;
-  return part({
+  const leftOutNote = `A test has at most ${MOST_ROLES} kinds of process, so it leaves out ${list(names.slice(MOST_ROLES))}.`;
+  return proposalOf({
     findings: [
       `Found ${origin}, with the ${names.length === 1 ? 'process' : 'processes'} ${list(names)}.`,
-      ...(names.length > MOST_ROLES ? [leftOut] : []),
+      ...(names.length > MOST_ROLES ? [leftOutNote] : []),
     ],
     settings: [{ key: 'processes', value, comment }],
     todo: entries
@@ -101,7 +101,7 @@ const proposeRoles = (origin: string, processes: Framework['processes']): Propos
 
 const otherApplications = ({ otherFolders }: Application): Proposal => {
   const finding = `There is also an application in ${list(otherFolders)}. To test that, run \`init\` in its folder.`;
-  return part({ findings: otherFolders.length > 0 ? [finding] : [] });
+  return proposalOf({ findings: otherFolders.length > 0 ? [finding] : [] });
 };
 
 /**
@@ -126,19 +126,19 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
   const release = procfile?.release && commandIn(folder, procfile.release);
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
   const build = framework?.build && commandIn(application.folder, framework.build);
-  const leftOut = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
-  const parts = [
+  const leftOutNote = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
+  const proposals = [
     proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
     otherApplications(application),
-    part({ findings: schedulers.length > 0 ? [leftOut] : [] }),
+    proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
     proposeServers(servers),
     proposeAddresses(servers, framework),
     ...(servers.sql || release ? [proposeSetup(application, migratesInCommand, release)] : []),
-    part({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
+    proposalOf({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
   return {
-    findings: parts.flatMap(({ findings }) => findings),
-    settings: parts.flatMap(({ settings }) => settings),
-    todo: parts.flatMap(({ todo }) => todo),
+    findings: proposals.flatMap(({ findings }) => findings),
+    settings: proposals.flatMap(({ settings }) => settings),
+    todo: proposals.flatMap(({ todo }) => todo),
   };
 };

@@ -8,7 +8,7 @@ import { InfrastructureError, UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { list } from '../../model/phrases.ts';
 import { lookForCompose } from '../../servers/runtime/stack/compose-program.ts';
-import { copyOfExample } from '../../servers/runtime/stack/env-files.ts';
+import { commandToCopyExample } from '../../servers/runtime/stack/env-files.ts';
 import { type Project, readProject } from '../../servers/runtime/stack/project.ts';
 import { filesInFolder } from '../../testbed/project-files.ts';
 
@@ -60,13 +60,13 @@ export const readComposeProject = (file: string): Project => {
     });
   }
   const project = readNamedFile(file);
-  const copy = copyOfExample(join(dirname(file), '.env'));
-  const { unsetVariables: [variable] = [] } = project;
-  if (copy !== undefined && variable !== undefined) {
+  const copyCommand = commandToCopyExample(join(dirname(file), '.env'));
+  const { unsetVariables: [unsetVariable] = [] } = project;
+  if (copyCommand !== undefined && unsetVariable !== undefined) {
     throw new UsageError(
-      `${file} uses variables such as ${variable}, and its .env does not exist`,
+      `${file} uses variables such as ${unsetVariable}, and its .env does not exist`,
       {
-        hint: `Make it with ${copy}.`,
+        hint: `Make it with ${copyCommand}.`,
       },
     );
   }

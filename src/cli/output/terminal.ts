@@ -6,7 +6,7 @@
 import type { RunResult } from '../../model/verdict.ts';
 import { renderTerminal } from '../../report/terminal/terminal.ts';
 import type { TerminalOptions } from '../../report/text/style.ts';
-import { timelineOf } from '../../report/timeline/excerpt.ts';
+import { timelineOf } from '../../report/timeline/read-timeline.ts';
 import { docsFrom } from '../../servers/runtime/package-root.ts';
 
 /** Honours NO_COLOR (https://no-color.org), and falls back to ASCII if the locale is not UTF-8. */

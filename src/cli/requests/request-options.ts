@@ -42,18 +42,18 @@ const checkTexts = (flags: Flags): void => {
 };
 
 const checkHasRequest = (flags: Flags): void => {
-  const [needing] = givenOptionsThatNeed('request', flags);
-  if (needing === undefined || sendsRequests(flags) || flags.load !== undefined) return;
-  throw new UsageError(`${needing} needs a request, and none is given`, {
+  const [dependentOption] = givenOptionsThatNeed('request', flags);
+  if (dependentOption === undefined || sendsRequests(flags) || flags.load !== undefined) return;
+  throw new UsageError(`${dependentOption} needs a request, and none is given`, {
     hint: "Add one, such as --request 'POST /orders/7/pay', or a command with --load.",
   });
 };
 
 const checkRecording = (flags: Flags): void => {
   if (!recordsClient(flags)) {
-    const [needing] = givenOptionsThatNeed('recording', flags);
-    if (needing === undefined) return;
-    throw new UsageError(`${needing} is for recorded requests, and nothing is recorded`, {
+    const [dependentOption] = givenOptionsThatNeed('recording', flags);
+    if (dependentOption === undefined) return;
+    throw new UsageError(`${dependentOption} is for recorded requests, and nothing is recorded`, {
       hint: "Add --record, or a client such as --client 'npx playwright test'.",
     });
   }
@@ -65,11 +65,13 @@ const checkRecording = (flags: Flags): void => {
       },
     );
   }
-  const written = OF_WRITTEN_REQUESTS.find((name) => flags[name] !== undefined);
-  if (written !== undefined) {
+  const conflictingOption = OF_WRITTEN_REQUESTS.find((name) => flags[name] !== undefined);
+  if (conflictingOption !== undefined) {
     throw new UsageError(
-      `${flagOf(written)} does not go with ${flags.record ? '--record' : '--client'}, whose requests are sent as they were recorded`,
-      { hint: `Let your client do that part, or use ${flagOf(written)} in a test of its own.` },
+      `${flagOf(conflictingOption)} does not go with ${flags.record ? '--record' : '--client'}, whose requests are sent as they were recorded`,
+      {
+        hint: `Let your client do that part, or use ${flagOf(conflictingOption)} in a test of its own.`,
+      },
     );
   }
 };
@@ -85,14 +87,17 @@ const checkValuesOfRecording = (flags: Flags): void => {
 };
 
 const checkHasDataCheck = (flags: Flags): void => {
-  const [needing] = [
+  const [dependentOption] = [
     ...givenOptionsThatNeed('data check', flags),
     ...(flags.ignore ?? []).filter(namesData).map((name) => `--ignore ${name}`),
   ];
-  if (needing === undefined || asksForDataCheck(flags)) return;
-  throw new UsageError(`${needing} is for a test of the data, and nothing checks the data`, {
-    hint: 'Add --request, or --verify-serial with --load, or an invariant with --verify-sql or --verify.',
-  });
+  if (dependentOption === undefined || asksForDataCheck(flags)) return;
+  throw new UsageError(
+    `${dependentOption} is for a test of the data, and nothing checks the data`,
+    {
+      hint: 'Add --request, or --verify-serial with --load, or an invariant with --verify-sql or --verify.',
+    },
+  );
 };
 
 const requestsIn = (flags: Flags): AppRequest[] => {

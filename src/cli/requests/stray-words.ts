@@ -21,13 +21,14 @@ const textsOf = (values: unknown): string[] => [values ?? []].flat().map(String)
  * header, which may be secret.
  */
 export const strayWordHint = (word: string, { request, header }: Typed): string => {
-  const method = textsOf(request).find((text) => METHODS.includes(text.toUpperCase()));
-  if (method !== undefined) {
-    const example = shellWords([`${method} ${word.startsWith('/') ? word : '/orders'}`]);
+  const bareMethod = textsOf(request).find((text) => METHODS.includes(text.toUpperCase()));
+  if (bareMethod !== undefined) {
+    const example = shellWords([`${bareMethod} ${word.startsWith('/') ? word : '/orders'}`]);
     return `Put the whole request in quotes, together with any body: --request ${example}.`;
   }
-  const name = textsOf(header).find((text) => /^[\w-]+:$/.test(text));
-  if (name !== undefined) return `Put the whole header in quotes: --header '${name} …'.`;
+  const bareHeaderName = textsOf(header).find((text) => /^[\w-]+:$/.test(text));
+  if (bareHeaderName !== undefined)
+    return `Put the whole header in quotes: --header '${bareHeaderName} …'.`;
   if (request !== undefined && BODY.test(word)) {
     return `Put the body inside the quotes of its request, as in --request 'POST /orders {"item": 7}'.`;
   }

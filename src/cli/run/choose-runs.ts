@@ -24,7 +24,7 @@ import type { CommandContext } from './run-context.ts';
  * The number of runs to start spare processes for: the preflight, and the runs that begin right
  * after it.
  */
-const firstRunsOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
+const firstRunCountOf = (chosen: readonly Scenario[], flags: RunFlags): number =>
   1 +
   Math.min(chosen.length, concurrencyOf(flags)(flags.infra === 'local' ? 'local' : 'docker').most);
 
@@ -40,18 +40,18 @@ export const preflightOf = async (
   signal: AbortSignal,
   onForecast?: (lock: CustomLock) => void,
 ): Promise<CustomLock> => {
-  using run = progress.ofRun(sourceInWords(source));
-  const loading = { scenarios: chosen, otherDatabases, say, signal, doing: run.doing };
+  using statusLine = progress.ofRun(sourceInWords(source));
+  const loadContext = { scenarios: chosen, otherDatabases, say, signal, doing: statusLine.doing };
   // On the user's running servers, the lock's processes need other environment variables than spare
   // processes have, so none are started.
-  if (flags.infra === 'external') return await observeCustomLock(source, flags, loading);
+  if (flags.infra === 'external') return await observeCustomLock(source, flags, loadContext);
   const isProgram = source.kind === 'program';
   // One supervisor process starts all instances of a program. A module runs in one process for each
   // contender.
   const processes = isProgram ? pool.supervisors : pool.contenders;
   const processesPerRun = isProgram ? 1 : 2;
-  using _ = processes.startSpares(newProject(), processesPerRun * firstRunsOf(chosen, flags));
-  return await observeCustomLock(source, flags, { ...loading, pool, onForecast });
+  using _ = processes.startSpares(newProject(), processesPerRun * firstRunCountOf(chosen, flags));
+  return await observeCustomLock(source, flags, { ...loadContext, pool, onForecast });
 };
 
 /**

@@ -108,8 +108,8 @@ export const preflightOfData = async (
           throw needsDatabase && cause instanceof UsageError ? noDatabaseError(cause) : cause;
         },
       );
-  using line = progress.ofRun('data');
-  line.doing('sending one request at a time');
+  using statusLine = progress.ofRun('data');
+  statusLine.doing('sending one request at a time');
   const execution = await executionOf({ infra, usersServers, composeFile }, context);
   const { deployment } = execution;
   if (deployment.usersServers?.kind === 'compose') {
@@ -132,14 +132,14 @@ export const preflightOfData = async (
     recordingTerminalOf(context, stopClock),
     flags.shard,
   );
-  const startRun = (learns: number): Promise<LiveRun> =>
+  const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
       signal,
-      learns,
+      learns: requestIndex,
       serialChecks,
       recordings,
-      onDoing: line.doing,
+      onDoing: statusLine.doing,
       onWarning: (warning) => warnings.add(warning),
     });
   const profileOf = async (run: LiveRun): Promise<CallProfile> => {

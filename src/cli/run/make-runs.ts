@@ -41,10 +41,10 @@ export const makeRuns = async (
   { flags, clock, progress, say, record, pool, onInternalError, ...context }: CommandContext,
 ): Promise<readonly UnfitPair[]> => {
   const { budget, env: environment = {}, keep = 'never', untilViolation } = flags;
-  const affordable = budget
+  const cellsWithinBudget = budget
     ? withinBudget(allCells, { budget, trials, jobs: jobs.usual, earlier })
     : undefined;
-  const cells = allCells.filter((cell) => affordable?.has(cell) ?? true);
+  const cells = allCells.filter((cell) => cellsWithinBudget?.has(cell) ?? true);
   const scheduler = new Scheduler(jobs);
   // The scheduler aborts this when a run throws, which stops the other runs.
   const failure = new AbortController();
@@ -54,7 +54,7 @@ export const makeRuns = async (
   const printing = new Slots(1);
   const cellsWithoutResult = new Set(allCells);
   // The cells whose remaining runs may still start. `onResult` removes cells from it.
-  const needed = new Set(cells);
+  const neededCells = new Set(cells);
   const unfit = new Map<Cell, UnfitPair>();
 
   const onResult: TrialOptions['onResult'] = async (cell, trial, result) => {
@@ -63,14 +63,14 @@ export const makeRuns = async (
     // target. It is reported as skipped, and not as a result.
     if (isUnfit(result)) {
       unfit.set(cell, unfitPairOf(cell, result));
-      needed.delete(cell);
+      neededCells.delete(cell);
       return;
     }
     // Runs finish in any order, but reports list them by cell, and then by trial (from 1).
     const position = cells.indexOf(cell) * trials + trial - 1;
     record.add(result, position);
-    if (!hasTime()) needed.clear();
-    if (untilViolation && result.verdict === 'violated') needed.delete(cell);
+    if (!hasTime()) neededCells.clear();
+    if (untilViolation && result.verdict === 'violated') neededCells.delete(cell);
     using _ = await printing.take();
     await output.ran(result, { isOnlyCell: cells.length === 1, reference: cell.plan.reference });
   };
@@ -85,7 +85,7 @@ export const makeRuns = async (
     pool,
     onInternalError,
   } as const;
-  const isNeeded = (cell: Cell): boolean => !signal.aborted && needed.has(cell);
+  const isNeeded = (cell: Cell): boolean => !signal.aborted && neededCells.has(cell);
   // With several locks, the progress display must say which one a run tests.
   const namesLock = new Set(cells.map(({ plan }) => plan.workload.name)).size > 1;
   const options: TrialOptions = {
@@ -93,10 +93,10 @@ export const makeRuns = async (
     trials,
     retries,
     namesLock,
-    count: batch.add.bind(batch),
+    addToProgress: batch.add.bind(batch),
     say,
     isNeeded,
-    hasTime,
+    mayRetry: hasTime,
     onResult,
   };
   const allTrials = Array.from({ length: trials }, (_, index) => index + 1);

@@ -3,10 +3,10 @@ import { failureClassOf } from '../../judge/verdict/failure-class.ts';
 import { EXIT } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { result } from '../../report/result.fixture.ts';
-import { unlessProvedBug } from './only-proved-bugs.ts';
+import { excusedUnlessProvedBug } from './only-proved-bugs.ts';
 
 const judged = (more: Partial<RunResult>): RunResult =>
-  unlessProvedBug(
+  excusedUnlessProvedBug(
     result({
       lock: 'worker',
       expected: 'holds',

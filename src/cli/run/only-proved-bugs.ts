@@ -31,7 +31,7 @@ export const failsOnlyForBugs = ({ plan, overrides }: Cell): boolean => {
  * A pass, a proved bug and a run that an error cut short (`failure`) stay as they are. A missing
  * precaution or a limit becomes a pass.
  */
-export const unlessProvedBug = (result: RunResult): RunResult => {
+export const excusedUnlessProvedBug = (result: RunResult): RunResult => {
   const failureClass = failureClassOf(result);
   if (result.asExpected || result.failure !== undefined || failureClass === 'bug') return result;
   if (failureClass === 'precaution' || failureClass === 'limit') {

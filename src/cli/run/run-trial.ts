@@ -20,7 +20,7 @@ import type { Task } from '../scheduling/scheduler.ts';
 import { runsAlone } from '../scheduling/timed.ts';
 import { usualTimeOf } from '../scheduling/usual-time.ts';
 import { type Cell, seedOf } from '../selection/selection.ts';
-import { failsOnlyForBugs, unlessProvedBug } from './only-proved-bugs.ts';
+import { excusedUnlessProvedBug, failsOnlyForBugs } from './only-proved-bugs.ts';
 import { repeatUntilAnswered } from './run-again.ts';
 
 export interface TrialOptions {
@@ -36,12 +36,12 @@ export interface TrialOptions {
   /** The command has several locks, so progress must say which one a run tests. */
   readonly namesLock: boolean;
   /** Adds a run of the cell to the progress of the whole command. */
-  readonly count: (load: Pick<Task, 'usual' | 'alone'>, cell: Cell) => CountedRun;
+  readonly addToProgress: (load: Pick<Task, 'usual' | 'alone'>, cell: Cell) => CountedRun;
   readonly say: (line: string) => void;
   /** Asked before each run of the cell. */
   readonly isNeeded: (cell: Cell) => boolean;
   /** Asked before a run that proved nothing is tried again. */
-  readonly hasTime: () => boolean;
+  readonly mayRetry: () => boolean;
   /**
    * Resolves to whether the forecast was right. Each result waits for it, and is dropped if it is
    * false. Default: true.
@@ -56,10 +56,10 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     trials,
     retries,
     namesLock,
-    count,
+    addToProgress,
     say,
     isNeeded,
-    hasTime,
+    mayRetry,
     forecastConfirmed = true,
     onResult,
   } = options;
@@ -75,7 +75,7 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     alone: runsAlone(firstPlan.story),
     usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
   };
-  const taskProgress = count(load, cell);
+  const taskProgress = addToProgress(load, cell);
 
   const work: Task['work'] = async (goOnAlone) => {
     // Starting servers needs the processors, so only a few runs may do that at once. The first try
@@ -103,29 +103,30 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
       if (!(await forecastConfirmed)) rmSync(result.folder, { recursive: true, force: true });
       return result;
     };
-    const runAgain = async (number: number): Promise<RunResult> => {
+    const runAgain = async (tryNumber: number): Promise<RunResult> => {
       // `--keep` keeps only the servers of the last run.
       await keptServers?.[Symbol.asyncDispose]().catch((error: unknown) => say(messageOf(error)));
       keptServers = undefined;
       // The load of other runs may have spoiled the earlier tries, so the last one runs alone.
-      const isLastTry = number > retries;
+      const isLastTry = tryNumber > retries;
       if (isLastTry) await goOnAlone();
-      const seed = `${trialSeed}-${number}`;
+      const seed = `${trialSeed}-${tryNumber}`;
       return await run(planOf(seed), { seed });
     };
     // Undefined after an internal error, which `reportingTo` prints instead of throwing it.
     const answered = await repeatUntilAnswered(
-      (number) => (number === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(number)),
+      (tryNumber) =>
+        tryNumber === 1 ? run(firstPlan, { seed: trialSeed, slot }) : runAgain(tryNumber),
       {
         retries,
-        mayRepeat: () => isNeeded(cell) && hasTime(),
+        mayRepeat: () => isNeeded(cell) && mayRetry(),
         onRepeat: say,
       },
     ).catch(reportingTo(execution.onInternalError));
     if (!answered || !(await forecastConfirmed)) return finishWithoutResult();
     // After retries, the stored result is replaced by a result that combines all tries.
     if (answered.tries) writeResult(answered);
-    const result = failsOnlyForBugs(cell) ? unlessProvedBug(answered) : answered;
+    const result = failsOnlyForBugs(cell) ? excusedUnlessProvedBug(answered) : answered;
     if (keptServers) say(keptInWords(keptServers));
     // The progress display shows no verdict for a run that the end of the command has cut short.
     taskProgress.finish(

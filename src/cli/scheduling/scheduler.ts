@@ -137,16 +137,16 @@ export class Scheduler {
    */
   #startNext(load: MachineLoad = 'busy'): void {
     this.#measurement.abort();
-    const [next] = this.#waiting;
-    if (!next || [...this.#running].some(({ alone }) => alone)) return;
-    const { least, most, whileIdle } = next.occupant.alone
+    const [nextInQueue] = this.#waiting;
+    if (!nextInQueue || [...this.#running].some(({ alone }) => alone)) return;
+    const { least, most, whileIdle } = nextInQueue.occupant.alone
       ? { least: 1, most: 1, whileIdle: 1 }
       : this.#jobs;
     const places = { busy: least, responsive: most, idle: whileIdle }[load];
     if (this.#running.size < places) {
       this.#waiting.shift();
-      this.#running.add(next.occupant);
-      next.start();
+      this.#running.add(nextInQueue.occupant);
+      nextInQueue.start();
       this.#startNext();
     } else if (this.#running.size < whileIdle) {
       this.#measurement = new AbortController();

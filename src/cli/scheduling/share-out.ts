@@ -16,18 +16,18 @@ export interface Load {
  * longest loads are assigned first, each to the part with the least work. Loads that run alone come
  * before all others: they need a whole machine, so concurrent work cannot balance them.
  */
-export const shareOut = (loads: readonly Load[], total: number): number[] => {
-  const workOfPart = Array.from({ length: total }, (): Millis => 0);
+export const shareOut = (loads: readonly Load[], partCount: number): number[] => {
+  const workOfPart = Array.from({ length: partCount }, (): Millis => 0);
   const parts = loads.map(() => 0);
   const order = loads
-    .map((load, place) => ({ ...load, place }))
+    .map((load, index) => ({ ...load, place: index }))
     .toSorted(
       (first, second) => Number(second.alone) - Number(first.alone) || second.time - first.time,
     );
-  for (const { time, place } of order) {
+  for (const { time, place: index } of order) {
     const emptiest = workOfPart.indexOf(Math.min(...workOfPart));
     workOfPart[emptiest] = (workOfPart[emptiest] ?? 0) + time;
-    parts[place] = emptiest + 1;
+    parts[index] = emptiest + 1;
   }
   return parts;
 };

@@ -12,7 +12,7 @@ import { newSeed } from '../../model/random.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
-import { asksApplication } from '../../workloads/application/stories/for-application.ts';
+import { hasApplicationStory } from '../../workloads/application/stories/for-application.ts';
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { OWN_SERVERS_HINT } from '../../workloads/lock/planning/choose-story.ts';
 import { UnsupportedFaultError } from '../../workloads/lock/planning/fit/fit.ts';
@@ -71,11 +71,11 @@ const locksToPair = (
   scenario: Scenario,
   { named, namedLocks }: PlanningContext,
 ): LockDefinition[] =>
-  (namedLocks ?? locksOf(scenario).map(builtInLock)).filter((lock) => {
+  (namedLocks ?? defaultLocksOf(scenario).map(builtInLock)).filter((lock) => {
     if (!lock.customLock || named.includes(scenario)) return true;
     const hasStepsForServers = lock.topologies.some((kind) => scenario.stories[kind]);
     // Some scenarios have separate steps for a whole application that is tested as it is.
-    return hasStepsForServers || asksApplication(scenario, lock);
+    return hasStepsForServers || hasApplicationStory(scenario, lock);
   });
 
 const overridesFor = (
@@ -139,7 +139,7 @@ export const cellsOf = async (
   checkWorkApplies(flags, customLocks);
   const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);
   if (!namedLocks) {
-    for (const scenario of named) checkOwnLocks(scenario, wrongNames.get(scenario));
+    for (const scenario of named) checkDefaultLocks(scenario, wrongNames.get(scenario));
   }
 
   const overrides = overridesOf(flags, usersServers);
@@ -154,19 +154,19 @@ export const cellsOf = async (
       hint: skipped[0]?.error.message ?? 'Name a scenario.',
     });
   }
-  const request: RequestedPairs = {
+  const requestedPairs: RequestedPairs = {
     named,
     files: named.filter((scenario) => !catalogue.includes(scenario)),
     isList: scenarios.length > 1 || (namedLocks?.length ?? 0) > 1,
     namesLocks: namedLocks !== undefined,
     isOnExternalServers: usersServers?.kind === 'external',
   };
-  const error = fatalError(maySkipInPlanning(request), cells.map(pairOf), skipped);
+  const error = fatalError(maySkipInPlanning(requestedPairs), cells.map(pairOf), skipped);
   if (error) throw error;
   return {
     cells,
     skipped,
-    maySkip: maySkipAfterPlanning(request),
+    maySkip: maySkipAfterPlanning(requestedPairs),
     infra: flags.infra,
     usersServers,
     composeFile: flags.composeFile,
@@ -206,7 +206,7 @@ const builtInLock = (name: string): LockDefinition => findByName('lock', name, L
  * The names of a scenario's default locks: the correct ones, and the broken ones that it must
  * catch.
  */
-const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
+const defaultLocksOf = ({ locks, broken = [] }: Scenario): string[] => [
   ...new Set([...locks, ...broken.map(({ lock }) => lock)]),
 ];
 
@@ -214,12 +214,12 @@ const locksOf = ({ locks, broken = [] }: Scenario): string[] => [
  * @param fileError lists all wrong names of the scenario's file
  * @throws UsageError if the scenario has no locks, or names an unknown lock
  */
-const checkOwnLocks = (scenario: Scenario, fileError: UsageError | undefined): void => {
-  if (locksOf(scenario).length === 0) {
+const checkDefaultLocks = (scenario: Scenario, fileError: UsageError | undefined): void => {
+  if (defaultLocksOf(scenario).length === 0) {
     throw new UsageError(`${scenario.name} has no built-in lock`, { hint: OWN_SERVERS_HINT });
   }
   try {
-    for (const name of [...locksOf(scenario), ...Object.keys(scenario.expect ?? {})]) {
+    for (const name of [...defaultLocksOf(scenario), ...Object.keys(scenario.expect ?? {})]) {
       builtInLock(name);
     }
   } catch (error) {

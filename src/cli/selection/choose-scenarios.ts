@@ -95,7 +95,10 @@ const findScenarios = async (
   const find = async (name: string): Promise<ScenarioFile> => {
     if (isScenarioFile(name)) {
       const { scenarios, wrongNames } = await loadScenarios(name, knownNames(flags));
-      return { scenarios: scenarios.map((one) => ({ ...one, isFromFile: true })), wrongNames };
+      return {
+        scenarios: scenarios.map((scenario) => ({ ...scenario, isFromFile: true })),
+        wrongNames,
+      };
     }
     return {
       scenarios: name === ALL ? catalogue : [findByName('scenario', name, catalogue)],

@@ -3,7 +3,7 @@
  * command's options and results are read from `.redlock-chaos/last.json`.
  */
 import { UsageError } from '../../model/errors.ts';
-import { anyServerOption, type RunFlags, type ServerOption } from '../run-flags.ts';
+import { type RunFlags, type ServerOption, serverOrStackOption } from '../run-flags.ts';
 import { readLastCommand } from '../stored-runs/last-command.ts';
 import { serverOptionOf } from './replay.ts';
 import type { Selection } from './selection.ts';
@@ -88,7 +88,7 @@ export const serverOptionOfLast = (
   infra: RunFlags['infra'] | undefined,
 ): ServerOption | undefined => {
   const { options } = readLastCommand();
-  if (anyServerOption(options)) return undefined;
+  if (serverOrStackOption(options)) return undefined;
   // The last command was itself a `--replay`, so the replayed run knows the servers.
   if (options.replay !== undefined) return serverOptionOf(options.replay, infra);
   return (infra ?? options.infra) === 'external' ? 'nodes' : undefined;

@@ -14,7 +14,7 @@ import { planRun } from '../../run/planning/plan-run.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
 import type { RecordingTerminal } from '../../workloads/data/recording/recorder.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
-import { anyServerOption, type RunFlags, type ServerOption, trialsOf } from '../run-flags.ts';
+import { type RunFlags, type ServerOption, serverOrStackOption, trialsOf } from '../run-flags.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
 import { overridesOf, type Selection, seedOf } from './selection.ts';
 
@@ -52,9 +52,9 @@ const checkServer = (
   { lock, customLock, infra }: Recipe,
   flags: RunFlags,
 ): void => {
-  const option = anyServerOption(flags);
-  const isNeeded = hasUsersServers(customLock);
-  if (isNeeded && !option) {
+  const option = serverOrStackOption(flags);
+  const needsUsersServers = hasUsersServers(customLock);
+  if (needsUsersServers && !option) {
     // A user's server that ran in Docker came from `--stack`, and any other from `--server`.
     if (infra === 'docker') {
       throw new UsageError(`${folder} is a run on a compose file of yours, which is not stored`, {
@@ -66,7 +66,7 @@ const checkServer = (
       hint: `Name it again, as for that run: --server 127.0.0.1:4222${env}.`,
     });
   }
-  if (option && !isNeeded) {
+  if (option && !needsUsersServers) {
     throw new UsageError(
       `${flagOf(option)}: ${folder} is a run of ${lock}, which did not use ${flagOf(option)}`,
       {
@@ -107,7 +107,7 @@ const withReplacedOptions = (source: Source, flags: RunFlags): Source => {
 
 type ExecutionOf = (selection: Selection) => Promise<Omit<ExecuteOptions, 'signal'>>;
 
-const withoutFurtherRuns: ExecutionOf = () => {
+const refuseFurtherRuns: ExecutionOf = () => {
   throw new UsageError('this run needs further servers for its serial orders', {
     hint: 'Repeat it with `run --replay`.',
   });
@@ -121,7 +121,7 @@ const withoutFurtherRuns: ExecutionOf = () => {
 export const selectReplay = (
   run: string,
   flags: RunFlags,
-  executionOf: ExecutionOf = withoutFurtherRuns,
+  executionOf: ExecutionOf = refuseFurtherRuns,
   terminal?: RecordingTerminal,
 ): Selection => {
   const folder = storedRunFolder(run);
@@ -134,7 +134,9 @@ export const selectReplay = (
   // A new `--setup` replaces the setup that is stored with the lock. With `--server` or `--stack`,
   // and no stored setup, it prepares those servers instead, and is not given to the lock.
   const setup = flags.setup !== undefined &&
-    (!anyServerOption(flags) || customLock?.source.setup !== undefined) && { setup: flags.setup };
+    (!serverOrStackOption(flags) || customLock?.source.setup !== undefined) && {
+      setup: flags.setup,
+    };
   const workload = workloadOfRecipe(
     {
       ...recipe,

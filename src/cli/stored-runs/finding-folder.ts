@@ -19,13 +19,13 @@ export const findingIdIn = (word: string): string | undefined =>
  */
 export const folderOfFinding = (id: string): string => {
   const resultIn = (folder: string): string => join(folder, 'result.json');
-  const label = new RegExp(`"id":\\s*"${id}"`);
+  const idField = new RegExp(`"id":\\s*"${id}"`);
   const found = (existsSync(RUNS) ? readdirSync(RUNS) : [])
     .map((name) => join(RUNS, name))
     .filter((folder) => existsSync(resultIn(folder)))
     .map((folder) => ({ folder, at: statSync(resultIn(folder)).mtimeMs }))
     .sort((one, other) => other.at - one.at)
-    .find(({ folder }) => label.test(readFileSync(resultIn(folder), 'utf8')));
+    .find(({ folder }) => idField.test(readFileSync(resultIn(folder), 'utf8')));
   if (found) return found.folder;
   throw new UsageError(`${id}: no run in ${RUNS} has a finding with this id`, {
     hint: 'Go to the folder in which you ran the test, or run it again.',

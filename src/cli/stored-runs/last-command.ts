@@ -149,8 +149,8 @@ export const lastRuns = (): LastRuns => {
  */
 export const onlyLastRun = (): string => {
   const { folders } = lastRuns();
-  const [folder = '', ...others] = folders;
-  if (others.length === 0) return folder;
+  const [folder = '', ...otherFolders] = folders;
+  if (otherFolders.length === 0) return folder;
   throw new UsageError(`the last command made ${folders.length} runs`, {
     hint: 'Name one of these:',
     choices: folders,
@@ -169,5 +169,5 @@ export const storedRunFolder = (run: string): string => {
 /** The occurrences of a finding, if the last command was a test that has it. */
 export const lastOccurrencesOf = (id: string): Occurrence[] => {
   const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand() : {};
-  return (test?.data?.occurrences ?? []).filter((one) => one.id === id);
+  return (test?.data?.occurrences ?? []).filter((occurrence) => occurrence.id === id);
 };

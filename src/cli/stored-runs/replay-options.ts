@@ -21,8 +21,8 @@ type Variables = Readonly<Record<string, string>>;
 const isMysql = (server: RunFlags['server']): boolean => server?.join() === MYSQL;
 
 /**
- * The variables that the user gave with `--env` on the command line. `env` also has the variables of
- * the configuration file and of `--on mysql`.
+ * The variables that the user gave with `--env` on the command line. `env` also has the variables
+ * of the configuration file and of `--on mysql`.
  */
 const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variables => {
   const implied = isMysql(server) ? databaseVariables(MYSQL, '{host}', '{port}') : {};
@@ -81,8 +81,8 @@ const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags):
 };
 
 /**
- * A withheld value is never taken from the environment unasked. The user has typed another value for
- * the test, and the one in their shell may be that of production.
+ * A withheld value is never taken from the environment unasked. The user has typed another value
+ * for the test, and the one in their shell may be that of production.
  */
 const restoredVariables = (
   { env, passedEnv = [], withheldEnv = [] }: StoredOptions,

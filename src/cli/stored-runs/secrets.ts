@@ -50,6 +50,8 @@ const PASSWORD_FLAG =
   /\s(?:-u|--user)\s*["']?[^\s:]+:(?!\/\/|\$)\S|\bredis-cli\b.* -a (?!["']?\$)|\b(?:mysql|mariadb)\b.* -p\w/;
 const RANDOM_TEXT = /(?=[a-z]*\d)(?=\d*[a-z])[a-z\d]{20,}/i;
 
-/** Whether a shell command seems to have a secret written into it, and not taken from a variable. */
+/**
+ * Whether a shell command seems to have a secret written into it, and not taken from a variable.
+ */
 export const seemsToHoldSecret = (command: string): boolean =>
   [LOGIN, NAMED_SECRET, PASSWORD_FLAG, RANDOM_TEXT].some((pattern) => pattern.test(command));

@@ -61,28 +61,31 @@ export const showsBugWithoutFault = (
  * another run proves the cause, `release:foreign-delete`.
  */
 export const spoiledRuns = (
-  faultless: RunResult,
+  faultlessRun: RunResult,
   runs: readonly RunResult[],
   ignored: readonly string[],
 ): Set<RunResult> => {
   // An ignored bug explains no other failure, which could be a second bug.
-  const explanations = new Set(
+  const provedBreaches = new Set(
     runs
       .flatMap(bugsOf)
       .flatMap(({ breach }) => breach?.name ?? [])
       .filter((name) => !ignored.includes(name)),
   );
-  const symptoms = bugsOf(faultless).map(({ name }) => checkOf(name));
+  const checksFailedWithoutFault = bugsOf(faultlessRun).map(({ name }) => checkOf(name));
   const isSpoiled = (run: RunResult): boolean => {
     // `failure` is an error of the test itself, which the lock's bug does not explain.
     if (run.verdict === 'inconclusive') return run.failure === undefined;
     const { failureClass, mistakes } = classified(run);
-    const isBlamed = failureClass === 'bug' || failureClass === 'cause-unknown';
-    if (!isBlamed || mistakes.some(({ breach }) => breach)) return false;
+    const countsAgainstLock = failureClass === 'bug' || failureClass === 'cause-unknown';
+    if (!countsAgainstLock || mistakes.some(({ breach }) => breach)) return false;
     const symptom = huntCauseOf(run, 'own');
-    const followsFromProvedBreach = symptom && isReported(symptom, explanations);
+    const followsFromProvedBreach = symptom && isReported(symptom, provedBreaches);
     if (followsFromProvedBreach) return true;
-    return run !== faultless && mistakes.every(({ name }) => symptoms.includes(checkOf(name)));
+    return (
+      run !== faultlessRun &&
+      mistakes.every(({ name }) => checksFailedWithoutFault.includes(checkOf(name)))
+    );
   };
   return new Set(runs.filter(isSpoiled));
 };

@@ -87,24 +87,24 @@ const withOneRedis = async (
 };
 
 /** What the test of the user's data passes on to the scenarios. */
-export interface DataShare {
+export interface DataTestCoverage {
   /** If this is set, each scenario ends by checking the invariants. */
   readonly profile?: CallProfile;
   /** The situations, such as `holder-paused`, that the test of the data covers. */
-  readonly asked?: readonly QuestionId[];
+  readonly coveredSituations?: readonly QuestionId[];
   /**
    * The test of the data already looks for work that is done twice. It kills an instance after each
    * call to the work address, and loses the answers to those calls.
    */
-  readonly findsRepeats?: boolean;
+  readonly findsRepeatedWork?: boolean;
 }
 
 const isCoveredByDataTest = (
   { scenario, story, topology }: RunPlan,
-  asked: readonly QuestionId[],
+  coveredSituations: readonly QuestionId[],
 ): boolean => {
   const question = askedBy(scenario.stories[topology] ?? story, topology)?.question;
-  return question !== undefined && asked.includes(question);
+  return question !== undefined && coveredSituations.includes(question);
 };
 
 /** @param signal also aborts at the time limit */
@@ -113,7 +113,7 @@ export const chooseTestRuns = async (
   catalogue: readonly Scenario[],
   test: TestContext,
   signal: AbortSignal,
-  { profile, asked = [], findsRepeats }: DataShare,
+  { profile, coveredSituations = [], findsRepeatedWork }: DataTestCoverage,
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
@@ -124,7 +124,7 @@ export const chooseTestRuns = async (
   const application = applicationOf(lock.customLock?.traits);
   const scenariosOfApplication = [
     // For jobs, these let a call take effect without its instance learning of it.
-    ...(findsRepeats ? [] : unansweredWorkScenarios(application)),
+    ...(findsRepeatedWork ? [] : unansweredWorkScenarios(application)),
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowInstanceScenarios(application),
   ];
@@ -141,7 +141,7 @@ export const chooseTestRuns = async (
     if (dependsOnTiming(plan.story)) return true;
     // The test of the data checks only the invariants. It replaces a scenario only if the lock's
     // own rules are checked under the same faults too, by trying each fault at each of its queries.
-    return getsFaultAtEachQuery && isCoveredByDataTest(plan, asked);
+    return getsFaultAtEachQuery && isCoveredByDataTest(plan, coveredSituations);
   };
   const cells = candidates.cells.filter(({ plan }) => !isLeftOut(plan));
   return { lock, selection: recordSelection({ ...candidates, cells }, context) };

@@ -17,14 +17,14 @@ export interface Start {
    * The work must print and record everything through this. It calls `publish` once the forecast is
    * confirmed, and never if the forecast was wrong.
    */
-  readonly report: (news: () => void) => Promise<void>;
+  readonly report: (publish: () => void) => Promise<void>;
 }
 
 const startOf = (signal: AbortSignal, forecastConfirmed: Promise<boolean>): Start => ({
   signal,
   forecastConfirmed,
-  async report(news) {
-    if (await forecastConfirmed) news();
+  async report(publish) {
+    if (await forecastConfirmed) publish();
   },
 });
 
@@ -64,17 +64,18 @@ export const withHeadStart = async <Value>(
     };
     return { forecast, isConfirmed, ended, drop };
   };
-  let early: EarlyWork<Value> | undefined;
+  let earlyWork: EarlyWork<Value> | undefined;
   // `measure` starts a tick later, so that `measured` is assigned before a forecast can come.
   const measured: Promise<Value> = Promise.resolve().then(() =>
     measure((forecast) => {
-      if (!isDeepStrictEqual(forecast, early?.forecast)) early = beginOn(forecast, early);
+      if (!isDeepStrictEqual(forecast, earlyWork?.forecast))
+        earlyWork = beginOn(forecast, earlyWork);
     }),
   );
   // An error of the measurement is thrown in the last line, after the early work has stopped.
   await measured.catch(() => {});
-  if (await early?.isConfirmed) return early?.ended;
-  await early?.drop();
+  if (await earlyWork?.isConfirmed) return earlyWork?.ended;
+  await earlyWork?.drop();
   const neverAborted = new AbortController().signal;
   await work(await measured, startOf(neverAborted, Promise.resolve(true)));
 };

@@ -112,12 +112,12 @@ export const makeTestRuns = async (
     trials: 1,
     retries,
     namesLock: false,
-    count: ({ usual }, { plan }) => addScenario(plan, usual),
+    addToProgress: ({ usual }, { plan }) => addScenario(plan, usual),
     say: (line) => void report(() => progress.detail(line)),
     forecastConfirmed,
     isNeeded: () => !signal.aborted,
     // A bug that needs no fault would spoil a retry just as it has spoiled the first try.
-    hasTime: () => !signal.aborted && !record.hasBugWithoutFault,
+    mayRetry: () => !signal.aborted && !record.hasBugWithoutFault,
     onResult: async (cell, _, result) => record.addRun(cell, result, signal.aborted),
   };
   const planRecorded = report(() => record.expect(cells));
@@ -127,7 +127,13 @@ export const makeTestRuns = async (
   }));
   // All trials of the sweep wait for its first run. The pause lets that run reach the scheduler
   // before the scenarios do.
-  const parts = [planRecorded, runSweep(), pause(0).then(() => scheduler.runAll(tasks, failure))];
-  await Promise.all(parts.map((part) => part.catch((error: unknown) => failure.abort(error))));
+  const activities = [
+    planRecorded,
+    runSweep(),
+    pause(0).then(() => scheduler.runAll(tasks, failure)),
+  ];
+  await Promise.all(
+    activities.map((activity) => activity.catch((error: unknown) => failure.abort(error))),
+  );
   failure.signal.throwIfAborted();
 };

@@ -25,7 +25,7 @@ import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
-import type { DataShare } from './choose-test-runs.ts';
+import type { DataTestCoverage } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
@@ -36,8 +36,8 @@ import { TimeLimit } from './time-limit.ts';
 
 /** @throws UsageError unless exactly one program or module is named */
 const onlySourceOf = (flags: RunFlags, command: readonly string[]): Source => {
-  const [source, ...others] = sourcesOf(flags, command);
-  if (!source || others.length > 0) {
+  const [source, ...otherSources] = sourcesOf(flags, command);
+  if (!source || otherSources.length > 0) {
     throw new UsageError(
       source ? 'test takes one module at a time' : 'nothing names the program to test',
       {
@@ -103,8 +103,8 @@ export const testAll = async (
   const scheduler = new Scheduler(
     // Until a first run has shown where the servers run, the lower limits of Docker apply.
     concurrencyFor(flags.infra === 'local' ? 'local' : 'docker'),
-    async (probe) => {
-      const load = await measureLoad(probe);
+    async (measurementSignal) => {
+      const load = await measureLoad(measurementSignal);
       // While runs queue to start their servers, admit no more scenarios. They would only wait, and
       // fill the scheduler's places, which the runs of the sweep need next.
       return pool.testbedStarts.hasQueue ? 'busy' : load;
@@ -123,7 +123,7 @@ export const testAll = async (
   );
   if (flags.racesOnly) display.leaveOut('faults', 'scenarios', 'queries');
   const test = { context, scheduler, record, display, phases };
-  const testTheLock = (lockSignal: AbortSignal, data: DataShare = {}): Promise<void> =>
+  const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
     testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
     using _ = display.show();

@@ -30,7 +30,7 @@ import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts
 import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
 import { partWithoutRuns } from '../selection/part-of-cells.ts';
-import type { DataShare } from './choose-test-runs.ts';
+import type { DataTestCoverage } from './choose-test-runs.ts';
 import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
@@ -48,7 +48,7 @@ const checkNeedsNoRaces = ({ racesOnly }: RunFlags): void => {
   });
 };
 
-const firstOf = (warnings: readonly string[]): string[] =>
+const cappedWarnings = (warnings: readonly string[]): string[] =>
   warnings.length > MOST_WARNINGS + 1
     ? [
         ...warnings.slice(0, MOST_WARNINGS),
@@ -61,14 +61,16 @@ const firstOf = (warnings: readonly string[]): string[] =>
  * finding that is only a warning.
  */
 const withWarnings = (facts: DataFacts, remarks: readonly string[]): DataFacts => {
-  const ofTrials = (facts.occurrences ?? []).flatMap(({ level, notes }) =>
+  const notesOfFindings = (facts.occurrences ?? []).flatMap(({ level, notes }) =>
     level === 'warning' ? notes : [],
   );
-  const warnings = [...new Set([...firstOf(withLateWritesJoined(remarks)), ...ofTrials])];
+  const warnings = [
+    ...new Set([...cappedWarnings(withLateWritesJoined(remarks)), ...notesOfFindings]),
+  ];
   return { ...facts, ...(warnings.length > 0 && { warnings }) };
 };
 
-const hasWorkPlaces = (learnedProfile: CallProfile): boolean =>
+const callsWorkAddress = (learnedProfile: CallProfile): boolean =>
   profilesIn(learnedProfile).some(({ requests: queries }) =>
     queries.some(({ node }) => node === WORK_NODE),
   );
@@ -83,7 +85,7 @@ const whyNoLoad = (options: ServiceOptions, learnedProfile: CallProfile): string
   // With `--delivery`, the scenarios run even without `--load`. The exception is requests that call
   // the work address, since the trials of the data then count those calls.
   const needsLoad =
-    requests !== undefined && load === undefined && (!delivery || hasWorkPlaces(learnedProfile));
+    requests !== undefined && load === undefined && (!delivery || callsWorkAddress(learnedProfile));
   return needsLoad ? NEEDS_LOAD : undefined;
 };
 
@@ -91,7 +93,7 @@ const whyNoLoad = (options: ServiceOptions, learnedProfile: CallProfile): string
  * Whether the trials of the data would notice work that is done twice. They may miss it in a loop
  * or a queue, because only the scenarios wait for as long as its next try may take.
  */
-const trialsFindRepeats = (learnedProfile: CallProfile): boolean =>
+const trialsFindRepeatedWork = (learnedProfile: CallProfile): boolean =>
   hasWorkEffects(learnedProfile) &&
   profilesIn(learnedProfile).every(({ loop, isAsync }) => !loop && !isAsync);
 
@@ -110,16 +112,19 @@ const withLikelyPairs = (
   { pairCount }: DataSweep,
   recordings: Recordings | undefined,
 ): TestWork[] => {
-  const likely = recordings?.search.likelyPairsLeft ?? 0;
-  if (likely === 0 || pairCount === 0) return work;
-  const ofPair = work.reduce((sum, { usual }) => sum + usual, 0) / pairCount;
-  return [...work, { usual: likely * ofPair, state: 'waiting', situations: DATA_FAULTS.race }];
+  const likelyPairCount = recordings?.search.likelyPairsLeft ?? 0;
+  if (likelyPairCount === 0 || pairCount === 0) return work;
+  const timePerPair = work.reduce((sum, { usual }) => sum + usual, 0) / pairCount;
+  return [
+    ...work,
+    { usual: likelyPairCount * timePerPair, state: 'waiting', situations: DATA_FAULTS.race },
+  ];
 };
 
 interface DataTestSettings {
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
-  readonly testLock: (signal: AbortSignal, data: DataShare) => Promise<void>;
+  readonly testLock: (signal: AbortSignal, data: DataTestCoverage) => Promise<void>;
 }
 
 /** @throws the first error, once both parts have cleaned up */
@@ -151,8 +156,8 @@ export const testData = async (
     profilesIn(learnedProfile).some(({ requests: queries }) => queries.length > 0);
   // The trials reuse the servers of the first run if the data can be restored there. Otherwise each
   // trial needs fresh servers.
-  const restores = profilesIn(learnedProfile).some((profile) => profile.restores);
-  if (!canTellCallsApart || !restores) await firstRun.discard();
+  const canRestoreData = profilesIn(learnedProfile).some((profile) => profile.restores);
+  if (!canTellCallsApart || !canRestoreData) await firstRun.discard();
   if (!canTellCallsApart) {
     checkNeedsNoRaces(flags);
     display.leaveOut('races', 'faults');
@@ -164,8 +169,8 @@ export const testData = async (
   await using runs = new LiveRuns({
     first: firstRun,
     admit: scheduler.admit,
-    start: (dataCase, number, extended = learnedProfile) =>
-      LiveRun.start(runner, withProfile(service, extended), {
+    start: (dataCase, number, latestProfile = learnedProfile) =>
+      LiveRun.start(runner, withProfile(service, latestProfile), {
         dataCase,
         seed: `${result.seed}-d${number}`,
         signal: trialSignal,
@@ -222,46 +227,48 @@ export const testData = async (
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   // If the lock cannot be tested, that is recorded before the races. Otherwise a test that runs out
   // of time would list its scenarios as unfinished.
-  const lacksLoad = whyNoLoad(service.source.service ?? {}, learnedProfile);
-  const hasWorkers = rolesOf(service.source).length > 1;
-  const obstacle = hasWorkers ? NEEDS_ONE_ROLE : lacksLoad;
+  const missingLoadReason = whyNoLoad(service.source.service ?? {}, learnedProfile);
+  const hasSeveralRoles = rolesOf(service.source).length > 1;
+  const obstacle = hasSeveralRoles ? NEEDS_ONE_ROLE : missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
   await race();
   phases.beginFaults();
-  const asked = await sweep.planFaults();
+  const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: true }));
 
-  const findsRepeats = trialsFindRepeats(learnedProfile);
-  const asksForDelivery = flags.delivery !== undefined && !lacksLoad;
+  const findsRepeatedWork = trialsFindRepeatedWork(learnedProfile);
+  const asksForDelivery = flags.delivery !== undefined && !missingLoadReason;
   // `--delivery` asks whether each job of a queue is done, and only scenarios check that. They tell
   // jobs apart by the key of the call to the work address. If two calls have the same key, as two
   // deposits to one account do, the second would look like a job that ran twice.
   const testDelivery = async (): Promise<void> =>
-    learnedProfile.repeatsWork ? skipLock(HAS_NO_JOBS) : await testLock(signal, { findsRepeats });
+    learnedProfile.repeatsWork
+      ? skipLock(HAS_NO_JOBS)
+      : await testLock(signal, { findsRepeatedWork });
   const testLockIfUseful = async (): Promise<void> => {
     // The lock was skipped above, before the races.
-    if (hasWorkers) return;
+    if (hasSeveralRoles) return;
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     if (asksForDelivery) return await testDelivery();
     if (sweep.tooLongLease !== undefined) {
       return skipLock(`its lease of ${duration(sweep.tooLongLease)} is too long to wait for`);
     }
-    const isRequired = record.rules.required.some(
-      (id) => !asked.some((question) => question === id),
+    const requiresUncoveredSituation = record.rules.required.some(
+      (id) => !coveredSituations.some((question) => question === id),
     );
-    if (!sweep.showsLock && !isRequired) {
+    if (!sweep.showsLock && !requiresUncoveredSituation) {
       return skipLock(NO_LOCK_SEEN);
     }
-    if (lacksLoad) return skipLock(lacksLoad);
+    if (missingLoadReason) return skipLock(missingLoadReason);
     // For a service that works in a loop of its own, each scenario checks the invariant too. For
     // any other, the scenarios of the covered situations can be left out.
-    const share: DataShare = learnedProfile.loop
+    const coverage: DataTestCoverage = learnedProfile.loop
       ? { profile: learnedProfile }
-      : { asked, findsRepeats };
-    await testLock(signal, share).catch((error: unknown) => {
+      : { coveredSituations, findsRepeatedWork };
+    await testLock(signal, coverage).catch((error: unknown) => {
       // A usage error before any scenario was planned means that the lock could not be recognised.
       // The data still has its result then. The error stands if the service bypasses the test's
       // proxy, since no network fault would have hit it.

@@ -47,8 +47,11 @@ const NOT_PLANNED: PartReader = () => ({ work: [], isPlanned: false });
 
 const stageOf = (parts: readonly TestPart[]): string => {
   if (parts.every(({ isPlanned }) => !isPlanned)) return 'Watching a first run without faults';
-  const open = parts.find(({ work }) => work.some(({ state }) => state !== 'done'));
-  if (open) return open.name === 'races' ? 'Sending requests at the same time' : 'Injecting faults';
+  const unfinishedPart = parts.find(({ work }) => work.some(({ state }) => state !== 'done'));
+  if (unfinishedPart)
+    return unfinishedPart.name === 'races'
+      ? 'Sending requests at the same time'
+      : 'Injecting faults';
   return parts.every(({ isPlanned }) => isPlanned) ? 'Finishing' : 'Planning further faults';
 };
 
@@ -113,17 +116,17 @@ export class TestDisplay {
       this.#plannedSubject = subjectOfHistory(workload.traitsIn(plan), undefined);
       const asked = askedBy(scenario.stories[topology] ?? story, topology);
       const situations = asked ? [asked.question] : [];
-      const piece: (typeof work)[number] = { usual, situations, state: 'waiting' };
-      work.push(piece);
+      const scenarioWork: (typeof work)[number] = { usual, situations, state: 'waiting' };
+      work.push(scenarioWork);
       let began: Millis | undefined;
       return {
         start: (title) => {
-          piece.state = 'running';
+          scenarioWork.state = 'running';
           began ??= this.#elapsed;
           return progress.ofRun(title);
         },
         finish: (result) => {
-          piece.state = result ? 'done' : 'dropped';
+          scenarioWork.state = result ? 'done' : 'dropped';
           if (!result) return;
           const took = duration(this.#elapsed - (began ?? this.#elapsed));
           progress.log(`${shortTitleOf(result)}: ${labelInTest(scoredRun(result, 0))} in ${took}`);

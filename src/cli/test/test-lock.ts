@@ -10,7 +10,7 @@ import { preflightOf } from '../run/choose-runs.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
 import { concurrencyOf } from '../run-flags.ts';
 import { chooseScenarios } from '../selection/choose-scenarios.ts';
-import { chooseTestRuns, type DataShare } from './choose-test-runs.ts';
+import { chooseTestRuns, type DataTestCoverage } from './choose-test-runs.ts';
 import { type Start, withHeadStart } from './head-start.ts';
 import { makeTestRuns } from './make-test-runs.ts';
 import type { TestContext } from './test-context.ts';
@@ -21,7 +21,7 @@ interface LockTestSettings {
   /** How often a run that proved nothing is repeated. */
   readonly retries: number;
   /** What the test of the user's data has learned or already covers. Empty without such a test. */
-  readonly data: DataShare;
+  readonly data: DataTestCoverage;
   /** Also aborts at the time limit. */
   readonly signal: AbortSignal;
 }

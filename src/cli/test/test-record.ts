@@ -36,7 +36,7 @@ import { skippedRunOf, unfitPairOf } from '../selection/unfit-pairs.ts';
 import { bugsOf, classified, showsBugWithoutFault, spoiledRuns } from './bug-without-fault.ts';
 
 /** Whether the run broke off (`failure`) before it showed a bug, so that it says nothing. */
-const isSpoiled = (result: RunResult): boolean =>
+const brokeOffWithoutBug = (result: RunResult): boolean =>
   result.failure !== undefined && classified(result).failureClass !== 'bug';
 
 const FAILS_WITHOUT_FAULT = 'a bug that needs no fault hides the answer, so fix that first';
@@ -75,11 +75,11 @@ export class TestRecord {
   readonly bugs = new Set<string>();
   /** The bugs that are not ignored. Another bug could hide behind an ignored one. */
   readonly failingBugs = new Set<string>();
-  readonly #ids = new Set<string>();
+  readonly #findingIds = new Set<string>();
   /**
    * The number of finds that the end of the command has cut short. Their trials count as not tried.
    */
-  #spoiledFinds = 0;
+  #cutShortFindCount = 0;
   /** Undefined unless the user's data is tested. */
   #data: DataFacts | undefined;
   /** Returns what the trials of the data have shown so far, once they have begun. */
@@ -112,7 +112,7 @@ export class TestRecord {
   /** `isStopping`: the command is ending. */
   addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
     const { record } = this.#context;
-    if (isStopping && isSpoiled(result)) return;
+    if (isStopping && brokeOffWithoutBug(result)) return;
     this.#finished.set(cell, result);
     if (isUnfit(result)) {
       record.skip([unfitPairOf(cell, result)]);
@@ -144,8 +144,8 @@ export class TestRecord {
    * caused the bug (`blamed`, or else the last one).
    */
   addFind({ story, result, blamed, isCutShort }: Find): void {
-    if (isCutShort && isSpoiled(result)) {
-      this.#spoiledFinds += 1;
+    if (isCutShort && brokeOffWithoutBug(result)) {
+      this.#cutShortFindCount += 1;
       return;
     }
     const step = story.steps.find(({ name }) => name === blamed) ?? story.steps.at(-1);
@@ -164,10 +164,10 @@ export class TestRecord {
   }
 
   /** @param serialRun the first run, in which the invariants held for one call after the other */
-  beginData(inTurn: RunResult): void {
-    this.#context.record.seed = inTurn.seed;
+  beginData(serialRun: RunResult): void {
+    this.#context.record.seed = serialRun.seed;
     // It proves no bug, but is kept with the finds so that the report lists it.
-    this.#finds.set(inTurn.folder, inTurn);
+    this.#finds.set(serialRun.folder, serialRun);
     this.#data = { requests: 0, faults: {}, replayOptions: [] };
   }
 
@@ -256,7 +256,7 @@ export class TestRecord {
       isOutOfTime,
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
-      sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#spoiledFinds) },
+      sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#cutShortFindCount) },
     };
     return {
       ...rest,
@@ -270,12 +270,12 @@ export class TestRecord {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
       // Many findings about the data have the same name, so those are told apart by their ids.
-      const isKnown = breach?.label ? this.#ids.has(breach.label.id) : this.bugs.has(name);
+      const isKnown = breach?.label ? this.#findingIds.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
       // Without a proof of its own, it may only be a symptom of the bug that needs no fault.
       if (this.#faultlessRun && !breach) continue;
       this.bugs.add(name);
-      if (breach?.label) this.#ids.add(breach.label.id);
+      if (breach?.label) this.#findingIds.add(breach.label.id);
       if (this.rules.ignored.includes(name)) continue;
       this.failingBugs.add(name);
       say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);

@@ -7,7 +7,7 @@ import { LONGEST_TIMER, type Millis } from '../../model/time.ts';
 export class TimeLimit implements Disposable {
   /** Aborts when the time is up, or with the command. */
   readonly signal: AbortSignal;
-  readonly #late = new AbortController();
+  readonly #timeUp = new AbortController();
   readonly #limit: Millis;
   readonly #now: () => Millis;
   #timer: NodeJS.Timeout | undefined;
@@ -15,7 +15,7 @@ export class TimeLimit implements Disposable {
 
   /** @param now gives the time since the command began */
   constructor(limit: Millis, now: () => Millis, signal: AbortSignal) {
-    this.signal = AbortSignal.any([signal, this.#late.signal]);
+    this.signal = AbortSignal.any([signal, this.#timeUp.signal]);
     this.#limit = limit;
     this.#now = now;
     this.#start();
@@ -27,7 +27,7 @@ export class TimeLimit implements Disposable {
   #start(): void {
     const error = new InfrastructureError(`the run did not end within ${duration(this.#limit)}`);
     const left = Math.max(0, this.#limit - this.elapsed());
-    this.#timer = setTimeout(() => this.#late.abort(error), Math.min(left, LONGEST_TIMER));
+    this.#timer = setTimeout(() => this.#timeUp.abort(error), Math.min(left, LONGEST_TIMER));
   }
 
   /** Stops the clock until the result is disposed of. */

@@ -17,10 +17,10 @@ export const ONLY_HEARTBEATS = 'the test saw no query during the work, except fo
 /** The reason, which the report puts in parentheses. Undefined if the lock can be swept. */
 export const whyNoSweep = (
   { customLock, contract }: LockDefinition,
-  { nodes }: Pick<RunFlags, 'nodes'>,
+  { nodes: ownRedis }: Pick<RunFlags, 'nodes'>,
 ): string | undefined => {
   const application = applicationOf(customLock?.traits);
-  if (nodes)
+  if (ownRedis)
     return 'the test does that only on servers that it has started, and not with --own-redis';
   if (customLock?.traits.sharesLinks) {
     return 'that needs a separate route to the servers for each instance, and with {announce} all share one';

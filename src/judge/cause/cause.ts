@@ -161,7 +161,7 @@ export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
 };
 
 const causeWithoutGrants = (
-  { class: name, overlap: { inside, entering } }: OverlapFinding,
+  { class: overlapClass, overlap: { inside, entering } }: OverlapFinding,
   facts: Facts,
 ): CauseWithoutGrants => {
   for (const hold of [inside, entering]) {
@@ -170,7 +170,7 @@ const causeWithoutGrants = (
   }
   // A holder without a grant had no running lease when it entered. In an overrun, that lease had
   // ended.
-  if (name === 'overrun') return { kind: 'late-entry' };
+  if (overlapClass === 'overrun') return { kind: 'late-entry' };
   const { contender, keylessSince, enterAt } =
     inside.keylessSince === undefined ? entering : inside;
   return keylessSince === undefined
@@ -190,9 +190,9 @@ const keyFateOf = (earlier: Holder, later: Holder, facts: Facts): KeyFate | unde
   // `gone` means that no fault explains the loss. The key may then still be there: a node may add a
   // holder to a semaphore's key, or replace a leader's record, while the key stays.
   const { contract } = facts.run;
-  const mayHaveKey =
+  const mayStillHaveKey =
     (!hasOneHolder(contract) || contract.leader) && losses.every(({ how }) => how === 'gone');
-  return mayHaveKey ? undefined : { kind: 'keys-lost', losses };
+  return mayStillHaveKey ? undefined : { kind: 'keys-lost', losses };
 };
 
 /**
@@ -208,19 +208,19 @@ const hasMinority = ({ earlier, later }: Holders): boolean =>
   earlier.votes !== 'enough' || later.votes !== 'enough';
 
 const causeWithGrants = (
-  { class: name }: Finding,
+  { class: overlapClass }: Finding,
   holders: Holders,
   facts: Facts,
 ): CauseWithGrants => {
-  if (name === 'expired-grant') return { kind: 'expired-grant' };
+  if (overlapClass === 'expired-grant') return { kind: 'expired-grant' };
   const { earlier, later } = holders;
   const { token, releaseInvokedAt = Number.POSITIVE_INFINITY, releaseConfirmedAt } = earlier.grant;
   const releasedWhileInside =
     Number.isFinite(releaseConfirmedAt) &&
     releaseInvokedAt < Math.min(earlier.leaseEnd, later.grant.okAt);
   if (releasedWhileInside) return { kind: 'early-release', at: releaseInvokedAt };
-  if (name === 'overrun') return overrunOf(holders, facts);
-  if (name !== 'chained' && name !== 'split-brain') return { kind: 'undetermined' };
+  if (overlapClass === 'overrun') return overrunOf(holders, facts);
+  if (overlapClass !== 'chained' && overlapClass !== 'split-brain') return { kind: 'undetermined' };
   const deletion = deletionOf(holders, facts);
   // Equal tokens are named as the cause only if nothing else explains the overlap.
   const isExplained = deletion !== undefined || wasKeyLostByFault(holders) || hasMinority(holders);
@@ -231,7 +231,7 @@ const causeWithGrants = (
         : 'same-token',
     };
   }
-  const theft = name === 'chained' ? (deletion ?? otherTheftOf(holders, facts)) : undefined;
+  const theft = overlapClass === 'chained' ? (deletion ?? otherTheftOf(holders, facts)) : undefined;
   return theft ? { kind: 'stolen-key', theft } : splitBrainOf(holders, facts);
 };
 

@@ -7,7 +7,7 @@
 import type { FaultSpan } from '../../history/fault-spans.ts';
 import { isSafetyCheck } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 import { isDiagnosed } from './cause.ts';
 import type { Facts } from './facts.ts';
@@ -44,9 +44,13 @@ export const skewBehind = (
   );
   // A breach is a bug whatever the clocks did.
   if (failures.length === 0 || failures.some(({ breach }) => breach)) return [];
-  const first = Math.min(...failures.map(failureLineOf));
-  if (failures.some((failure) => failureLineOf(failure) === first && sharesClock(failure, run))) {
+  const firstFailureLine = Math.min(...failures.map(failureLineOf));
+  if (
+    failures.some(
+      (failure) => failureLineOf(failure) === firstFailureLine && sharesClock(failure, run),
+    )
+  ) {
     return [];
   }
-  return faults.filter(({ injectLine }) => injectLine < first);
+  return faults.filter(({ injectLine }) => injectLine < firstFailureLine);
 };

@@ -69,13 +69,13 @@ const hasSurvivedRestart = (
   { kind, injectAt, healAt, healedAt }: FaultSpan,
   facts: Facts,
 ): boolean => {
-  const [node, ...others] = facts.run.servers.nodes;
+  const [node, ...otherNodes] = facts.run.servers.nodes;
   const isShortRestart = effectsOf(kind).losesKeys && healedAt - injectAt <= longestHarmless(facts);
   if (
     !grant ||
     grant.okAt > injectAt ||
     node === undefined ||
-    others.length > 0 ||
+    otherNodes.length > 0 ||
     !isShortRestart
   ) {
     return false;
@@ -100,7 +100,7 @@ const firstGrantedOf = (
 
 /** The faults that can have ended the lock of the holder that was granted it first. */
 export const disturbancesBefore = (
-  { class: name, overlap }: OverlapFinding,
+  { class: overlapClass, overlap }: OverlapFinding,
   facts: Facts,
 ): FaultSpan[] => {
   const { entering } = overlap;
@@ -112,6 +112,6 @@ export const disturbancesBefore = (
   // Latency closes no connection and removes no key. It can only make a holder outlive its lease,
   // so it counts only for that class of overlap (`overrun`).
   return [...new Set(faults)].filter(
-    ({ kind }) => name === 'overrun' || !effectsOf(kind).delaysLinks,
+    ({ kind }) => overlapClass === 'overrun' || !effectsOf(kind).delaysLinks,
   );
 };

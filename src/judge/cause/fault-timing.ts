@@ -17,20 +17,20 @@ const decidingLineOf = (finding: Finding): number =>
   isOverlap(finding) ? finding.overlap.entering.enterLine : Math.max(0, ...finding.lines);
 
 /** Whether the failure was certain before the test did anything to provoke one. */
-const cameFirst = (finding: Finding, { provokedLine }: RunState): boolean =>
+const cameBeforeFaults = (finding: Finding, { provokedLine }: RunState): boolean =>
   finding.withoutFault === true && decidingLineOf(finding) < provokedLine;
 
 /** Whether all faults were over before the failure began, and its proof needs none of them. */
-const cameApart = (finding: Finding, { begin, faults }: RunState): boolean => {
+const cameAfterFaults = (finding: Finding, { begin, faults }: RunState): boolean => {
   // The events that lead to an overlap begin when its first holder asks for the lock.
   const from = isOverlap(finding) ? attemptedAt(finding.overlap.inside) : finding.from;
   if (from === undefined) return false;
   // A run with `longWork` provokes failures by work that outlasts the lease, not by a fault.
   if (begin.longWork) return false;
-  const earlier = faults.all.filter(({ injectLine }) => injectLine < decidingLineOf(finding));
+  const earlierFaults = faults.all.filter(({ injectLine }) => injectLine < decidingLineOf(finding));
   return (
-    earlier.length > 0 &&
-    earlier.every(
+    earlierFaults.length > 0 &&
+    earlierFaults.every(
       ({ injectLine, healedAt }) => healedAt < from && !finding.lines.includes(injectLine),
     )
   );
@@ -39,6 +39,6 @@ const cameApart = (finding: Finding, { begin, faults }: RunState): boolean => {
 /** Adds `timing` to a finding that counts, unless a fault acted while it came about. */
 export const withTiming = (finding: Finding, run: RunState): Finding => {
   if (!finding.counts) return finding;
-  if (cameFirst(finding, run)) return { ...finding, timing: 'before-faults' };
-  return cameApart(finding, run) ? { ...finding, timing: 'after-faults' } : finding;
+  if (cameBeforeFaults(finding, run)) return { ...finding, timing: 'before-faults' };
+  return cameAfterFaults(finding, run) ? { ...finding, timing: 'after-faults' } : finding;
 };

@@ -14,7 +14,7 @@ import type { Facts } from './facts.ts';
 
 /** Whether the earlier holder froze during its work, and its lock ended meanwhile. */
 const followsFreeze = (
-  { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
+  { class: overlapClass, overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): boolean => {
   const { timeout, hiddenLease } = run.lock;
@@ -30,7 +30,7 @@ const followsFreeze = (
     // A holder that woke up sooner must have been frozen for a whole lease.
     return healedAt - injectAt > (lease ?? Number.POSITIVE_INFINITY);
   });
-  return name === 'overrun' && isLongEnough;
+  return overlapClass === 'overrun' && isLongEnough;
 };
 
 /**
@@ -38,12 +38,13 @@ const followsFreeze = (
  * before it leaves, and those overlaps are explained too.
  */
 export const allFollowFreezes = (overlaps: readonly DiagnosedOverlap[], facts: Facts): boolean => {
-  const frozen = new Set<Hold>(
+  const frozenHolds = new Set<Hold>(
     overlaps
       .filter((finding) => followsFreeze(finding, facts))
       .map(({ overlap }) => overlap.earlier),
   );
   return overlaps.every(
-    ({ class: name, overlap }) => name === 'overrun' && frozen.has(overlap.earlier),
+    ({ class: overlapClass, overlap }) =>
+      overlapClass === 'overrun' && frozenHolds.has(overlap.earlier),
   );
 };

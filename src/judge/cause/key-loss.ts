@@ -11,7 +11,7 @@ import { hasKey } from '../../history/key-readings.ts';
 import { isRedis } from '../../history/quorum.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Facts } from './facts.ts';
 import { grantedOn, type Holder } from './holder.ts';
@@ -112,7 +112,7 @@ const hasRestartedWithout = (
       ({ kind, nodes, healAt }) =>
         effectsOf(kind).losesKeys && nodes.includes(node) && healAt > lastSeenAt,
     )?.healAt ?? 0;
-  const empty = run.readings
+  const readingWithoutKey = run.readings
     .within(grant.key, restartAt, NEVER)
     .find((reading) => reading.nodes[node] === null);
   const hasAsked = (contender: string, until: Nanos): boolean =>
@@ -120,7 +120,8 @@ const hasRestartedWithout = (
       .sentBy(processOf(contender), restartAt, until)
       .some((exchange) => exchange.node === node);
   return (
-    empty !== undefined && !run.begin.contenders.some((contender) => hasAsked(contender, empty.at))
+    readingWithoutKey !== undefined &&
+    !run.begin.contenders.some((contender) => hasAsked(contender, readingWithoutKey.at))
   );
 };
 

@@ -10,7 +10,7 @@ import type { Hold } from '../../history/holds.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import { renewalInterval } from '../../model/tolerances.ts';
 import type { CheckResult } from '../../model/verdict.ts';
@@ -34,9 +34,9 @@ export const precautionBehind = (
   const { application, witness } = facts.run.begin;
   const isLeaseSeen = (hold: Hold): boolean =>
     application ? hasWatchedLease(hold, facts.run) : witness !== undefined;
-  const isLateEntry = (hold: Hold): boolean =>
+  const enteredAfterLease = (hold: Hold): boolean =>
     isLeaseSeen(hold) && (leaseOf(hold, facts.run)?.end ?? NEVER) <= hold.enterAt;
-  if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(isLateEntry)) {
+  if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(enteredAfterLease)) {
     return 'no-validity-check';
   }
   if (application) {
@@ -45,7 +45,7 @@ export const precautionBehind = (
   // Self-driven programs report only when they enter and leave, so the start of the later hold
   // stands for the end of the lease.
   if (cause.kind === 'self-driven' && finding.class === 'overrun') {
-    return precautionAfterLapse(finding, overlap.later.enterAt, facts);
+    return precautionAfterLeaseEnd(finding, overlap.later.enterAt, facts);
   }
   if (cause.kind !== 'overrun') return undefined;
   const { hold, grant } = cause.earlier;
@@ -53,10 +53,13 @@ export const precautionBehind = (
   const leaseLeftAtEntry = grant.firstLeaseEnd - hold.enterAt;
   const workTime = hold.certainAt - hold.enterAt;
   // Most of the lease had gone before the work began, and a whole lease would have been enough.
-  const isLate = leaseLeftAtEntry < lease / 2 && workTime < lease;
-  if (hold.enterAt >= cause.lostAt || (isLate && !facts.renews)) return 'no-validity-check';
+  const enteredLateInLease = leaseLeftAtEntry < lease / 2 && workTime < lease;
+  if (hold.enterAt >= cause.lostAt || (enteredLateInLease && !facts.renews))
+    return 'no-validity-check';
   // While all servers are frozen, no renewal can succeed, and the holder can only be told to stop.
-  return cause.serverFreeze ? 'no-lost-signal' : precautionAfterLapse(finding, cause.lostAt, facts);
+  return cause.serverFreeze
+    ? 'no-lost-signal'
+    : precautionAfterLeaseEnd(finding, cause.lostAt, facts);
 };
 
 /**
@@ -96,13 +99,15 @@ const hasLostRenewal = (
   const obstacles = faults
     .disturbing(instance, 'servers', enterAt, lostAt)
     .filter(({ kind }) => isBlocking(kind));
-  const ofOwnLinks = faults.disturbing(instance, 'links', enterAt, lostAt);
+  const faultsOfOwnLinks = faults.disturbing(instance, 'links', enterAt, lostAt);
   // After a fault of the holder's own links, a rival can ask at once. After a fault of the servers,
   // it can ask only from their healing on.
-  const wasOutlived = obstacles.every(
-    (fault) => lostAt - (ofOwnLinks.includes(fault) ? fault.injectAt : fault.healAt) > grace,
+  const lockOutlivedFaults = obstacles.every(
+    (fault) => lostAt - (faultsOfOwnLinks.includes(fault) ? fault.injectAt : fault.healAt) > grace,
   );
-  return obstacles.length > 0 && wasOutlived && pauses.longest(instance, enterAt, lostAt) < grace;
+  return (
+    obstacles.length > 0 && lockOutlivedFaults && pauses.longest(instance, enterAt, lostAt) < grace
+  );
 };
 
 /**
@@ -136,7 +141,7 @@ export const areRepeatsOfCutOffWork = (checks: readonly CheckResult[], { run }: 
 };
 
 /** For a holder that entered in time, and whose lock ended at `lostAt`. */
-const precautionAfterLapse = (
+const precautionAfterLeaseEnd = (
   { overlap: { earlier } }: DiagnosedOverlap,
   lostAt: Nanos,
   facts: Facts,

@@ -9,7 +9,7 @@
 
 import { NEVER } from '../../history/time-span.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { isLasting } from '../checkers/hold-findings.ts';
 import { holdUpsOf } from '../checkers/overlap/application-overlaps.ts';
@@ -46,12 +46,12 @@ const isOwnMistake = (cause: Cause): boolean =>
 const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
   if (cause.kind !== 'server-killed') return false;
   const { nodes } = facts.run.servers;
-  const before = facts.downAt(cause.earlier.grant.okAt);
-  const after = facts.downAt(cause.later.grant.okAt);
+  const downAtEarlierGrant = facts.downAt(cause.earlier.grant.okAt);
+  const downAtLaterGrant = facts.downAt(cause.later.grant.okAt);
   return (
-    nodes.every((node) => before.includes(node) !== after.includes(node)) &&
-    before.length > 0 &&
-    after.length > 0
+    nodes.every((node) => downAtEarlierGrant.includes(node) !== downAtLaterGrant.includes(node)) &&
+    downAtEarlierGrant.length > 0 &&
+    downAtLaterGrant.length > 0
   );
 };
 
@@ -70,11 +70,11 @@ const hasExpired = (cause: Cause): boolean =>
  * held a holder up.
  */
 const mayHaveOutlivedLease = (
-  { class: name, overlap: { earlier, later } }: DiagnosedOverlap,
+  { class: overlapClass, overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): boolean =>
   run.begin.application !== undefined &&
-  name === 'overrun' &&
+  overlapClass === 'overrun' &&
   (mayHaveExpired(later.enterAt - earliestGrantOf(earlier, run), run.lock.session ?? NEVER) ||
     holdUpsOf(earlier, later, run).length > 0);
 
@@ -117,10 +117,11 @@ const mayBeHindered = (
   { run }: Facts,
 ): boolean => {
   const { begin, faults, lock } = run;
-  const end = Math.max(...lines);
+  const lastLine = Math.max(...lines);
   // A fault was still active on the last line of the finding. The kill of a contender hinders no
   // other.
-  if (faults.between(end, end).some(({ kind }) => !effectsOf(kind).killsContender)) return true;
+  if (faults.between(lastLine, lastLine).some(({ kind }) => !effectsOf(kind).killsContender))
+    return true;
   // The test made some work fail. A scheduler may then wait for minutes, but a job queue
   // (`begin.jobs`) must go on with its other jobs.
   if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !begin.jobs;
@@ -131,7 +132,7 @@ const mayBeHindered = (
     (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
   return (
     hasUnknownEnd &&
-    faults.between(0, end).length > 0 &&
+    faults.between(0, lastLine).length > 0 &&
     !failures.some(({ check }) => check === 'residue')
   );
 };

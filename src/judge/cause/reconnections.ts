@@ -7,7 +7,7 @@
 import type { Hold } from '../../history/holds.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import { REACTION_TIME } from '../../model/tolerances.ts';
 

@@ -89,10 +89,10 @@ export class UngrantedEntries {
     const primary = this.#promoted;
     if (primary === undefined || !this.#latestGrant) return undefined;
     const { lease = Number.POSITIVE_INFINITY } = lock;
-    const open = holds.open(key);
+    const openHolds = holds.open(key);
     // Another holder without a key, whose lease cannot have ended. The old primary can have granted
     // the lock to only one of the two.
-    const rival = open.find(
+    const rival = openHolds.find(
       (hold) =>
         hold.contender !== contender &&
         hold.keylessSince !== undefined &&
@@ -107,7 +107,7 @@ export class UngrantedEntries {
       return undefined;
     }
     // The new primary is ruled out if it has granted the lock to somebody who is still inside.
-    const holder = open.find(
+    const holder = openHolds.find(
       ({ grant }) => grant && wasGrantedBy(primary, grant) && isRunning(grant, enterAt),
     );
     return holder && { proof: 'new-primary-taken', holder: holder.contender, primary };

@@ -44,26 +44,27 @@ const followsFault = (line: number | undefined, { faults }: Facts): boolean =>
   faults.some(({ injectLine }) => line === undefined || injectLine < line);
 
 const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
-  const { class: name, cause, overlap } = finding;
+  const { class: overlapClass, cause, overlap } = finding;
   const holds = [overlap.inside, overlap.entering];
   // The test provokes an overrun by making the work outlast the lease, so that counts like a fault.
-  if (name === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts))) return true;
+  if (overlapClass === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts)))
+    return true;
   // A fault may have caused the error, but not that the program treats it as a grant.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
     return false;
   }
   // Any earlier fault may be the cause if the programs report no grants (`self-driven`), or if
   // another contender had removed or extended a holder's key (`chained`).
-  if (cause.kind === 'self-driven' || name === 'chained') return true;
-  if (name === 'split-brain') {
+  if (cause.kind === 'self-driven' || overlapClass === 'chained') return true;
+  if (overlapClass === 'split-brain') {
     if (!hasOneHolder(facts.run.contract) && mayHaveLostAHolder(overlap, facts)) return true;
     return isSplitBrainByFault(finding, facts);
   }
   // A lease had ended. In `expired-grant` it was over when it was granted, which can be true of
   // either holder. Otherwise it is the lease of the holder with the earlier grant.
-  const began = Math.max(...holds.map(({ enterAt }) => enterAt));
-  return (name === 'expired-grant' ? holds : [overlap.earlier]).some((hold) =>
-    wasDelayed(hold, began, facts),
+  const overlapBeganAt = Math.max(...holds.map(({ enterAt }) => enterAt));
+  return (overlapClass === 'expired-grant' ? holds : [overlap.earlier]).some((hold) =>
+    wasDelayed(hold, overlapBeganAt, facts),
   );
 };
 

@@ -204,31 +204,31 @@ export class DataCheck implements Checker {
     },
   };
 
-  conclude(_: Nanos, before: readonly CheckResult[]): CompleteCheckResult {
+  conclude(_: Nanos, earlierChecks: readonly CheckResult[]): CompleteCheckResult {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const discounted = failures.filter(isDiscounted);
     const remaining = failures.filter((failure) => !isDiscounted(failure));
     const findings = withDifferences(remaining)
-      .map((answer) => withCode(this.#findingOf(answer, before), this.#code))
+      .map((answer) => withCode(this.#findingOf(answer, earlierChecks), this.#code))
       .toSorted(clearestFirst);
     const warnings = [...grouped(this.#warnings, ({ answer }) => answer.warning.id).values()].map(
       ([{ answer, race }]) =>
         withCode(warningFinding(answer, race, this.#run, this.#evidenceOf(race)), this.#code),
     );
-    const asked = this.#answers.filter(
+    const usableAnswers = this.#answers.filter(
       (answer) => answer.after !== 'setup' && !wasAskedDuringWork(answer),
     ).length;
     const trueAnswers = `${this.#answers.length - failures.length} of ${this.#answers.length} passed`;
     return {
       name: this.name,
-      verdict: this.#verdictOf(findings, remaining, asked),
+      verdict: this.#verdictOf(findings, remaining, usableAnswers),
       measured: {
         what: 'checks of the data',
         value:
           discounted.length > 0 ? `${trueAnswers}, ${discounted.length} discounted` : trueAnswers,
       },
       values: {
-        asked,
+        asked: usableAnswers,
         broken: remaining.filter(({ result }) => result === 'broken').length,
         trials: this.#races.size,
         ...(discounted.length > 0 && { discounted: discounted.length }),
@@ -244,10 +244,11 @@ export class DataCheck implements Checker {
   #verdictOf(
     findings: readonly Finding[],
     failures: readonly EventOf<'verify'>[],
-    asked: number,
+    usableAnswers: number,
   ): CheckVerdict {
     if (findings.some(({ counts }) => counts)) return 'fail';
-    if (asked > 0 && findings.length === 0 && !stoppedWritingBeforeFault(this.#run)) return 'pass';
+    if (usableAnswers > 0 && findings.length === 0 && !stoppedWritingBeforeFault(this.#run))
+      return 'pass';
     // The invariants have proved nothing. That spoils a run of trials, which tests only the data,
     // and any run in which an invariant could not be checked. Otherwise the run is a scenario that
     // still has a verdict on its lock, and this check only informs.
@@ -256,7 +257,7 @@ export class DataCheck implements Checker {
     return needsAnswer ? 'inconclusive' : 'info';
   }
 
-  #findingOf(answer: Numbered<'verify'>, before: readonly CheckResult[]): Finding {
+  #findingOf(answer: Numbered<'verify'>, earlierChecks: readonly CheckResult[]): Finding {
     const { step, after, result, invariant, output } = answer;
     if (result === 'error' && invariant === SERIAL_CHECK) {
       return doubt(`The serial check gave no answer: ${output.replace(/\.$/, '')}.`, answer);
@@ -267,7 +268,7 @@ export class DataCheck implements Checker {
     if (after === 'turns') return inTurnFinding(answer, this.#calls[0]?.at ?? 0, this.#run);
     if (after === 'run') {
       // There is no finding if a fault of the test may itself have destroyed the data.
-      return scenarioFinding(answer, before, this.#run) ?? doubt(LOST_WRITES, answer);
+      return scenarioFinding(answer, earlierChecks, this.#run) ?? doubt(LOST_WRITES, answer);
     }
     const race = this.#races.get(step);
     // A race is to blame only if the same calls leave the data correct when they do not overlap.

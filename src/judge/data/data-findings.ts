@@ -45,9 +45,11 @@ const findingFor = (
   wording: Wording = {},
 ): Finding => {
   const { at, line, output, difference } = answer;
-  const whole = answer.invariant.replaceAll(/\s+/g, ' ');
+  const fullInvariant = answer.invariant.replaceAll(/\s+/g, ' ');
   const invariant =
-    whole.length > LONGEST_INVARIANT ? `${whole.slice(0, LONGEST_INVARIANT - 1)}…` : whole;
+    fullInvariant.length > LONGEST_INVARIANT
+      ? `${fullInvariant.slice(0, LONGEST_INVARIANT - 1)}…`
+      : fullInvariant;
   const proof = [
     ...lines.toSorted((one, other) => one.at - other.at),
     // The table of differences says all that the serial check has found.
@@ -153,7 +155,7 @@ const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine
         text: `gets ${name}`,
       }));
 
-const holdInWords = (
+const fateOfHeldInWords = (
   { fault, beforeCommit, beforeReply, releasedAt }: Race,
   held: Exchange,
 ): string => {
@@ -163,9 +165,9 @@ const holdInWords = (
 };
 
 /** Says what the test did to the query, in front of what the diagnosis says about it. */
-const remarkOnHeld = (held: Exchange, race: Race, found: readonly Remark[]): Remark => {
-  const [, comment, decides] = found.findLast(([query]) => query === held) ?? [];
-  const text = [holdInWords(race, held), comment].filter(Boolean).join(', ');
+const remarkOnHeld = (held: Exchange, race: Race, diagnosisRemarks: readonly Remark[]): Remark => {
+  const [, comment, decides] = diagnosisRemarks.findLast(([query]) => query === held) ?? [];
+  const text = [fateOfHeldInWords(race, held), comment].filter(Boolean).join(', ');
   return decides ? [held, text, decides] : [held, text];
 };
 
@@ -210,13 +212,13 @@ export const warningFinding = (
   const calls = interleavingOf(race, run, profile);
   const { query: queryId, ...label } = answer.warning;
   const { name, happened } = diagnosisOf(race, calls, run, { invariant: '', inTurn: [] });
-  const failed = run.traffic.exchange(queryId);
-  const shown = bothCalls(calls).filter((query) =>
+  const failedQuery = run.traffic.exchange(queryId);
+  const queriesOnDifferingKeys = bothCalls(calls).filter((query) =>
     query.keys?.some((key) => answer.difference?.rows.some(({ what }) => coversKey(what, key))),
   );
   const remarks: Remark[] = [
-    ...shown.map((query): Remark => [query, '']),
-    ...(failed ? [[failed, ''] as const] : []),
+    ...queriesOnDifferingKeys.map((query): Remark => [query, '']),
+    ...(failedQuery ? [[failedQuery, ''] as const] : []),
   ];
   const lines = [
     ...startLines(race, starts),
@@ -245,9 +247,11 @@ export const raceFinding = (
   const diagnosis = answer.repeat
     ? repeatedCallDiagnosisOf(answer.repeat, race, calls, run)
     : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
-  const { name, happened, expiry, remarks: found = [], advice } = diagnosis;
+  const { name, happened, expiry, remarks: diagnosisRemarks = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
-  const remarks = held ? [...found, remarkOnHeld(held, race, found)] : found;
+  const remarks = held
+    ? [...diagnosisRemarks, remarkOnHeld(held, race, diagnosisRemarks)]
+    : diagnosisRemarks;
   const queries = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
   const lines = [
     ...startLines(race, starts),

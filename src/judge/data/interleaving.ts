@@ -2,7 +2,7 @@
  * Picks the queries of one trial out of a run's history, and sorts them by the call that sent them.
  */
 
-import { backgroundBeside, withoutBackground } from '../../history/background.ts';
+import { unsharedBackground, withoutBackground } from '../../history/background.ts';
 import { hasSucceeded, isWork, missingFrom } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -60,7 +60,7 @@ const splitByTime = (
   const blocked = keptOut === 'blocked' ? queries.findLast(isDuringHold) : undefined;
   const isOfRival = (query: Exchange): boolean =>
     isDuringHold(query) || (query.connection === blocked?.connection && query.line > blocked.line);
-  return { first: queries.filter((one) => !isOfRival(one)), rival: queries.filter(isOfRival) };
+  return { first: queries.filter((query) => !isOfRival(query)), rival: queries.filter(isOfRival) };
 };
 
 /** How many of the signatures belong to queries of this shape. */
@@ -75,7 +75,7 @@ const hasShapeOf = (signatures: readonly string[], { shape }: Exchange): boolean
  * only one call usually sends belongs to that call. The queries of any other shape are dealt to the
  * two calls alternately.
  */
-const dealInTurn = (
+const dealAlternately = (
   queries: readonly Exchange[],
   usual: Readonly<Record<'first' | 'rival', readonly string[]>>,
 ): Pick<Interleaving, 'first' | 'rival'> => {
@@ -106,7 +106,7 @@ export const interleavingOf = (
   const usual = { first: profiles?.held.first ?? [], rival: profiles?.rival.first ?? [] };
   const background =
     profiles &&
-    backgroundBeside({
+    unsharedBackground({
       ...profiles.held,
       requests: [...profiles.held.requests, ...profiles.rival.requests],
     });
@@ -130,13 +130,13 @@ export const interleavingOf = (
   // A sticky request is accepted by only one instance, so both calls had to go there.
   const isSticky = profile !== undefined && isStickyPair(profile, race.pair);
   const areToldApart = isSticky && (race.hasRivalEnded === true || race.keptOut === 'blocked');
-  const inWeb = (): Pick<Interleaving, 'first' | 'rival'> => {
+  const splitWebQueries = (): Pick<Interleaving, 'first' | 'rival'> => {
     const ofFirst = queriesOf(firstInstance, race.from);
     if (race.job) return { first: ofFirst, rival: [] };
     if (isOneInstance) {
       return held && (race.keptOut === undefined || areToldApart)
         ? splitByTime(ofFirst, held, race)
-        : dealInTurn(ofFirst, usual);
+        : dealAlternately(ofFirst, usual);
     }
     return {
       // If the instance was killed, its call ended with the held query.
@@ -144,7 +144,7 @@ export const interleavingOf = (
       rival: queriesOf(race.rival, held?.at ?? race.from),
     };
   };
-  const web = inWeb();
+  const web = splitWebQueries();
   const ofWorkers = begin.contenders
     .filter((instance) => workerOf(roles, instance))
     .flatMap((instance) => queriesOf(instance, race.from));
@@ -162,7 +162,7 @@ export const interleavingOf = (
 };
 
 const inOrder = (queries: readonly Exchange[]): Exchange[] =>
-  queries.toSorted((one, other) => one.line - other.line);
+  queries.toSorted((query, other) => query.line - other.line);
 
 /** The queries of both calls, in the order in which they were sent. */
 export const bothCalls = ({ first, rival }: Interleaving): Exchange[] =>

@@ -43,7 +43,7 @@ export const missingJob = (race: Race, calls: Interleaving): CallMistake | undef
   const ofWeb = first.filter(({ by }) => !workerOf(roles, by));
   const writes = writesOf(ofWeb, race, calls);
   const write = writes.findLast(isSqlWork);
-  if (!held || !usuallyEnqueues || !write || writes.some((one) => namesQueue(one, calls))) {
+  if (!held || !usuallyEnqueues || !write || writes.some((query) => namesQueue(query, calls))) {
     return undefined;
   }
   return {
@@ -65,8 +65,11 @@ export const doubledJob = (held: Exchange, calls: Interleaving): Partial<CallMis
 /** How often a usual job of this worker makes this write, apart from managing its queue. */
 const usualCountOf = (shape: string, worker: string | undefined, { profile }: Interleaving) =>
   profile?.requests.filter(
-    (at) =>
-      at.worker === worker && at.role !== 'commit' && !at.isQueue && heldShapeOf(at) === shape,
+    (place) =>
+      place.worker === worker &&
+      place.role !== 'commit' &&
+      !place.isQueue &&
+      heldShapeOf(place) === shape,
   ).length ?? 0;
 
 /** The held worker's role has made one of its writes more often than all jobs together should. */
@@ -78,13 +81,13 @@ export const repeatedJob = (
   const { roles = [] } = calls;
   const worker = workerOf(roles, held.by);
   const writes = writesOf(bothCalls(calls), race, calls);
-  const enqueues = writes.filter((one) => !workerOf(roles, one.by) && namesQueue(one, calls));
-  const jobs = race.job ? 1 : enqueues.length;
+  const enqueues = writes.filter((query) => !workerOf(roles, query.by) && namesQueue(query, calls));
+  const jobCount = race.job ? 1 : enqueues.length;
   const ofJobs = writes
     .filter(({ by }) => workerOf(roles, by) === worker)
-    .toSorted((one, other) => doneAt(one) - doneAt(other));
+    .toSorted((query, other) => doneAt(query) - doneAt(other));
   for (const [shape, alike] of grouped(ofJobs, (write) => write.shape)) {
-    const expected = jobs * usualCountOf(shape, worker, calls);
+    const expected = jobCount * usualCountOf(shape, worker, calls);
     const repeat = alike.at(-1);
     if (!repeat || expected === 0 || alike.length <= expected) continue;
     return {
@@ -94,7 +97,7 @@ export const repeatedJob = (
         ...alike.map((write) => [write, ''] as const),
         [
           repeat,
-          jobs === 1 ? 'the same write again' : `${alike.length} times for ${jobs} jobs`,
+          jobCount === 1 ? 'the same write again' : `${alike.length} times for ${jobCount} jobs`,
           'write',
         ],
       ],
@@ -131,39 +134,39 @@ const lostJobWording = ({ fault }: Race): Pick<CallMistake, 'title' | 'advice'> 
 /** The bug of a trial in which a fault has hit a worker, and no second call was made. */
 export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange): Diagnosis => {
   const { first, profile, roles = [] } = calls;
-  const start = happenedTo(race, calls, held);
+  const faultInWords = happenedTo(race, calls, held);
   const worker = workerOf(roles, held.by);
   const ofJob = first.filter(({ by }) => workerOf(roles, by) === worker);
   const writes = writesOf(ofJob, race, calls);
   const { storedIn, doneAfter } = race.job ?? {};
   if (!interruptsCall(race.fault)) {
     const title = 'A delayed job breaks the data';
-    return { name: 'data:slow-call', happened: `${start}, and then went on.`, title };
+    return { name: 'data:slow-call', happened: `${faultInWords}, and then went on.`, title };
   }
   if (storedIn) {
     return {
       name: 'data:lost-job',
-      happened: `${start}, and no worker finished that job within --job-deadline.`,
+      happened: `${faultInWords}, and no worker finished that job within --job-deadline.`,
       title: 'An interrupted job is not done again in time',
       advice: `The job may still be stored in ${list(storedIn)}. Requeue the jobs of dead workers, or shorten the timeout after which your queue does that.`,
     };
   }
   const signatures = writes.map(signatureOf);
-  const isIncomplete = profile?.requests.some(
-    (at) =>
-      at.worker === worker &&
-      at.writes &&
-      at.role !== 'commit' &&
-      !at.isQueue &&
-      countOfShape(signatures, heldShapeOf(at)) === 0,
+  const lacksUsualWrite = profile?.requests.some(
+    (place) =>
+      place.worker === worker &&
+      place.writes &&
+      place.role !== 'commit' &&
+      !place.isQueue &&
+      countOfShape(signatures, heldShapeOf(place)) === 0,
   );
   // After a kill, only a second try can have acknowledged the job.
   const wasTriedAgain = race.fault === 'kill' && doneAfter !== undefined;
-  if (isIncomplete && !wasTriedAgain) {
+  if (lacksUsualWrite && !wasTriedAgain) {
     const fetch = ofJob.findLast((query) => query.listens && doneAt(query) < held.at);
     return {
       name: 'data:lost-job',
-      happened: `${start}, and no worker finished that job.`,
+      happened: `${faultInWords}, and no worker finished that job.`,
       ...lostJobWording(race),
       ...(fetch &&
         race.fault === 'kill' && { remarks: [[fetch, 'takes the job off the queue', 'write']] }),
@@ -171,7 +174,7 @@ export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange):
   }
   return {
     name: 'data:half-done',
-    happened: `${start}.`,
+    happened: `${faultInWords}.`,
     title: 'An interrupted job leaves its work half done',
     advice:
       'Make the writes of a job in one transaction, and mark it as done only with its last write, so that a second try finishes it. If your application repairs this by itself later, give it more time with --settle.',

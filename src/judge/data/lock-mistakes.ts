@@ -11,23 +11,23 @@ import type { CallMistake } from './call-mistake.ts';
 import type { Interleaving } from './interleaving.ts';
 
 /** Whether both queries are about the same table or key, on the same server. */
-const isSameSubject = (one: Exchange, other: Exchange): boolean =>
-  one.node === other.node && targetOf(one) !== undefined && targetOf(one) === targetOf(other);
+const haveSameTarget = (query: Exchange, other: Exchange): boolean =>
+  query.node === other.node && targetOf(query) !== undefined && targetOf(query) === targetOf(other);
 
 /** The successful writes of a call, without those of its locks. */
 const dataWrites = (queries: readonly Exchange[]): Exchange[] => {
   const locks = locksIn(queries);
   return queries.filter(
-    (one) =>
-      useOf(one) === 'write' &&
-      hasSucceeded(one) &&
-      !locks.some(({ acquire }) => isSameSubject(acquire, one)),
+    (query) =>
+      useOf(query) === 'write' &&
+      hasSucceeded(query) &&
+      !locks.some(({ acquire }) => haveSameTarget(acquire, query)),
   );
 };
 
 /** The reads of the table or key that `write` changes. */
 const readsOf = (write: Exchange, queries: readonly Exchange[]): Exchange[] =>
-  queries.filter((one) => useOf(one) === 'read' && isSameSubject(one, write));
+  queries.filter((query) => useOf(query) === 'read' && haveSameTarget(query, write));
 
 /** Looks for one mistake in the queries of the call `own`. Each rule is tried both ways round. */
 type Rule = (own: readonly Exchange[], other: readonly Exchange[]) => CallMistake[];
@@ -67,7 +67,7 @@ export const releaseBeforeCommit: Rule = (own, other) =>
       const releasesTooEarly = release && write.line >= acquire.line && commit.line >= release.line;
       if (!releasesTooEarly) return [];
       const read = readsOf(write, other).find(
-        (one) => doneAt(one) > release.at && doneAt(one) < doneAt(commit),
+        (query) => doneAt(query) > release.at && doneAt(query) < doneAt(commit),
       );
       if (!read) return [];
       return [
@@ -101,7 +101,7 @@ const readBeforeLock: Rule = (own, other) =>
   locksIn(own).flatMap(({ acquire }) =>
     dataWrites(other).flatMap((write): CallMistake[] => {
       const read = readsOf(write, own).find(
-        (one) => one.line < acquire.line && doneAt(one) < doneAt(effectOf(write, other)),
+        (query) => query.line < acquire.line && doneAt(query) < doneAt(effectOf(write, other)),
       );
       const nextWrite = dataWrites(own).find(({ line }) => line > acquire.line);
       const readsAgain = readsOf(write, own).some(
@@ -137,18 +137,24 @@ export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | und
  */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
   useOf(write) !== 'unknown' &&
-  !rival.some((one) => useOf(one) === 'write' && !hasSucceeded(one) && isSameSubject(one, write));
+  !rival.some(
+    (query) => useOf(query) === 'write' && !hasSucceeded(query) && haveSameTarget(query, write),
+  );
 
 /** The first write of the first call that took effect after the held query was let through. */
 export const lateWrite = ({ first }: Interleaving, held: Exchange): Exchange | undefined => {
   // A write before the held query takes effect only with its commit, which may come after it.
-  const writes = dataWrites(first).map((one) =>
-    one.line < held.line ? effectOf(one, first) : one,
+  const writes = dataWrites(first).map((query) =>
+    query.line < held.line ? effectOf(query, first) : query,
   );
   // A script or a stored function may write too, unless it is known to be the release of a lock.
   const releases = locksIn(first).map(({ release }) => release);
-  const ofUnknownUse = first.filter((one) => useOf(one) === 'unknown' && !releases.includes(one));
-  return [...writes, ...ofUnknownUse].find((one) => one.line >= held.line && hasSucceeded(one));
+  const ofUnknownUse = first.filter(
+    (query) => useOf(query) === 'unknown' && !releases.includes(query),
+  );
+  return [...writes, ...ofUnknownUse].find(
+    (query) => query.line >= held.line && hasSucceeded(query),
+  );
 };
 
 /**
@@ -165,5 +171,5 @@ export const ignoredRefusal = (
       line >= held.line &&
       line < late.line &&
       reply?.refused &&
-      dataWrites(rival).some((one) => one.shape === shape),
+      dataWrites(rival).some((query) => query.shape === shape),
   );

@@ -59,14 +59,14 @@ const decisiveConflict = (
   // If a second call in turn gets no job at all, the race went wrong in web, before any job began.
   const isInJob = ({ by }: Exchange): boolean => workerOf(roles, by) !== undefined;
   const hasJobInTurn = inTurn.length === 0 || writesInTurn.some(isInJob);
-  const all = preferring(
+  const conflicts = preferring(
     [...conflictsOf(first, rival), ...conflictsOf(rival, first)],
     ({ write }) => hasJobInTurn || !isInJob(write),
   );
   // If a second call stops before a read when it runs in turn, an earlier check has stopped it.
   const isReachedInTurn = ({ staleReads }: Conflict): boolean =>
     staleReads.some((read) => inTurn.some(({ shape }) => shape === read.shape));
-  const reached = preferring(all, isReachedInTurn);
+  const reached = preferring(conflicts, isReachedInTurn);
   const candidates = preferring(reached, isNamed);
   // From its first missing write on, a second call takes another path, so that write decides.
   const leftOut = candidates.find(isLeftOutInTurn);
@@ -74,7 +74,7 @@ const decisiveConflict = (
   // If the invariant names no conflict that a second call reaches, the unreached ones count too.
   // Otherwise a harmless conflict, such as one on a session, could look like the only one.
   const hasNamedConflict = reached.some(isNamed);
-  const possible = hasNamedConflict ? candidates : all;
+  const possible = hasNamedConflict ? candidates : conflicts;
   const isOnlyTarget = new Set(possible.map(({ target }) => target)).size === 1;
   // The invariant is about other writes, and nothing connects the conflict with those.
   const isBesideThePoint =

@@ -150,33 +150,32 @@ const rankerOf = (queries: readonly Exchange[], remarks: Remarks) => {
  * the locks and the queries with a remark are shown.
  */
 export const queryLines = (
-  all: readonly Exchange[],
-  remarked: readonly Remark[] = [],
+  allQueries: readonly Exchange[],
+  diagnosisRemarks: readonly Remark[] = [],
   { isWholeProof }: Pick<CallMistake, 'isWholeProof'> = {},
 ): ProofLine[] => {
   const remarks: Remarks = new Map(
-    (isWholeProof ? remarked : withReadOfDecidingWrite(remarked, all)).map((remark) => [
-      remark[0],
-      remark,
-    ]),
+    (isWholeProof ? diagnosisRemarks : withReadOfDecidingWrite(diagnosisRemarks, allQueries)).map(
+      (remark) => [remark[0], remark],
+    ),
   );
-  const queries = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(all, remarks);
+  const queries = isWholeProof ? [...remarks.keys()] : withoutCacheTraffic(allQueries, remarks);
   // A release is usually a script, whose hash says nothing, so the proof adds a comment to it.
-  const releases = [...grouped(all, ({ by }) => by).values()]
+  const releases = [...grouped(allQueries, ({ by }) => by).values()]
     .flatMap((own) => locksIn(own))
     .flatMap(({ key, release }) => (key === undefined ? [] : (release ?? [])));
   const rankOf = rankerOf(queries, remarks);
   const groups = [
-    ...grouped(queries, (one) =>
-      hasSucceeded(one) || remarks.has(one) ? `${one.id}` : `${one.by} ${signatureOf(one)}`,
+    ...grouped(queries, (item) =>
+      hasSucceeded(item) || remarks.has(item) ? `${item.id}` : `${item.by} ${signatureOf(item)}`,
     ).values(),
   ].map((group) => ({ group, rank: rankOf(group[0]) }));
   // The held query always has a remark, which explains nothing.
   const isExplained = remarks.size > 1;
-  const lowestRank = groups.length > QUERIES_SHOWN ? RANK.lock : RANK.repeat;
+  const lastRankShown = groups.length > QUERIES_SHOWN ? RANK.lock : RANK.repeat;
   const shown = groups
-    .filter(({ rank }) => !isExplained || rank <= lowestRank)
-    .toSorted((one, other) => one.rank - other.rank || one.group[0].line - other.group[0].line)
+    .filter(({ rank }) => !isExplained || rank <= lastRankShown)
+    .toSorted((item, other) => item.rank - other.rank || item.group[0].line - other.group[0].line)
     .slice(0, QUERIES_SHOWN);
   const lines = shown.map(({ group: [query, ...repeats] }) => {
     const { line, by, node, reply } = query;
@@ -196,8 +195,8 @@ export const queryLines = (
       ...(decides && { decides }),
     };
   });
-  const last = lines.toSorted((one, other) => one.at - other.at).at(-1);
-  const omitted = all.length - shown.flatMap(({ group }) => group).length;
+  const last = lines.toSorted((item, other) => item.at - other.at).at(-1);
+  const omitted = allQueries.length - shown.flatMap(({ group }) => group).length;
   if (!last || omitted === 0) return lines;
   const text = `(${plural(omitted, 'other query', 'other queries')} not shown)`;
   return [...lines, { at: last.at, line: last.line, actor: 'test', text }];

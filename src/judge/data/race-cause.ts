@@ -84,8 +84,8 @@ const wordingOf = (staleRead: StaleRead, calls: Interleaving): CallMistake => {
     ({ acquire, release }) =>
       acquire.line < staleRead.read.line && staleRead.write.line < (release?.line ?? 0),
   );
-  const [ofKeys] = isUnderLock ? differentKeys(calls.first, calls.rival) : [];
-  return ofKeys ?? { advice: remedyOf(staleRead, calls) ?? NO_REMEDY, remarks: [] };
+  const [keyMistake] = isUnderLock ? differentKeys(calls.first, calls.rival) : [];
+  return keyMistake ?? { advice: remedyOf(staleRead, calls) ?? NO_REMEDY, remarks: [] };
 };
 
 interface CauseQueries {
@@ -130,7 +130,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
     (read) => useOf(read) === 'read' && read.line > opening.line,
   );
   const lock = laterReads.find((read) => locksRows(read) || read.traits.takesLock);
-  const snapshot = 'fixes the snapshot of its transaction';
+  const snapshotComment = 'fixes the snapshot of its transaction';
   // Unless a lock comes before it, the read would be stale under any isolation level.
   if (staleRead && !(lock && lock.line < staleRead.line)) {
     const mistake = ofStaleRead({ ...queries, opening: staleRead }, race, calls);
@@ -138,7 +138,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
     return {
       ...mistake,
       advice: advice ?? NO_REMEDY,
-      remarks: [[opening, snapshot], ...mistake.remarks],
+      remarks: [[opening, snapshotComment], ...mistake.remarks],
     };
   }
   const outdated = laterReads.filter(
@@ -152,7 +152,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
       ...unremarked([lock]),
       ...shown.map((read): Remark => [read, 'sees that snapshot']),
       ...remarksOnMissed(writesMissedBy(shown, race, calls), calls),
-      [opening, snapshot, 'read'],
+      [opening, snapshotComment, 'read'],
       ...remarksOnEnd(queries),
     ],
   };

@@ -27,7 +27,7 @@ const COUNT = /^(\d+) (new|removed|call)/;
 
 const grave = (title: string): Title => ({ title, isGrave: true });
 
-const isOn = (query: Exchange | undefined, other: Exchange): boolean =>
+const haveSameTarget = (query: Exchange | undefined, other: Exchange): boolean =>
   query !== undefined && targetOf(query) === targetOf(other);
 
 const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
@@ -40,7 +40,7 @@ const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts)
   if (!hasMore) return grave(`${row} is missing`);
   const isSecond =
     Number(count) > 1 &&
-    facts.ofRival.some((one) => one.traits.verb === 'INSERT' && isNamedIn([what], one));
+    facts.ofRival.some((write) => write.traits.verb === 'INSERT' && isNamedIn([what], write));
   if (isKeyName(what)) return grave(`${what} is wrongly written`);
   return grave(`${isSecond ? 'A second' : 'An extra'} row is inserted into ${what}`);
 };
@@ -61,7 +61,7 @@ const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts
     hasSucceeded(write) &&
     replacesValue(write) &&
     isNamedIn([what], write) &&
-    ofRival.some((other) => isOn(write, other) && isNamedIn([what], other));
+    ofRival.some((other) => haveSameTarget(write, other) && isNamedIn([what], other));
   return isLost ? grave(`An update of ${what} is lost`) : { title: `${what} gets a wrong value` };
 };
 

@@ -49,10 +49,10 @@ const hasVerb =
 
 /** The remedy if the read has returned rows. */
 const remedyOnRows = ({ read, write, missed }: StaleRead): string | undefined => {
-  const ofItsTable = missed.filter((other) => targetOf(other) === targetOf(read));
-  const changesItsRows = !ofItsTable.every(hasVerb('INSERT'));
+  const missedInReadTable = missed.filter((other) => targetOf(other) === targetOf(read));
+  const rivalChangesExistingRows = !missedInReadTable.every(hasVerb('INSERT'));
   // An ORM may add a count to the rows that it loads, and those rows can be locked.
-  const isCount = read.traits.aggregates && !(read.traits.hasSubquery && changesItsRows);
+  const isCount = read.traits.aggregates && !(read.traits.hasSubquery && rivalChangesExistingRows);
   if (missed.length > 0 && missed.every(hasVerb('DELETE')) && hasVerb('INSERT')(write)) {
     return DELETED_ROW;
   }
@@ -60,7 +60,9 @@ const remedyOnRows = ({ read, write, missed }: StaleRead): string | undefined =>
   if (missed.length === 0) return undefined;
   if (missed.every(hasVerb('INSERT'))) return MISSED_ROW;
   if (locksRows(read)) return missed.some(hasVerb('INSERT')) ? undefined : ENDED_LOCK;
-  return ofItsTable.some(hasVerb('DELETE')) && hasVerb('INSERT')(write) ? DELETED_ROW : CHANGED_ROW;
+  return missedInReadTable.some(hasVerb('DELETE')) && hasVerb('INSERT')(write)
+    ? DELETED_ROW
+    : CHANGED_ROW;
 };
 
 const remedyOnKey = ({ read, write }: StaleRead, { first }: Interleaving): string | undefined => {

@@ -29,10 +29,12 @@ export const bugOfRepeat = (fault: DataFault): DataBreach =>
 const effectsIn = ({ route, effects }: RepeatedCall, { from }: Race, run: RunState): Exchange[] => {
   const found: Exchange[] = [];
   for (const { copy: instance, at } of effects) {
-    const call = run.traffic
+    const apiCall = run.traffic
       .sentBy(instance, from, at)
-      .findLast((one) => one.node === WORK_NODE && one.shape === route && !found.includes(one));
-    if (call) found.push(call);
+      .findLast(
+        (query) => query.node === WORK_NODE && query.shape === route && !found.includes(query),
+      );
+    if (apiCall) found.push(apiCall);
   }
   return found;
 };
@@ -61,10 +63,10 @@ export const repeatedCallDiagnosisOf = (
   const { route, hasChangingKey } = repeat;
   const effects = effectsIn(repeat, race, run);
   const again = hasChangingKey ? 'takes effect again, with another key' : 'takes effect again';
-  const remarkOn = (call: Exchange): Remark => {
-    if (call === effects.at(-1)) return [call, again, 'write'];
+  const remarkOn = (apiCall: Exchange): Remark => {
+    if (apiCall === effects.at(-1)) return [apiCall, again, 'write'];
     // The proof already says of a call whose answer was lost that it has been carried out.
-    return [call, call === calls.held && !call.reply ? '' : 'takes effect'];
+    return [apiCall, apiCall === calls.held && !apiCall.reply ? '' : 'takes effect'];
   };
   const title = titleOfRepeat(race.fault);
   const diagnosis = {
@@ -78,6 +80,6 @@ export const repeatedCallDiagnosisOf = (
   // In a race, the repeated call to the API is only a consequence of the mistake, and loses its
   // mark.
   const mistake = mistakeShownBy(race, calls, run, []);
-  const consequences = diagnosis.remarks.map(([call, comment]): Remark => [call, comment]);
+  const consequences = diagnosis.remarks.map(([apiCall, comment]): Remark => [apiCall, comment]);
   return { ...diagnosis, ...mistake, remarks: [...consequences, ...mistake.remarks] };
 };

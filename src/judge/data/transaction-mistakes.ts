@@ -53,9 +53,9 @@ export const checkInOneStatement = (
   { first, rival }: Interleaving,
   suspect?: Exchange,
 ): CallMistake | undefined => {
-  const [write, ...more] = suspect ? [suspect] : lastingWrites(first);
+  const [write, ...furtherWrites] = suspect ? [suspect] : lastingWrites(first);
   const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
-  if (!write || !otherWrite || more.length > 0) return undefined;
+  if (!write || !otherWrite || furtherWrites.length > 0) return undefined;
   const hasOwnCheck = write.traits.hasUnknownEffects || write.traits.hasSubquery;
   const hasEarlierRead = first.some(
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
@@ -96,32 +96,32 @@ export const announcedBeforeCommit = (
   for (const write of writes.filter(isSqlWork)) {
     const commit = commitAfter(write, queries);
     if (!commit) continue;
-    const message = writes.find(
-      (one) =>
-        (!suspect || effectOf(one, queries) === suspect) &&
-        one.by === write.by &&
-        one.node !== write.node &&
-        write.line < one.line &&
-        one.line < commit.line &&
-        !writesCache(one, queries),
+    const enqueue = writes.find(
+      (candidate) =>
+        (!suspect || effectOf(candidate, queries) === suspect) &&
+        candidate.by === write.by &&
+        candidate.node !== write.node &&
+        write.line < candidate.line &&
+        candidate.line < commit.line &&
+        !writesCache(candidate, queries),
     );
     const read = queries.find(
-      (one) =>
-        message !== undefined &&
-        one.line > message.line &&
-        doneAt(one) < doneAt(commit) &&
-        useOf(one) === 'read' &&
-        touches(one, targetOf(write)) &&
-        usuallyFinds(one),
+      (candidate) =>
+        enqueue !== undefined &&
+        candidate.line > enqueue.line &&
+        doneAt(candidate) < doneAt(commit) &&
+        useOf(candidate) === 'read' &&
+        touches(candidate, targetOf(write)) &&
+        usuallyFinds(candidate),
     );
-    if (!message || !read) continue;
+    if (!enqueue || !read) continue;
     return {
       title: 'It enqueues a job before its transaction has committed',
       advice:
         'Enqueue the job after the commit. To survive a crash between the two as well, write the job into an outbox table in the same transaction.',
       remarks: [
         [write, 'not committed yet'],
-        [message, 'enqueues too early', 'write'],
+        [enqueue, 'enqueues too early', 'write'],
         [read, 'does not find the row', 'read'],
         [commit, 'too late'],
       ],
@@ -137,7 +137,7 @@ export const announcedBeforeCommit = (
 export const repeatedWrite = ({ first, held, usual }: Interleaving): CallMistake | undefined => {
   const unanswered = held?.reply ? undefined : held;
   const writes = lastingWrites(first, unanswered);
-  const write = writes.findLast((one) => effectOf(one, first) === held);
+  const write = writes.findLast((candidate) => effectOf(candidate, first) === held);
   if (!held || !write) return undefined;
   const alike = writes.filter(({ shape }) => shape === write.shape);
   const usualCount = countOfShape(usual, write.shape);
@@ -161,7 +161,9 @@ export const repeatedOutsideTransaction = (calls: Interleaving): CallMistake | u
   const isOutside = ({ topic, node }: Exchange): boolean =>
     topic === 'burst' && node !== held?.node;
   const query = remains.at(-1);
-  const repeat = rival.findLast((one) => isOutside(one) && one.node === query?.node);
+  const repeat = rival.findLast(
+    (candidate) => isOutside(candidate) && candidate.node === query?.node,
+  );
   if (!query || !repeat || !remains.every(isOutside)) return undefined;
   return {
     title: 'After a crash, a retry repeats a request to another service',
@@ -189,16 +191,16 @@ export const overtakenByTimeout = (calls: Interleaving): CallMistake | undefined
     .flatMap((call) => lastingWrites(call))
     .filter((write) => isUsual(write, calls) && doneAt(write) >= doneAt(held));
   for (const late of lateWrites) {
-    const takeover = unusual.findLast(
+    const timeoutWrite = unusual.findLast(
       (write) => targetOf(write) === targetOf(late) && doneAt(write) < doneAt(late),
     );
-    if (!takeover) continue;
+    if (!timeoutWrite) continue;
     return {
       title: 'A slow request still writes after the application has given up on it',
       advice:
         "Make each later write depend on the state that the request expects, as in UPDATE … WHERE state = 'reserved', and stop if it changes no row.",
       remarks: [
-        [takeover, 'sent by a background job or a timeout'],
+        [timeoutWrite, 'sent by a background job or a timeout'],
         [late, 'comes too late', 'write'],
       ],
     };

@@ -173,18 +173,19 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
     ) {
       continue;
     }
-    const first = grantOf(earlier);
-    const second = grantOf(later);
-    if (!first || !second || run.faults.between(0, later.entered.line).length > 0) continue;
+    const earlierGrant = grantOf(earlier);
+    const laterGrant = grantOf(later);
+    if (!earlierGrant || !laterGrant || run.faults.between(0, later.entered.line).length > 0)
+      continue;
     yield {
       name: 'grant:shared-session',
       contenders: [later.asker, earlier.asker],
       key: later.key,
       text: `${earlier.asker} and ${later.asker} were both granted the lock of a session, which PgBouncer lends to any client between two transactions.`,
       proof: [
-        exchangeLine(first),
+        exchangeLine(earlierGrant),
         ...enterLine(earlier),
-        exchangeLine(second),
+        exchangeLine(laterGrant),
         ...enterLine(later),
         ...endLine(earlier),
       ],

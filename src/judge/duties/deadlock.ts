@@ -90,18 +90,20 @@ export const deadlockIn = (
         remaining.some((other) => blocks(other, waiter)),
     );
   }
-  const [first, ...others] = cycle.map(({ turn }) => turn.asker);
-  if (first === undefined) return undefined;
+  const [firstAsker, ...otherAskers] = cycle.map(({ turn }) => turn.asker);
+  if (firstAsker === undefined) return undefined;
   return {
     name: 'liveness:deadlock',
-    contenders: [first, ...others],
+    contenders: [firstAsker, ...otherAskers],
     key,
     advice:
-      others.length === 0 ? 'Recognise the owner of the lock, and count its holds.' : undefined,
+      otherAskers.length === 0
+        ? 'Recognise the owner of the lock, and count its holds.'
+        : undefined,
     text:
-      others.length === 0
-        ? `${first} took its lock a second time, and waited for its own entry for ${span(from, to)}.`
-        : `${list([first, ...others])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was active.`,
+      otherAskers.length === 0
+        ? `${firstAsker} took its lock a second time, and waited for its own entry for ${span(from, to)}.`
+        : `${list([firstAsker, ...otherAskers])} waited for each other for ${span(from, to)}. Each kept an entry that another needed, and no fault was active.`,
     proof: cycle.flatMap(({ entries, watch }) => [
       ...entries.slice(0, 2).map(({ created }) => changeLine(created, 'and it keeps that entry')),
       ...(watch ? [exchangeLine(watch, 'and it waits')] : []),

@@ -136,7 +136,7 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
   // An attempt takes effect if it finishes, and no earlier one had the same idempotency key.
   const [first, second] = withEffect(tries);
   if (!first || !second) return [];
-  const hasKeys = first.idempotency !== undefined && second.idempotency !== undefined;
+  const hasIdempotencyKeys = first.idempotency !== undefined && second.idempotency !== undefined;
   // The faults that may have provoked the repeat: by delaying an instance before it took its lock,
   // or by losing an answer.
   const causes = run.faults.all.filter(
@@ -159,21 +159,21 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
   const resentLines = resent ? [exchangeLine(resent.unanswered), exchangeLine(resent.repeat)] : [];
   return [
     {
-      name: hasKeys ? 'delivery:changing-key' : 'delivery:repeated',
+      name: hasIdempotencyKeys ? 'delivery:changing-key' : 'delivery:repeated',
       harm: 'repeat',
       key,
       dataLoss: dataLossIn(first.began.at, second.began.at, run),
       contenders: [first.instance, second.instance],
-      text: `Job ${key} was done by ${first.instance}${aside}, and again by ${second.instance} ${span(first.began.at, second.began.at)} later${hasKeys ? ', with another Idempotency-Key' : ''}.${reason}`,
+      text: `Job ${key} was done by ${first.instance}${aside}, and again by ${second.instance} ${span(first.began.at, second.began.at)} later${hasIdempotencyKeys ? ', with another Idempotency-Key' : ''}.${reason}`,
       proof: [
         ...causes.map(faultLine),
         ...resentLines,
         ...[first, second].flatMap((attempt) => attemptLines(attempt)),
       ],
-      ...(resent && !hasKeys && { advice: RESENT_ADVICE }),
+      ...(resent && !hasIdempotencyKeys && { advice: RESENT_ADVICE }),
       ...(first.isUnanswered && { isUnanswered: true }),
-      ...(first.isUnanswered && !hasKeys && { advice: UNANSWERED_ADVICE }),
-      ...(isAfterCrash && !hasKeys && { title: REPEAT_AFTER_CRASH }),
+      ...(first.isUnanswered && !hasIdempotencyKeys && { advice: UNANSWERED_ADVICE }),
+      ...(isAfterCrash && !hasIdempotencyKeys && { title: REPEAT_AFTER_CRASH }),
     },
   ];
 };
@@ -182,23 +182,24 @@ const repeatViolations = ({ key, tries }: QueuedJob, run: RunState): DeliveryVio
  * A violation for each job that took no effect because an earlier job had used its idempotency key.
  */
 const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
-  const keyed = work.attempts.filter(
+  const attemptsWithIdempotencyKey = work.attempts.filter(
     ({ outcome, idempotency }) => outcome === 'done' && idempotency !== undefined,
   );
-  return [...grouped(keyed, ({ idempotency }) => idempotency).values()].flatMap(
-    ([first, ...later]) =>
-      later
-        .filter(({ key }) => key !== first.key)
-        .map(
-          (other): DeliveryViolation => ({
-            name: 'delivery:shared-key',
-            harm: 'loss',
-            key: other.key,
-            contenders: [other.instance],
-            text: `Jobs ${first.key} and ${other.key} had the same Idempotency-Key, so the second took no effect.`,
-            proof: [...attemptLines(first), ...attemptLines(other)],
-          }),
-        ),
+  return [
+    ...grouped(attemptsWithIdempotencyKey, ({ idempotency }) => idempotency).values(),
+  ].flatMap(([first, ...later]) =>
+    later
+      .filter(({ key }) => key !== first.key)
+      .map(
+        (other): DeliveryViolation => ({
+          name: 'delivery:shared-key',
+          harm: 'loss',
+          key: other.key,
+          contenders: [other.instance],
+          text: `Jobs ${first.key} and ${other.key} had the same Idempotency-Key, so the second took no effect.`,
+          proof: [...attemptLines(first), ...attemptLines(other)],
+        }),
+      ),
   );
 };
 
@@ -299,8 +300,8 @@ export class DeliveryCheck implements Checker {
       ({ name, dataLoss, mayHaveFailed }) =>
         `${name} ${dataLoss !== undefined} ${!dataLoss && mayHaveFailed}`,
     );
-    const findings = [...violationsByKind.values()].flatMap((same) =>
-      findingsFor(same[0], same.length, run),
+    const findings = [...violationsByKind.values()].flatMap((violationsOfKind) =>
+      findingsFor(violationsOfKind[0], violationsOfKind.length, run),
     );
     const doubts = overdue.length > 0 ? [] : undrainedQueueFindings(jobs, run);
     // The jobs whose work the test made fail on purpose.

@@ -59,7 +59,7 @@ const predecessorOf = (entry: Entry, run: RunState): Entry | undefined =>
  * the entry ahead of it. The waiter could learn of that only from a later reply, but each of those
  * queries reached the servers after the waiter's own entry was gone too.
  */
-const missedItsTurn = (
+const missedHeadOfQueue = (
   entry: Entry,
   freed: Change,
   { process, from, entered }: HeldTurn,
@@ -89,7 +89,7 @@ const wasFirst = (entry: Entry, turn: HeldTurn, run: RunState): boolean => {
   // entered.
   const wasInTime =
     ahead.ended.line < (entry.ended?.line ?? NEVER) && ahead.ended.earliestAt <= turn.entered.at;
-  return wasInTime && !missedItsTurn(entry, ahead.ended, turn, run);
+  return wasInTime && !missedHeadOfQueue(entry, ahead.ended, turn, run);
 };
 
 /**

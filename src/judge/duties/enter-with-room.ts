@@ -27,21 +27,21 @@ const withoutShare = (
   run: RunState,
 ): Accusation | undefined => {
   const { asker, process, key, entered } = turn;
-  const attemptOf = (heldTurn: HeldTurn): Exchange[] =>
+  const queriesOfAttempt = (heldTurn: HeldTurn): Exchange[] =>
     run.traffic.lockQueriesOf(process, heldTurn.from, heldTurn.entered.at);
   const hasWritten = (heldTurn: HeldTurn): boolean =>
-    attemptOf(heldTurn).some(({ changes }) => changes.length > 0);
+    queriesOfAttempt(heldTurn).some(({ changes }) => changes.length > 0);
   if (hasWritten(turn)) return undefined;
   // An entry whose owner is unknown may be this contender's.
   const mayHaveEntry = run.entries
     .ofKey(key, entered.at)
     .some(({ owner }) => owner === undefined || owner === process);
   if (mayHaveEntry) return undefined;
-  const earlier = run.turns.held.filter(
+  const earlierHolds = run.turns.held.filter(
     (other) => other.asker === asker && other.entered.line < entered.line,
   );
-  if (earlier.length === 0 || !earlier.every(hasWritten)) return undefined;
-  const last = attemptOf(turn).at(-1);
+  if (earlierHolds.length === 0 || !earlierHolds.every(hasWritten)) return undefined;
+  const lastQuery = queriesOfAttempt(turn).at(-1);
   return {
     name: 'grant:no-grant',
     contenders: [asker],
@@ -50,7 +50,7 @@ const withoutShare = (
     proof: [
       ...blockers.flatMap(enterLine),
       ...askLine(turn),
-      ...(last ? [exchangeLine(last)] : []),
+      ...(lastQuery ? [exchangeLine(lastQuery)] : []),
       ...enterLine(turn),
     ],
   };

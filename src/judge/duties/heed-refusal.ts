@@ -55,11 +55,11 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
     // A holder normally gets some time to notice the loss and stop. It gets none if a rival has
     // held the lock in between, and the holder still extended its lease and finished its work,
     // because the run then fails anyway.
-    const followsRival =
+    const finishedAfterRivalsHold =
       (turn.extendedAt ?? 0) > loss.at &&
       exited?.how === 'done' &&
       run.entries.ofKey(key, loss.at, from).some((other) => wasHeldByRival(other, from));
-    const timeToReact = followsRival ? 0 : REACTION_TIME;
+    const timeToReact = finishedAfterRivalsHold ? 0 : REACTION_TIME;
     const retakenAt = created.exchange?.reply?.at ?? run.entries.end;
     return hasQuorum && workedOnAfter(turn, retakenAt, run) > timeToReact;
   });

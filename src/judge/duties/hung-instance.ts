@@ -59,19 +59,20 @@ const unansweredSubscription = (
 ): Exchange | undefined => {
   const records = [run.traffic, run.rollCall.traffic];
   const subscription = run.traffic.subscriptionOf(instance, to);
-  const last = records
+  const lastQuery = records
     .flatMap((traffic) => traffic.sentBy(instance, 0, to))
     .findLast(({ topic }) => topic !== 'heartbeat');
-  if (!subscription || !last || subscription.at < workedAt) return undefined;
+  if (!subscription || !lastQuery || subscription.at < workedAt) return undefined;
   // Many clients subscribe to something at their start, whatever they wait for later. So the
   // subscription must be the last query, or have come just before a refused last query.
   const isPartOfAttempt =
-    last === subscription || (last.reply?.refused && last.at - subscription.at < BUSY_DELAY);
+    lastQuery === subscription ||
+    (lastQuery.reply?.refused && lastQuery.at - subscription.at < BUSY_DELAY);
   const isUndisturbed = records.every(
     (traffic) =>
-      traffic.notificationsTo(instance, last.at, to).length === 0 &&
+      traffic.notificationsTo(instance, lastQuery.at, to).length === 0 &&
       traffic
-        .connectionsOf(instance, last.at, to)
+        .connectionsOf(instance, lastQuery.at, to)
         .every(({ connection }) => connection !== subscription.connection),
   );
   return isPartOfAttempt && isUndisturbed ? subscription : undefined;
@@ -83,41 +84,41 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   // The test starts two fresh instances: first one of another name, and then the successor, which
   // has the idle instance's name. Before each, the idle instance was alone, and had a chance to
   // work.
-  const [other, successor] = record.steps.filter(({ step }) => step === 'fresh');
-  const [instance] = successor?.instances ?? [];
-  if (!other || !successor || instance === undefined) return undefined;
+  const [otherStart, successorStart] = record.steps.filter(({ step }) => step === 'fresh');
+  const [instance] = successorStart?.instances ?? [];
+  if (!otherStart || !successorStart || instance === undefined) return undefined;
   const aloneBefore = (fresh: RollCallStep): RollCallStep | undefined =>
     record.steps.findLast(({ step, line }) => step === 'alone' && line < fresh.line);
   const workOf = (fresh: RollCallStep) =>
     record.work.filter((work) => fresh.instances.includes(work.instance) && work.line > fresh.line);
-  const firstChance = aloneBefore(other);
-  const secondChance = aloneBefore(successor);
-  const [otherWork] = workOf(other);
-  const successorWork = workOf(successor);
-  const [first] = successorWork;
-  if (!firstChance || !secondChance || !otherWork || !first) return undefined;
+  const firstChance = aloneBefore(otherStart);
+  const secondChance = aloneBefore(successorStart);
+  const [otherWork] = workOf(otherStart);
+  const successorWork = workOf(successorStart);
+  const [firstSuccessorWork] = successorWork;
+  if (!firstChance || !secondChance || !otherWork || !firstSuccessorWork) return undefined;
   // A log of elections shows nothing more while an instance leads, so one election is enough.
   const keepsWorking = showsOnlyElections(run) || record.outworks(instance, successorWork);
-  const hadTimeEnough = other.at - firstChance.at > first.at - secondChance.at;
+  const hadTimeEnough = otherStart.at - firstChance.at > firstSuccessorWork.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
 
   const lastHold = run.turns.held.findLast(({ process }) => process === instance);
   // Any fault that can have reached the instance since it last began to work may be the cause.
   const faults = run.faults.disturbing(instance, 'servers', lastHold?.from).slice(0, FAULTS_SHOWN);
-  const queries = record.traffic.sentBy(instance, firstChance.at, other.at);
-  const sent = queries.length > 0 ? plural(queries.length, 'request') : 'no request';
-  const subscription = unansweredSubscription(instance, lastHold?.from ?? 0, other.at, run);
-  const alone = `the only instance for ${span(firstChance.at, other.at)}`;
+  const queries = record.traffic.sentBy(instance, firstChance.at, otherStart.at);
+  const queryCountInWords = queries.length > 0 ? plural(queries.length, 'request') : 'no request';
+  const subscription = unansweredSubscription(instance, lastHold?.from ?? 0, otherStart.at, run);
+  const alone = `the only instance for ${span(firstChance.at, otherStart.at)}`;
   const symptom = subscription
     ? `${instance} waited for a notification, and none came. It did not ask again, even when it was ${alone}.`
-    : `${instance} stayed alive and did no more work${afterFaults(faults)}, even when it was ${alone}. It sent ${sent} in that time.`;
+    : `${instance} stayed alive and did no more work${afterFaults(faults)}, even when it was ${alone}. It sent ${queryCountInWords} in that time.`;
   return {
     name: subscription ? 'liveness:no-notification' : 'liveness:hung-instance',
     contenders: [instance],
     key: lastHold?.key ?? run.begin.keys[0] ?? '',
-    text: `${symptom} When it was restarted, it began to work after ${span(successor.at, first.at)}.`,
+    text: `${symptom} When it was restarted, it began to work after ${span(successorStart.at, firstSuccessorWork.at)}.`,
     background: [
-      ...lastCommands(instance, { from: 0, to: other.at }, run),
+      ...lastCommands(instance, { from: 0, to: otherStart.at }, run),
       ...(subscription ? [exchangeLine(subscription, 'and no notification follows')] : []),
     ],
     proof: [
@@ -127,10 +128,14 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
       })),
       ...faults.map(faultLine),
       testLine(firstChance, `has killed the other instances, and ${instance} stays idle`),
-      ...queries.slice(-1).map((last) => exchangeLine(last, `the last of ${sent} in that time`)),
+      ...queries
+        .slice(-1)
+        .map((lastQuery) =>
+          exchangeLine(lastQuery, `the last of ${queryCountInWords} in that time`),
+        ),
       freshWorkLine(otherWork),
-      testLine(successor, `restarts ${instance}`),
-      freshWorkLine(first),
+      testLine(successorStart, `restarts ${instance}`),
+      freshWorkLine(firstSuccessorWork),
     ],
     // The proof has its faults already. Later ones met an instance that was idle by then.
     faultsSince: Number.POSITIVE_INFINITY,

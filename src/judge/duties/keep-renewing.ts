@@ -258,7 +258,7 @@ export const shrinkingLease = (
   const fallsBehind = trend.every(({ passed, lost }) => lost > 0 && lost < passed / 2);
   // The last lease was shorter than the interval between renewals, and clearly shorter than the
   // first.
-  const wasDueLater =
+  const expiredBeforeNextRenewal =
     last.timeLeft < Math.max(...trend.map(({ passed }) => passed)) &&
     last.timeLeft < 0.8 * first.timeLeft;
   // The only faults were slow links, and pauses explain less than half of what the lease has lost.
@@ -268,7 +268,7 @@ export const shrinkingLease = (
       .every(({ kind }) => effectsOf(kind).delaysLinks) &&
     run.pauses.timePausedWithProxy(process, entered.at, change.at) <
       (first.timeLeft - last.timeLeft) / 2;
-  if (!fallsBehind || !wasDueLater || !isUndisturbed) return undefined;
+  if (!fallsBehind || !expiredBeforeNextRenewal || !isUndisturbed) return undefined;
   return {
     name: 'continuity:shrinking-lease',
     contenders: [asker],

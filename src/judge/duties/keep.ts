@@ -151,20 +151,22 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   const unansweredReleases = run.traffic
     .lockQueriesOf(process, entry.created.earliestAt, removal.earliestAt)
     .filter(({ shape, reply }) => shape === removal.exchange?.shape && !reply);
-  const repeated = unansweredReleases.filter((release) => release !== removal.exchange).slice(-1);
+  const retriedReleases = unansweredReleases
+    .filter((release) => release !== removal.exchange)
+    .slice(-1);
   return {
     name: 'continuity:inner-release',
     contenders: [asker],
     key,
     text: `${asker} took its lock twice and released it once. That deleted its key, and the outer hold went on without it.`,
     advice:
-      repeated.length > 0
+      retriedReleases.length > 0
         ? 'A release without a reply may have been applied. Give each release an id, so that a retry counts only once.'
         : undefined,
     proof: [
       changeLine(entry.created),
       changeLine(lastWrite(entry, removal.at)),
-      ...repeated.map((release) => exchangeLine(release)),
+      ...retriedReleases.map((release) => exchangeLine(release)),
       asDecidingWrite(changeLine(removal, 'and the key is gone')),
       ...enterLine(turn),
     ],

@@ -40,13 +40,13 @@ const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
 /** The lines of a proof that show how the turn ended: its last query, and its exit or death. */
 const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
-  const last = run.traffic
+  const lastQuery = run.traffic
     .lockQueriesOf(turn.process, turn.from, Math.min(turn.to, before))
     .findLast(({ changes }) => changes.length === 0);
   // After finished work, only a query of the release is of interest.
   const relevantSince = turn.exited?.how === 'done' ? turn.exited.at : 0;
   return [
-    ...(last && last.at >= relevantSince ? [exchangeLine(last)] : []),
+    ...(lastQuery && lastQuery.at >= relevantSince ? [exchangeLine(lastQuery)] : []),
     ...endLine(turn, before),
   ];
 };
@@ -152,18 +152,18 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
   const [waiter] = turns;
   const pausedFor = run.pauses.timePausedWithProxy(waiter.process, from, to);
   if (to - from - pausedFor < orphanLifetimeOf(run) + BUSY_DELAY) return undefined;
-  const lasting = run.entries
+  const lastingEntries = run.entries
     .ofKey(waiter.key, from + RECORDING_LAG)
     .filter((entry) => entry.to >= to - RECORDING_LAG);
   // A lock that needs 3 of 5 servers, for example, is not blocked by entries on 2 of them.
   const { grantsNeeded } = run.servers;
   const dispensableStores = grantsNeeded === 1 ? 0 : run.entries.stores.length - grantsNeeded;
-  if (storesOf(lasting).size <= dispensableStores) return undefined;
+  if (storesOf(lastingEntries).size <= dispensableStores) return undefined;
   // Some locks keep their key while they are free, so that its presence proves nothing.
-  if (hasOneHolder(run.contract)) return run.begin.staysWhenFree ? undefined : lasting[0];
+  if (hasOneHolder(run.contract)) return run.begin.staysWhenFree ? undefined : lastingEntries[0];
   // The key of a lock with several holders also has the entries of rightful holders, and may have
   // counts that never expire. So only an abandoned entry of a session is certain to be a leftover.
-  return lasting.find((entry) => entry.created.ephemeral && isAbandoned(entry, stall, run));
+  return lastingEntries.find((entry) => entry.created.ephemeral && isAbandoned(entry, stall, run));
 };
 
 /**
@@ -259,7 +259,7 @@ const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
     run.traffic
       .lockQueriesOf(process, from, to)
       .slice(-1)
-      .map((last) => exchangeLine(last, 'and the attempt fails'));
+      .map((lastQuery) => exchangeLine(lastQuery, 'and the attempt fails'));
   return {
     name: 'residue:failed-attempt',
     contenders: [first.asker],
@@ -282,8 +282,8 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, entered, exited } = turn;
   const keepsKeyOnPurpose = run.contract.oncePer || run.begin.staysWhenFree;
   if (exited?.how !== 'done' || !turn.asked || keepsKeyOnPurpose) return undefined;
-  const own = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
-  const released = own.find(
+  const ownEntries = run.entries.ofTurn(turn, exited.at, exited.at + orphanLifetimeOf(run));
+  const released = ownEntries.find(
     ({ ended, from }) => from < exited.at && ended?.what === 'deleted' && ended.by === process,
   )?.ended;
   const isRenewal = ({ shape }: Exchange): boolean =>
@@ -293,7 +293,7 @@ const revivedKey = (turn: HeldTurn, run: RunState): Accusation | undefined => {
     );
   // The entries that were created after the release, and stayed until they expired. The query must
   // be too late to belong to the acquire, and the process must not have begun another attempt.
-  const revived = own.filter((entry) => {
+  const revived = ownEntries.filter((entry) => {
     const { exchange, line } = entry.created;
     if (
       !released ||

@@ -85,14 +85,14 @@ const neverReleased = (
   if (exited?.how !== 'done' || turn.gaveUpRelease) return undefined;
   // The entries of its grant must still have been there when it left, and all must have been
   // waited out.
-  const own = run.entries
+  const ownEntries = run.entries
     .ofTurn(turn, exited.at)
     .filter(({ from }) => from < entered.at + RECORDING_LAG);
-  const [entry] = own;
+  const [entry] = ownEntries;
   if (
     !entry ||
-    storesOf(own).size < run.servers.grantsNeeded ||
-    !own.every((ownEntry) => wasWaitedOut(ownEntry, exited.at, run))
+    storesOf(ownEntries).size < run.servers.grantsNeeded ||
+    !ownEntries.every((ownEntry) => wasWaitedOut(ownEntry, exited.at, run))
   ) {
     return undefined;
   }
@@ -142,10 +142,12 @@ export const missingRelease = (run: RunState): Accusation | undefined => {
   const releaseShapes = shapesOf(run.entries.all.map(releaseOf));
   if (releaseShapes.size === 0) return undefined;
   const { held } = run.turns;
-  const [first, ...others] = held.flatMap((turn) => neverReleased(turn, releaseShapes, run) ?? []);
-  if (!first || others.length === 0) return first;
+  const [first, ...laterAccusations] = held.flatMap(
+    (turn) => neverReleased(turn, releaseShapes, run) ?? [],
+  );
+  if (!first || laterAccusations.length === 0) return first;
   return {
     ...first,
-    text: `${first.text} ${others.length + 1} of ${held.length} holds sent no release.`,
+    text: `${first.text} ${laterAccusations.length + 1} of ${held.length} holds sent no release.`,
   };
 };

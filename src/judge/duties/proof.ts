@@ -11,7 +11,7 @@ import type { Change, Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { BREACHES, type BreachName, breachClassOf, checkOf } from '../../model/failures.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
 import { keyInWords } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -219,13 +219,13 @@ export const findingOf = (accusation: Accusation, run: RunState): Finding => {
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
     .slice(-FAULTS_SHOWN)
     .map(faultLine);
-  const all = [
+  const unsortedProof = [
     ...background,
     ...faults,
     ...lines.flatMap((line) => commitLineOf(line, run)),
     ...lines,
   ];
-  const proof = [...new Map(all.map((line) => [line.line, line])).values()].toSorted(
+  const proof = [...new Map(unsortedProof.map((line) => [line.line, line])).values()].toSorted(
     (one, other) => one.at - other.at,
   );
   return {

@@ -14,7 +14,7 @@ import type { HeldTurn } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import {

@@ -25,15 +25,16 @@ export interface Stall extends TimeSpan {
 const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
   const waits: { from: Nanos; to: Nanos; turns: [Turn, ...Turn[]] }[] = [];
   for (const turn of turns) {
-    const last = waits.at(-1);
+    const lastWait = waits.at(-1);
     const to = Math.min(turn.entered?.at ?? turn.to, end);
     // An application asks at its own pace, so a break between its attempts does not end its wait.
-    const isAfterBreak = last !== undefined && turn.from - last.to > BUSY_DELAY && !turn.isInferred;
-    if (!last || last.turns.at(-1)?.entered || isAfterBreak) {
+    const isAfterBreak =
+      lastWait !== undefined && turn.from - lastWait.to > BUSY_DELAY && !turn.isInferred;
+    if (!lastWait || lastWait.turns.at(-1)?.entered || isAfterBreak) {
       waits.push({ from: turn.from, to, turns: [turn] });
     } else {
-      last.turns.push(turn);
-      last.to = to;
+      lastWait.turns.push(turn);
+      lastWait.to = to;
     }
   }
   return waits;
@@ -43,11 +44,11 @@ const waitsOf = (turns: readonly Turn[], end: Nanos): Stall[] => {
  * The parts of a wait that lie outside the excused times, if they last longer than `BUSY_DELAY`.
  * The excused times must be sorted by their start.
  */
-const withoutBusyTimes = (stall: Stall, busy: readonly TimeSpan[]): Stall[] => {
+const withoutExcusedTimes = (stall: Stall, excusedTimes: readonly TimeSpan[]): Stall[] => {
   const parts: Stall[] = [];
   let { from } = stall;
   // An empty span at the end of the wait closes the last part.
-  for (const span of [...busy, { from: stall.to, to: stall.to }]) {
+  for (const span of [...excusedTimes, { from: stall.to, to: stall.to }]) {
     if (span.from - from > BUSY_DELAY) parts.push({ ...stall, from, to: span.from });
     from = Math.max(from, span.to);
   }
@@ -91,8 +92,9 @@ export const stallsIn = (run: RunState): Stall[] => {
   );
   // The times in which waiting is legitimate. The index groups spans by a name, which is not needed
   // here, so all have the empty name.
-  const busy = new SpanIndex<TimeSpan>();
-  for (const span of [...fullTimes(run), ...applicationHolds, ...faults]) busy.add('', span);
+  const excusedTimes = new SpanIndex<TimeSpan>();
+  for (const span of [...fullTimes(run), ...applicationHolds, ...faults])
+    excusedTimes.add('', span);
   // A wait can be judged only if its attempts (`asked`) and the changes of its key are recorded.
   const turnsByAsker = grouped(
     run.turns.all.filter(({ asked, key }) => asked && isWatched(key, run)),
@@ -101,7 +103,7 @@ export const stallsIn = (run: RunState): Stall[] => {
   return [...turnsByAsker.values()]
     .flatMap((ofAsker) => waitsOf(ofAsker, endOf(ofAsker[0])))
     .filter(({ from, to }) => to - from > BUSY_DELAY)
-    .flatMap((wait) => withoutBusyTimes(wait, busy.touching('', wait.from, wait.to)));
+    .flatMap((wait) => withoutExcusedTimes(wait, excusedTimes.touching('', wait.from, wait.to)));
 };
 
 /**

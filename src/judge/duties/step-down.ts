@@ -50,17 +50,17 @@ const accusationOf = (
   run: RunState,
 ): Accusation => {
   const { at } = claimOf(stale, run);
-  const isTerm = showsOnlyElections(run);
+  const isHoldWholeTerm = showsOnlyElections(run);
   const claimLine = (hold: Hold): ProofLine => ({
     ...claimOf(hold, run),
     actor: instanceOf(hold),
-    text: isTerm ? 'still leads' : 'begins new work',
+    text: isHoldWholeTerm ? 'still leads' : 'begins new work',
   });
   return {
     name: 'continuity:stale-leader',
     contenders: [instance],
     key: run.turns.of(stale).key,
-    text: `${instanceOf(takeover)} took the lead from ${instance} after "${fault.words}". ${instance} still ${isTerm ? 'led' : 'began new work'} beside ${instanceOf(rightful)} when all faults had been over for ${span(faultsEndedAt(at, run), at)}.`,
+    text: `${instanceOf(takeover)} took the lead from ${instance} after "${fault.words}". ${instance} still ${isHoldWholeTerm ? 'led' : 'began new work'} beside ${instanceOf(rightful)} when all faults had been over for ${span(faultsEndedAt(at, run), at)}.`,
     proof: [
       { ...startOf(lastHold), actor: instance, text: 'works as the leader' },
       faultLine(fault),
@@ -78,15 +78,15 @@ const staleLeader = (deposed: DeposedLeader, run: RunState): Accusation | undefi
     const { at } = claimOf(hold, run);
     return at > stepDownDeadline(deposed, at, run) && !hasDiedSince(lastHold, at, run);
   });
-  const ofOthers = lateHolds.filter((hold) => instanceOf(hold) !== instance);
+  const holdsOfOthers = lateHolds.filter((hold) => instanceOf(hold) !== instance);
   for (const stale of lateHolds.filter((hold) => instanceOf(hold) === instance)) {
     // An old leader that has stepped down may be elected again, but it then leads alone.
-    const rightful = ofOthers.find((other) => areSideBySide(stale, other));
+    const rightful = holdsOfOthers.find((other) => areSideBySide(stale, other));
     if (!rightful || isElected(stale, claimOf(stale, run).at, run)) continue;
-    const times = [stale, rightful].map((hold) => faultsEndedAt(claimOf(hold, run).at, run));
+    const faultEnds = [stale, rightful].map((hold) => faultsEndedAt(claimOf(hold, run).at, run));
     // Both claims must follow the same faults. A further fault between them may have moved the lead
     // again.
-    if (times[0] === times[1]) return accusationOf(deposed, [stale, rightful], run);
+    if (faultEnds[0] === faultEnds[1]) return accusationOf(deposed, [stale, rightful], run);
   }
   return undefined;
 };

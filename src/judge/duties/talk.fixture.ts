@@ -49,14 +49,22 @@ export class Talk extends HistoryBuilder {
     text: string,
     reply: string | undefined,
     effect?: Effect,
-    more: Partial<
+    queryFields: Partial<
       Pick<QueryLine, 'node' | 'listens' | 'setsExpiry' | 'unlocks' | 'topic' | 'text'>
     > = {},
   ): this {
     this.#queries += 1;
     const id = this.#queries;
-    const where = { by, node: more.node ?? 'redis-1', connection: 1 };
-    this.line(PROXY, { type: 'request', ...where, id, topic: 'lock', text, shape: text, ...more });
+    const where = { by, node: queryFields.node ?? 'redis-1', connection: 1 };
+    this.line(PROXY, {
+      type: 'request',
+      ...where,
+      id,
+      topic: 'lock',
+      text,
+      shape: text,
+      ...queryFields,
+    });
     if (effect) this.change({ ...effect, by, request: id }, this.#node && where.node);
     if (reply !== undefined) {
       this.line(PROXY, {

@@ -60,14 +60,14 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
     });
 
 /** Whether the entry is a table row without an end time. Its lease counts from its last write. */
-const isRecord = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
+const isRowWithoutEnd = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
 
 /**
  * The age from which a lock may take this entry for expired, counted from its owner's last write.
  * To allow for error, that is only half of the known lease (`leastRemaining`). If the lease is
  * unknown, the entry is protected only for a moment (`RECORDING_LAG`).
  */
-const earliestEndOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
+const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunState): Nanos => {
   const hasTimeInValue = stored?.isDated;
   if (!stored || !hasTimeInValue) {
     const isTtlTheLease = ttl !== undefined && lock.hiddenLease === undefined;
@@ -97,7 +97,9 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const write = lastWrite(entry, change.at);
   // A table may also be cleared of old rows in the background.
   if (!isAcquiring) {
-    return isRecord(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG;
+    return (
+      isRowWithoutEnd(entry) && !turns.some(wasHeld) && change.at - write.earliestAt > RECORDING_LAG
+    );
   }
   // A semaphore may keep its free permits in a list. Taking the last permit deletes that list.
   const mayBeListOfPermits =
@@ -106,13 +108,13 @@ const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   // The entry may look expired because a fault has moved a clock, or because it is old enough.
   return (
     run.faults.movedClockFor(change.by ?? '', write.at, change.at) ||
-    change.at - write.earliestAt > earliestEndOf(entry, write, run)
+    change.at - write.earliestAt > earliestExpiryAgeOf(entry, write, run)
   );
 };
 
 /** Whether the change made the entry last longer than its owner had set it to. */
 const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
-  if (isRecord(entry)) return true;
+  if (isRowWithoutEnd(entry)) return true;
   // The previous write to the entry.
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
   if (ttl === undefined) return false;
@@ -236,17 +238,17 @@ const offendingLine = (change: Change, entry: Entry, victim: HeldTurn): ProofLin
  * took the lock. Empty if it had none, or removed it by itself.
  */
 const lossOfOwnEntry = (turn: Turn, victimsEntry: Entry, { entries }: RunState): ProofLine[] => {
-  const own = entries
+  const ownEntry = entries
     .ofTurn(turn, turn.from, victimsEntry.from)
     .findLast(({ node, from }) => node === victimsEntry.node && from >= turn.from);
-  const { ended } = own ?? {};
-  if (!own || !ended || ended.by === turn.process || ended.at > victimsEntry.from) return [];
+  const { ended } = ownEntry ?? {};
+  if (!ownEntry || !ended || ended.by === turn.process || ended.at > victimsEntry.from) return [];
   const loss = changeLine(ended, `so ${turn.asker} has lost it`);
   // Redis may notice an expiry only when the victim's query touches the key. The proof lists that
   // query at the time of its sending, which would put it before the expiry that it depends on.
   const askedAt = victimsEntry.created.exchange?.at ?? loss.at;
   const isNoticedLate = askedAt < loss.at && loss.at - askedAt < CLOCK_ERROR;
-  return [changeLine(own.created), { ...loss, ...(isNoticedLate && { at: askedAt }) }];
+  return [changeLine(ownEntry.created), { ...loss, ...(isNoticedLate && { at: askedAt }) }];
 };
 
 const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undefined => {
@@ -262,7 +264,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     (at) => at !== undefined && at <= change.earliestAt,
   );
   // The culprit may have checked whose key it is in a separate query, which the proof then shows.
-  const check = run.traffic
+  const ownerCheck = run.traffic
     .lockQueriesOf(culprit, phaseStart ?? change.at, change.earliestAt)
     .findLast(
       ({ id, node, shape, changes }) =>
@@ -283,7 +285,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
     advice: specificAdvice(),
     background: turn ? lossOfOwnEntry(turn, entry, run) : [],
     proof: [
-      ...(check ? [exchangeLine(check)] : []),
+      ...(ownerCheck ? [exchangeLine(ownerCheck)] : []),
       changeLine(entry.created),
       ...(victim.entered.at < change.at ? enterLine(victim) : []),
       asDecidingWrite(offendingLine(change, entry, victim)),

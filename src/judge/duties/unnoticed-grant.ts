@@ -58,11 +58,11 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
     (turn) => turn.key === key && turn.entered.at < to && (turn.exited?.at ?? to) > from,
   );
   // The owner asked again well after it had set the key, so it did not know that it had the lock.
-  const refusal = traffic
+  const laterRefusal = traffic
     .lockQueriesOf(owner, from + BUSY_DELAY, to)
     .findLast(({ reply, unlocks }) => reply?.refused && !unlocks);
-  if (isUsed || !refusal) return undefined;
-  const previous = traffic
+  if (isUsed || !laterRefusal) return undefined;
+  const previousQuery = traffic
     .lockQueriesOf(owner, from - BUSY_DELAY, from + ROUND_TRIP)
     .findLast(({ line }) => line < exchange.line);
   return {
@@ -74,9 +74,9 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
     advice:
       'The key may vanish between two requests of an attempt. Take the lock in a single request, whose reply says whether it has set the key.',
     proof: [
-      ...(previous ? [exchangeLine(previous)] : []),
+      ...(previousQuery ? [exchangeLine(previousQuery)] : []),
       asDecidingWrite(changeLine(created, 'and the key is set')),
-      exchangeLine(refusal, 'because of its own key'),
+      exchangeLine(laterRefusal, 'because of its own key'),
     ],
   };
 };

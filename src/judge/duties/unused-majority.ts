@@ -16,7 +16,7 @@ import type { TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, leastRemaining, REACTION_TIME } from '../../model/tolerances.ts';
@@ -55,15 +55,15 @@ const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
 const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, to } = turn;
   const waitedUntil = entered?.at ?? to;
-  const wasted = run.entries
+  const expiredGrants = run.entries
     .ofKey(key, from, waitedUntil)
     .filter((entry) => entry.owner === process && entry.from >= from && entry.to < waitedUntil)
     .filter(wasLeftToExpire);
-  const grantsWith = (first: Entry): Entry[] =>
-    wasted.filter((entry) => Math.abs(entry.from - first.from) < REACTION_TIME);
-  const grants = wasted
-    .map(grantsWith)
-    .find((all) => storesOf(all).size >= run.servers.grantsNeeded);
+  const grantsAtTimeOf = (first: Entry): Entry[] =>
+    expiredGrants.filter((entry) => Math.abs(entry.from - first.from) < REACTION_TIME);
+  const grants = expiredGrants
+    .map(grantsAtTimeOf)
+    .find((simultaneousGrants) => storesOf(simultaneousGrants).size >= run.servers.grantsNeeded);
   const [grant] = grants ?? [];
   if (!grants || !grant?.ended || !run.stallWaits.gaveUpOn(process, grant.from)) return undefined;
   const outage = outageOf(process, grant, run);
@@ -88,7 +88,7 @@ const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => 
  * The outage in which nobody got the lock until the test gave up. It begins a moment after the last
  * hold, or after the last start or end of a fault, and must be longer than a waiter may sleep.
  */
-const stallOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | undefined => {
+const stalledOutageOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | undefined => {
   const holds = run.turns.held.filter(({ entered }) => entered.at < gaveUpAt);
   const faultChanges = run.faults.all.flatMap(({ provedAt, healedAt }) => [provedAt, healedAt]);
   const from =
@@ -116,14 +116,15 @@ const waitsForSilentServers = (
     .find(({ asked, entered }) => asked && (entered?.at ?? to) >= to);
   if (!turn) return undefined;
   const sent = run.traffic.lockQueriesOf(process, turn.from, to);
-  const lastToEach = [...new Map(sent.map((query) => [query.node, query])).values()];
-  const pending = lastToEach.filter((query) => settledAt(query, run.traffic) > to);
+  const lastQueryToEachNode = [...new Map(sent.map((query) => [query.node, query])).values()];
+  const pending = lastQueryToEachNode.filter((query) => settledAt(query, run.traffic) > to);
   const lastAt = sent.at(-1)?.at ?? to;
   const isFree = run.entries
     .ofKey(turn.key, to - BACKOFF, to)
     .every(({ node }) => silent.includes(node));
-  const waitsOnlyForThem = pending.length > 0 && pending.every(({ node }) => silent.includes(node));
-  if (!waitsOnlyForThem || !isFree || to - lastAt < run.lock.longestWait) return undefined;
+  const waitsOnlyForSilent =
+    pending.length > 0 && pending.every(({ node }) => silent.includes(node));
+  if (!waitsOnlyForSilent || !isFree || to - lastAt < run.lock.longestWait) return undefined;
   return {
     name: 'liveness:unused-majority',
     title:
@@ -133,7 +134,7 @@ const waitsForSilentServers = (
     text: `${turn.asker} waited for ${list(pending.map(({ node }) => node))} for ${span(lastAt, to)}, and did not ask again, although the lock had become free on all servers that were up.`,
     advice:
       'Give each request a timeout that is far below the lease, and count a timeout as a refusal.',
-    proof: [...faults.map(faultLine), ...lastToEach.map((query) => exchangeLine(query))],
+    proof: [...faults.map(faultLine), ...lastQueryToEachNode.map((query) => exchangeLine(query))],
   };
 };
 
@@ -147,12 +148,17 @@ const failsAtSilentServer = (
     ...traffic.sentBy(process, from, to),
     ...traffic.connectionsOf(process, from, to),
   ];
-  const toOthers = traffic
+  const queriesToLiveNodes = traffic
     .lockQueriesOf(process, from, to)
     .filter(({ node, unlocks }) => !unlocks && !silent.includes(node));
-  const isUnopposed = toOthers.every((query) => isAnsweredBy(to, query) && !query.reply?.refused);
-  const askedMajority = new Set(toOthers.map(({ node }) => node)).size >= servers.grantsNeeded;
-  const grants = toOthers.filter(({ changes }) => changes.some(({ what }) => what === 'created'));
+  const isUnopposed = queriesToLiveNodes.every(
+    (query) => isAnsweredBy(to, query) && !query.reply?.refused,
+  );
+  const askedMajority =
+    new Set(queriesToLiveNodes.map(({ node }) => node)).size >= servers.grantsNeeded;
+  const grants = queriesToLiveNodes.filter(({ changes }) =>
+    changes.some(({ what }) => what === 'created'),
+  );
   // A lock rightly gives up a majority that has taken it much of the lease to collect.
   const hadMajorityInTime =
     grants.length >= servers.grantsNeeded && to - from < leastRemaining(lock.outlivesOwner);
@@ -166,7 +172,7 @@ const failsAtSilentServer = (
 /** The attempts kept failing because of a silent server, although no other had refused them. */
 const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined => {
   const { process, faults, silent, from, to } = outage;
-  const failed = run.turns
+  const failedTurns = run.turns
     .ofProcess(process, from, to)
     .filter((turn) => turn.asked && turn.from >= from && turn.to <= to)
     .filter((turn) => failsAtSilentServer(turn, outage, run));
@@ -174,17 +180,17 @@ const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined
   const retriesInVain =
     run.traffic.lockQueriesOf(process, from, to).length >= FEWEST_FAILURES &&
     failsAtSilentServer(outage, outage, run);
-  if (failed.length < FEWEST_FAILURES && !retriesInVain) return undefined;
-  const shown = failed.at(-1) ?? outage;
+  if (failedTurns.length < FEWEST_FAILURES && !retriesInVain) return undefined;
+  const shownSpan = failedTurns.at(-1) ?? outage;
   const { nodes } = run.servers;
-  const queries = run.traffic.sentBy(process, shown.from, shown.to).slice(-nodes.length);
-  const up = nodes.filter((node) => !silent.includes(node));
-  const unasked = up.filter((node) => queries.every((query) => query.node !== node));
+  const queries = run.traffic.sentBy(process, shownSpan.from, shownSpan.to).slice(-nodes.length);
+  const liveNodes = nodes.filter((node) => !silent.includes(node));
+  const unasked = liveNodes.filter((node) => queries.every((query) => query.node !== node));
   return {
     name: 'liveness:needs-every-server',
     contenders: [process],
-    key: failed[0]?.key ?? run.begin.keys[0] ?? '',
-    text: `Nobody got the lock for ${span(from, to)}, while ${list(silent)} did not answer. ${process} kept giving up, ${unasked.length > 0 ? `without asking ${list(unasked)}` : `although ${list(up)} had not refused it`}.`,
+    key: failedTurns[0]?.key ?? run.begin.keys[0] ?? '',
+    text: `Nobody got the lock for ${span(from, to)}, while ${list(silent)} did not answer. ${process} kept giving up, ${unasked.length > 0 ? `without asking ${list(unasked)}` : `although ${list(liveNodes)} had not refused it`}.`,
     proof: [
       ...faults.map(faultLine),
       ...queries.map((query) =>
@@ -199,12 +205,12 @@ export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   // These rules need a wait that the test gave up, well past its deadline.
   if (run.begin.overtime === undefined) return;
   const processes = [...new Set(run.begin.contenders.map(processOf))];
-  const stalls = run.stallWaits.gaveUpAt.flatMap((at) =>
-    processes.flatMap((process) => stallOf(process, at, run) ?? []),
+  const outages = run.stallWaits.gaveUpAt.flatMap((at) =>
+    processes.flatMap((process) => stalledOutageOf(process, at, run) ?? []),
   );
-  const abandoned = stalls.flatMap((stall) => needsEveryServer(stall, run) ?? []);
+  const abandoned = outages.flatMap((outage) => needsEveryServer(outage, run) ?? []);
   // The keys of an abandoned attempt expire too, which is no second bug.
   if (abandoned.length > 0) return yield* abandoned;
   for (const turn of run.turns.all) if (turn.asked) yield unusedMajorityOf(turn, run);
-  for (const stall of stalls) yield waitsForSilentServers(stall, run);
+  for (const outage of outages) yield waitsForSilentServers(outage, run);
 }

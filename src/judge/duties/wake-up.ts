@@ -79,22 +79,22 @@ const openingOf = (
   }
   // The oldest entry that lasted keeps the waiter out, unless it is the waiter's own place in a
   // queue.
-  const head = entries.find(lastsToEnd);
-  if (head) {
-    const isOwnPlace = head.created.queued && head.owner === process;
+  const oldestLasting = entries.find(lastsToEnd);
+  if (oldestLasting) {
+    const isOwnPlace = oldestLasting.created.queued && oldestLasting.owner === process;
     // An owner that has queued again waits behind its own abandoned entry.
     const hasQueuedAgain = entries.some(
-      (entry) => entry.owner === process && entry.from > head.from && lastsToEnd(entry),
+      (entry) => entry.owner === process && entry.from > oldestLasting.from && lastsToEnd(entry),
     );
     if (!isOwnPlace || hasQueuedAgain) return undefined;
   }
   const lastBlocker = entries
-    .filter((entry) => entry.from < (head?.from ?? to) && entry !== head)
+    .filter((entry) => entry.from < (oldestLasting?.from ?? to) && entry !== oldestLasting)
     .toSorted((one, other) => other.to - one.to)[0];
   return {
-    from: Math.max(from, lastBlocker?.to ?? from, head?.from ?? from),
+    from: Math.max(from, lastBlocker?.to ?? from, oldestLasting?.from ?? from),
     lastBlocker,
-    place: head,
+    place: oldestLasting,
   };
 };
 
@@ -119,7 +119,7 @@ const allowedWaitOf = (
   run: RunState,
 ): Nanos => {
   const { process, from } = stall.turns[0];
-  const slowest = handovers.reduce((most, time) => Math.max(most, time), 0);
+  const slowest = handovers.reduce((longest, time) => Math.max(longest, time), 0);
   // A waiter that was certainly notified of the release gets less time than a waiter that must
   // poll.
   const wasNotified =

@@ -17,7 +17,7 @@ import { BUSY_DELAY } from '../../model/tolerances.ts';
 import { exchangeLine } from '../duties/proof.ts';
 
 /** A claim may need several queries, such as a SELECT … FOR UPDATE and an UPDATE. */
-const MOST_QUERIES = 3;
+const QUERIES_SHOWN = 3;
 /** These commands frame a claim, and say nothing about it. */
 const FRAMING =
   /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|MULTI|SCRIPT LOAD|connect|prepare)\b/;
@@ -56,16 +56,16 @@ const lastAnsweredBefore = (
     .filter((query) => mayClaim(query) && answeredAt(query) <= began.at)
     .toSorted((one, other) => answeredAt(other) - answeredAt(one));
   // An empty reply (`refused`) usually says that there was no job.
-  const granted = answered.filter(({ reply }) => !reply?.refused);
-  const latestAt = granted[0]?.reply?.at ?? Number.NEGATIVE_INFINITY;
+  const answeredWithData = answered.filter(({ reply }) => !reply?.refused);
+  const latestAt = answeredWithData[0]?.reply?.at ?? Number.NEGATIVE_INFINITY;
   return [
     // Some claims succeed with an empty reply, as GETSET does. So if no other reply is recent, the
     // very last one is shown too.
     ...(began.at - latestAt > BUSY_DELAY ? answered.slice(0, 1) : []),
-    ...granted.filter((query) => latestAt - answeredAt(query) < BUSY_DELAY),
+    ...answeredWithData.filter((query) => latestAt - answeredAt(query) < BUSY_DELAY),
   ]
     .filter(({ shape }, index, all) => all.findIndex((other) => other.shape === shape) === index)
-    .slice(0, MOST_QUERIES)
+    .slice(0, QUERIES_SHOWN)
     .map((query) => exchangeLine(query));
 };
 

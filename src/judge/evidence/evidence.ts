@@ -13,7 +13,7 @@ import type { TimeSpan } from '../../history/time-span.ts';
 import type { JobAttempt } from '../../history/work-record.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { CHECKS, type CheckName } from '../../model/failures.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { list, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { SAMPLING_DELAY } from '../../model/tolerances.ts';
@@ -21,13 +21,13 @@ import type { Finding, RepeatedError } from '../../model/verdict.ts';
 import type { Handlers } from '../checkers/checker.ts';
 import { attemptLines } from '../duties/delivery.ts';
 import { claimOf } from './claims.ts';
-import { entriesAt, lastCommands, lastFaults } from './last-steps.ts';
+import { enterLinesAt, lastCommands, lastFaults } from './last-steps.ts';
 import { RepeatedErrors } from './repeated-errors.ts';
 
 /** The checks that find work that was done twice, or not at all. */
 const CHECKS_OF_WORK: readonly CheckName[] = ['delivery', 'mutual-exclusion', 'once-per'];
 /** Reports show only the first findings of a check, and a run may have a hundred. */
-const MOST_FINDINGS = 10;
+const MAX_FINDINGS_WITH_EVIDENCE = 10;
 const INSTANCES_SHOWN = 3;
 
 /**
@@ -81,7 +81,7 @@ export class Evidence {
    */
   addTo(findings: readonly Finding[], zero: Nanos, isExplained: boolean): Finding[] {
     return findings.map((finding, index) =>
-      index < MOST_FINDINGS ? this.#withEvidence(finding, zero, isExplained) : finding,
+      index < MAX_FINDINGS_WITH_EVIDENCE ? this.#withEvidence(finding, zero, isExplained) : finding,
     );
   }
 
@@ -137,7 +137,7 @@ export class Evidence {
       ...this.#instancesOf(finding).flatMap((instance) =>
         lastCommands(instance, { ...time, to }, run),
       ),
-      ...entriesAt(finding.lines, run),
+      ...enterLinesAt(finding.lines, run),
     ];
   }
 

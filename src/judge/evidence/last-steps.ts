@@ -27,11 +27,11 @@ export const lastCommands = (
   const sent = [traffic, rollCall.traffic]
     .flatMap((record) => record.sentBy(instance, 0, to))
     .filter(({ topic }) => topic !== 'heartbeat');
-  const ofLock = sent.filter(({ topic }) => topic === 'lock');
-  const relevant = ofLock.length > 0 ? ofLock : sent;
-  const meanwhile = relevant.filter(({ at }) => at >= from);
+  const lockQueries = sent.filter(({ topic }) => topic === 'lock');
+  const relevant = lockQueries.length > 0 ? lockQueries : sent;
+  const duringFailure = relevant.filter(({ at }) => at >= from);
   // If the instance sent only a few commands during the failure, earlier ones fill the list.
-  const candidates = meanwhile.length > COMMANDS_SHOWN ? meanwhile : relevant;
+  const candidates = duringFailure.length > COMMANDS_SHOWN ? duringFailure : relevant;
   const lastOfEachKind = new Map(
     candidates.map((query) => [`${query.node} ${query.shape}`, query]),
   );
@@ -43,7 +43,7 @@ export const lastCommands = (
     .map((exchange) => exchangeLine(exchange));
 };
 
-export const entriesAt = (lines: readonly number[], { holds }: RunState): ProofLine[] =>
+export const enterLinesAt = (lines: readonly number[], { holds }: RunState): ProofLine[] =>
   holds.all
     .filter(({ enterLine }) => lines.includes(enterLine))
     .map(({ contender, enterAt, enterLine }) => ({

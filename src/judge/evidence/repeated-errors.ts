@@ -18,7 +18,7 @@ import type { Handlers } from '../checkers/checker.ts';
 
 /** Fewer errors than this are an ordinary retry. */
 const FEWEST_ERRORS = 3;
-const MOST_SHOWN = 2;
+const ERRORS_SHOWN = 2;
 
 interface ErrorReply {
   readonly reply: EventOf<'reply'>;
@@ -47,8 +47,8 @@ const kindOf = ({ text }: EventOf<'reply'>, query: Exchange | undefined): string
 const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedError => {
   const [{ reply: first }] = errors;
   const byShape = [...grouped(errors, ({ query }) => query?.shape).values()];
-  const [{ query, reply, line }] = byShape.reduce((most, ofShape) =>
-    ofShape.length > most.length ? ofShape : most,
+  const [{ query, reply, line }] = byShape.reduce((largestGroup, ofShape) =>
+    ofShape.length > largestGroup.length ? ofShape : largestGroup,
   );
   return {
     error: first.text,
@@ -122,19 +122,20 @@ export class RepeatedErrors {
    * first, and then the most frequent.
    */
   between(from: Nanos, to: Nanos): RepeatedError[] {
-    const lasts = ({ streak }: ErrorReply): boolean => (streak.endedAt ?? to) >= to;
+    const lastsToEnd = ({ streak }: ErrorReply): boolean => (streak.endedAt ?? to) >= to;
     const greetings = this.#errorsOfGreetings();
     const errors = this.#errors
       .filter(({ reply: { at } }) => from <= at && at <= to)
       .filter(({ reply, query }) => !greetings.has(kindOf(reply, query)))
-      .filter((error) => lasts(error) || wasLong(error.streak));
+      .filter((error) => lastsToEnd(error) || wasLong(error.streak));
     return [...grouped(errors, ({ reply }) => reply.text).values()]
       .filter(({ length }) => length >= FEWEST_ERRORS)
       .toSorted(
         (one, other) =>
-          Number(other.some(lasts)) - Number(one.some(lasts)) || other.length - one.length,
+          Number(other.some(lastsToEnd)) - Number(one.some(lastsToEnd)) ||
+          other.length - one.length,
       )
-      .slice(0, MOST_SHOWN)
+      .slice(0, ERRORS_SHOWN)
       .map(summaryOf);
   }
 }

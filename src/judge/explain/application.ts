@@ -5,7 +5,7 @@
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { duration, keyInProse, list, plural, span } from '../../model/phrases.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import type { CheckResult } from '../../model/verdict.ts';
@@ -60,32 +60,32 @@ export const describeApplicationPass = (
     ({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt,
   );
   const faults = faultsDuringHold.map(({ words }) => `"${words}"`);
-  const through = faults.length > 0 ? ` through ${list(faults)}` : '';
-  const stay = duration(Number(stayMillis));
+  const throughFaults = faults.length > 0 ? ` through ${list(faults)}` : '';
+  const holdTime = duration(Number(stayMillis));
   const takeover =
     takeoverMillis === undefined
       ? ''
       : ` Another instance took over ${duration(Number(takeoverMillis))} later.`;
   const sentenceByEnd = {
     died: `${holder} died while it held ${key}.${takeover}`,
-    left: `${holder} gave up ${key} after ${stay}${through}, before another instance entered.${takeover}`,
-    finished: `${holder} held ${key} for ${stay}${through}, and no other instance entered meanwhile.`,
+    left: `${holder} gave up ${key} after ${holdTime}${throughFaults}, before another instance entered.${takeover}`,
+    finished: `${holder} held ${key} for ${holdTime}${throughFaults}, and no other instance entered meanwhile.`,
   };
   const { work, holds } = facts.run;
-  const count = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
+  const countSentence = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
   const unanswered = work.attempts.find(({ isUnanswered }) => isUnanswered);
   if (unanswered) {
     const comesAgain = work.attempts.some(
       (attempt) => attempt.key === unanswered.key && attempt.began.at > unanswered.began.at,
     );
     return [
-      count,
+      countSentence,
       `The call of ${unanswered.instance} for ${key} took effect, and ${unanswered.instance} never got its answer. The job ${comesAgain ? 'ran' : 'did not run'} again.`,
     ];
   }
   if (work.failures.length > 0) {
     return [
-      count,
+      countSentence,
       `The test made the work fail ${plural(work.failures.length, 'time')}, and the work went on.`,
     ];
   }
@@ -97,7 +97,10 @@ export const describeApplicationPass = (
         effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt),
     );
   if (outage) {
-    return [count, `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`];
+    return [
+      countSentence,
+      `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`,
+    ];
   }
   // A second instance did enter, and an idempotency key or a fencing token made that harmless
   // (`absorptionOf`). The usual sentence, that no other instance entered, would then be false.
@@ -109,5 +112,7 @@ export const describeApplicationPass = (
       other.enterAt < hold.endAt &&
       absorptionOf([hold, other], facts.run),
   );
-  return hadHarmlessOverlap ? [count] : [count, sentenceByEnd[end as keyof typeof sentenceByEnd]];
+  return hadHarmlessOverlap
+    ? [countSentence]
+    : [countSentence, sentenceByEnd[end as keyof typeof sentenceByEnd]];
 };

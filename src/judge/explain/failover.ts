@@ -76,10 +76,12 @@ const describeReplication = (
   if (cut) {
     return [`Replication was cut ${at(cut.injectAt)}, so the key never reached ${successor}.`];
   }
-  const observation = facts.run.readings
+  const readingWithoutKey = facts.run.readings
     .within(holder.grant.key, grantedAt, until)
     .findLast((reading) => reading.nodes[successor] === null);
-  return observation ? [`${successor} did not have the key ${at(observation.at)}.`] : [];
+  return readingWithoutKey
+    ? [`${successor} did not have the key ${at(readingWithoutKey.at)}.`]
+    : [];
 };
 
 /** The fault that cost the primary its place, such as "redis-1 went down at 0.90 s." */

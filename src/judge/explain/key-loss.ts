@@ -4,7 +4,7 @@
  */
 
 import { grouped } from '../../model/grouped.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { list } from '../../model/phrases.ts';
 import { type Holder, holderOf } from '../cause/holder.ts';
 import { type KeyLoss, keyLossOf } from '../cause/key-loss.ts';
@@ -60,8 +60,8 @@ export const describeKeyLosses = (
   const restarted = lossesBy('restarted').filter(({ isPresumed }) => !isPresumed);
   const presumed = losses.filter(({ isPresumed }) => isPresumed);
   const unexplained = gone.filter(({ removal }) => !removal);
-  const nodesOf = (some: readonly KeyLoss[]): string =>
-    narrator.nodes(some.map(({ node }) => node));
+  const nodesOf = (group: readonly KeyLoss[]): string =>
+    narrator.nodes(group.map(({ node }) => node));
   const sentences: string[] = [];
   if (restarted.length > 0) {
     const each = restarted.length === 1 ? '' : ' each';
@@ -127,10 +127,12 @@ export const describeRemovals = (
   owner: string,
   narrator: Narrator,
 ): string[] =>
-  [...grouped(removals, (removal) => describeRemoval(removal, owner))].map(([what, same]) => {
-    const nodes = same.flatMap(({ node }) => node ?? []);
-    return `${what}${nodes.length > 0 ? ` on ${narrator.nodes(nodes)}` : ''} ${narrator.at(Math.min(...same.map(({ at }) => at)))}.`;
-  });
+  [...grouped(removals, (removal) => describeRemoval(removal, owner))].map(
+    ([what, alikeRemovals]) => {
+      const nodes = alikeRemovals.flatMap(({ node }) => node ?? []);
+      return `${what}${nodes.length > 0 ? ` on ${narrator.nodes(nodes)}` : ''} ${narrator.at(Math.min(...alikeRemovals.map(({ at }) => at)))}.`;
+    },
+  );
 
 /** `redis-1 and redis-2 went down at 1.60 s and redis-3 at 4.62 s`. */
 const whenEach = (losses: readonly KeyLoss[], verb: string, narrator: Narrator): string => {

@@ -255,11 +255,11 @@ const describeCause = (
 const whyFreeWithoutCause = ({ earlier, later }: Holders, { facts }: Narrator): string => {
   const { begin, faults } = facts.run;
   const { contender, okAt } = earlier.grant;
-  const closing = faults
+  const closingFault = faults
     .disturbing(contender, 'links', okAt, later.grant.okAt)
     .find(({ kind }) => effectsOf(kind).closesConnections);
-  return begin.endsWithConnection && closing
-    ? `The lock of ${contender} had ended with its connection, after "${closing.words}".`
+  return begin.endsWithConnection && closingFault
+    ? `The lock of ${contender} had ended with its connection, after "${closingFault.words}".`
     : 'The history does not show why the lock was free.';
 };
 
@@ -443,8 +443,8 @@ const describeMissingKey = (
   const { facts } = narrator;
   const removals = removalsOf(inside.contender === contender ? inside : entering, to, facts.run);
   if (removals.length > 0) return describeRemovals(removals, contender, narrator);
-  const change = facts.changeOfServers(from, to);
-  return change && mayLoseGrants(change, facts.run)
-    ? [`"${change.words}" was under way, in which a server can lose a grant.`]
+  const serverFault = facts.changeOfServers(from, to);
+  return serverFault && mayLoseGrants(serverFault, facts.run)
+    ? [`"${serverFault.words}" was under way, in which a server can lose a grant.`]
     : ['The history does not show whether it was ever granted the lock.'];
 };

@@ -31,12 +31,12 @@ export const describePass = (
   narrator: Narrator,
 ): string[] => {
   const { facts } = narrator;
-  const value = (check: CheckName, name: string): number =>
+  const figureOf = (check: CheckName, name: string): number =>
     Number(checks.find((result) => result.name === check)?.values[name] ?? 0);
-  const grants = value('coverage', 'grants');
-  const holds = value('mutual-exclusion', 'holds');
+  const grants = figureOf('coverage', 'grants');
+  const holds = figureOf('mutual-exclusion', 'holds');
   // How often a contender asked for the lock while another had it.
-  const contended = value('coverage', 'contended');
+  const contended = figureOf('coverage', 'contended');
   // The run has passed, so any overlap of two holders was excused, and its `why` gives the reason.
   const [excusedOverlap] = checks.find(({ name }) => name === 'mutual-exclusion')?.findings ?? [];
   const coverage = checks.find(({ name }) => name === 'coverage');
@@ -68,7 +68,7 @@ export const describePass = (
   }
   const isService = facts.run.begin.witness !== undefined;
   if (isService) {
-    return describeServicePass(holds, (name) => value('coverage', name), facts.run.begin);
+    return describeServicePass(holds, (name) => figureOf('coverage', name), facts.run.begin);
   }
   // Either each instance chooses its keys, or a queue hands out jobs.
   if (facts.run.lock.evidence === 'self-driven') {

@@ -6,7 +6,7 @@
  */
 import { randomHistory } from '../../history/random-history.fixture.ts';
 import type { Begin, Body, HistoryEvent } from '../../model/event.ts';
-import { incarnationOf } from '../../model/life.ts';
+import { incarnationOf } from '../../model/incarnation.ts';
 import { drawOne, randomFrom } from '../../model/random.ts';
 
 const NODES = ['redis-1', 'redis-2', 'redis-3'];
@@ -22,7 +22,7 @@ interface ActiveFault {
 }
 
 /** A reading of the key in which each node has the token, or no key, with equal chance. */
-const randomObservation = (random: () => number, token: string, at: number): Body => {
+const randomReading = (random: () => number, token: string, at: number): Body => {
   const values = NODES.map((node) => [node, random() < 0.5 ? null : { value: token, pttl: 1_000 }]);
   return {
     type: 'observed',
@@ -87,7 +87,7 @@ export const randomFaults = (seed: number, topology: Begin['topology']): History
     if (event.type === 'ok' && event.token) token = event.token;
     maybeAdvanceFaults(at);
     maybePromote(at);
-    if (random() < 0.1) addExtra('conductor', at, randomObservation(random, token, at));
+    if (random() < 0.1) addExtra('conductor', at, randomReading(random, token, at));
   }
   addExtra('conductor', events.at(-1)?.at ?? 0, {
     type: 'end',

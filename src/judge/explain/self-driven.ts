@@ -4,7 +4,7 @@
  * pause of the first holder.
  */
 
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { keyInProse } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Overlap } from '../checkers/hold-findings.ts';

@@ -49,18 +49,18 @@ export const describeServiceOverlap = (
   const enteredLongAfterGrant = earlier.enterAt - grantedAt(earlier) > ROUND_TRIP;
   const gotLockAt = enteredLongAfterGrant ? grantedAt(earlier) : earlier.enterAt;
   const loss = describeLoss(earlier, later.enterAt, narrator);
-  const start = `${earlier.contender} got ${earlier.key} ${narrator.at(gotLockAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
+  const grantSentence = `${earlier.contender} got ${earlier.key} ${narrator.at(gotLockAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faults = faultsBefore(entering.enterAt, narrator);
   if (run.begin.witness === 'log') {
     return [
-      start,
+      grantSentence,
       faults,
       `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
     ];
   }
   // Where queries are the witness, a hold lasts from the grant until the release is sent.
   return [
-    start,
+    grantSentence,
     faults,
     `${later.contender} was granted it ${narrator.at(later.enterAt)}, and ${earlier.contender} sent its release ${span(later.enterAt, earlier.certainAt)} later.`,
     `The requests prove that ${earlier.contender} lost its lock before it released it. They do not show whether it was still at work.`,
@@ -70,20 +70,20 @@ export const describeServiceOverlap = (
 /** `figureOf` returns a figure of the check `coverage` by its name. */
 export const describeServicePass = (
   holds: number,
-  value: (name: string) => number,
+  figureOf: (name: string) => number,
   { witness, ttl }: Begin,
 ): string[] => {
-  const keys = value('keys');
-  const contendedKeys = value('contendedKeys');
-  const longest = value('longestHoldMillis');
-  const seen =
+  const keys = figureOf('keys');
+  const contendedKeys = figureOf('contendedKeys');
+  const longest = figureOf('longestHoldMillis');
+  const whatWitnessShows =
     witness === 'requests'
       ? 'no key was granted again before its holder released it'
       : `its ${witness === 'log' ? 'log' : 'work'} never has two of one key at once`;
   const allKeys = keys === 1 ? 'it' : 'all of them';
   const contended = contendedKeys === keys ? allKeys : `${contendedKeys} of these keys`;
   return [
-    `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${seen}.`,
+    `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${whatWitnessShows}.`,
     ...(contendedKeys > 0 ? [`Instances competed for ${contended}.`] : []),
     ...(longest > 0 && ttl !== undefined
       ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`]

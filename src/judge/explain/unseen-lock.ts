@@ -93,10 +93,10 @@ export const survivedKills = (
   if (facts.run.lock.evidence !== 'unseen') return undefined;
   const otherServerCount = facts.run.servers.nodes.length - 1;
   const withHolder = killsOf(facts).filter(({ step }) => stepsWithHolder.has(step));
-  const refused = killsOf(facts).filter(({ step }) =>
+  const killsAfterRefusal = killsOf(facts).filter(({ step }) =>
     refusals.some((refusal) => refusal.step === step),
   );
-  if (withHolder.length + refused.length === 0) return undefined;
+  if (withHolder.length + killsAfterRefusal.length === 0) return undefined;
   return {
     withHolder: withHolder.map(({ nodes }) => nodes),
     // If all other servers were already down at the kill, the killed one had granted the lock
@@ -104,7 +104,7 @@ export const survivedKills = (
     grantedAlone: withHolder.flatMap(({ injectAt, nodes }) =>
       otherServerCount > 0 && facts.downAt(injectAt).length === otherServerCount ? nodes : [],
     ),
-    refusedAlone: refused.flatMap(({ nodes }) => nodes),
+    refusedAlone: killsAfterRefusal.flatMap(({ nodes }) => nodes),
   };
 };
 

@@ -46,7 +46,7 @@ export class BlindSpot {
    * The findings that were complete before the proxy went blind. If any is dropped,
    * `reliablePartOf` makes the run inconclusive.
    */
-  before<F extends Finding>(findings: readonly F[]): readonly F[] {
+  keepReliable<F extends Finding>(findings: readonly F[]): readonly F[] {
     if (!this.#start) return findings;
     // An overload is reported some time after it began.
     const since = this.#start.type === 'tap-overloaded' ? this.#start.from : this.#start.at;
@@ -60,7 +60,7 @@ export class BlindSpot {
    * has seen the breaches. If the holds come from the queries, so does everything that the checks
    * find.
    */
-  limit<C extends CheckResult>(check: C): C {
+  reliablePartOf<C extends CheckResult>(check: C): C {
     // The check `coverage` says whether the run tested anything, so it is the one that makes the
     // run inconclusive.
     if (check.name === 'coverage' && this.#start && (this.#hidesHolds || this.#hasDropped)) {
@@ -74,7 +74,7 @@ export class BlindSpot {
       return { ...check, verdict: 'inconclusive', findings: [reason] };
     }
     if (!this.#hidesHolds) return check;
-    const findings = this.before(check.findings);
+    const findings = this.keepReliable(check.findings);
     // A failure stands only if a finding is left that counts against the lock.
     const keepsVerdict = check.verdict !== 'fail' || findings.some(({ counts }) => counts);
     if (keepsVerdict) return { ...check, findings };

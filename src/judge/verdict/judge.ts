@@ -129,7 +129,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   const showsItsBreach =
     expectation.kind === 'violations' &&
     expectation.required.length > 0 &&
-    requiredMet(breaches, expectation);
+    hasRequiredViolations(breaches, expectation);
   const gapsAreIrrelevant = failsByStall || showsItsBreach;
   const checksBesideCoverage = checks.filter(({ name }) => CHECKS[name].decides !== 'validity');
   return {
@@ -215,7 +215,7 @@ const exitCodeOfViolation = (
   checks: readonly CheckResult[],
 ): number => {
   if (observed.unexpected.length > 0) return EXIT.violated;
-  if (!requiredMet(observed.violations, expectation)) return EXIT.inconclusive;
+  if (!hasRequiredViolations(observed.violations, expectation)) return EXIT.inconclusive;
   // An expected violation does not excuse a missed threshold or a breach, unless the lock may also
   // be unavailable.
   const hasOutageBreach =
@@ -352,7 +352,10 @@ const isOfDoubtfulOverlap = (
   return overlapsOfPair.length > 0 && overlapsOfPair.every(({ counts }) => !counts);
 };
 
-const requiredMet = (violations: readonly Finding[], expectation: Expectation): boolean => {
+const hasRequiredViolations = (
+  violations: readonly Finding[],
+  expectation: Expectation,
+): boolean => {
   if (expectation.kind !== 'violations') return expectation.kind === 'any';
   if (expectation.anyOf) return violations.length > 0;
   return expectation.required.every((required) =>

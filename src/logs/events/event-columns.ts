@@ -112,16 +112,16 @@ export class EventColumns {
   }
 
   /** A copy with the events at these indexes, in the order given. */
-  pick(places: Uint32Array): EventColumns {
+  pick(indexs: Uint32Array): EventColumns {
     const picked = new EventColumns();
-    for (const place of places) {
+    for (const index of indexs) {
       picked.add(
-        this.types[place] ?? 0,
-        this.who[place] ?? 0,
-        this.key[place] ?? 0,
-        this.at[place] ?? 0,
-        this.line[place] ?? 0,
-        this.until[place] ?? 0,
+        this.types[index] ?? 0,
+        this.who[index] ?? 0,
+        this.key[index] ?? 0,
+        this.at[index] ?? 0,
+        this.line[index] ?? 0,
+        this.until[index] ?? 0,
       );
     }
     return picked;

@@ -93,8 +93,8 @@ const withNextBatch = async ({
 const earliestTwo = (cursors: readonly Cursor[]): readonly [Cursor, Cursor | undefined] => {
   let first = cursors[0] as Cursor;
   let second = undefined as Cursor | undefined;
-  for (let place = 1; place < cursors.length; place += 1) {
-    const cursor = cursors[place] as Cursor;
+  for (let index = 1; index < cursors.length; index += 1) {
+    const cursor = cursors[index] as Cursor;
     if (cursor.at < first.at) {
       second = first;
       first = cursor;

@@ -30,8 +30,8 @@ export class Names {
    */
   idIn(data: Uint8Array, from: number, to: number): number {
     const slot = this.#slotOf(data, from, to);
-    const number = this.#slots[slot] ?? 0;
-    return number === 0 ? this.#add(data.subarray(from, to), slot) : number - 1;
+    const idPlusOne = this.#slots[slot] ?? 0;
+    return idPlusOne === 0 ? this.#add(data.subarray(from, to), slot) : idPlusOne - 1;
   }
 
   /** The slot that has this name, or else the free one that it would get. */
@@ -41,8 +41,8 @@ export class Names {
     for (let at = from; at < to; at += 1) hash = Math.imul(hash ^ (data[at] ?? 0), 0x01000193);
     const mask = this.#slots.length - 1;
     for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
-      const number = this.#slots[slot] ?? 0;
-      if (number === 0 || this.#isSame(number - 1, data, from, to)) return slot;
+      const idPlusOne = this.#slots[slot] ?? 0;
+      if (idPlusOne === 0 || this.#isSame(idPlusOne - 1, data, from, to)) return slot;
     }
   }
 

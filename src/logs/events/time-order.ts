@@ -124,7 +124,7 @@ export class TimeOrder {
 
   #takeFirst(count: number): EventBatch {
     if (!this.#isSorted) {
-      const sorted = this.#events.pick(this.#sortedPlaces());
+      const sorted = this.#events.pick(this.#sortedIndexes());
       this.#events.replaceBy(sorted);
       this.#isSorted = true;
     }
@@ -146,8 +146,8 @@ export class TimeOrder {
     if (names.all.length < NAMES_KEPT) return names;
     const fresh = new Names();
     const ids = this.#events[column];
-    for (let place = 0; place < this.#events.count; place += 1) {
-      ids[place] = fresh.idOf(names.all[ids[place] ?? 0] ?? '');
+    for (let index = 0; index < this.#events.count; index += 1) {
+      ids[index] = fresh.idOf(names.all[ids[index] ?? 0] ?? '');
     }
     return fresh;
   }
@@ -156,17 +156,17 @@ export class TimeOrder {
    * The indexes of the events in sorted order. Events with the same time keep the order in which
    * they were written. It also updates `isInOrder`, and rewrites late events.
    */
-  #sortedPlaces(): Uint32Array {
-    const places = Uint32Array.from({ length: this.#events.count }, (_, place) => place);
+  #sortedIndexes(): Uint32Array {
+    const indexes = Uint32Array.from({ length: this.#events.count }, (_, index) => index);
     const sortValues = this.#events[this.#sortBy];
-    const isNewestFirst = this.#sortBy === 'at' && hasNewestFirst(sortValues, places.length);
+    const isNewestFirst = this.#sortBy === 'at' && hasNewestFirst(sortValues, indexes.length);
     const tieDirection = isNewestFirst ? -1 : 1;
     // Sorting is needed only if the times or lines were not ascending. So the log is either
     // reversed, or out of order.
     this.isInOrder = isNewestFirst;
-    if (isNewestFirst) places.reverse();
-    if (this.#sortBy === 'at') this.#interruptLate(places);
-    return places.sort(
+    if (isNewestFirst) indexes.reverse();
+    if (this.#sortBy === 'at') this.#interruptLate(indexes);
+    return indexes.sort(
       (one, other) =>
         (sortValues[one] ?? 0) - (sortValues[other] ?? 0) || tieDirection * (one - other),
     );
@@ -177,39 +177,39 @@ export class TimeOrder {
    * Each late event becomes an `interrupt`, which tells the later analysis that the worker gave up
    * its locks at an unknown time.
    */
-  #interruptLate(places: Uint32Array): void {
+  #interruptLate(indexes: Uint32Array): void {
     const { who, at, types } = this.#events;
     // For each worker, the index of its event with the latest time so far.
     const latestOfWorker = new Map<number, number>();
-    for (const place of places) {
-      if (VAGUE.includes(types[place] ?? 0)) continue;
-      const worker = who[place] ?? 0;
+    for (const index of indexes) {
+      if (VAGUE.includes(types[index] ?? 0)) continue;
+      const worker = who[index] ?? 0;
       const before = latestOfWorker.get(worker);
-      const by = before === undefined ? 0 : (at[before] ?? 0) - (at[place] ?? 0);
-      if (before === undefined || by <= 0) latestOfWorker.set(worker, place);
-      else if (by >= LATE) this.#interrupt(place, before, by);
+      const by = before === undefined ? 0 : (at[before] ?? 0) - (at[index] ?? 0);
+      if (before === undefined || by <= 0) latestOfWorker.set(worker, index);
+      else if (by >= LATE) this.#interrupt(index, before, by);
     }
   }
 
   /** Turns the event at `index`, which is older than the one at `before`, into an `interrupt`. */
-  #interrupt(place: number, before: number, by: Nanos): void {
+  #interrupt(index: number, before: number, by: Nanos): void {
     const { who, at, line, types } = this.#events;
     this.late ??= {
-      who: this.who.all[who[place] ?? 0] ?? '',
-      line: line[place] ?? 0,
+      who: this.who.all[who[index] ?? 0] ?? '',
+      line: line[index] ?? 0,
       predecessor: line[before] ?? 0,
       by,
     };
-    types[place] = INTERRUPT;
-    at[place] = at[before] ?? 0;
+    types[index] = INTERRUPT;
+    at[index] = at[before] ?? 0;
   }
 }
 
 /** Whether the times fall from one event to the next more often than they rise. */
 const hasNewestFirst = (at: Float64Array, count: number): boolean => {
-  let descents = 0;
-  for (let place = 1; place < count; place += 1) {
-    descents += Math.sign((at[place - 1] ?? 0) - (at[place] ?? 0));
+  let fallsMinusRises = 0;
+  for (let index = 1; index < count; index += 1) {
+    fallsMinusRises += Math.sign((at[index - 1] ?? 0) - (at[index] ?? 0));
   }
-  return descents > 0;
+  return fallsMinusRises > 0;
 };

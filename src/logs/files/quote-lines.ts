@@ -15,21 +15,21 @@ const MOST_LINES = 25;
 
 /** Reads these lines, and resolves to a function that returns the quote of any of them. */
 export const quoteLines = async (
-  sources: readonly LogFile[],
+  files: readonly LogFile[],
   lines: Iterable<LogLine>,
 ): Promise<(line: LogLine) => Quote> => {
   const texts = new Map<string, string>();
   // For each log, the numbers of its wanted lines. A line's `log` is an index into `files`.
-  const wanted = sources.map(() => new Set<number>());
+  const wanted = files.map(() => new Set<number>());
   for (const { log, line } of lines) wanted[log]?.add(line);
-  for (const [log, source] of sources.entries()) {
+  for (const [log, file] of files.entries()) {
     const numbers = wanted[log] ?? new Set();
     if (numbers.size > 0) {
-      for (const [line, text] of await textsOf(source, numbers)) texts.set(`${log}:${line}`, text);
+      for (const [line, text] of await textsOf(file, numbers)) texts.set(`${log}:${line}`, text);
     }
   }
   return ({ log, line }) => ({
-    file: sources[log]?.name ?? '',
+    file: files[log]?.name ?? '',
     line,
     text: texts.get(`${log}:${line}`) ?? '',
   });
@@ -40,35 +40,35 @@ export const quoteLines = async (
  * together with the rest of that object.
  */
 const textsOf = async (
-  source: LogFile,
+  file: LogFile,
   numbers: ReadonlySet<number>,
 ): Promise<Map<number, string>> => {
   const texts = new Map<number, string>();
-  const last = Math.max(...numbers);
-  let number = 0;
+  const lastWanted = Math.max(...numbers);
+  let lineNumber = 0;
   // The first line of the JSON object that is being collected, if any.
-  let openObject = undefined as number | undefined;
+  let openObjectLine = undefined as number | undefined;
   let linesInObject = 0;
-  const splitter = new LogLines(source.name, (bytes, from, to) => {
-    number += 1;
-    if (openObject !== undefined) {
+  const splitter = new LogLines(file.name, (bytes, from, to) => {
+    lineNumber += 1;
+    if (openObjectLine !== undefined) {
       const text = lineIn(bytes, from, Math.min(to, from + LONGEST_QUOTE_BYTES)).trim();
-      texts.set(openObject, `${texts.get(openObject)} ${text}`);
+      texts.set(openObjectLine, `${texts.get(openObjectLine)} ${text}`);
       linesInObject += 1;
-      if (hasBalancedBraces(texts.get(openObject) ?? '')) openObject = undefined;
-      else if (linesInObject > MOST_LINES) openObject = undefined;
-    } else if (numbers.has(number)) {
+      if (hasBalancedBraces(texts.get(openObjectLine) ?? '')) openObjectLine = undefined;
+      else if (linesInObject > MOST_LINES) openObjectLine = undefined;
+    } else if (numbers.has(lineNumber)) {
       const text = lineIn(bytes, from, Math.min(to, from + LONGEST_QUOTE_BYTES)).trimEnd();
-      texts.set(number, text);
+      texts.set(lineNumber, text);
       if (text.trim() === '{') {
-        openObject = number;
+        openObjectLine = lineNumber;
         linesInObject = 0;
       }
     }
   });
-  for await (const chunk of source.open()) {
+  for await (const chunk of file.open()) {
     splitter.push(chunk);
-    if (number >= last && openObject === undefined) break;
+    if (lineNumber >= lastWanted && openObjectLine === undefined) break;
   }
   splitter.end();
   return texts;

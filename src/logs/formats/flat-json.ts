@@ -17,9 +17,9 @@ const CLOSE = 0x7d;
 const OPEN_LIST = 0x5b;
 const SPACE = 0x20;
 const RETURN = 0x0d;
-const NULL = 0x6e;
+const FIRST_LETTER_OF_NULL = 0x6e;
 
-const LOWER = 0x20;
+const LOWER_CASE_BIT = 0x20;
 
 /**
  * Hashes the last two letters of the name that ends at `to` to a number below 1024, ignoring case.
@@ -50,7 +50,7 @@ export class FlatJson {
    * ends with them, or 255 if none does. A field whose name is shorter than that cannot be watched,
    * so one look-up rules out almost all fields.
    */
-  readonly #shortest = new Uint8Array(1_024).fill(255);
+  readonly #shortestByEnding = new Uint8Array(1_024).fill(255);
 
   /**
    * @param names The fields whose values are wanted.
@@ -62,7 +62,8 @@ export class FlatJson {
       .map((name) => Buffer.from(name))
       .toSorted((one, other) => other.length - one.length);
     // The longest names come first, so the shortest one for each ending is written last.
-    for (const name of this.#watched) this.#shortest[endingAt(name, name.length)] = name.length;
+    for (const name of this.#watched)
+      this.#shortestByEnding[endingAt(name, name.length)] = name.length;
     this.#names = names.map((name) => Buffer.from(name));
     this.#nameLengths = this.#names.map(({ length }) => length);
     this.from = new Int32Array(names.length);
@@ -116,7 +117,7 @@ export class FlatJson {
     }
     if (first === OPEN || first === OPEN_LIST) return NEEDS_PARSER;
     const to = endOfLiteral(data, from, end);
-    if (field !== UNWANTED && first !== NULL) {
+    if (field !== UNWANTED && first !== FIRST_LETTER_OF_NULL) {
       this.from[field] = from;
       this.to[field] = to;
     }
@@ -124,7 +125,7 @@ export class FlatJson {
   }
 
   #noteIfWatched(data: Buffer, from: number, to: number): void {
-    if (to - from >= (this.#shortest[endingAt(data, to)] ?? 0)) {
+    if (to - from >= (this.#shortestByEnding[endingAt(data, to)] ?? 0)) {
       this.hasWatched ||= this.#isWatched(data, from, to);
     }
   }
@@ -137,7 +138,7 @@ export class FlatJson {
       // (`event.status`).
       if (begin > from + 1 && data[begin - 1] !== DOT) continue;
       let at = 0;
-      while (at < name.length && name[at] === ((data[begin + at] ?? 0) | LOWER)) at += 1;
+      while (at < name.length && name[at] === ((data[begin + at] ?? 0) | LOWER_CASE_BIT)) at += 1;
       if (at === name.length) return true;
     }
     return false;

@@ -20,7 +20,8 @@ const MARKED_HEADINGS = [
 /** After an empty line, a few words without any marks count as a heading. */
 const BARE_HEADING = /^[A-Za-z][\w.()#-]*(?: [\w.()#-]+){0,4}$/;
 /** These lines often look like headings, as `Traceback (most recent call last):` does. */
-const NO_HEADING = /\d:\d\d|call last|exception|caused by|stack ?trace|^goroutine |\.\w+:\d/i;
+const TIME_OR_STACK_TRACE =
+  /\d:\d\d|call last|exception|caused by|stack ?trace|^goroutine |\.\w+:\d/i;
 /** In a log without times, a short line after an empty one may be a message. */
 const LOOKS_LIKE_MESSAGE = /lock|lead(?:er|ing)\b.* |start|finish|done|acquir|releas/i;
 /** Words of a title that are no part of the name. */
@@ -36,7 +37,7 @@ export const headingIn = (line: string, isApart: boolean): string | undefined =>
   const title =
     MARKED_HEADINGS.find((form) => form.test(text))?.exec(text)?.[1] ??
     (isApart && BARE_HEADING.test(text) && !LOOKS_LIKE_MESSAGE.test(text) ? text : undefined);
-  if (title === undefined || NO_HEADING.test(text)) return undefined;
+  if (title === undefined || TIME_OR_STACK_TRACE.test(text)) return undefined;
   // Drop a shell pipe and the options of kubectl, and then every word that cannot be a name.
   const words = title
     .replace(/\|.*|(?:-n|--namespace|-c) \S+/g, '')

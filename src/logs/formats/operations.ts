@@ -60,7 +60,7 @@ const stepIn = (line: string): Step | undefined => {
 export class JepsenReader implements LineReader {
   readonly #output: ReaderOutput;
   /** The key is the process. */
-  readonly #releases = new Map<string, Step & LogMoment>();
+  readonly #unansweredReleases = new Map<string, Step & LogMoment>();
   #line = 0;
 
   constructor(output: ReaderOutput) {
@@ -74,11 +74,11 @@ export class JepsenReader implements LineReader {
     if (!step?.change || step.process === ':nemesis') return;
     // Nanoseconds since the test began.
     const at = Number(step.time ?? 0);
-    const moment = { ...step, line: this.#line, at };
+    const timedStep = { ...step, line: this.#line, at };
     if (step.change === 'enter') {
-      if (step.type === 'ok') this.#output.add({ ...momentOf(moment), type: 'enter' });
+      if (step.type === 'ok') this.#output.add({ ...eventFieldsOf(timedStep), type: 'enter' });
     } else if (step.type === 'invoke') {
-      this.#releases.set(step.process, moment);
+      this.#unansweredReleases.set(step.process, timedStep);
     } else {
       this.#finishRelease(step.process, { isRefused: step.type === 'fail' });
     }
@@ -86,7 +86,7 @@ export class JepsenReader implements LineReader {
 
   /** A release that never got an answer may have taken effect. */
   end(): void {
-    for (const process of [...this.#releases.keys()]) {
+    for (const process of [...this.#unansweredReleases.keys()]) {
       this.#finishRelease(process, { isRefused: false });
     }
   }
@@ -96,13 +96,13 @@ export class JepsenReader implements LineReader {
    * differs from `exit` in that the client may not have had the lock.
    */
   #finishRelease(process: string, { isRefused }: { readonly isRefused: boolean }): void {
-    const release = this.#releases.get(process);
-    this.#releases.delete(process);
-    if (release) this.#output.add({ ...momentOf(release), type: isRefused ? 'left' : 'exit' });
+    const release = this.#unansweredReleases.get(process);
+    this.#unansweredReleases.delete(process);
+    if (release) this.#output.add({ ...eventFieldsOf(release), type: isRefused ? 'left' : 'exit' });
   }
 }
 
-const momentOf = ({ process, key, line, at }: Step & LogMoment) => ({
+const eventFieldsOf = ({ process, key, line, at }: Step & LogMoment) => ({
   who: process,
   key,
   line,
@@ -131,18 +131,18 @@ export const operationReader =
         ([name, value]) =>
           /key|name|lock|resource/i.test(name) && changeInField(value) === undefined,
       ) ?? [];
-    const [call, answer] = [record['Call'], record['Return']].map((time) =>
+    const [calledAt, repliedAt] = [record['Call'], record['Return']].map((time) =>
       time === undefined ? undefined : output.timeIn(time),
     );
-    if (!change || call === undefined || answer === undefined) return;
+    if (!change || calledAt === undefined || repliedAt === undefined) return;
     // Any output other than these signs of success, or of no error, counts as a refusal.
     const isRefused = Object.entries(record).some(
       ([name, value]) => name.startsWith('Output') && !/^(?:|true|ok|<nil>|null|0)$/i.test(value),
     );
     const who = record['ClientId'] ?? '';
     if (change === 'exit') {
-      output.add({ type: isRefused ? 'left' : 'exit', who, key, line, at: call });
+      output.add({ type: isRefused ? 'left' : 'exit', who, key, line, at: calledAt });
     } else if (!isRefused) {
-      output.add({ type: 'enter', who, key, line, at: answer });
+      output.add({ type: 'enter', who, key, line, at: repliedAt });
     }
   };

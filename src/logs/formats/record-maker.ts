@@ -31,7 +31,7 @@ const LABELLED =
 const BEFORE_OWN_TIME = /^\W*(?:(?:at|time)\W+)?$/i;
 /** Matches text that ends with the name of a time field, such as `ts=`. */
 const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
-const AFTER_WORDS = /[a-z] [a-z]+ $/i;
+const ENDS_WITH_TWO_WORDS = /[a-z] [a-z]+ $/i;
 /** A weekday belongs to the date after it, and names no worker. */
 const WEEKDAY = /\b(?:Mon|Tues?|Wed(?:nes)?|Thu(?:rs)?|Fri|Sat(?:ur)?|Sun)(?:day)?,? $/;
 /** A cheap test before the search for a second time, which most lines do not have. */
@@ -110,11 +110,11 @@ const noteText = (text: string, path: string, record: LogRecord): void => {
  */
 const noteLeadingTime = (
   time: Span | undefined,
-  firstPair: number,
+  firstPairAt: number,
   headEnd: number,
   record: LogRecord,
 ): void => {
-  if (time && time.from < firstPair && time.from <= headEnd) record[ADDED.leadingTime] = 'leads';
+  if (time && time.from < firstPairAt && time.from <= headEnd) record[ADDED.leadingTime] = 'leads';
 };
 
 /**
@@ -137,7 +137,7 @@ export class RecordMaker {
   readonly #times: LogTimes;
   readonly #findStatement: FindStatement;
   /** A message that names no worker is attributed to the worker that its source named last. */
-  readonly #lastWorkerOfProgram = new Map<string, string>();
+  readonly #lastWorkerOfSource = new Map<string, string>();
 
   constructor(times: LogTimes, find: FindStatement) {
     this.#times = times;
@@ -211,7 +211,7 @@ export class RecordMaker {
     // the prefix is then the better one.
     if (
       ownTime === undefined ||
-      AFTER_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(ownTime))))
+      ENDS_WITH_TWO_WORDS.test(prefix.rest.slice(0, Math.max(0, prefix.rest.indexOf(ownTime))))
     ) {
       record[ADDED.time] = prefix.time;
     }
@@ -228,7 +228,7 @@ export class RecordMaker {
       record[ADDED.cut] = whole.slice(LONGEST_MESSAGE - 20);
     }
     const text = (embedded?.before ?? whole).slice(0, LONGEST_MESSAGE);
-    const firstPair = text.includes('=') ? this.#readPairs(text, record) : text.length;
+    const firstPairAt = text.includes('=') ? this.#readPairs(text, record) : text.length;
     noteText(text, path, record);
     // A message nested in the object or in a pair may have supplied the statement already.
     const statement = hasStatement(record) ? undefined : this.#findStatement(text);
@@ -236,16 +236,16 @@ export class RecordMaker {
     // A field such as `msg` is all message, so only a time at its very start is the entry's own. In
     // a line of the file, the message begins after any time and level.
     const isAllMessage = !embedded && !isLineOfFile;
-    const messageFrom = statement?.from ?? (isAllMessage ? 1 : firstPair);
+    const messageFrom = statement?.from ?? (isAllMessage ? 1 : firstPairAt);
     const time = this.#ownTime(text, messageFrom, statement);
     // The head is the text before the statement, or else before the first pair.
-    const headEnd = statement?.from ?? firstPair;
+    const headEnd = statement?.from ?? firstPairAt;
     if (time) this.#noteTimes(text, time, headEnd, record);
-    if (isLineOfFile) noteLeadingTime(time, firstPair, headEnd, record);
+    if (isLineOfFile) noteLeadingTime(time, firstPairAt, headEnd, record);
     if (statement) {
       this.#noteStatement(statement, record);
       this.#noteWordsAround(statement, text, time, record);
-    } else if (embedded || firstPair !== text.length) {
+    } else if (embedded || firstPairAt !== text.length) {
       // The statement may be in the object or in a pair, and the words before those may name the
       // worker.
       noteHeadWords(text.slice(0, headEnd), time, record);
@@ -320,11 +320,11 @@ export class RecordMaker {
     if (wholeKey !== undefined) record[ADDED.wholeKey] = wholeKey;
     if (source === undefined) return;
     // `slots` has the values for the source's template, such as `node {who} takes over {key}`.
-    const { who = this.#lastWorkerOfProgram.get(source), ...fields } = slots ?? {};
+    const { who = this.#lastWorkerOfSource.get(source), ...fields } = slots ?? {};
     Object.assign(record, fields, { [ADDED.source]: source });
     if (who === undefined) return;
     record[ADDED.speaker] = who;
-    this.#lastWorkerOfProgram.set(source, who);
+    this.#lastWorkerOfSource.set(source, who);
   }
 
   /**

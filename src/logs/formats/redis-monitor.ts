@@ -28,7 +28,7 @@ interface Holder {
 /** A conditional SET: if the key has `token`, it gets `newToken` and the expiry in `options`. */
 interface Renewal {
   readonly token: string;
-  readonly next: string;
+  readonly newToken: string;
   readonly options: readonly string[];
 }
 
@@ -152,7 +152,7 @@ export class MonitorLogReader implements LineReader {
     if (options.includes('NX')) {
       this.#grant(key, { who: client, token: value, until: leaseEnd(options, moment.at) }, moment);
     } else if (expectedToken !== undefined || (options.includes('XX') && holder?.token === value)) {
-      this.#renew(key, { token: expectedToken ?? value, next: value, options }, moment);
+      this.#renew(key, { token: expectedToken ?? value, newToken: value, options }, moment);
     } else {
       this.#reportUnknownWrite(command);
     }
@@ -171,10 +171,10 @@ export class MonitorLogReader implements LineReader {
   }
 
   /** `SET … IFEQ` and `SET … XX` change nothing once the key has expired or has another token. */
-  #renew(key: string, { token, next, options }: Renewal, moment: LogMoment): void {
+  #renew(key: string, { token, newToken, options }: Renewal, moment: LogMoment): void {
     const holder = this.#holders.get(key);
     if (holder?.token !== token || holder.until <= moment.at) return;
-    holder.token = next;
+    holder.token = newToken;
     if (!options.includes('KEEPTTL')) {
       this.#extend(key, holder, moment, leaseEnd(options, moment.at) - moment.at);
     }
@@ -188,7 +188,7 @@ export class MonitorLogReader implements LineReader {
     const holder = this.#holders.get(key);
     if (holder?.token === token) {
       this.#holders.delete(key);
-      this.#report('exit', key, holder.who, moment);
+      this.#reportEnd('exit', key, holder.who, moment);
     } else if (holder && !this.#recentTokens.has(token)) {
       // We saw no attempt with this token, so its client acquired before the log began. Without the
       // reply, we cannot tell whether it still had the key.
@@ -206,7 +206,7 @@ export class MonitorLogReader implements LineReader {
       if (current.who !== holder.who) return;
       // The presumed holder asks again, so it had not got the lock. Somebody else must have had it
       // since before the log's first line.
-      this.#report('undo', key, current.who, moment);
+      this.#reportEnd('undo', key, current.who, moment);
     } else if (current) {
       this.#noteLost(key, current);
     }
@@ -232,7 +232,7 @@ export class MonitorLogReader implements LineReader {
     const holder = this.#holders.get(key);
     this.#holders.delete(key);
     if (holder?.who === client) {
-      this.#report('exit', key, client, moment);
+      this.#reportEnd('exit', key, client, moment);
     } else {
       if (holder) this.#noteLost(key, holder);
       this.#endFormerHolds(key, ({ who }) => who === client, moment);
@@ -303,12 +303,12 @@ export class MonitorLogReader implements LineReader {
     const holder = this.#holders.get(key);
     this.#holders.delete(key);
     if (holder && isReleased(holder)) {
-      this.#report('exit', key, holder.who, moment);
+      this.#reportEnd('exit', key, holder.who, moment);
     } else if (holder && hasCompared && !this.#formerHolders.get(key)?.some(isReleased)) {
       // The script deleted the key after comparing it with a token that no holder known to us has.
       // So the key was this client's all along, and the grant that we assumed was really a refusal.
-      this.#report('undo', key, holder.who, moment);
-      this.#report('exit', key, client, moment);
+      this.#reportEnd('undo', key, holder.who, moment);
+      this.#reportEnd('exit', key, client, moment);
     } else if (holder) {
       this.#noteLost(key, holder);
     }
@@ -331,13 +331,13 @@ export class MonitorLogReader implements LineReader {
     type: 'left' | 'abandon' = 'left',
   ): void {
     const former = this.#formerHolders.get(key) ?? [];
-    for (const holder of former.filter(isEnded)) this.#report(type, key, holder.who, moment);
-    const others = former.filter((holder) => !isEnded(holder));
-    if (others.length > 0) this.#formerHolders.set(key, others);
+    for (const holder of former.filter(isEnded)) this.#reportEnd(type, key, holder.who, moment);
+    const remaining = former.filter((holder) => !isEnded(holder));
+    if (remaining.length > 0) this.#formerHolders.set(key, remaining);
     else this.#formerHolders.delete(key);
   }
 
-  #report(
+  #reportEnd(
     type: 'exit' | 'left' | 'undo' | 'abandon',
     key: string,
     who: string,
@@ -349,11 +349,11 @@ export class MonitorLogReader implements LineReader {
 
 /** When the key expires, by the options of a SET at the time `at`. */
 const leaseEnd = (options: readonly string[], at: Nanos): Nanos => {
-  const place = options.findIndex((option) => /^(?:PX|EX)$/i.test(option));
-  if (place === -1) return NEVER;
+  const index = options.findIndex((option) => /^(?:PX|EX)$/i.test(option));
+  if (index === -1) return NEVER;
   return (
     at +
-    millisToNanos(Number(options[place + 1]) * (options[place]?.toUpperCase() === 'EX' ? 1_000 : 1))
+    millisToNanos(Number(options[index + 1]) * (options[index]?.toUpperCase() === 'EX' ? 1_000 : 1))
   );
 };
 
@@ -368,8 +368,8 @@ const leaseOfExpire = (name: string | undefined, amount: string | undefined): Na
   millisToNanos(Number(amount) * (name === 'EXPIRE' ? 1_000 : 1));
 
 const tokenAfterIfEq = (options: readonly string[]): string | undefined => {
-  const place = options.findIndex((word) => word.toUpperCase() === 'IFEQ');
-  return place === -1 ? undefined : options[place + 1];
+  const index = options.findIndex((word) => word.toUpperCase() === 'IFEQ');
+  return index === -1 ? undefined : options[index + 1];
 };
 
 /** The token in `DELIFEQ key token` or `DELEX key IFEQ token`. Undefined for other commands. */

@@ -4,7 +4,7 @@
  * that was refused, or that lost an election, wanted the lock too.
  */
 export class LoggedContenders {
-  readonly #firstOf = new Map<string, string>();
+  readonly #firstWorkerByLock = new Map<string, string>();
   /** By worker: whether one of its lines names a lock. */
   readonly #namesLock = new Map<string, boolean>();
   /** Two workers have named the same lock. */
@@ -18,9 +18,9 @@ export class LoggedContenders {
     if (this.#isShared) return;
     this.#namesLock.set(who, key !== '' || this.#namesLock.get(who) === true);
     if (key === '') return;
-    const firstWorker = this.#firstOf.get(key) ?? who;
+    const firstWorker = this.#firstWorkerByLock.get(key) ?? who;
     this.#isShared = firstWorker !== who;
-    this.#firstOf.set(key, who);
+    this.#firstWorkerByLock.set(key, who);
   }
 
   /**

@@ -11,7 +11,7 @@ export class Deliveries {
   /** For each job, the lines of its deliveries and the number of its failures. */
   readonly #jobs = new Map<string, { readonly lines: LogLine[]; failures: number }>();
   /** A failure whose line names no known job is counted for the worker's last job. */
-  readonly #latest = new Map<string, string>();
+  readonly #lastJobByWorker = new Map<string, string>();
 
   /**
    * Notes an event of the job `key`. Deliveries have no event type of their own. They arrive as
@@ -22,9 +22,9 @@ export class Deliveries {
       const job = this.#jobs.get(key) ?? { lines: [], failures: 0 };
       job.lines.push(line);
       this.#jobs.set(key, job);
-      this.#latest.set(who, key);
+      this.#lastJobByWorker.set(who, key);
     } else if (type === 'failed') {
-      const job = this.#jobs.get(key) ?? this.#jobs.get(this.#latest.get(who) ?? '');
+      const job = this.#jobs.get(key) ?? this.#jobs.get(this.#lastJobByWorker.get(who) ?? '');
       if (job) job.failures += 1;
     }
   }

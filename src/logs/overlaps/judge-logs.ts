@@ -109,7 +109,7 @@ export interface JudgedLogs {
 }
 
 /** Formats whose times all come from one clock. */
-const ONE_CLOCK = ['monitor', 'jepsen', 'operations'];
+const ONE_CLOCK_FORMATS = ['monitor', 'jepsen', 'operations'];
 
 /**
  * Whether events are ordered by their times (`at`) or by their lines. Lines decide for a single log
@@ -127,17 +127,20 @@ const orderOf = (readings: readonly LogReading[]): 'line' | 'at' => {
 };
 
 /** The first reason why the lines of these logs cannot be put in order, if there is one. */
-const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
-  const used = all.filter(({ matched }) => matched > 0);
-  const logs = used.map(({ name }) => name);
-  if (used.length > 1 && used.some(({ reading }) => reading.epoch === undefined)) {
+const disorderOf = (allLogs: JudgedLogs['logs']): Disorder | undefined => {
+  const logsWithEvents = allLogs.filter(({ matched }) => matched > 0);
+  const logs = logsWithEvents.map(({ name }) => name);
+  if (
+    logsWithEvents.length > 1 &&
+    logsWithEvents.some(({ reading }) => reading.epoch === undefined)
+  ) {
     return { why: 'untimed-logs', logs };
   }
-  if (used.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
+  if (logsWithEvents.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
   // The names of zones whose offset is unknown, and '' for all other times. `otherZone` and
   // `otherEpoch` are set if later lines of a log differ from its first.
   const zones = new Set(
-    used.flatMap(({ reading, otherZone }) =>
+    logsWithEvents.flatMap(({ reading, otherZone }) =>
       [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? []),
     ),
   );
@@ -145,10 +148,11 @@ const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
     return { why: 'unresolved-zones', zones: [...zones].filter((zone) => zone !== '') };
   }
   const isOneClock =
-    used.length === 1 || used.every(({ reading }) => reading.format === 'operations');
+    logsWithEvents.length === 1 ||
+    logsWithEvents.every(({ reading }) => reading.format === 'operations');
   const epochs = [
     ...new Set(
-      used.flatMap(({ reading, otherEpoch }) =>
+      logsWithEvents.flatMap(({ reading, otherEpoch }) =>
         [reading.epoch, otherEpoch].flatMap((epoch) => epoch ?? []),
       ),
     ),
@@ -157,22 +161,22 @@ const disorderOf = (all: JudgedLogs['logs']): Disorder | undefined => {
   if (epochs.length > 1 || (epochs.includes('unknown') && !isOneClock)) {
     return { why: 'incomparable-logs', logs, epochs };
   }
-  const dates = [...new Set(used.flatMap(({ reading }) => reading.unreadDates))];
-  return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(all);
+  const dates = [...new Set(logsWithEvents.flatMap(({ reading }) => reading.unreadDates))];
+  return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(allLogs);
 };
 
 /**
  * @throws UsageError if the logs lack the dates that `--once-per` needs to tell its periods apart
  */
 const checkDates = (
-  sources: readonly LogFile[],
+  files: readonly LogFile[],
   readings: readonly LogReading[],
   { words }: Period,
 ): void => {
   const yearless = readings.findIndex(({ epoch }) => epoch === 'yearless');
   if (words === 'week' && yearless !== -1) {
     throw new UsageError(
-      `--once-per 1w: the dates of ${sources[yearless]?.name} have no year, and so no weekday`,
+      `--once-per 1w: the dates of ${files[yearless]?.name} have no year, and so no weekday`,
       { hint: 'Try 1d.' },
     );
   }
@@ -181,7 +185,7 @@ const checkDates = (
     ({ fieldMaps, epoch }) => fieldMaps.length > 0 && (epoch === undefined || epoch === 'unknown'),
   );
   if (undated !== -1) {
-    throw new UsageError(`--once-per: the lines of ${sources[undated]?.name} have no date`, {
+    throw new UsageError(`--once-per: the lines of ${files[undated]?.name} have no date`, {
       hint: 'Add the time to each line, such as "at":"2026-12-24T03:14:07Z".',
     });
   }
@@ -189,16 +193,16 @@ const checkDates = (
 
 /** @throws UsageError if an option does not fit, or if a log is too long to be put in order */
 export const judgeLogs = async (
-  sources: readonly LogFile[],
+  files: readonly LogFile[],
   options: JudgeLogsOptions,
 ): Promise<JudgedLogs> => {
   const countsJobStarts = options.oncePer !== undefined;
-  const readings = await readingsOf(sources, options, countsJobStarts);
-  if (options.oncePer) checkDates(sources, readings, options.oncePer);
-  const judged = await judgeInOrder(orderOf(readings), sources, readings, options);
+  const readings = await readingsOf(files, options, countsJobStarts);
+  if (options.oncePer) checkDates(files, readings, options.oncePer);
+  const judged = await judgeInOrder(orderOf(readings), files, readings, options);
   const disorder =
     judged.disorder ??
-    (await linesContradictTimes(judged, () => judgeInOrder('at', sources, readings, options)));
+    (await linesContradictTimes(judged, () => judgeInOrder('at', files, readings, options)));
   return { ...judged, ...(disorder && { disorder }) };
 };
 
@@ -227,24 +231,24 @@ const linesContradictTimes = async (
   if (backwards.by >= LATE) return { why: 'backwards', lines, by: backwards.by };
   if (judged.finder.overlapCount > 0) return undefined;
   const { finder } = await judgeByTime();
-  const meetOnlyByTime = finder.overlapCount > 0 || finder.doubts.length > 0;
-  return meetOnlyByTime ? { why: 'backwards', lines, by: backwards.by } : undefined;
+  const overlapOnlyByTime = finder.overlapCount > 0 || finder.doubts.length > 0;
+  return overlapOnlyByTime ? { why: 'backwards', lines, by: backwards.by } : undefined;
 };
 
 /** Reads all logs once, in the order of their lines or times. */
 const judgeInOrder = async (
   by: 'line' | 'at',
-  sources: readonly LogFile[],
+  files: readonly LogFile[],
   readings: readonly LogReading[],
   options: JudgeLogsOptions,
 ): Promise<JudgedLogs> => {
-  const isOneClock = readings.every(({ format }) => ONE_CLOCK.includes(format));
+  const isOneClock = readings.every(({ format }) => ONE_CLOCK_FORMATS.includes(format));
   const firstTimes = readings.flatMap(({ firstTime }) => firstTime?.millis ?? []);
   // The times of all events count from the earliest first time of any log.
   const zero = firstTimes.length === 0 ? 0 : Math.min(...firstTimes);
   // The `facts` of a stream grow while it is read, so the objects below get functions that look
   // them up.
-  const streams = streamsOf(sources, readings, { by, zero });
+  const streams = streamsOf(files, readings, { by, zero });
   const { clockError = isOneClock ? 0 : NTP_ERROR, zone, permits = 1, ttl } = options;
   const timed = readings.map(
     ({ precision, firstTime }, log): TimedLog => ({
@@ -281,7 +285,7 @@ const judgeInOrder = async (
   const { repeats, deliveries, contenders, workers, keys, firstLine, lastLine } = analysis;
   const logs = streams.map(({ facts: { summary } }, log) => ({
     ...summary,
-    name: sources[log]?.name ?? '',
+    name: files[log]?.name ?? '',
     reading: readings[log] as LogReading,
   }));
   const disorder = disorderOf(logs);
@@ -371,18 +375,18 @@ const THREAD_THRESHOLD_BYTES = 32 << 20;
  * own.
  */
 const streamsOf = (
-  sources: readonly LogFile[],
+  files: readonly LogFile[],
   readings: readonly LogReading[],
   options: ReadOptions,
 ): LogStream[] => {
   const usesThreads =
-    canStartThreads() && sources.filter(({ bytes }) => bytes > THREAD_THRESHOLD_BYTES).length > 1;
-  return sources.map((source, log) => {
+    canStartThreads() && files.filter(({ bytes }) => bytes > THREAD_THRESHOLD_BYTES).length > 1;
+  return files.map((file, log) => {
     const reading = readings[log] as LogReading;
-    const { path, name, bytes } = source;
+    const { path, name, bytes } = file;
     return usesThreads && path !== undefined && bytes > THREAD_THRESHOLD_BYTES
-      ? new ThreadedLog({ path, name, reading, options }, source.onRead)
-      : new LogEvents(source, reading, options);
+      ? new ThreadedLog({ path, name, reading, options }, file.onRead)
+      : new LogEvents(file, reading, options);
   });
 };
 

@@ -120,8 +120,8 @@ const OVERLAPS_KEPT = 100;
  */
 const ENCOUNTERS_KEPT = 1_000;
 /** How many holds before and after the first overlap are kept for the report's timeline. */
-const EXCERPT_BEFORE = 300;
-const EXCERPT_AFTER = 50;
+const TIMELINE_HOLDS_BEFORE = 300;
+const TIMELINE_HOLDS_AFTER = 50;
 /**
  * Once there are this many locks, those that nobody holds are forgotten. Some logs have a lock for
  * each purchase.
@@ -144,7 +144,7 @@ export class OverlapFinder {
   readonly #doubts = new Map<DoubtKind, Doubt>();
   /** The first overlaps. `overlapCount` counts the later ones too. */
   readonly overlaps: LoggedOverlap[] = [];
-  readonly #excerptHolds: OpenHold[] = [];
+  readonly #timelineHolds: OpenHold[] = [];
   /**
    * The open holds of all locks. Kept only once a line lacks the name of its lock, so that other
    * logs do not pay for it.
@@ -186,8 +186,8 @@ export class OverlapFinder {
    * The holds for the report's timeline: those around the first overlap, or else the last ones, and
    * those of all overlaps that were kept.
    */
-  get excerpt(): readonly LoggedHold[] {
-    const drawn = this.#excerptHolds.filter(({ isUndone }) => !isUndone).map(asLoggedHold);
+  get timelineHolds(): readonly LoggedHold[] {
+    const drawn = this.#timelineHolds.filter(({ isUndone }) => !isUndone).map(asLoggedHold);
     const drawnEnters = new Set(drawn.map(({ enter }) => enter));
     const overlappingByEnter = new Map(
       this.overlaps.flatMap(({ holds }) => holds.map((hold) => [hold.enter, hold] as const)),
@@ -272,7 +272,7 @@ export class OverlapFinder {
   }
 
   seeVague(type: 'vague-enter' | 'vague-exit', who: string, key: string, line: LogLine): void {
-    if ((this.#vague?.meetings.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
+    if ((this.#vague?.overlaps.size ?? 0) > KEYS_KEPT) this.#doubtVagueHolds();
     this.#vague ??= new VagueHolds(this.#options.contractOf);
     if (type === 'vague-exit') this.#vague.exit(who, key, line);
     else this.#vague.enter({ who, key, enter: line }, this.#keys.get(key)?.open ?? []);
@@ -296,10 +296,10 @@ export class OverlapFinder {
 
   /** Reports each vague hold that overlapped another, if its name is that of a real lock. */
   #doubtVagueHolds(): void {
-    for (const [key, [vague, { who, enter }]] of this.#vague?.meetings ?? []) {
+    for (const [key, [vague, { who, enter }]] of this.#vague?.overlaps ?? []) {
       if (this.#keys.has(key)) this.#addDoubt('vague', [vague, { who, key, enter }]);
     }
-    this.#vague?.meetings.clear();
+    this.#vague?.overlaps.clear();
   }
 
   /** Some programs do not say which lock they release. It is clear if the worker has only one. */
@@ -323,7 +323,7 @@ export class OverlapFinder {
   /**
    * Whether this is the same line again from another log, such as a combined log of all workers.
    */
-  #isRepeated(before: LogLine | undefined, line: LogLine): boolean {
+  #isCopiedLine(before: LogLine | undefined, line: LogLine): boolean {
     return (
       this.#chronology.by === 'at' &&
       before !== undefined &&
@@ -341,7 +341,7 @@ export class OverlapFinder {
     shared: boolean,
   ): void {
     const own = state.open.find((open) => open.who === who);
-    if (this.#isRepeated(own?.enter, line)) return;
+    if (this.#isCopiedLine(own?.enter, line)) return;
     const { ttl } = this.#options;
     const leaseEnd = until === UNKNOWN_LEASE_END && ttl !== undefined ? line.at + ttl : until;
     const hold: OpenHold = {
@@ -358,7 +358,7 @@ export class OverlapFinder {
     };
     this.holds += 1;
     this.hasReaders ||= shared;
-    this.#addToExcerpt(hold);
+    this.#addToTimeline(hold);
     if (own) {
       this.#doubtHolds('twice', [own, hold]);
       this.#end(state, own);
@@ -393,11 +393,11 @@ export class OverlapFinder {
     else if (!others) this.#noteGap(latest, latest.exit, hold);
   }
 
-  #addToExcerpt(hold: OpenHold): void {
+  #addToTimeline(hold: OpenHold): void {
     if (this.overlapCount > 0) this.#holdsSinceOverlap += 1;
-    if (this.#holdsSinceOverlap <= EXCERPT_AFTER) this.#excerptHolds.push(hold);
-    if (this.#excerptHolds.length > 2 * EXCERPT_BEFORE) {
-      this.#excerptHolds.splice(0, EXCERPT_BEFORE);
+    if (this.#holdsSinceOverlap <= TIMELINE_HOLDS_AFTER) this.#timelineHolds.push(hold);
+    if (this.#timelineHolds.length > 2 * TIMELINE_HOLDS_BEFORE) {
+      this.#timelineHolds.splice(0, TIMELINE_HOLDS_BEFORE);
     }
   }
 
@@ -433,7 +433,7 @@ export class OverlapFinder {
   ): void {
     this.exits += 1;
     const own = state.open.find((hold) => hold.who === who);
-    if (!own && state.latest?.who === who && this.#isRepeated(state.latest.exit, line)) return;
+    if (!own && state.latest?.who === who && this.#isCopiedLine(state.latest.exit, line)) return;
     const mayHaveLeftAlready =
       type !== 'releasing' && (state.releasing?.delete(who) || type === 'left');
     if (type === 'releasing') state.releasing = (state.releasing ?? new Set<string>()).add(who);
@@ -442,7 +442,7 @@ export class OverlapFinder {
       own.seen = line;
       state.latest = own;
       this.#end(state, own);
-    } else if (!mayHaveLeftAlready && this.#mayHaveMet(state, who)) {
+    } else if (!mayHaveLeftAlready && this.#mayHaveOverlapped(state, who)) {
       this.#addDoubt('no-enter', [{ who, key, exit: line }]);
     }
     state.entersAtExit.set(who, state.enters);
@@ -453,7 +453,7 @@ export class OverlapFinder {
    * since this worker last left. The very first exit is harmless, since a log may begin while one
    * worker is inside.
    */
-  #mayHaveMet({ open, enters, entersAtExit }: KeyState, who: string): boolean {
+  #mayHaveOverlapped({ open, enters, entersAtExit }: KeyState, who: string): boolean {
     const entersAtLastExit = entersAtExit.get(who);
     const hasAnyoneEnteredSince = enters > (entersAtLastExit ?? 0);
     const hasAnotherLeftFirst = entersAtLastExit === undefined && entersAtExit.size > 0;
@@ -485,8 +485,8 @@ export class OverlapFinder {
   #judgeEncounter({ later, others }: Encounter): void {
     if (later.isUndone) return;
     const contract = this.#options.contractOf(later.key);
-    const real = others.filter(({ isUndone }) => !isUndone);
-    const certain = real.filter(
+    const granted = others.filter(({ isUndone }) => !isUndone);
+    const certain = granted.filter(
       (other) =>
         this.#chronology.isBefore(later.enter, other.seen) &&
         this.#chronology.isBefore(other.enter, later.seen),
@@ -500,10 +500,10 @@ export class OverlapFinder {
       }
       return;
     }
-    const hadRoom = blockersOf(contract, later, real).length === 0;
+    const hadRoom = blockersOf(contract, later, granted).length === 0;
     if (hadRoom) return;
-    const unended = real.find(({ exit }) => !exit);
-    this.#doubtHolds(unended ? 'no-exit' : 'close', [unended ?? real[0] ?? later, later]);
+    const unended = granted.find(({ exit }) => !exit);
+    this.#doubtHolds(unended ? 'no-exit' : 'close', [unended ?? granted[0] ?? later, later]);
   }
 
   #addOverlap(holds: readonly OpenHold[]): void {

@@ -13,7 +13,7 @@ import type { Calendar } from '../time/calendar.ts';
 import type { LogLine } from '../time/chronology.ts';
 
 /** A run of a job, known by the log line of its start. */
-export interface LoggedTurn {
+export interface LoggedRun {
   readonly who: string;
   readonly enter: LogLine;
 }
@@ -21,11 +21,11 @@ export interface LoggedTurn {
 /** Two consecutive runs of the job `key`. */
 export interface Repeat {
   readonly key: string;
-  readonly turns: readonly [LoggedTurn, LoggedTurn];
+  readonly runs: readonly [LoggedRun, LoggedRun];
 }
 
 /** The latest run of a job, with statistics about its earlier runs. */
-interface LatestTurn extends LoggedTurn {
+interface LatestRun extends LoggedRun {
   /** The number of the calendar period in which it began. */
   readonly period: number;
   /** How often the job began before. */
@@ -55,7 +55,7 @@ export class RepeatFinder {
   readonly #nearGap: Nanos;
   readonly period: Period;
   /** By the name of the job. */
-  readonly #latest = new Map<string, LatestTurn>();
+  readonly #latest = new Map<string, LatestRun>();
   /** The shortest time between two starts by the same worker, apart from bursts. */
   #shortestOwnGap = Number.POSITIVE_INFINITY;
   /** The first repeats. `count` counts the later ones too. */
@@ -65,7 +65,7 @@ export class RepeatFinder {
    * The first two starts that lie in different periods, but are so close that they may be the same
    * scheduled run.
    */
-  close: Repeat | undefined;
+  tooCloseToCall: Repeat | undefined;
   /**
    * The first two starts that are in one period by the time zone of one of their logs, and not by
    * that of the other.
@@ -98,7 +98,7 @@ export class RepeatFinder {
    */
   get interval(): Nanos | undefined {
     const fewestGaps = 3;
-    const longest = this.longestGap(fewestGaps);
+    const longest = this.longestGapOfMostFrequent(fewestGaps);
     return longest === undefined ? undefined : Math.min(longest, this.#shortestOwnGap);
   }
 
@@ -106,7 +106,7 @@ export class RepeatFinder {
    * The most frequent job is the one whose longest gap is the smallest. Only jobs with at least
    * `fewestGaps` gaps count. Undefined if there is none.
    */
-  longestGap(fewestGaps: number): Nanos | undefined {
+  longestGapOfMostFrequent(fewestGaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;
     for (const { earlierStarts, longestGap } of this.#latest.values()) {
       if (earlierStarts >= fewestGaps) longest = Math.min(longest, longestGap);
@@ -124,64 +124,64 @@ export class RepeatFinder {
     // After a failure, the next start is a retry and not a repeat.
     if (type === 'failed') this.#latest.delete(key);
     if (type !== 'enter') return;
-    const before = this.#latest.get(key);
+    const previous = this.#latest.get(key);
     // The same line stands in two logs, such as one of a worker and one of all.
     if (
-      before &&
-      before.who === who &&
-      before.enter.log !== enter.log &&
-      before.enter.at === enter.at
+      previous &&
+      previous.who === who &&
+      previous.enter.log !== enter.log &&
+      previous.enter.at === enter.at
     ) {
       return;
     }
     const period = this.#periodOf(enter);
-    if (!before) {
+    if (!previous) {
       this.#latest.set(key, { who, enter, period, earlierStarts: 0, longestGap: 0, gaps: [] });
       return;
     }
     // Each worker begins its work by its own clock, so the gap needs no allowance for clock error.
-    const gap = enter.at - before.enter.at;
-    const turn: LatestTurn = {
+    const gap = enter.at - previous.enter.at;
+    const run: LatestRun = {
       who,
       enter,
       period,
-      earlierStarts: before.earlierStarts + 1,
-      longestGap: Math.max(before.longestGap, gap),
-      gaps: [...before.gaps.slice(1 - GAPS_KEPT), gap],
+      earlierStarts: previous.earlierStarts + 1,
+      longestGap: Math.max(previous.longestGap, gap),
+      gaps: [...previous.gaps.slice(1 - GAPS_KEPT), gap],
     };
-    this.#latest.set(key, turn);
-    this.#noteGap(key, before, turn, gap);
-    this.#comparePeriods(key, before, turn, gap);
+    this.#latest.set(key, run);
+    this.#noteGap(key, previous, run, gap);
+    this.#comparePeriods(key, previous, run, gap);
   }
 
-  #noteGap(key: string, before: LatestTurn, turn: LatestTurn, gap: Nanos): void {
-    if (before.who === turn.who && gap > BURST_GAP) {
+  #noteGap(key: string, previous: LatestRun, run: LatestRun, gap: Nanos): void {
+    if (previous.who === run.who && gap > BURST_GAP) {
       this.#shortestOwnGap = Math.min(this.#shortestOwnGap, gap);
     }
     // The list of the tightest job keeps growing until it has `GAPS_KEPT` gaps.
-    const extendsTightest = key === this.tightest?.key && turn.earlierStarts <= GAPS_KEPT;
+    const extendsTightest = key === this.tightest?.key && run.earlierStarts <= GAPS_KEPT;
     if (gap < this.#tightestGap || extendsTightest) {
-      this.tightest = { key, gaps: turn.gaps };
+      this.tightest = { key, gaps: run.gaps };
     }
     this.#tightestGap = Math.min(this.#tightestGap, gap);
   }
 
   /** The two logs may have different time zones, so the periods are compared in each of them. */
-  #comparePeriods(key: string, before: LatestTurn, turn: LatestTurn, gap: Nanos): void {
+  #comparePeriods(key: string, previous: LatestRun, run: LatestRun, gap: Nanos): void {
     const isSameByEarlierZone =
-      before.period === this.#periodOf({ ...turn.enter, log: before.enter.log });
+      previous.period === this.#periodOf({ ...run.enter, log: previous.enter.log });
     const isSameByLaterZone =
-      turn.period === this.#periodOf({ ...before.enter, log: turn.enter.log });
+      run.period === this.#periodOf({ ...previous.enter, log: run.enter.log });
     if (isSameByEarlierZone !== isSameByLaterZone) {
-      this.zoneDependent ??= { key, turns: [before, turn] };
+      this.zoneDependent ??= { key, runs: [previous, run] };
     } else if (isSameByEarlierZone) {
       this.count += 1;
-      if (this.repeats.length < REPEATS_KEPT) this.repeats.push({ key, turns: [before, turn] });
+      if (this.repeats.length < REPEATS_KEPT) this.repeats.push({ key, runs: [previous, run] });
     } else if (gap <= this.#nearGap) {
-      this.close ??= { key, turns: [before, turn] };
+      this.tooCloseToCall ??= { key, runs: [previous, run] };
     } else if (gap < this.#closestGap) {
       this.#closestGap = gap;
-      this.closest = { key, turns: [before, turn] };
+      this.closest = { key, runs: [previous, run] };
     }
   }
 }

@@ -34,7 +34,7 @@ export class VagueHolds {
    * For each name, the first vague hold that overlapped another hold. The name may turn out not to
    * be that of a lock.
    */
-  readonly meetings = new Map<string, VagueOverlap>();
+  readonly overlaps = new Map<string, VagueOverlap>();
 
   constructor(contractOf: (key: string) => Contract) {
     this.#contractOf = contractOf;
@@ -69,8 +69,8 @@ export class VagueHolds {
    */
   exit(who: string, key: string, exit: LogLine): void {
     const own = this.#removeOpenHold(who, key);
-    if (own?.overlapped && !this.meetings.has(key)) {
-      this.meetings.set(key, [{ ...own.start, exit }, own.overlapped]);
+    if (own?.overlapped && !this.overlaps.has(key)) {
+      this.overlaps.set(key, [{ ...own.start, exit }, own.overlapped]);
     }
   }
 

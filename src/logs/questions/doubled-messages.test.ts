@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
+import { answerOn, examined, logFile, START_TIME } from '../logs.fixture.ts';
 import { withAnswer } from './answers.ts';
 
 const lines = (text: string, ...seconds: number[]): string[] =>
-  seconds.map((second) => `${isoDate(NOON + 1_000 * second)} INFO ${text}`);
+  seconds.map((second) => `${isoDate(START_TIME + 1_000 * second)} INFO ${text}`);
 const examinedLines = (logs: string[][]) =>
   examined(logs.map((log, index) => logFile(`${index}.log`, log.join('\n'))));
 

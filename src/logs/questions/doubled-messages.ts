@@ -100,18 +100,19 @@ const suggestionFor = async (
   const enter = enterOptionFor(shape);
   if (enter === undefined) return undefined;
   // Any period would do here, since we only need the gaps between starts.
-  const first = await judgeWithAnswer(files, options, { enter, oncePer: '1d' });
+  const judgedByEnter = await judgeWithAnswer(files, options, { enter, oncePer: '1d' });
   // A text that also fits other messages would take the steps of one run for several runs.
-  const matchesOtherMessages = first !== undefined && first.finder.holds > shape.count;
-  if (!first || matchesOtherMessages) return undefined;
-  const hasPossibleKey = possibleKeyOf(first) !== undefined;
-  for (const choice of jobNameChoices(enter, first)) {
+  const matchesOtherMessages =
+    judgedByEnter !== undefined && judgedByEnter.finder.holds > shape.count;
+  if (!judgedByEnter || matchesOtherMessages) return undefined;
+  const hasPossibleKey = possibleKeyOf(judgedByEnter) !== undefined;
+  for (const choice of jobNameChoices(enter, judgedByEnter)) {
     const answer = { enter, ...choice.answer };
     // A choice that adds `--key` divides the starts among jobs differently, so the logs are judged
     // again.
     const byDay = hasPossibleKey
       ? await judgeWithAnswer(files, options, { ...answer, oncePer: '1d' })
-      : first;
+      : judgedByEnter;
     const gapsBetweenStarts = byDay?.repeats?.tightest?.gaps ?? [];
     // If the gaps look like duplicates of a scheduled run (1 s, 24 h, 1 s), this gives the periods
     // to try.

@@ -1,13 +1,13 @@
 /** Where the logs leave the verdict open, the suggested options settle it. */
 import { expect, it } from 'vitest';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
+import { answerOn, examined, logFile, START_TIME } from '../logs.fixture.ts';
 import { withAnswer } from './answers.ts';
 import { UNSTATED_PERIOD } from './periods.ts';
 import { optionOf } from './picked-messages.ts';
 
 const timed = (...lines: readonly string[]): string[] =>
-  lines.map((line, second) => `${isoDate(NOON + 1_000 * second)} ${line}`);
+  lines.map((line, second) => `${isoDate(START_TIME + 1_000 * second)} ${line}`);
 
 /** The options of each suggestion, and the exit code that they give. */
 const followed = async (lines: readonly string[]) => {
@@ -151,7 +151,7 @@ it('suggests one clock for a short overlap, unless it may be a release that was 
       [enter, 'w2 acquired'],
       [40, 'w1 released'],
       [45, 'w2 released'],
-    ].map(([at, did]) => `${isoDate(NOON + Number(at))} ${did} lock`);
+    ].map(([at, did]) => `${isoDate(START_TIME + Number(at))} ${did} lock`);
   expect(await followed(log(2))).toEqual([[{ clockError: '0ms' }, 1]]);
   expect(await followed(log(38))).toEqual([]);
 });
@@ -188,7 +188,7 @@ const sidekiqRuns = (firstEnd: string): string[] =>
     [3_605, 't2', 'done'],
   ].map(
     ([second, thread, did]) =>
-      `${isoDate(NOON + 1_000 * Number(second))} pid=7 tid=${thread} class=SyncJob jid=a1 INFO: ${did}`,
+      `${isoDate(START_TIME + 1_000 * Number(second))} pid=7 tid=${thread} class=SyncJob jid=a1 INFO: ${did}`,
   );
 
 it('does not pass a queued job that ran again after it was done', async () => {
@@ -216,7 +216,7 @@ it('does not take a retry for a job that ran twice', async () => {
 it('offers the longer pause between three starts as the period', async () => {
   const log = [0, 1_440, 1_450].map(
     (minute, run) =>
-      `${isoDate(NOON + 60_000 * minute)} h1 CRON[${run + 1}]: (root) CMD (/opt/mail.sh)`,
+      `${isoDate(START_TIME + 60_000 * minute)} h1 CRON[${run + 1}]: (root) CMD (/opt/mail.sh)`,
   );
   expect(await followed(log)).toEqual([
     [{ oncePer: '1d' }, 1],

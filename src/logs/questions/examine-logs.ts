@@ -49,14 +49,14 @@ const questionToSettle = async (
   const sources = judged.logs[0]?.reading.wording.sources ?? [];
   // A queue such as Celery logs only the results of jobs, by their IDs. If the user has not given
   // `--key`, we can suggest judging them by the field that groups them, such as their class.
-  const group = sources.find(({ logsResults }) => logsResults)?.group;
-  if (group !== undefined && options.key === undefined) {
+  const groupField = sources.find(({ logsResults }) => logsResults)?.group;
+  if (groupField !== undefined && options.key === undefined) {
     // A job was delivered twice. Only further log lines can show whether it ran twice, so no option
     // helps.
     if (judged.redelivery) return onlySuggesting([]);
     // `sentTwice` also offers to keep judging by ID, which would not settle the verdict.
-    const { suggestions } = await sentTwice(files, options, group);
-    return onlySuggesting(suggestions.filter(({ answer }) => answer.key === group));
+    const { suggestions } = await sentTwice(files, options, groupField);
+    return onlySuggesting(suggestions.filter(({ answer }) => answer.key === groupField));
   }
   // Options such as `--key` or `--who` help only if something could be compared: the ends of holds,
   // or the starts that `--once-per` counts.
@@ -65,9 +65,13 @@ const questionToSettle = async (
   // For a scheduler, `--once-per` is suggested if some job began more than once, or if
   // there is nothing else to suggest.
   const isSchedule = sources.some(({ kind }) => kind === 'schedule');
-  const periods = isSchedule ? await tryPeriods(files, options) : undefined;
-  const oncePer = periods && (periods.matters || settling.length === 0) ? periods.suggestions : [];
-  if (oncePer.length + settling.length > 0) return onlySuggesting([...oncePer, ...settling]);
+  const triedPeriods = isSchedule ? await tryPeriods(files, options) : undefined;
+  const periodSuggestions =
+    triedPeriods && (triedPeriods.hasSecondStart || settling.length === 0)
+      ? triedPeriods.suggestions
+      : [];
+  if (periodSuggestions.length + settling.length > 0)
+    return onlySuggesting([...periodSuggestions, ...settling]);
   // The last resort, if lock events seem to be missing, is to ask which messages they are.
   return lacksLines(judged) ? await questionAboutLines(files, options, judged) : onlySuggesting([]);
 };

@@ -74,7 +74,7 @@ const HINT_WORDS = new Set([
  * Whether a word says something about what happened, and so is not a variable part of its message.
  */
 export const isHint = (word: string): boolean =>
-  wordsIn(word).length > 0 && wordsIn(word).every((one) => HINT_WORDS.has(one));
+  wordsIn(word).length > 0 && wordsIn(word).every((part) => HINT_WORDS.has(part));
 
 export interface Hints {
   readonly meaning?: 'enter' | 'exit' | 'holds';

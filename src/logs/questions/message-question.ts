@@ -84,7 +84,9 @@ const messageQuestion = async (
     judged.logs.some(({ reading }) => judgesKnownProgram(reading.wording));
   const proposed = isKnownProgram ? undefined : proposedPicks(messages);
   // Unless a proposed `enter` has words about a lock, the log is taken to be about jobs.
-  const isWork = (proposed?.enter ?? []).every(({ example }) => hintsIn(example).topic !== 'lock');
+  const messagesSuggestJobs = (proposed?.enter ?? []).every(
+    ({ example }) => hintsIn(example).topic !== 'lock',
+  );
   const programRunsJobs = judged.logs[0]?.reading.wording.sources.some(
     ({ kind }) => kind === 'schedule' || kind === 'jobs',
   );
@@ -95,7 +97,7 @@ const messageQuestion = async (
   if (!proposed || newChanges.length === 0) {
     // There are no new messages to propose. What remains are other options, such as `--key` or
     // `--who`, and for jobs `--once-per`.
-    const isAboutJobs = isKnownProgram ? programRunsJobs : isWork;
+    const isAboutJobs = isKnownProgram ? programRunsJobs : messagesSuggestJobs;
     return {
       ...listing,
       suggestions: isAboutJobs
@@ -119,7 +121,7 @@ const messageQuestion = async (
       changes.map((change) => [change, pickedOptions[change]]),
     );
     suggestions.push(
-      ...(await verifiedSuggestions(files, options, { conditions, answer }, isWork)),
+      ...(await verifiedSuggestions(files, options, { conditions, answer }, messagesSuggestJobs)),
     );
   }
   return suggestions.length === 0
@@ -139,10 +141,10 @@ export const questionAboutLines = async (
   const question = await messageQuestion(files, options, judged);
   const suggestions = await withoutGuessedPasses(files, options, question.suggestions);
   // A command is complete unless it has a placeholder for the period, which the user must fill in.
-  const isComplete = suggestions.some(({ answer }) => answer.oncePer !== UNSTATED_PERIOD);
+  const hasCompleteCommand = suggestions.some(({ answer }) => answer.oncePer !== UNSTATED_PERIOD);
   const hasUserChosen = options.oncePer !== undefined || namesMessages(options);
   // Timing is the last resort: nothing was understood, and the user has named no period or message.
-  if (isComplete || judged.finder.holds > 0 || hasUserChosen) {
+  if (hasCompleteCommand || judged.finder.holds > 0 || hasUserChosen) {
     return question;
   }
   return {
@@ -159,7 +161,7 @@ const verifiedSuggestions = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
   proposal: Suggestion,
-  isWork: boolean,
+  messagesSuggestJobs: boolean,
 ): Promise<Suggestion[]> => {
   if (files.some(({ bytes }) => bytes > LARGEST_REREAD_BYTES)) return [proposal];
   const { conditions, answer } = proposal;
@@ -167,15 +169,20 @@ const verifiedSuggestions = async (
   if (!judged || judged.finder.holds === 0) return [];
   // Some programs print the time only when a job begins, so their exits cannot be put in order. Try
   // again with only `--enter` and its condition, which is the first.
-  if (judged.disorder?.why === 'untimed-line' && isWork && answer.enter && answer.exit) {
+  if (
+    judged.disorder?.why === 'untimed-line' &&
+    messagesSuggestJobs &&
+    answer.enter &&
+    answer.exit
+  ) {
     return await verifiedSuggestions(
       files,
       options,
       { conditions: conditions.slice(0, 1), answer: { enter: answer.enter } },
-      isWork,
+      messagesSuggestJobs,
     );
   }
-  const followUps = isWork
+  const followUps = messagesSuggestJobs
     ? await repeatOrSettlingSuggestions(files, withAnswer(options, answer), judged)
     : settlingSuggestions(judged, withAnswer(options, answer));
   const { keys } = judged;

@@ -72,11 +72,13 @@ const messageWords = (text: string, time: string | undefined): string[] => {
   const words = text.slice(isTimeInHeader ? timeTo : 0).match(PART) ?? [];
   const isWord = (at: number): boolean =>
     WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
-  const pair = words.findIndex((word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'));
-  const hint = words.findIndex((word, at) => isWord(at) && isHint(word));
+  const firstPairAt = words.findIndex(
+    (word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'),
+  );
+  const firstHintAt = words.findIndex((word, at) => isWord(at) && isHint(word));
   // The earlier of these two places lies in the message. If the line has neither, its last word
   // does.
-  const [inMessage = words.findLastIndex((_, at) => isWord(at))] = [pair, hint]
+  const [inMessage = words.findLastIndex((_, at) => isWord(at))] = [firstPairAt, firstHintAt]
     .filter((at) => at !== -1)
     .toSorted((one, other) => one - other);
   let first = Math.max(0, inMessage);
@@ -134,7 +136,7 @@ const mergedAt = (drafts: readonly Draft[], at: number): Draft[] => {
   const groups = new Map<string, Draft>();
   for (const draft of drafts) {
     const part = draft.parts[at];
-    const others = draft.parts.filter(
+    const otherFixedWords = draft.parts.filter(
       (otherPart, place) => place !== at && typeof otherPart === 'string',
     );
     // Some other word must say what happened (a hint, such as `started`). Otherwise unrelated
@@ -142,7 +144,7 @@ const mergedAt = (drafts: readonly Draft[], at: number): Draft[] => {
     const mayVary =
       part !== undefined &&
       (typeof part !== 'string' || !isHint(part)) &&
-      others.some((otherPart) => isHint(String(otherPart)));
+      otherFixedWords.some((otherPart) => isHint(String(otherPart)));
     const name = `${draft.change} ${draft.field} ${mayVary} ${groupKeyOf(draft.parts, mayVary ? at : -1)}`;
     const known = groups.get(name);
     if (known) merge(known, draft.parts, draft.count);

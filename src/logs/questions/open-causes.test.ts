@@ -5,12 +5,12 @@
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
+import { answerOn, examined, logFile, START_TIME } from '../logs.fixture.ts';
 import type { JudgeLogsOptions } from '../overlaps/judge-logs.ts';
 import { withAnswer } from './answers.ts';
 
 const timed = (...lines: readonly string[]): string[] =>
-  lines.map((line, step) => `${isoDate(NOON + 3_000 * step)} ${line}`);
+  lines.map((line, step) => `${isoDate(START_TIME + 3_000 * step)} ${line}`);
 const suggestionsFor = async (logs: readonly string[][], options: JudgeLogsOptions = {}) => {
   const files = logs.map((log, index) => logFile(`${index}.log`, log.join('\n')));
   return (await examined(files, options)).question.suggestions;

@@ -1,11 +1,12 @@
 /** A job passes only by a period that the user has stated, or by its own ID. */
 import { describe, expect, it } from 'vitest';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
+import { answerOn, examined, logFile, START_TIME } from '../logs.fixture.ts';
 import { withAnswer } from './answers.ts';
 import { UNSTATED_PERIOD } from './periods.ts';
 
-const at = (second: number, text: string): string => `${isoDate(NOON + 1_000 * second)} ${text}`;
+const at = (second: number, text: string): string =>
+  `${isoDate(START_TIME + 1_000 * second)} ${text}`;
 const per = (oncePer: string) => withAnswer({}, { oncePer });
 const questionOn = (logs: readonly string[][]) =>
   examined(logs.map((lines, index) => logFile(`${index}.log`, lines.join('\n'))));

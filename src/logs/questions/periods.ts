@@ -28,7 +28,8 @@ export const likelyPeriod = (byMinute: RepeatFinder): string => {
   // had two starts.
   const hasNoRepeats = byMinute.count === 0;
   const fewestGaps = 2;
-  const gap = byMinute.interval ?? (hasNoRepeats ? byMinute.longestGap(fewestGaps) : undefined);
+  const gap =
+    byMinute.interval ?? (hasNoRepeats ? byMinute.longestGapOfMostFrequent(fewestGaps) : undefined);
   return gap === undefined ? '1m' : periodWithin(gap);
 };
 
@@ -69,7 +70,7 @@ export interface Doubling {
  * gaps of 1 s, 24 h and 1 s do. Starts at a steady pace do not, even around an outage.
  * @returns undefined if they do not
  */
-export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | undefined => {
+export const doublingIn = (gaps: readonly Nanos[], workerCount: number): Doubling | undefined => {
   const sorted = gaps.toSorted((one, other) => one - other);
   // The first big step in the sorted gaps divides them into short gaps and pauses. Without such a
   // step, all gaps count as short.
@@ -82,7 +83,7 @@ export const doublingIn = (gaps: readonly Nanos[], workers: number): Doubling | 
   // Three workers that each start the same scheduled run make only two short gaps in a row. So as
   // many short gaps in a row as there are workers show the job's normal pace, unless the first gap
   // is a second or less.
-  const paceLength = Math.max(2, workers);
+  const paceLength = Math.max(2, workerCount);
   const hasPace = gaps.some(
     (gap, at) =>
       gap > SECOND && gaps.slice(at, at + paceLength).filter(isShort).length >= paceLength,

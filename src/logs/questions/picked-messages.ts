@@ -22,7 +22,7 @@ const valuesOf = (part: MessagePart): string[] =>
   typeof part === 'string' ? [] : [...part].map(slotValue);
 
 /** An ending such as `in {*}`, which says nothing and may be missing in other lines. */
-const EMPTY_END = /(?: (?:\{\*\}|at|in|after|for|to|with|on|of|from|:))*[.,:]*$/;
+const NEEDLESS_ENDING = /(?: (?:\{\*\}|at|in|after|for|to|with|on|of|from|:))*[.,:]*$/;
 
 /**
  * A message as `--enter` takes it. `slots` gives names such as `{key}` to variable parts, by their
@@ -40,7 +40,7 @@ export const optionOf = (
   const short = text
     .replaceAll(/\{\*\}(?: \{\*\})+/g, '{*}')
     .replace(/^\{\*\} /, '')
-    .replace(EMPTY_END, '');
+    .replace(NEEDLESS_ENDING, '');
   // A text without slots is a regular expression.
   return isTemplate(short) ? short : escapePattern(short);
 };
@@ -179,7 +179,7 @@ export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefine
     shape.change === 'inside' || !shape.change ? hintsOf(shape).meaning : shape.change;
   // A message is unusable if it also matches its own negation: `Job {*} started` would match
   // `Job 7 not started`.
-  const isDistinct = (shape: MessageShape): boolean => {
+  const differsFromNegation = (shape: MessageShape): boolean => {
     const pattern = templatePattern(
       shape.parts.map((part) => (typeof part === 'string' ? part : '{*}')).join(' '),
     );
@@ -196,13 +196,15 @@ export const proposedPicks = (shapes: readonly MessageShape[]): Picks | undefine
   const withMeaning = (change: AskedChange): MessageShape[] =>
     shapes.filter(
       (shape) =>
-        meaning(shape) === change && hintsOf(shape).topic !== 'service' && isDistinct(shape),
+        meaning(shape) === change &&
+        hintsOf(shape).topic !== 'service' &&
+        differsFromNegation(shape),
     );
   const [enters = [], exits = [], holds = []] = ASKED_CHANGES.map(withMeaning);
   // The messages that go with an `enter`: all that are already understood, and the best new one.
-  const partnersOf = (enter: MessageShape, all: readonly MessageShape[]): MessageShape[] => {
-    const alreadyRead = all.filter(({ change }) => change === 'exit' || change === 'holds');
-    const others = all.filter(
+  const partnersOf = (enter: MessageShape, candidates: readonly MessageShape[]): MessageShape[] => {
+    const alreadyRead = candidates.filter(({ change }) => change === 'exit' || change === 'holds');
+    const others = candidates.filter(
       (other) => !alreadyRead.includes(other) && affinity(enter, other) >= LEAST_AFFINITY,
     );
     return [

@@ -75,8 +75,9 @@ const repeatsOfScheduler = async (
   source: string,
 ): Promise<SecondLook | undefined> => {
   // `tryPeriods` gives nothing if the user has stated a period, which is then used.
-  const periods = await tryPeriods(files, { ...options, source });
-  const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { source })))?.repeats;
+  const triedPeriods = await tryPeriods(files, { ...options, source });
+  const repeats = (triedPeriods?.judged ?? (await judgeWithAnswer(files, options, { source })))
+    ?.repeats;
   // If a lock was judged, only a repeat by another worker speaks against it. If jobs were judged,
   // the verdict says nothing about the scheduler, and any second start counts.
   const wasLockJudged = judged.logs[0]?.reading.wording.sources.every(
@@ -84,14 +85,14 @@ const repeatsOfScheduler = async (
   );
   const repeat = possibleRepeats(repeats).find((found) => !wasLockJudged || isByTwoWorkers(found));
   // With a guessed period, even starts in different periods may be too many.
-  const anySecondStartCounts = !wasLockJudged && periods !== undefined;
+  const anySecondStartCounts = !wasLockJudged && triedPeriods !== undefined;
   const job = repeat?.key ?? (anySecondStartCounts ? repeats?.tightest?.key : undefined);
   if (job === undefined) return undefined;
   return {
     openQuestion: `Nothing else was found, but ${source} began ${job} more than once, and may have done so too often.`,
     suggestions: combineWithEach(
       { conditions: [`the jobs of ${source} are the question`], answer: { source } },
-      periods?.suggestions ?? [],
+      triedPeriods?.suggestions ?? [],
     ),
   };
 };
@@ -99,10 +100,10 @@ const repeatsOfScheduler = async (
 /** The certain repeats, and the first pair of starts that is too close to call. */
 const possibleRepeats = (finder: RepeatFinder | undefined): Repeat[] => [
   ...(finder?.repeats ?? []),
-  ...(finder?.close ? [finder.close] : []),
+  ...(finder?.tooCloseToCall ? [finder.tooCloseToCall] : []),
 ];
 
-const isByTwoWorkers = ({ turns: [first, second] }: Repeat): boolean => first.who !== second.who;
+const isByTwoWorkers = ({ runs: [first, second] }: Repeat): boolean => first.who !== second.who;
 
 /**
  * Looks for several jobs with the same value in `groupField`, such as their class. A job that was
@@ -111,24 +112,25 @@ const isByTwoWorkers = ({ turns: [first, second] }: Repeat): boolean => first.wh
 export const sentTwice = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
-  group: string,
+  groupField: string,
 ): Promise<SecondLook> => {
-  const periods = await tryPeriods(files, { ...options, key: group });
-  const repeats = (periods?.judged ?? (await judgeWithAnswer(files, options, { key: group })))
-    ?.repeats;
+  const triedPeriods = await tryPeriods(files, { ...options, key: groupField });
+  const repeats = (
+    triedPeriods?.judged ?? (await judgeWithAnswer(files, options, { key: groupField }))
+  )?.repeats;
   // No group began twice, or each job is due only once ever, so that there is no schedule to ask
   // about.
   if (!repeats?.tightest || repeats.period === EVER) return { suggestions: [] };
-  const fitsStatedPeriod = !periods && repeats.count === 0 && !repeats.close;
+  const fitsStatedPeriod = !triedPeriods && repeats.count === 0 && !repeats.tooCloseToCall;
   if (fitsStatedPeriod) return { suggestions: [] };
   return {
     openQuestion: `No ID ran twice, but ${repeats.tightest.key} ran under several IDs. The log does not say whether it may.`,
     suggestions: [
       ...combineWithEach(
-        { conditions: [`it is a periodic job`], answer: { key: group } },
-        periods?.suggestions ?? [],
+        { conditions: [`it is a periodic job`], answer: { key: groupField } },
+        triedPeriods?.suggestions ?? [],
       ),
-      ...(periods
+      ...(triedPeriods
         ? [{ conditions: ['each ID is a job of its own'], answer: KEEP_JUDGING_BY_ID }]
         : []),
     ],
@@ -197,15 +199,18 @@ export const secondLook = async (
 const overlapInGroup = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
-  group: string,
+  groupField: string,
 ): Promise<SecondLook | undefined> => {
-  const grouped = await judgeWithAnswer(files, options, { key: group });
+  const grouped = await judgeWithAnswer(files, options, { key: groupField });
   const [overlap] = [...(grouped?.finder.overlaps ?? []), ...(grouped?.finder.doubts ?? [])];
   if (!overlap) return undefined;
   return {
     openQuestion: `No job ran twice at once, but different jobs of ${overlap.holds[0]?.key} seem to have overlapped. The log does not say whether they may.`,
     suggestions: [
-      { conditions: [`only one job of a ${group} may run at a time`], answer: { key: group } },
+      {
+        conditions: [`only one job of a ${groupField} may run at a time`],
+        answer: { key: groupField },
+      },
       { conditions: ['they may'], answer: KEEP_JUDGING_BY_ID },
     ],
   };
@@ -217,13 +222,13 @@ const uncheckedSchedule = async (
   options: JudgeLogsOptions,
   source: LogSource,
 ): Promise<SecondLook> => {
-  const periods = await tryPeriods(files, options);
-  const job = periods?.judged.repeats?.tightest?.key;
-  if (!periods || job === undefined) return { suggestions: [] };
+  const triedPeriods = await tryPeriods(files, options);
+  const job = triedPeriods?.judged.repeats?.tightest?.key;
+  if (!triedPeriods || job === undefined) return { suggestions: [] };
   const openQuestion = `No two runs overlapped, but ${job} began more than once, and these logs were not compared with its schedule.`;
-  const isRepeatedByAnother = possibleRepeats(periods.judged.repeats).some(isByTwoWorkers);
+  const isRepeatedByAnother = possibleRepeats(triedPeriods.judged.repeats).some(isByTwoWorkers);
   // A scheduler never passes without its period. A lock for scheduled jobs, such as ShedLock, does,
   // unless a second worker seems to have repeated a job.
   const isOpen = source.kind === 'schedule' || (source.guardsSchedule && isRepeatedByAnother);
-  return { ...(isOpen && { openQuestion }), suggestions: periods.suggestions };
+  return { ...(isOpen && { openQuestion }), suggestions: triedPeriods.suggestions };
 };

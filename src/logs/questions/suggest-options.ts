@@ -13,11 +13,11 @@ import { hasOnlyCopies } from '../verdict/one-sided-logs.ts';
 import { judgeWithAnswer, ONE_LOCK, type SuggestedOptions, type Suggestion } from './answers.ts';
 import { likelyPeriod, periodCondition, UNSTATED_PERIOD } from './periods.ts';
 
-interface PeriodTrial {
+interface TriedPeriods {
   /** The logs as judged with the likeliest period. */
   readonly judged: JudgedLogs;
   /** Whether some job began more than once. Otherwise no period can show a repeat. */
-  readonly matters: boolean;
+  readonly hasSecondStart: boolean;
   readonly suggestions: readonly Suggestion[];
 }
 
@@ -29,7 +29,7 @@ interface PeriodTrial {
 export const tryPeriods = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
-): Promise<PeriodTrial | undefined> => {
+): Promise<TriedPeriods | undefined> => {
   // The logs are first judged with an arbitrary period, to measure the gaps between starts.
   const byMinute = options.oncePer
     ? undefined
@@ -54,7 +54,7 @@ export const tryPeriods = async (
   };
   return {
     judged,
-    matters: byMinute.repeats.tightest !== undefined,
+    hasSecondStart: byMinute.repeats.tightest !== undefined,
     suggestions: [...proposed, unstated],
   };
 };
@@ -158,10 +158,13 @@ export const settlingSuggestions = (
 };
 
 /** Joins `first` with each of the `followUps`. If there are none, it stands alone. */
-export const combineWithEach = (first: Suggestion, next: readonly Suggestion[]): Suggestion[] =>
-  next.length === 0
+export const combineWithEach = (
+  first: Suggestion,
+  followUps: readonly Suggestion[],
+): Suggestion[] =>
+  followUps.length === 0
     ? [first]
-    : next.map(({ conditions, answer }) => ({
+    : followUps.map(({ conditions, answer }) => ({
         conditions: [...first.conditions, ...conditions],
         answer: { ...first.answer, ...answer },
       }));
@@ -181,7 +184,8 @@ export const repeatOrSettlingSuggestions = async (
   if (!periods) return settling;
   // With exits, overlaps can be judged without a period. A period is then suggested only if some
   // job began twice, and no doubt about the jobs' names has to be settled first.
-  if (exits > 0 && (!periods.matters || possibleKeyOf(judged) !== undefined)) return settling;
+  if (exits > 0 && (!periods.hasSecondStart || possibleKeyOf(judged) !== undefined))
+    return settling;
   const keyChoices =
     possibleKeyOf(periods.judged) === undefined ? [] : settlingSuggestions(periods.judged, options);
   const repeats = periods.suggestions.flatMap((suggestion) =>
@@ -207,10 +211,10 @@ const ONLY_OVERLAPS: Suggestion = { conditions: ['only runs at the same time mat
 export const withoutGuessedPasses = async (
   files: readonly LogFile[],
   options: JudgeLogsOptions,
-  all: readonly Suggestion[],
+  candidates: readonly Suggestion[],
 ): Promise<Suggestion[]> => {
   const suggestions = new Set<Suggestion>();
-  for (const suggestion of all) {
+  for (const suggestion of candidates) {
     const { answer } = suggestion;
     // A guessed period without other options is already known to show a repeat.
     const mayHideRepeat =
@@ -221,7 +225,7 @@ export const withoutGuessedPasses = async (
       mayHideRepeat && !(await judgeWithAnswer(files, options, answer))?.repeats?.count;
     const unstated = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
     const shown = showsNoRepeat
-      ? all.find((other) => JSON.stringify(other.answer) === unstated)
+      ? candidates.find((other) => JSON.stringify(other.answer) === unstated)
       : suggestion;
     if (shown) suggestions.add(shown);
   }

@@ -46,7 +46,7 @@ export const namesMessages = (asked: AskedOptions): boolean =>
   ASKED_CHANGES.some((change) => asked[change] !== undefined);
 
 /** One value of `--enter`, `--exit` or `--holds`, ready to be matched. */
-interface Condition {
+interface Matcher {
   readonly change: AskedChange;
   /** As on the command line. */
   readonly option: string;
@@ -58,13 +58,13 @@ interface Condition {
 
 /** Where a matcher matched in an entry, and what its named groups captured. */
 interface Match extends Span {
-  readonly condition: Condition;
+  readonly matcher: Matcher;
   readonly groups: Readonly<Record<string, string | undefined>>;
 }
 
 export class AskedLines {
   readonly #asked: AskedOptions;
-  readonly #conditions: readonly Condition[];
+  readonly #matchers: readonly Matcher[];
   /** Whether the lock's name comes from a `{key}` in some message, and not from `--key`. */
   readonly #hasKeySlot: boolean;
   /** For each of `--who` and `--key` that is given, a function that finds that name in an entry. */
@@ -78,12 +78,12 @@ export class AskedLines {
     this.#asked = asked;
     // Text that was pasted from a log may have colour codes and invisible characters, which are
     // removed from the log's lines too.
-    this.#conditions = ASKED_CHANGES.flatMap((change) =>
-      [asked[change] ?? []].flat().map((typed) => conditionOf(change, asSeen(typed))),
+    this.#matchers = ASKED_CHANGES.flatMap((change) =>
+      [asked[change] ?? []].flat().map((typed) => matcherOf(change, asSeen(typed))),
     );
     this.#hasKeySlot =
       asked.key === undefined &&
-      this.#conditions.some(({ pattern }) => pattern.source.includes('(?<key>'));
+      this.#matchers.some(({ pattern }) => pattern.source.includes('(?<key>'));
     this.#nameFinders = (['who', 'key'] as const).flatMap((name) => {
       const typed = asked[name];
       return typed === undefined ? [] : [[name, fieldOrPattern(name, asSeen(typed))] as const];
@@ -92,7 +92,7 @@ export class AskedLines {
 
   /** Finds the part of a message that one of the patterns matches. */
   readonly spanIn: FindStatement = (message) => {
-    for (const { option, pattern } of this.#conditions) {
+    for (const { option, pattern } of this.#matchers) {
       const match = matchOf(option, pattern, message);
       if (match) return { from: match.index, to: match.index + match[0].length };
     }
@@ -106,11 +106,11 @@ export class AskedLines {
    * @returns whether `--enter`, `--exit` or `--holds` matches
    * @throws UsageError if two of them match, and mean different things
    */
-  apply(record: LogRecord, text: string, place: () => string): boolean {
-    const found = this.#bestMatch(record, text, place);
+  apply(record: LogRecord, text: string, fileAndLine: () => string): boolean {
+    const found = this.#bestMatch(record, text, fileAndLine);
     const change =
-      found?.condition.change ??
-      (this.#conditions.length > 0 ? this.#unaskedChange(record) : undefined);
+      found?.matcher.change ??
+      (this.#matchers.length > 0 ? this.#unaskedChange(record) : undefined);
     if (change !== undefined) record[ADDED.asked.change] = change;
     if (found) copyGroupsInto(record, found);
     // With `--enter 'BEGIN {key}'` alone, the exit `released lock orders` matches no slot. The name
@@ -128,16 +128,16 @@ export class AskedLines {
    * If matchers with different meanings match, the one whose match contains the other wins, as
    * `unlocked` does over `locked`. Any other pair is a contradiction.
    */
-  #bestMatch(record: LogRecord, text: string, place: () => string): Match | undefined {
+  #bestMatch(record: LogRecord, text: string, fileAndLine: () => string): Match | undefined {
     let best: Match | undefined;
-    for (const condition of this.#conditions) {
-      const found = matchIn(condition, record, text);
+    for (const matcher of this.#matchers) {
+      const found = matchIn(matcher, record, text);
       if (!found) continue;
-      if (best?.condition.change === condition.change) continue;
+      if (best?.matcher.change === matcher.change) continue;
       if (best && strictlyContains(best, found)) continue;
       if (best && !strictlyContains(found, best)) {
         throw new UsageError(
-          `${place()} fits both ${best.condition.option} and ${condition.option}`,
+          `${fileAndLine()} fits both ${best.matcher.option} and ${matcher.option}`,
           {
             hint: 'Give more of each message, so that a line fits only one.',
           },
@@ -169,11 +169,11 @@ export class AskedLines {
  * Writes the worker, the lock and the time that a pattern captured into the record. A slot's value
  * loses its quotes and trailing punctuation.
  */
-const copyGroupsInto = (record: LogRecord, { condition, groups }: Match): void => {
+const copyGroupsInto = (record: LogRecord, { matcher, groups }: Match): void => {
   for (const name of GROUP_NAMES) {
     const value = groups[name];
     if (value !== undefined) {
-      record[ADDED.asked[name]] = condition.isTemplate ? slotValue(value) : value;
+      record[ADDED.asked[name]] = matcher.isTemplate ? slotValue(value) : value;
     }
   }
 };
@@ -197,7 +197,7 @@ const strictlyContains = (outer: Span, inner: Span): boolean =>
 
 const comparable = (value: string): string => value.toLowerCase().replaceAll(/\s+/g, ' ').trim();
 
-const conditionOf = (change: AskedChange, typed: string): Condition => {
+const matcherOf = (change: AskedChange, typed: string): Matcher => {
   // `name` is set only for the form `event=acquired`.
   const [, name, value = ''] = (isTemplate(typed) ? null : /^([\w.@-]+)=(.*)$/.exec(typed)) ?? [];
   const pattern = patternOf(change, typed);
@@ -218,24 +218,24 @@ const conditionOf = (change: AskedChange, typed: string): Condition => {
  * Tries a matcher on an entry. `event=acquired` compares a field if the entry has one of that name.
  * A template is tried on the decoded message first, since the raw entry may escape its quotes.
  */
-const matchIn = (condition: Condition, record: LogRecord, text: string): Match | undefined => {
-  const { option, pattern, field } = condition;
+const matchIn = (matcher: Matcher, record: LogRecord, text: string): Match | undefined => {
+  const { option, pattern, field } = matcher;
   const value = field && fieldIn(record, field.name);
   if (value !== undefined) {
     return comparable(value) === field?.value
-      ? { condition, groups: {}, from: 0, to: text.length }
+      ? { matcher, groups: {}, from: 0, to: text.length }
       : undefined;
   }
   const message = record[ADDED.text] ?? text;
   // `message` is the decoded part of the entry, such as the value of `msg` in a line of JSON.
-  const [first, second] = condition.isTemplate ? [message, text] : [text, message];
+  const [first, second] = matcher.isTemplate ? [message, text] : [text, message];
   const match =
     matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));
   if (!match) return undefined;
   // Positions count from the start of the whole entry, so that all matches can be compared.
   const offset = match.input === text ? 0 : Math.max(0, text.indexOf(message));
   const from = offset + match.index;
-  return { condition, groups: match.groups ?? {}, from, to: from + match[0].length };
+  return { matcher, groups: match.groups ?? {}, from, to: from + match[0].length };
 };
 
 /**

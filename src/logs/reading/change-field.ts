@@ -79,13 +79,13 @@ export const changeField = (samples: readonly Sample[]): string | undefined => {
   // Scores near the top count as equal, so that a few broken lines do not decide.
   const score = (count: ChangeCounts): number =>
     rawScore(count) >= USUAL_SHARE * topScore ? topScore : rawScore(count);
-  const isVerbOnly = (name: string): number => Number(name === ADDED.vagueChange);
-  const isSentence = (name: string): number => Number(name === ADDED.change);
+  const vaguePenalty = (name: string): number => Number(name === ADDED.vagueChange);
+  const addedPenalty = (name: string): number => Number(name === ADDED.change);
   const [best] = [...counts].toSorted(
     ([name, count], [otherName, otherCount]) =>
-      isVerbOnly(name) - isVerbOnly(otherName) ||
+      vaguePenalty(name) - vaguePenalty(otherName) ||
       score(otherCount) - score(count) ||
-      isSentence(name) - isSentence(otherName) ||
+      addedPenalty(name) - addedPenalty(otherName) ||
       count.length - otherCount.length,
   );
   return best?.[0];

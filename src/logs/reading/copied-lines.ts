@@ -47,11 +47,12 @@ export const withoutCopies = <Log extends Records>(
  * time, so lines after the last common one do not count.
  */
 const isContainedIn = (lines: readonly string[], otherLines: ReadonlySet<string>): boolean => {
-  const common = lines.filter((text) => otherLines.has(text)).length;
-  const comparable = lines.findLastIndex((text) => otherLines.has(text)) + 1;
+  const commonCount = lines.filter((text) => otherLines.has(text)).length;
+  const comparableCount = lines.findLastIndex((text) => otherLines.has(text)) + 1;
   return (
-    common > 0 &&
-    (common === lines.length ||
-      (common >= FEWEST_COMMON_LINES && common >= SMALLEST_COMMON_SHARE * comparable))
+    commonCount > 0 &&
+    (commonCount === lines.length ||
+      (commonCount >= FEWEST_COMMON_LINES &&
+        commonCount >= SMALLEST_COMMON_SHARE * comparableCount))
   );
 };

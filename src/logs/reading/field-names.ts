@@ -30,14 +30,14 @@ const rankIn = (names: readonly string[], field: string): number => {
 const words = (text: string): readonly string[] => text.split(' ');
 
 /** Each of these lists has the likeliest name first. */
-export const WORKERS = words(
+export const WORKER_FIELD_NAMES = words(
   'worker workerid workername who owner holder holderidentity client clientid consumer instance instanceid replica node nodeid nodename',
 );
-export const HOSTS = words(
+export const HOST_FIELD_NAMES = words(
   'pod podname hostname host container containername containerid server machine machinename computer logstream logstreamname',
 );
-export const PROCESSES = words('pid processid process procid');
-export const THREADS = words('tid thread threadname threadid goroutine');
+export const PROCESS_FIELD_NAMES = words('pid processid process procid');
+export const THREAD_FIELD_NAMES = words('tid thread threadname threadid goroutine');
 /** The usual names of a field that says whether an operation succeeded. */
 export const OUTCOME_FIELDS = words(
   'ok success succeeded acquired obtained locked granted result outcome status',
@@ -46,7 +46,10 @@ export const OUTCOME_FIELDS = words(
 const REFUSED = /^(?:false|0|no|fail|failed|failure|denied|refused|rejected|timeout|busy|error)$/i;
 
 export const namesWorker = (field: string): boolean =>
-  rankIn([...WORKERS, ...HOSTS, ...PROCESSES, ...THREADS], field) !== -1;
+  rankIn(
+    [...WORKER_FIELD_NAMES, ...HOST_FIELD_NAMES, ...PROCESS_FIELD_NAMES, ...THREAD_FIELD_NAMES],
+    field,
+  ) !== -1;
 
 /** Added fields have a space in their names, and are never an outcome. */
 export const isOutcome = (field: string): boolean =>

@@ -36,7 +36,7 @@ export interface FlatReaderOptions {
   readonly hasDates: boolean;
   /** Called for each lock event. */
   readonly onMatch: (line: number, hasTime: boolean) => void;
-  readonly rest: LineReader;
+  readonly generalReader: LineReader;
 }
 
 /**
@@ -103,17 +103,17 @@ export class FlatReader implements LineReader {
     // time.
     const change = from[CHANGE] ?? -1;
     if (!isFlatJson || change === -1) {
-      this.#options.rest.see(data, begin, end, lineEnd);
+      this.#options.generalReader.see(data, begin, end, lineEnd);
       return;
     }
     const type = this.#cachedTypeOf(data, change, to[CHANGE] ?? 0);
     const hasKey = from[KEY] !== -1;
     if (this.#needsRecord(type, hasKey)) {
-      this.#options.rest.see(data, begin, end, lineEnd);
+      this.#options.generalReader.see(data, begin, end, lineEnd);
       return;
     }
     // The general reader must still count the line, to keep its line numbers right.
-    this.#options.rest.skip?.();
+    this.#options.generalReader.skip?.();
     const isLockEvent = type < QUALIFIED;
     if (isLockEvent) this.#addEvent(type, data);
   }
@@ -138,7 +138,7 @@ export class FlatReader implements LineReader {
   }
 
   end(): void {
-    this.#options.rest.end?.();
+    this.#options.generalReader.end?.();
   }
 
   /** Whether the line must go to the general reader. */

@@ -67,7 +67,7 @@ export const keyField = (samples: readonly Sample[], change: string): string | u
  * @returns `certain` if two workers have had a lock of the same whole name; `possible` if the rest
  * could also be a token or the number of a turn; undefined if the rest is no part of the name
  */
-export const wholeKey = (
+export const wholeKeyCertainty = (
   samples: readonly Sample[],
   change: string,
   who: readonly string[],
@@ -104,18 +104,20 @@ export const wholeKey = (
 
 /** Whether each worker numbers its own turns: `lock for run 1`, `lock for run 2`. */
 const countsOwnTurns = (enters: readonly Sample[], who: readonly string[]): boolean => {
-  const counts = new Map<string, number[]>();
+  const turnNumbersByWorker = new Map<string, number[]>();
   for (const { record } of enters) {
     const name = whoIn(record, { who });
-    counts.set(name, [
-      ...(counts.get(name) ?? []),
+    turnNumbersByWorker.set(name, [
+      ...(turnNumbersByWorker.get(name) ?? []),
       Number(/\d+$/.exec(record[ADDED.wholeKey] ?? '')?.[0]),
     ]);
   }
-  const all = [...counts.values()];
+  const sequences = [...turnNumbersByWorker.values()];
   return (
-    all.some(({ length }) => length > 1) &&
-    all.every((own) => own.every((count, turn) => turn === 0 || count === (own[turn - 1] ?? 0) + 1))
+    sequences.some(({ length }) => length > 1) &&
+    sequences.every((own) =>
+      own.every((count, turn) => turn === 0 || count === (own[turn - 1] ?? 0) + 1),
+    )
   );
 };
 

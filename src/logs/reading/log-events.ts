@@ -215,14 +215,15 @@ export class LogEvents implements LogStream {
     if (format === 'jepsen') return new JepsenReader(output);
     const see = format === 'operations' ? operationReader(output) : this.#seeEntry;
     const reader = entryReader(this.#file, { layout, times: this.#times, wording }, see);
-    const [first] = fieldMaps;
+    const [firstFieldMap] = fieldMaps;
     const hasUniformLines = format === 'records' && layout === 'lines' && fieldMaps.length === 1;
     // Fields such as `permits` or `ok` change what an event means, and need the general reader.
     const hasQualifiers = fields.some((field) => CLAIM_FIELDS.includes(field) || isOutcome(field));
-    if (!first || !hasUniformLines || hasQualifiers || !isFlat(first)) return reader;
+    if (!firstFieldMap || !hasUniformLines || hasQualifiers || !isFlat(firstFieldMap))
+      return reader;
     // The fast path for flat JSON. It passes any line that it cannot read to the general reader.
     return new FlatReader({
-      fieldMap: first,
+      fieldMap: firstFieldMap,
       order: this.#order,
       timeIn: output.timeIn,
       zero: this.#options.zero,
@@ -231,7 +232,7 @@ export class LogEvents implements LogStream {
         this.#matched += 1;
         this.#noteTime(line, hasTime);
       },
-      rest: reader,
+      generalReader: reader,
     });
   }
 
@@ -360,7 +361,7 @@ export class LogEvents implements LogStream {
     ) {
       return;
     }
-    const stated = type === 'enter' ? this.#noteClaim(record, key) : type;
+    const statedType = type === 'enter' ? this.#noteClaim(record, key) : type;
     const at = time === undefined ? undefined : this.#timeIn(time);
     this.#noteTime(line, at !== undefined);
     this.#matched += 1;
@@ -369,7 +370,7 @@ export class LogEvents implements LogStream {
     }
     // If the name was a list in JSON, the line is about each lock in it.
     for (const name of itemsOf(record, key)) {
-      this.#order.add({ type: stated, who, key: name, line, at: at ?? 0 });
+      this.#order.add({ type: statedType, who, key: name, line, at: at ?? 0 });
     }
   };
 

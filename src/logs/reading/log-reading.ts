@@ -24,7 +24,7 @@ import {
   lockNamesIn,
   possibleKeyField,
   stemOf,
-  wholeKey,
+  wholeKeyCertainty,
 } from './lock-names.ts';
 import { type Format, type SampledLog, sample, wordingOf } from './sampling.ts';
 import { timeField } from './time-field.ts';
@@ -137,7 +137,7 @@ export const readingsOf = async (
   checkAsked(asked, logs);
   const context = {
     countsStarts,
-    namesWorker: asked.who !== undefined,
+    hasWhoOption: asked.who !== undefined,
     isLeader: wording.sources.some(({ kind, enter }) => kind === 'leader' && enter),
   };
   // Undefined unless one log copies the lines of another, as a combined log of all workers does.
@@ -191,7 +191,7 @@ interface Context {
   readonly countsStarts: boolean;
   /** A known source says that a whole process has the lock. */
   readonly isLeader: boolean;
-  readonly namesWorker: boolean;
+  readonly hasWhoOption: boolean;
 }
 
 /**
@@ -281,9 +281,9 @@ const chooseChangeField = (samples: readonly Sample[]): string | undefined => {
 
 const sortedByTime = (samples: readonly TimedSample[], field = ''): Sample[] =>
   samples
-    .map((event, place) => ({
+    .map((event, index) => ({
       event,
-      place,
+      place: index,
       at: event.times.read(event.record[field] ?? '')?.millis ?? 0,
     }))
     .toSorted((one, other) => one.at - other.at || one.place - other.place)
@@ -300,7 +300,7 @@ const exampleValues = (samples: readonly Sample[], change: string, field: string
 /** Undefined if no field of the samples says what happened. */
 const fieldMapOf = (
   logs: readonly SampledLog[],
-  { countsStarts, isLeader, namesWorker }: Context,
+  { countsStarts, isLeader, hasWhoOption }: Context,
 ): FieldMap | undefined => {
   const all = logs.flatMap(({ records, times }, log) =>
     records.map((record): TimedSample => ({ log, record, times })),
@@ -317,26 +317,26 @@ const fieldMapOf = (
   );
   const time = hasField(all, asked.time) ? asked.time : timeField(events);
   const inOrder = sortedByTime(events, time);
-  const firstKey = hasField(all, asked.key) ? asked.key : keyField(inOrder, change);
+  const provisionalKey = hasField(all, asked.key) ? asked.key : keyField(inOrder, change);
   // A leader is a whole process, whichever thread logs. A `holds` line, such as `I am the leader`,
   // suggests the same.
   const isProcess = isLeader || events.some(({ record }) => record[change] === 'holds');
   // A `{who}` in only some of the messages is not used, since it would give one worker two names.
   const hasWho =
     hasField(all, asked.who) &&
-    (namesWorker || events.every(({ record }) => record[asked.who] !== undefined));
-  const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: firstKey, isProcess });
+    (hasWhoOption || events.every(({ record }) => record[asked.who] !== undefined));
+  const who = hasWho ? [asked.who] : whoFields(inOrder, { change, key: provisionalKey, isProcess });
   // In `lock for order 4711`, the name may be `order` or the whole of `order 4711`. If that is not
   // certain, the short name is used, and the user is asked.
-  const whole = wholeKey(inOrder, change, who, firstKey);
-  const key = whole === 'certain' ? ADDED.wholeKey : firstKey;
+  const certainty = wholeKeyCertainty(inOrder, change, who, provisionalKey);
+  const key = certainty === 'certain' ? ADDED.wholeKey : provisionalKey;
   const whoPrefix = sharedPrefix(inOrder.map(({ record }) => whoIn(record, { who })));
   // If the log does not clearly name its locks, some other field may tell them apart.
   const otherCandidate =
     !isKnownProgram && isVaguelyNamed(inOrder, key)
       ? possibleKeyField(inOrder, { change, who, countsStarts })
       : undefined;
-  const possibleKey = whole === 'possible' ? ADDED.wholeKey : otherCandidate;
+  const possibleKey = certainty === 'possible' ? ADDED.wholeKey : otherCandidate;
   return {
     change,
     explicit,

@@ -2,9 +2,9 @@
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, NOON } from '../logs.fixture.ts';
+import { answerOn, START_TIME } from '../logs.fixture.ts';
 
-const time = (second: number): string => isoDate(NOON + 1_000 * second);
+const time = (second: number): string => isoDate(START_TIME + 1_000 * second);
 const timed = (...lines: readonly string[]): string[] =>
   lines.map((line, second) => `${time(second)} ${line}`);
 /** Worker 2 enters while worker 1 is inside. */

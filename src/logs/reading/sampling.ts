@@ -24,9 +24,9 @@ export type Format = 'monitor' | 'jepsen' | 'operations' | 'records';
 
 /** The format is recognised from this many lines. */
 const HEAD_LINES = 40;
-const SAMPLES = 400;
+const SAMPLES_PER_WORDING = 400;
 /** The search for explicit entries ends after this many others. */
-const MOST_OTHERS = 20_000;
+const MOST_VAGUE_OR_KNOWN = 20_000;
 
 interface Recognised {
   readonly format: Format;
@@ -123,7 +123,8 @@ export const sample = async (
   // This cheap filter picks the lines that are worth parsing. Once there are enough vague entries,
   // a stricter one skips most further ones.
   const mayBePlain = {
-    test: (text: string) => (seen.vague < SAMPLES ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
+    test: (text: string) =>
+      (seen.vague < SAMPLES_PER_WORDING ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
   };
   const reader = entryReader(
     file,
@@ -148,20 +149,21 @@ export const sample = async (
           : wordingOf(record);
       if (!kind) return;
       seen[kind] += 1;
-      if (seen[kind] <= SAMPLES) records.push(record);
+      if (seen[kind] <= SAMPLES_PER_WORDING) records.push(record);
     },
   );
   const lines = new LogLines(
     file.name,
     (bytes, from, to, end) => {
       // A chunk has many more lines than the sample needs.
-      if (seen.explicit < SAMPLES) reader.see(bytes, from, to, end);
+      if (seen.explicit < SAMPLES_PER_WORDING) reader.see(bytes, from, to, end);
     },
     hasPatterns(wording),
   );
   for await (const chunk of file.open()) {
     lines.push(chunk);
-    if (seen.explicit >= SAMPLES || seen.vague + seen.known >= MOST_OTHERS) break;
+    if (seen.explicit >= SAMPLES_PER_WORDING || seen.vague + seen.known >= MOST_VAGUE_OR_KNOWN)
+      break;
   }
   lines.end();
   reader.end?.();

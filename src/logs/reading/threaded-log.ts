@@ -75,13 +75,13 @@ export class ThreadedLog implements LogStream {
   }
 
   async *batches(): AsyncGenerator<EventBatch> {
-    const worker = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
+    const thread = new Worker(programOf('src/logs/log-thread').file, { workerData: this.#task });
     const failed = new AbortController();
-    worker.once('error', (error) => failed.abort(error));
-    let who: readonly string[] = [];
-    let key: readonly string[] = [];
+    thread.once('error', (error) => failed.abort(error));
+    let workerNames: readonly string[] = [];
+    let lockNames: readonly string[] = [];
     try {
-      for await (const [message] of on(worker, 'message', {
+      for await (const [message] of on(thread, 'message', {
         signal: failed.signal,
       }) as AsyncIterable<[ThreadMessage]>) {
         if ('refusal' in message) throw usageErrorOf(message);
@@ -91,16 +91,16 @@ export class ThreadedLog implements LogStream {
         }
         this.#facts = message.facts;
         if ('isDone' in message) return;
-        who = withNewNames(who, message.who);
-        key = withNewNames(key, message.key);
-        yield { events: EventColumns.of(message.columns), who, key };
+        workerNames = withNewNames(workerNames, message.who);
+        lockNames = withNewNames(lockNames, message.key);
+        yield { events: EventColumns.of(message.columns), who: workerNames, key: lockNames };
         // The thread waits for this answer before it gets too far ahead.
-        worker.postMessage('taken');
+        thread.postMessage('taken');
       }
     } catch (error) {
       throw failed.signal.aborted ? failed.signal.reason : error;
     } finally {
-      await worker.terminate();
+      await thread.terminate();
     }
   }
 }

@@ -56,22 +56,26 @@ export const timeField = (samples: readonly Sample[]): string | undefined => {
  * then advance together from line to line, and `field` is a little earlier. An expiry or the date
  * of a run does not behave so.
  */
-const isTimeOfWriting = (samples: readonly Sample[], field: string, received: string): boolean => {
-  const own = new LogTimes();
-  const shipper = new LogTimes();
+const isTimeOfWriting = (
+  samples: readonly Sample[],
+  field: string,
+  shipperField: string,
+): boolean => {
+  const writerTimes = new LogTimes();
+  const shipperTimes = new LogTimes();
   const pairs = samples.flatMap(({ record }) => {
-    const written = own.read(record[field] ?? '');
-    const arrived = shipper.read(record[received] ?? '');
+    const written = writerTimes.read(record[field] ?? '');
+    const arrived = shipperTimes.read(record[shipperField] ?? '');
     return written && arrived && isAsComplete(written, arrived) ? [{ written, arrived }] : [];
   });
   if (pairs.length < USUAL_SHARE * samples.length) return false;
   // In milliseconds, such as 1000 for whole seconds.
-  const step = Math.max(
+  const resolution = Math.max(
     1,
     nanosToMillis(Math.min(...pairs.map(({ written }) => written.precision))),
   );
   const distinctTicks = (side: 'written' | 'arrived'): number =>
-    new Set(pairs.map((pair) => Math.floor(pair[side].millis / step))).size;
+    new Set(pairs.map((pair) => Math.floor(pair[side].millis / resolution))).size;
   const lags = pairs
     .map(({ written, arrived }) => arrived.millis - written.millis)
     .toSorted((one, other) => one - other);
@@ -88,7 +92,7 @@ const isTimeOfWriting = (samples: readonly Sample[], field: string, received: st
   const isLagSteady =
     lags.filter((lag) => Math.abs(lag - median) < ZONE_STEP).length >= share * lags.length;
   // If the lag does not vary, both fields give the same order, and there is no reason to switch.
-  const mayChangeOrder = spread >= step;
+  const mayChangeOrder = spread >= resolution;
   // The date of a run stays the same for many lines, while a time of writing keeps advancing.
   return (
     isEarlier &&

@@ -12,7 +12,7 @@ const CLOCK = '\\d\\d?:\\d\\d:\\d\\d';
  * These count as dates only right before a time: `03-04`, `4 Mar`, `Mar04`, `3月4日`, `Wed`,
  * `260304`, or any digits that are joined to the time.
  */
-const BEFORE_TIME = [
+const PARTIAL_DATES = [
   '\\d\\d?[-/.]\\d\\d?\\.?',
   `(?:\\d{1,4}\\W{0,2})?${MONTH}\\W{0,2}\\d{1,4}|\\d\\d?\\W{0,2}${MONTH}`,
   '\\d{1,4}(?:\\p{Lo} ?\\d\\d?){1,2}\\p{Lo}',
@@ -21,10 +21,10 @@ const BEFORE_TIME = [
   '\\d{3,8}(?=[T_+@/-])',
 ];
 /** A date such as `26/03/04`, `4-3-2026` or `04.03.26`. */
-const ANYWHERE = '\\d{1,4}(?:-\\d\\d?-|/\\d\\d?/)\\d{1,4}|\\d\\d\\.\\d\\d\\.\\d{2,4}';
+const FULL_DATE = '\\d{1,4}(?:-\\d\\d?-|/\\d\\d?/)\\d{1,4}|\\d\\d\\.\\d\\d\\.\\d{2,4}';
 /** A date that is no part of a longer name or number, such as an IP address. */
 const DATE = new RegExp(
-  `(?<![\\w./-])(?:(?:${ANYWHERE})(?![\\d./-])|(?:${ANYWHERE}|${BEFORE_TIME.join('|')})(?=[\\W_T]{1,3}${CLOCK}))`,
+  `(?<![\\w./-])(?:(?:${FULL_DATE})(?![\\d./-])|(?:${FULL_DATE}|${PARTIAL_DATES.join('|')})(?=[\\W_T]{1,3}${CLOCK}))`,
   'u',
 );
 /** A leading number that may stand for a time, such as `12.345` or `20260304-101502`. */
@@ -59,6 +59,6 @@ export const looksPasted = (records: readonly LogRecord[], fieldMap: FieldMap): 
   const words = records.map((record) => record[firstWordField] ?? '');
   const firstWordNamesWorker = fieldMap.who.includes(firstWordField);
   if (firstWordNamesWorker || !words.every((word) => COUNTER.test(word))) return false;
-  const counts = words.map((word) => Number.parseFloat(word.replace(/[:_T-]/i, '.')));
-  return counts.some((count, index) => count < (counts[index - 1] ?? count));
+  const leadingNumbers = words.map((word) => Number.parseFloat(word.replace(/[:_T-]/i, '.')));
+  return leadingNumbers.some((number, index) => number < (leadingNumbers[index - 1] ?? number));
 };

@@ -9,13 +9,13 @@ import { changeIn } from './change-field.ts';
 import { whoIn } from './field-map.ts';
 import {
   fieldsNamed,
-  HOSTS,
+  HOST_FIELD_NAMES,
   namesOf,
-  PROCESSES,
+  PROCESS_FIELD_NAMES,
   type Sample,
-  THREADS,
+  THREAD_FIELD_NAMES,
   USUAL_SHARE,
-  WORKERS,
+  WORKER_FIELD_NAMES,
 } from './field-names.ts';
 
 /**
@@ -34,12 +34,21 @@ export const isThreadName = (name: string): boolean => THREAD.test(name) || name
  * Added fields whose values tell processes apart. The speaker is the name that a source gives
  * itself, as in Patroni's `I am (node-1)`.
  */
-const PROCESS_FIELDS: readonly string[] = [ADDED.file, ADDED.heading, ADDED.prefix, ADDED.speaker];
+const ADDED_PROCESS_FIELDS: readonly string[] = [
+  ADDED.file,
+  ADDED.heading,
+  ADDED.prefix,
+  ADDED.speaker,
+];
 
 /** Whether different values of this field are different processes. */
 export const namesProcess = (field: string): boolean =>
-  PROCESS_FIELDS.includes(field) ||
-  namesOf(field).some((name) => [WORKERS, HOSTS, PROCESSES].some((names) => names.includes(name)));
+  ADDED_PROCESS_FIELDS.includes(field) ||
+  namesOf(field).some((name) =>
+    [WORKER_FIELD_NAMES, HOST_FIELD_NAMES, PROCESS_FIELD_NAMES].some((names) =>
+      names.includes(name),
+    ),
+  );
 
 export interface WorkerOptions {
   readonly change: string;
@@ -57,13 +66,13 @@ export const whoFields = (
   samples: readonly Sample[],
   { change, key, isProcess }: WorkerOptions,
 ): readonly string[] => {
-  const countOf = (field: string): number =>
+  const distinctValuesOf = (field: string): number =>
     new Set(samples.map(({ record }) => record[field])).size;
   const isKey = (field: string): boolean =>
     key !== undefined && samples.every(({ record }) => record[field] === record[key]);
   const hasNoOtherPurpose = (field: string): boolean => field !== change && !isKey(field);
   const varies = (field: string | undefined): field is string =>
-    field !== undefined && hasNoOtherPurpose(field) && countOf(field) > 1;
+    field !== undefined && hasNoOtherPurpose(field) && distinctValuesOf(field) > 1;
   const isInAll = (field: string): boolean =>
     samples.every(({ record }) => record[field] !== undefined);
   const hasPrefix =
@@ -71,27 +80,32 @@ export const whoFields = (
     USUAL_SHARE * samples.length;
   // The best field with a usual name, for each kind of name. Of several hosts, such as a pod and
   // its machine, the first that varies is taken.
-  const [worker, host, process, thread] = [WORKERS, HOSTS, PROCESSES, THREADS].map((names) => {
+  const [worker, host, process, thread] = [
+    WORKER_FIELD_NAMES,
+    HOST_FIELD_NAMES,
+    PROCESS_FIELD_NAMES,
+    THREAD_FIELD_NAMES,
+  ].map((names) => {
     const fields = [
       ...fieldsNamed(samples, names),
-      ...(names === HOSTS && hasPrefix ? [ADDED.prefix] : []),
+      ...(names === HOST_FIELD_NAMES && hasPrefix ? [ADDED.prefix] : []),
     ].filter(hasNoOtherPurpose);
-    return (names === HOSTS ? fields.find(varies) : undefined) ?? fields[0];
+    return (names === HOST_FIELD_NAMES ? fields.find(varies) : undefined) ?? fields[0];
   });
   if (varies(worker)) return [worker];
   // The words of the message that every sample has: those before the part about the lock, the name
   // in `acquired by a`, and the name in `on node 3`.
   const inText = [...WORDS, ADDED.by, ADDED.labelled].filter(isInAll);
   const words = inText.filter(varies);
-  const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
+  const enterCount = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
   // A second word may be part of the worker's name if its values recur. An ID, such as that of a
   // purchase, seldom recurs.
   const secondWord = words
     .slice(1)
-    .find((field) => field !== ADDED.labelled && countOf(field) < enters / 2);
+    .find((field) => field !== ADDED.labelled && distinctValuesOf(field) < enterCount / 2);
   const fileOrHeading = [ADDED.file, ADDED.heading].filter(varies);
   // The place of a line is where it comes from: its host, or else its file or heading.
-  const place = varies(host) ? [host] : fileOrHeading;
+  const placeFields = varies(host) ? [host] : fileOrHeading;
   // The names that the messages of a known program give their worker.
   const speakers = [
     ...words.filter((field) =>
@@ -102,8 +116,8 @@ export const whoFields = (
   // Whether this word names threads, and the same name occurs in several places.
   const isSharedThread = (field: string): boolean =>
     samples.every(({ record }) => THREAD.test(record[field] ?? '')) &&
-    new Set(samples.map(({ record }) => whoIn(record, { who: [...place, field] }))).size >
-      countOf(field);
+    new Set(samples.map(({ record }) => whoIn(record, { who: [...placeFields, field] }))).size >
+      distinctValuesOf(field);
   const isLocal = (field: string): boolean =>
     field === process ||
     field === thread ||
@@ -128,7 +142,7 @@ export const whoFields = (
     ...words.map((field) => [field]),
     ...fileOrHeading.toReversed().map((field) => [field]),
     fileOrHeading,
-    ...words.map((field) => (place.length > 0 ? [...place, field] : [])),
+    ...words.map((field) => (placeFields.length > 0 ? [...placeFields, field] : [])),
     [worker, host, constantName].flatMap((field) => field ?? []).slice(0, 1),
   ]
     .filter((fields) => fields.length > 0)
@@ -136,7 +150,7 @@ export const whoFields = (
     // line.
     .map((fields) =>
       fields.every(isLocal) && !fields.includes(ADDED.speaker)
-        ? [...new Set([...place, ...fields])]
+        ? [...new Set([...placeFields, ...fields])]
         : fields,
     );
   // Async code may release on any thread, so having no name at all may fit better than the

@@ -2,12 +2,12 @@
 import { describe, expect, it } from 'vitest';
 import { parsePeriod } from '../../model/period.ts';
 import { isoDate } from '../../model/time.ts';
-import { answerOn, examined, logFile, NOON } from '../logs.fixture.ts';
+import { answerOn, examined, logFile, START_TIME } from '../logs.fixture.ts';
 import { KNOWN_SOURCES } from './known-sources.ts';
 import { hasEvents } from './log-source.ts';
 
 const at = (second: number, message: string): string =>
-  `${isoDate(NOON + 1_000 * second)} ${message}`;
+  `${isoDate(START_TIME + 1_000 * second)} ${message}`;
 const APS = '"sync (trigger: interval[1:00:00], next run at: 2026-03-04 11:15:00 UTC)"';
 
 const MESSAGES: Readonly<Record<string, readonly [enter: string, exit?: string]>> = {

@@ -4,7 +4,7 @@
  * from, since that decides whether it can be compared with the times of another log.
  */
 import type { Nanos } from '../../model/time.ts';
-import { mayComeTwice, offsetIn } from './time-zone.ts';
+import { mayComeTwice, offsetAtWallTime } from './time-zone.ts';
 import { mayMean, UNCERTAIN_ZONES } from './zone-names.ts';
 
 /**
@@ -47,7 +47,7 @@ const SECONDS = ':(?<second>\\d\\d)(?:[.,](?<fraction>\\d{1,9}))?';
 const AM_OR_PM = '(?:\\s?(?<half>[ap])\\.?m\\b\\.?)?';
 const CLOCK = `${HOURS}(?:${SECONDS})?${AM_OR_PM}`;
 /** Hours east of Greenwich. Names that several zones share, such as CST and IST, are left out. */
-const ZONE_NAMES = new Map(
+const HOURS_BY_ZONE_NAME = new Map(
   Object.entries({
     z: 0,
     utc: 0,
@@ -71,12 +71,12 @@ const ZONE_NAMES = new Map(
 );
 const OFFSET =
   '(?:UTC|GMT)?(?<sign>[+-])(?<hours>\\d\\d|(?<=[CT].)\\d):?(?<minutes>\\d\\d)?(?!\\d)';
-const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...ZONE_NAMES.keys()].join('|')})\\b(?!-\\w)))?`;
+const ZONE = `(?:\\s?(?:${OFFSET}|(?<zoneName>${[...HOURS_BY_ZONE_NAME.keys()].join('|')})\\b(?!-\\w)))?`;
 /**
  * The name of any zone, in capitals only. Even a clear name such as CET may stay unresolved, since
  * the forms without a year do not parse a zone.
  */
-const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...ZONE_NAMES.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
+const ANY_ZONE = `(${[...UNCERTAIN_ZONES, ...HOURS_BY_ZONE_NAME.keys()].join('|').toUpperCase()})\\b(?!-\\w)`;
 const ZONE_AFTER_TIME = new RegExp(`^ ?${ANY_ZONE}`);
 const ZONE_IN_TIME = new RegExp(`[\\d ]${ANY_ZONE}`);
 
@@ -212,16 +212,17 @@ export class LogTimes {
     const wall = this.#wallClock(parts);
     if (Number.isNaN(wall)) return undefined;
     const millis = Number(fraction.slice(0, 3).padEnd(3, '0'));
-    const rest = Number(fraction.slice(3).padEnd(6, '0'));
+    const nanos = Number(fraction.slice(3).padEnd(6, '0'));
     const isDated = parts['day'] !== undefined || parts['firstNumber'] !== undefined;
     const zoneOffset = offsetOf(parts);
     // A date that names no zone is in that of `--zone`, if given.
     const offset =
-      zoneOffset ?? (isDated && this.#zone !== undefined ? offsetIn(this.#zone, wall) : undefined);
+      zoneOffset ??
+      (isDated && this.#zone !== undefined ? offsetAtWallTime(this.#zone, wall) : undefined);
     return {
       epoch: isDated ? epochOfDate(year, offset) : 'daytime',
       millis: (isDated ? wall : this.#withDaysPassed(wall)) + millis - (offset ?? 0) * 60_000,
-      nanos: rest,
+      nanos,
       precision: this.#precision(
         second === undefined ? 60 * SECOND : SECOND / 10 ** fraction.length,
       ),
@@ -251,8 +252,8 @@ export class LogTimes {
    * The resolution of the log. Go leaves out zeros at the end of a fraction, so the finest time so
    * far stands for all.
    */
-  #precision(ofThis: Nanos): Nanos {
-    this.#finestPrecision = Math.min(this.#finestPrecision, Math.max(1, ofThis));
+  #precision(precisionOfTime: Nanos): Nanos {
+    this.#finestPrecision = Math.min(this.#finestPrecision, Math.max(1, precisionOfTime));
     return this.#finestPrecision;
   }
 
@@ -363,7 +364,7 @@ const offsetOf = ({
   hours,
   minutes = '0',
 }: Readonly<Record<string, string | undefined>>): number | undefined => {
-  if (zoneName !== undefined) return 60 * (ZONE_NAMES.get(zoneName.toLowerCase()) ?? 0);
+  if (zoneName !== undefined) return 60 * (HOURS_BY_ZONE_NAME.get(zoneName.toLowerCase()) ?? 0);
   return sign === undefined
     ? undefined
     : (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes));

@@ -41,7 +41,7 @@ const offsets = new Map<string, number>();
 const MOST_OFFSETS = 10_000;
 
 /** The zone's offset in minutes east of Greenwich, at a moment given in milliseconds since 1970. */
-const offsetAt = (zone: string, millis: number): number => {
+const offsetAtMoment = (zone: string, millis: number): number => {
   const name = `${zone} ${Math.floor((4 * millis) / HOUR)}`;
   const known = offsets.get(name);
   if (known !== undefined) return known;
@@ -62,16 +62,16 @@ const readOffset = (zone: string, millis: number): number => {
 };
 
 /** The zone's offset in minutes east of Greenwich when its clocks show this wall time. */
-export const offsetIn = (zone: string, wall: number): number => {
+export const offsetAtWallTime = (zone: string, wall: number): number => {
   // The offset depends on the moment, and the moment on the offset. So the wall time is first taken
   // for UTC, which gives an offset that is good enough to find the moment.
-  const guess = offsetAt(zone, wall);
-  return offsetAt(zone, wall - guess * 60_000);
+  const guess = offsetAtMoment(zone, wall);
+  return offsetAtMoment(zone, wall - guess * 60_000);
 };
 
 /** The wall time in this zone at a moment given in milliseconds since 1970. */
 export const wallClockIn = (zone: string, millis: number): number =>
-  millis + offsetAt(zone, millis) * 60_000;
+  millis + offsetAtMoment(zone, millis) * 60_000;
 
 /**
  * Whether this wall time may fall in the hour that is repeated when summer time ends. Without a
@@ -82,17 +82,17 @@ export const mayComeTwice = (wall: number, zone: string | undefined): boolean =>
   if (zone !== undefined) {
     // Read the wall time with yesterday's offset. It comes twice if the clocks go back within the
     // hour after that moment.
-    const firstMoment = wall - offsetAt(zone, wall - DAY) * 60_000;
-    return offsetAt(zone, firstMoment) > offsetAt(zone, firstMoment + HOUR);
+    const firstMoment = wall - offsetAtMoment(zone, wall - DAY) * 60_000;
+    return offsetAtMoment(zone, firstMoment) > offsetAtMoment(zone, firstMoment + HOUR);
   }
   const month = isoDate(wall).slice(5, 7);
-  const date = Number(isoDate(wall).slice(8, 10));
+  const dayOfMonth = Number(isoDate(wall).slice(8, 10));
   const hours = (wall % DAY) / HOUR;
   return (
     isSunday(wall) &&
     hours >= 1 &&
     hours < 3 &&
-    ((month === '10' && date > 24) || (month === '11' && date < 8))
+    ((month === '10' && dayOfMonth > 24) || (month === '11' && dayOfMonth < 8))
   );
 };
 

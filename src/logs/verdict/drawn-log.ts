@@ -49,12 +49,12 @@ const beginOf = (
 });
 
 export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
-  const { excerpt } = judged.finder;
-  const marks = excerpt.flatMap(({ who, key, enter, exit }) => [
+  const { timelineHolds } = judged.finder;
+  const entersAndExits = timelineHolds.flatMap(({ who, key, enter, exit }) => [
     ...(enter ? [{ who, key, type: 'enter' as const, line: enter }] : []),
     ...(exit ? [{ who, key, type: 'exit' as const, line: exit }] : []),
   ]);
-  const inOrder = marks.toSorted((one, other) => compare(judged, one.line, other.line));
+  const inOrder = entersAndExits.toSorted((one, other) => compare(judged, one.line, other.line));
   const lastSeqByWorker = new Map<string, number>();
   const events = inOrder.map(({ who, key, type, line }): HistoryEvent => {
     const seq = (lastSeqByWorker.get(who) ?? 0) + 1;
@@ -69,7 +69,7 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
   const begin = beginOf(
     judged,
     [...lastSeqByWorker.keys()],
-    [...new Set(excerpt.map(({ key }) => key))],
+    [...new Set(timelineHolds.map(({ key }) => key))],
   );
   return {
     result: {

@@ -33,14 +33,14 @@ export class LogWords {
       earlier?.leaseEnd !== undefined && later?.enter && (isOverrun || this.#hasTimes)
         ? this.at({ ...later.enter, at: earlier.leaseEnd })
         : undefined;
-    const state = isOverrun
+    const leaseState = isOverrun
       ? `had ended at ${leaseEnd}, and it worked on`
       : `ran until ${leaseEnd}`;
-    const lease = leaseEnd === undefined ? '' : ` The lease of ${earlier?.who} ${state}.`;
+    const lease = leaseEnd === undefined ? '' : ` The lease of ${earlier?.who} ${leaseState}.`;
     return `${inside} ${this.#length(to - from, later?.enter)}${when}.${lease}`;
   }
 
-  repeat({ key, turns: [first, second] }: Repeat): string {
+  repeat({ key, runs: [first, second] }: Repeat): string {
     const { calendar, repeats, logs } = this.#judged;
     const day = logs.some(({ reading }) => reading.epoch === 'daytime')
       ? ''
@@ -56,16 +56,16 @@ export class LogWords {
   }
 
   /** For a pass: the two starts that came nearest to a repeat. */
-  closestStarts({ key, turns: [first, second] }: Repeat): string {
+  closestStarts({ key, runs: [first, second] }: Repeat): string {
     return `${keyInWords(key)} began at ${this.#time(first.enter)} and at ${this.#time(second.enter)}, the closest two starts. If that is too often, give --once-per a longer period.`;
   }
 
   /** For two starts just before and after the boundary of a period, such as midnight. */
-  closeRepeat({ key, turns: [first, second] }: Repeat): string {
+  closeRepeat({ key, runs: [first, second] }: Repeat): string {
     return `${keyInWords(key)} began twice within ${duration(nanosToMillis(second.enter.at - first.enter.at))}, at ${this.#time(first.enter)} and ${this.#time(second.enter)}. A new ${this.#judged.repeats?.period.words} begins between them, but they are too close to call: unless the first run was late, the job ran twice.`;
   }
 
-  zoneDependentRepeat({ key, turns: [first, second] }: Repeat): string {
+  zoneDependentRepeat({ key, runs: [first, second] }: Repeat): string {
     return `${keyInWords(key)} was done twice (${this.#whereAll([first.enter, second.enter])}), and the time zones of these logs disagree on whether that is one ${this.#judged.repeats?.period.words}. Say which counts: --zone Europe/Berlin.`;
   }
 
@@ -190,7 +190,7 @@ export class LogWords {
     const key = ofKey(first.key, '');
     // Places such as `line 7`: where the first hold began, where the second began, and where the
     // first ended.
-    const [enter, next, exit] = [first.enter, second?.enter, first.exit].map((line) =>
+    const [enter, secondEnter, exit] = [first.enter, second?.enter, first.exit].map((line) =>
       line ? this.where(line) : '',
     );
     const both = `${who} and ${second?.who} were both inside${key} by ${this.#whereAll([first.enter, second?.enter, first.exit].flatMap((line) => line ?? []))}`;
@@ -202,17 +202,17 @@ export class LogWords {
           ? `${both}, but for less than clocks may differ (${duration(nanosToMillis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
           : `${both}, but their times are too coarse to tell. Log more precise times, or none if all workers append to one file.`;
       case 'coarse':
-        return `${who} left${key} (${exit}) and ${second?.who} entered it (${next}) at the same time, and their times are too coarse to tell which came first.`;
+        return `${who} left${key} (${exit}) and ${second?.who} entered it (${secondEnter}) at the same time, and their times are too coarse to tell which came first.`;
       case 'no-exit':
-        return `${who} entered${key} (${enter}), and no line says that it had left when ${second?.who} came (${next}). If it crashed there, its log cannot tell how long it was inside.`;
+        return `${who} entered${key} (${enter}), and no line says that it had left when ${second?.who} came (${secondEnter}). If it crashed there, its log cannot tell how long it was inside.`;
       case 'twice':
-        return `${who} entered${key} (${enter}) and again (${next}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
+        return `${who} entered${key} (${enter}) and again (${secondEnter}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
       case 'unnamed':
-        return `Some lines name their lock, and ${enter} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${next}). Say where the name is with --key; or --key '' if there is one lock.`;
+        return `Some lines name their lock, and ${enter} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${secondEnter}). Say where the name is with --key; or --key '' if there is one lock.`;
       case 'vague':
-        return `${enter} may be a lock event in other words: then ${who} had${key} until ${exit}, and so did ${second?.who} (${next}). Name the lines that count with --enter and --exit, such as --enter 'acquired|took' --exit 'released|freed'.`;
+        return `${enter} may be a lock event in other words: then ${who} had${key} until ${exit}, and so did ${second?.who} (${secondEnter}). Name the lines that count with --enter and --exit, such as --enter 'acquired|took' --exit 'released|freed'.`;
       case 'unseen':
-        return `${who} seems to have had${key || ' the lock'} (${exit}) while ${second?.who} had it (${next}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
+        return `${who} seems to have had${key || ' the lock'} (${exit}) while ${second?.who} had it (${secondEnter}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
       case 'no-enter':
         return `${who} left${key} (${exit}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, list it as exit-if-held under sources in redlock-chaos.yaml.`;
     }
@@ -238,8 +238,8 @@ const asSentence = (text: string): string =>
 const keyInWords = (key: string): string => (key === '' ? 'The work' : key);
 
 /** Such as ` of orders`, with a leading space. Empty for a lock without a name. */
-const ofKey = (key: string | undefined, before = ' of'): string =>
-  key === undefined || key === '' ? '' : `${before} ${key}`;
+const ofKey = (key: string | undefined, preposition = ' of'): string =>
+  key === undefined || key === '' ? '' : `${preposition} ${key}`;
 
 /** Whether times need no date, or have none. */
 export const isOfOneDay = ({ logs, span, calendar }: JudgedLogs): boolean =>

@@ -25,7 +25,7 @@ const NAMES_SHOWN = 5;
 export const overviewOf = (judged: JudgedLogs): LogOverview => {
   const { logs, span, calendar, workers, keys } = judged;
   const eventLines = logs.reduce((sum, log) => sum + log.matched, 0);
-  const others = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - eventLines);
+  const otherLines = Math.max(0, logs.reduce((sum, log) => sum + log.lines, 0) - eventLines);
   // Times of an `unknown` epoch, such as uptimes, are no times of day.
   const isTimed =
     span !== undefined &&
@@ -40,7 +40,7 @@ export const overviewOf = (judged: JudgedLogs): LogOverview => {
     : [];
   return {
     parts: [
-      `${plural(logs.length, 'log')}, ${plural(eventLines, 'line')} read as lock events, ${plural(others, 'other')}${unreadInWords(logs)}`,
+      `${plural(logs.length, 'log')}, ${plural(eventLines, 'line')} read as lock events, ${plural(otherLines, 'other')}${unreadInWords(logs)}`,
       ...(times.length > 0 ? [times.join(' to ')] : []),
       ...(eventLines > 0 ? [namesInWords('worker', workers), namesInWords('lock', keys)] : []),
     ],

@@ -46,8 +46,8 @@ export const quotedLines = ({
   ...logs.flatMap(({ late }, log) => (late ? [lateLine(log, late)] : [])),
   ...finder.overlaps.flatMap(linesOfOverlap),
   ...finder.doubts.flatMap(({ holds }) => holds.flatMap(linesOfHold)),
-  ...[...(repeats?.repeats ?? []), repeats?.close, repeats?.zoneDependent].flatMap(
-    (repeat) => repeat?.turns.map(({ enter }) => enter) ?? [],
+  ...[...(repeats?.repeats ?? []), repeats?.tooCloseToCall, repeats?.zoneDependent].flatMap(
+    (repeat) => repeat?.runs.map(({ enter }) => enter) ?? [],
   ),
 ];
 
@@ -87,7 +87,7 @@ export const logVerdict = ({
 }: LogVerdictOptions): RunResult => {
   const { repeats, logs } = judged;
   const words = new LogWords(judged);
-  const makeFinding: MakeFinding = (text, lines, rest = {}) => ({
+  const makeFinding: MakeFinding = (text, lines, overrides = {}) => ({
     check: 'mutual-exclusion',
     text,
     contenders: [],
@@ -95,19 +95,19 @@ export const logVerdict = ({
       logs.length === 1 ? lines.map(({ line }) => line).toSorted((one, other) => one - other) : [],
     ...(lines.length > 0 && { quotes: lines.map(quoteOf) }),
     counts: false,
-    ...rest,
+    ...overrides,
   });
   const doubts = [
     ...doubtsOf(judged, words, makeFinding),
     ...(openQuestion === undefined ? [] : [makeFinding(openQuestion, [])]),
   ];
   // Nothing is certain if the order of the lines or the name of the lock is in doubt.
-  const isReadable = !judged.disorder && unnamedLockDoubt(judged) === undefined;
-  const overlaps = isReadable ? overlapFindings(judged, words, makeFinding) : [];
+  const canBeJudged = !judged.disorder && unnamedLockDoubt(judged) === undefined;
+  const overlaps = canBeJudged ? overlapFindings(judged, words, makeFinding) : [];
   const exclusion = exclusionCheck(judged, overlaps, doubts);
   const checks = [exclusion];
   if (repeats) {
-    checks.push(isReadable ? oncePerCheck(judged, words, makeFinding) : ONCE_PER_UNKNOWN);
+    checks.push(canBeJudged ? oncePerCheck(judged, words, makeFinding) : ONCE_PER_UNKNOWN);
   }
   const damage = logs.flatMap(({ broken, name }) =>
     broken.slice(0, 10).map((line) => ({
@@ -157,7 +157,11 @@ export const logVerdict = ({
  * Makes a finding that quotes these lines. It is a violation only if `overrides` sets `counts`, and
  * otherwise a doubt.
  */
-type MakeFinding = (text: string, lines: readonly LogLine[], rest?: Partial<Finding>) => Finding;
+type MakeFinding = (
+  text: string,
+  lines: readonly LogLine[],
+  overrides?: Partial<Finding>,
+) => Finding;
 
 const overlapFindings = (
   judged: JudgedLogs,
@@ -306,7 +310,7 @@ const doubtsOf = (
   }
   const unnamed = unnamedLockDoubt(judged);
   if (unnamed !== undefined) return [makeFinding(unnamed, [])];
-  const lateLines = logs.flatMap(({ late }, log) => {
+  const lateLineDoubts = logs.flatMap(({ late }, log) => {
     if (!late) return [];
     const [line, before] = [late.line, late.predecessor].map((number) =>
       words.where({ log, line: number, at: 0 }),
@@ -314,7 +318,7 @@ const doubtsOf = (
     const text = `${line?.replace(/^line/, 'Line')} is ${duration(nanosToMillis(late.by))} older than ${before}${late.who === '' ? '' : `, and both come from ${late.who}`}: a line came late, or a clock was set back. If these are several logs in one file, put a line such as "==> node-1 <==" above each.`;
     return makeFinding(text, [lateLine(log, late)]);
   });
-  if (lateLines.length > 0) return lateLines;
+  if (lateLineDoubts.length > 0) return lateLineDoubts;
   const repeatedHour = logs.flatMap(({ hourTwice }, log) =>
     hourTwice === undefined ? [] : [{ log, line: 0, at: hourTwice }],
   )[0];
@@ -399,27 +403,27 @@ const oncePerCheck = (
   words: LogWords,
   makeFinding: MakeFinding,
 ): CheckResult => {
-  const { repeats: all = [], count = 0, close, zoneDependent, period } = repeats ?? {};
+  const { repeats: all = [], count = 0, tooCloseToCall, zoneDependent, period } = repeats ?? {};
   const findings = all.map((repeat) =>
     makeFinding(
       words.repeat(repeat),
-      repeat.turns.map(({ enter }) => enter),
+      repeat.runs.map(({ enter }) => enter),
       {
         check: 'once-per',
         key: repeat.key,
-        contenders: repeat.turns.map(({ who }) => who),
+        contenders: repeat.runs.map(({ who }) => who),
         counts: true,
       },
     ),
   );
   // Two starts that may or may not be in one period: the logs' time zones disagree, or the starts
   // lie just before and after a boundary.
-  const uncertain = zoneDependent ?? close;
+  const uncertain = zoneDependent ?? tooCloseToCall;
   const doubts = uncertain
     ? [
         makeFinding(
           zoneDependent ? words.zoneDependentRepeat(uncertain) : words.closeRepeat(uncertain),
-          uncertain.turns.map(({ enter }) => enter),
+          uncertain.runs.map(({ enter }) => enter),
           { check: 'once-per' },
         ),
       ]
@@ -494,28 +498,28 @@ const assumptionsOf = ({ chronology: { by, clockError }, logs }: JudgedLogs): st
 /** The sentences of a pass: what was compared, and what the pass does not show. */
 const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
   const { finder, repeats, workers, haveRivals } = judged;
-  const [only] = workers.count === 1 ? workers.first : [];
-  const limits = [
+  const [onlyWorker] = workers.count === 1 ? workers.first : [];
+  const caveats = [
     ...(repeats?.closest ? [words.closestStarts(repeats.closest)] : []),
-    ...(only
-      ? [`${only} is the only worker in these logs. If there are others, add their logs.`]
+    ...(onlyWorker
+      ? [`${onlyWorker} is the only worker in these logs. If there are others, add their logs.`]
       : []),
   ];
   // `EVER` is the period of jobs with their own IDs, each of which may succeed only once.
   if (repeats?.period === EVER) {
-    return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...limits];
+    return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...caveats];
   }
   if (hasOnlyStarts(judged)) {
     return [
       `${plural(finder.holds, 'start')}, and never two in one ${repeats?.period.words}.`,
-      ...limits,
+      ...caveats,
       'Overlaps were not looked for: no line says when the work ended (--exit).',
     ];
   }
   return [
     `${plural(finder.holds, 'hold')}, and never ${forbiddenInWords(judged)}${repeats ? `, nor twice in one ${repeats.period.words}` : ''}.`,
-    ...limits,
-    ...(finder.wasShared || haveRivals || only ? [] : ['No two workers had the same lock.']),
+    ...caveats,
+    ...(finder.wasShared || haveRivals || onlyWorker ? [] : ['No two workers had the same lock.']),
     ...(words.closest === undefined ? [] : [words.closest]),
     ...assumptionsOf(judged),
     'That is no proof that the lock is safe: these logs show what happened, and not what can happen.',

@@ -158,7 +158,7 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
 
 const LOCKING = wordSet('locked unlocked unlocking');
 /** Before `locked`, these words show that it describes a state, or something other than a lock. */
-const STATES = wordSet("is are was still currently it's account user");
+const NO_EVENT_BEFORE_LOCKED = wordSet("is are was still currently it's account user");
 const NAMED_AS_LOCK = /(?:^|[^a-z])(?:lock|mutex|lease)s?(?:[^a-z]|$)/i;
 
 /** `Locked 'orders'` and `acquired lock:orders` are explicit. `acquired orders` is vague. */
@@ -168,7 +168,7 @@ const verbAlone = (tokens: Tokens, first: number): Phrase | undefined => {
   const [name] = change && change !== 'inside' ? nameAfter(tokens, first) : [];
   if (!change || name === undefined) return undefined;
   const isExplicit = LOCKING.has(verb)
-    ? !STATES.has(wordAt(tokens, first - 1))
+    ? !NO_EVENT_BEFORE_LOCKED.has(wordAt(tokens, first - 1))
     : !WEAK_VERBS.has(verb) && NAMED_AS_LOCK.test(tokens[name]?.text ?? '');
   return { change, first, last: name, names: [name], ...(!isExplicit && { isVague: true }) };
 };
@@ -199,7 +199,9 @@ const failedRelease = (tokens: Tokens, first: number): Phrase | undefined => {
 /** `became the leader`, `stopped leading` */
 const leadership = (tokens: Tokens, first: number): Phrase | undefined => {
   const [words, change] =
-    LEADING.find(([all]) => all.every((word, at) => wordAt(tokens, first + at) === word)) ?? [];
+    LEADING.find(([phraseWords]) =>
+      phraseWords.every((word, at) => wordAt(tokens, first + at) === word),
+    ) ?? [];
   if (!words || !change) return undefined;
   return { change, first, last: first + words.length - 1, names: [], isLeading: true };
 };
@@ -295,14 +297,14 @@ const statementOf = (tokens: Tokens, { first, last, names, ...rest }: Phrase): S
   const texts = names.map((at) => tokens[at]?.text ?? '');
   // In `Lock 0x7f3a acquired on orders.lock`, the first of two names may only be an address.
   const [key, otherKey] = texts.length > 1 && ADDRESS.test(texts[0] ?? '') ? texts.slice(1) : texts;
-  const more = key !== undefined && otherKey === undefined ? wordsAfter(tokens, last) : [];
+  const restOfName = key !== undefined && otherKey === undefined ? wordsAfter(tokens, last) : [];
   return {
     ...rest,
     from: tokens[first]?.from ?? 0,
     to: tokens[last]?.to ?? 0,
     ...(key !== undefined && { key }),
     ...(otherKey !== undefined && { otherKey }),
-    ...(more.length > 0 && { wholeKey: [key, ...more].join(' ') }),
+    ...(restOfName.length > 0 && { wholeKey: [key, ...restOfName].join(' ') }),
   };
 };
 

@@ -76,14 +76,14 @@ const annotationLine = (
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;
-  const { unlisted: groups, test } = scorecardOf(reported);
-  const findingsOf = (areBugs: boolean): Annotation[] =>
+  const { remainingGroups: groups, test } = scorecardOf(reported);
+  const findingAnnotations = (areBugs: boolean): Annotation[] =>
     (test?.findings ?? [])
-      .filter((one) => isOpen(one) && (one.level === 'bug') === areBugs)
-      .map((one) => annotationOf(one, display));
+      .filter((finding) => isOpen(finding) && (finding.level === 'bug') === areBugs)
+      .map((finding) => annotationOf(finding, display));
   const errors: Annotation[] = [
     ...(failure === undefined ? [] : [{ title: 'Not all runs could be made', lines: [failure] }]),
-    ...findingsOf(true),
+    ...findingAnnotations(true),
     ...(test?.objections ?? []).map((objection) => ({
       title: 'redlock-chaos test',
       lines: [objectionInWords(objection)],
@@ -118,7 +118,7 @@ export const renderGithub = (reported: Reported): string => {
           }),
         ]
       : []),
-    ...findingsOf(false).map((warning) => annotationLine('warning', warning)),
+    ...findingAnnotations(false).map((warning) => annotationLine('warning', warning)),
     ...(reported.test?.isRacesOnly
       ? [annotationLine('notice', { title: 'Faults skipped', lines: [RACES_ONLY] })]
       : []),

@@ -149,7 +149,7 @@ const withoutFaultOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault'> =>
 };
 
 /** The overall verdict, which only the command `test` has. */
-const answerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
+const testAnswerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 'answer'> =>
   test
     ? {
         answer: {
@@ -211,7 +211,7 @@ export const renderJson = (commandRuns: Runs): string => {
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),
     ...(test && { test }),
-    ...answerOf(card),
+    ...testAnswerOf(card),
     ...(card.test?.findings.length && { findings: card.test.findings }),
   };
   return `${JSON.stringify(document, null, 2).replace(UNSAFE, escapeUnits)}\n`;

@@ -40,7 +40,7 @@ const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
 /** `testFacts` is present only for the command `test`. */
-const testOf = (
+const caseOfRun = (
   { result: run, status, word: verdictWord, mistakes }: ScoredRun,
   cwd: string,
   testFacts: Reported['test'],
@@ -82,7 +82,7 @@ const untriedFaultsIn = ({ test }: Reported): TestCase[] =>
  * Only the test case of a bug fails. If a warning makes the command fail, that is an objection,
  * which has a test case of its own.
  */
-const testOfFinding = (finding: TestFinding): TestCase => ({
+const caseOfFinding = (finding: TestFinding): TestCase => ({
   suite: 'findings',
   name: finding.id,
   seconds: 0,
@@ -91,14 +91,14 @@ const testOfFinding = (finding: TestFinding): TestCase => ({
   lines: [finding.title, ...findingInWords(finding)],
 });
 
-const testsOf = (
+const casesOf = (
   { skipped, failure, display, ...commandRuns }: Reported,
   findings: readonly TestFinding[],
 ): TestCase[] => [
-  ...findings.map(testOfFinding),
+  ...findings.map(caseOfFinding),
   ...scoredRunsOf(commandRuns)
     .filter(({ result }) => !isListedIn(findings, result))
-    .map((run) => testOf(run, display.cwd, commandRuns.test)),
+    .map((run) => caseOfRun(run, display.cwd, commandRuns.test)),
   ...skipped.map(
     ({ scenario, lock, reason }): TestCase => ({
       suite: scenario,
@@ -125,11 +125,11 @@ const testsOf = (
       ]),
 ];
 
-const countAttributes = (tests: readonly TestCase[]): string => {
+const countAttributes = (testCases: readonly TestCase[]): string => {
   const countOf = (outcome: TestOutcome): number =>
-    tests.filter((test) => test.outcome === outcome).length;
-  const seconds = tests.reduce((sum, test) => sum + test.seconds, 0);
-  return `tests="${tests.length}" failures="${countOf('failure')}" errors="${countOf('error')}" skipped="${countOf('skipped')}" time="${seconds.toFixed(3)}"`;
+    testCases.filter((test) => test.outcome === outcome).length;
+  const seconds = testCases.reduce((sum, test) => sum + test.seconds, 0);
+  return `tests="${testCases.length}" failures="${countOf('failure')}" errors="${countOf('error')}" skipped="${countOf('skipped')}" time="${seconds.toFixed(3)}"`;
 };
 
 const resultElement = ({ outcome, message, lines }: TestCase): string => {
@@ -141,8 +141,8 @@ const resultElement = ({ outcome, message, lines }: TestCase): string => {
 
 export const renderJunit = (reported: Reported): string => {
   const findings = reported.test ? findingsOfTest(reported.test) : [];
-  const tests = [
-    ...testsOf(reported, findings),
+  const testCases = [
+    ...casesOf(reported, findings),
     ...objectionsIn(reported),
     ...untriedFaultsIn(reported),
   ];
@@ -153,13 +153,13 @@ export const renderJunit = (reported: Reported): string => {
     uses.set(name, times);
     return times === 1 ? name : `${name} (${times})`;
   };
-  const suites = [...new Set(tests.map(({ suite }) => suite))].map((suite) => {
-    const suiteTests = tests.filter((test) => test.suite === suite);
-    const cases = suiteTests.map(
+  const suites = [...new Set(testCases.map(({ suite }) => suite))].map((suite) => {
+    const casesOfSuite = testCases.filter((test) => test.suite === suite);
+    const caseElements = casesOfSuite.map(
       (test) =>
         `    <testcase classname="${escapeXml(suite)}" name="${escapeXml(uniqueNameOf(test))}" time="${test.seconds.toFixed(3)}">${resultElement(test)}</testcase>\n`,
     );
-    return `  <testsuite name="${escapeXml(suite)}" ${countAttributes(suiteTests)}>\n${cases.join('')}  </testsuite>\n`;
+    return `  <testsuite name="${escapeXml(suite)}" ${countAttributes(casesOfSuite)}>\n${caseElements.join('')}  </testsuite>\n`;
   });
-  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="redlock-chaos" ${countAttributes(tests)}>\n${suites.join('')}</testsuites>\n`;
+  return `<?xml version="1.0" encoding="UTF-8"?>\n<testsuites name="redlock-chaos" ${countAttributes(testCases)}>\n${suites.join('')}</testsuites>\n`;
 };

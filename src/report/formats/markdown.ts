@@ -52,14 +52,14 @@ const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 const EXPECTED_FAILURE = '🟡';
 
 /** A limit or a missing precaution may fail the CI job too, but must not look like a bug. */
-const isNoBug = ({ failureClass }: ScoredRun): boolean =>
+const isLimitOrPrecaution = ({ failureClass }: ScoredRun): boolean =>
   failureClass === 'limit' || failureClass === 'precaution';
 
 const signOf = (run: ScoredRun): string => {
   // A run passes if it came out as expected. If it passed and is not green, its failure was
   // expected.
   if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
-  return isNoBug(run) ? SIGNS.error : SIGNS[run.status];
+  return isLimitOrPrecaution(run) ? SIGNS.error : SIGNS[run.status];
 };
 
 /** The sign before the headline. A CI job that fails always gets a cross or a warning. */
@@ -69,7 +69,7 @@ const headlineSign = ({ headline, groups, failure, test }: Scorecard): string =>
   const failed = groups.flatMap(({ runs }) => runs).filter(({ status }) => status !== 'passed');
   const hasNoRuns = groups.length === 0;
   const hasEndedEarly = failure !== undefined;
-  if (hasNoRuns || hasEndedEarly || !failed.every(isNoBug)) return SIGNS.failed;
+  if (hasNoRuns || hasEndedEarly || !failed.every(isLimitOrPrecaution)) return SIGNS.failed;
   if (failed.length > 0) return SIGNS.error;
   return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
 };
@@ -229,7 +229,16 @@ const findingBlocks = ({ test }: Scorecard): string[] => {
 
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);
-  const { headline, subject, lock, servers, scope, unlisted: groups, skipped, failure } = card;
+  const {
+    headline,
+    subject,
+    lock,
+    servers,
+    scope,
+    remainingGroups: groups,
+    skipped,
+    failure,
+  } = card;
   const runs = groups.flatMap((group) => group.runs);
   const failed = runs.filter(({ status }) => status !== 'passed');
   const inTable = new Set(runs.slice(0, MAX_ROWS));

@@ -6,7 +6,7 @@
  */
 import { streamEvents } from '../../history/stream-events.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf } from '../outcome/run-in-words.ts';
@@ -91,7 +91,7 @@ class Trace {
       this.#moment(writer, event.type === 'kill' ? args : event, at);
     } else if (event.type === 'death') {
       const { contender, of: deadIncarnation } = event;
-      this.#died(contender, deadIncarnation, at);
+      this.#endSpansOfDead(contender, deadIncarnation, at);
     }
   }
 
@@ -110,7 +110,7 @@ class Trace {
     this.#write(track, { ph: 'i', name: `${what} ${detail}`.trim(), at, args });
   }
 
-  #died(contender: string, incarnation: number, at: Nanos): void {
+  #endSpansOfDead(contender: string, incarnation: number, at: Nanos): void {
     const idPrefix = `${contender}#${incarnation} `;
     for (const id of [...this.#open.keys()]) {
       if (id.startsWith(idPrefix)) this.#end(id, at, { died: true });

@@ -41,11 +41,11 @@ export const holdsHtml = ({ zero, holds }: FindingTimeline): string => {
     .toSorted((one, other) => lengthOf(other) - lengthOf(one))
     .slice(0, HOLDS_SHOWN);
   const shown = holds.filter((hold) => longest.includes(hold));
-  const first = Math.min(...shown.map(({ from }) => from));
-  const length = Math.max(1, Math.max(...shown.map(endOf)) - first);
+  const axisStart = Math.min(...shown.map(({ from }) => from));
+  const length = Math.max(1, Math.max(...shown.map(endOf)) - axisStart);
   const percent = (time: Nanos): string => `${((100 * time) / length).toFixed(1)}%`;
   const bar = (kind: string, from: Nanos, to: Nanos): string =>
-    `<i class="${kind}" style="left:${percent(from - first)};width:${percent(to - from)}"></i>`;
+    `<i class="${kind}" style="left:${percent(from - axisStart)};width:${percent(to - from)}"></i>`;
   const rows = shown.map((hold) => {
     const { holder, of, from, to, workedUntil } = hold;
     const bars =

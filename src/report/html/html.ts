@@ -88,13 +88,15 @@ async function* findingsOf(
 ): AsyncGenerator<string> {
   if (!card.test?.findings.length) return;
   yield `<section id="findings" class="group">${findingListOf(card.test)}`;
-  const all = card.groups.flatMap((group) => group.runs.map((run) => ({ group, run })));
+  const allRuns = card.groups.flatMap((group) => group.runs.map((run) => ({ group, run })));
   for (const finding of card.test.findings) {
-    const own = all.filter(({ run }) => isProofOf(finding, run.result));
-    const shown = own.find(({ run }) => basename(run.result.folder) === finding.folder)?.run.result;
-    yield `<div class="card">${findingBoxOf(finding, shown && (await proofs.html(shown, findingBehind(shown))))}`;
+    const provingRuns = allRuns.filter(({ run }) => isProofOf(finding, run.result));
+    const runWithProof = provingRuns.find(
+      ({ run }) => basename(run.result.folder) === finding.folder,
+    )?.run.result;
+    yield `<div class="card">${findingBoxOf(finding, runWithProof && (await proofs.html(runWithProof, findingBehind(runWithProof))))}`;
     const isAdviceShownAbove = true;
-    for (const { group, run } of own) {
+    for (const { group, run } of provingRuns) {
       const details = await runDetails(run.result, reported, proofs, isAdviceShownAbove);
       yield foldedRun(card, group, run, details);
     }
@@ -111,7 +113,9 @@ const onlyRunOf = async (group: Group, reported: Reported, proofs: Proofs): Prom
   const advice = adviceOf(group);
   const heading = mistakes.length > 0 || advice !== '' ? `<h2>${html(group.title)}</h2>\n` : '';
   const isAdviceShownAbove = mistakes.length > 0;
-  const boxes = await Promise.all(mistakes.map((one) => mistakeOf(one, run.result, proofs)));
+  const boxes = await Promise.all(
+    mistakes.map((mistake) => mistakeOf(mistake, run.result, proofs)),
+  );
   const details = await runDetails(run.result, reported, proofs, isAdviceShownAbove);
   return `<section>${heading}${advice}<div class="card">${boxes.join('')}
 <article id="run-${run.index}" class="run"><div class="details">${details}</div></article></div></section>\n`;
@@ -131,8 +135,8 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>
 ${headerOf(card, runs, onlyRun)}<main${mainClass}>\n${ratesOf(card, runs)}`;
   yield* findingsOf(card, reported, proofs);
-  const urgentGroups = card.unlisted.filter(({ needsAction }) => needsAction);
-  const otherGroups = card.unlisted.filter(({ needsAction }) => !needsAction);
+  const urgentGroups = card.remainingGroups.filter(({ needsAction }) => needsAction);
+  const otherGroups = card.remainingGroups.filter(({ needsAction }) => !needsAction);
   // The overview, which is already HTML, goes between the two kinds of group.
   const overview = (await situationsOf(card, proofs)) + coverageOf(card);
   for (const section of [...urgentGroups, overview, ...otherGroups]) {

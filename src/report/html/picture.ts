@@ -74,13 +74,13 @@ const LABEL_SHARE = 0.16;
 export const faultLanes = (
   marks: readonly NemesisMark[],
   pictureTime: (moment: Nanos) => PictureTime,
-  length: PictureTime,
+  axisLength: PictureTime,
 ): PictureLane[] => {
   const lanes: Bar[][] = [];
   const occupiedUntil = (bar: Bar | undefined): PictureTime => {
     if (!bar) return Number.NEGATIVE_INFINITY;
     const [, start, end] = bar;
-    return Math.max(end, start + LABEL_SHARE * length);
+    return Math.max(end, start + LABEL_SHARE * axisLength);
   };
   for (const { kind, from, to, label } of marks) {
     const freeLane = lanes.find((bars) => occupiedUntil(bars.at(-1)) < pictureTime(from)) ?? [];
@@ -98,10 +98,10 @@ export const faultLanes = (
 const lanesOf = (
   { key, lanes, nodes: storedKeys }: KeyTimeline,
   pictureTime: (moment: Nanos) => PictureTime,
-  namesKey: boolean,
+  hasSeveralKeys: boolean,
 ): PictureLane[] => {
   // The key comes first, because the page cuts off the beginning of a long name.
-  const nameOf = (party: string): string => (namesKey ? `${key}: ${party}` : party);
+  const nameOf = (party: string): string => (hasSeveralKeys ? `${key}: ${party}` : party);
   const contenders = lanes.map(({ contender, segments, pauses }) => ({
     name: nameOf(contender),
     key,
@@ -111,10 +111,10 @@ const lanesOf = (
       ),
     ),
   }));
-  const names = [...new Set(storedKeys.map(({ node }) => node))].sort((first, second) =>
+  const serverNames = [...new Set(storedKeys.map(({ node }) => node))].sort((first, second) =>
     first.localeCompare(second, 'en', { numeric: true }),
   );
-  const serverLanes = names.map((name) => ({
+  const serverLanes = serverNames.map((name) => ({
     name: nameOf(name),
     key,
     bars: byTime(

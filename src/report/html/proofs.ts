@@ -14,7 +14,7 @@ import { holdsHtml } from './holds.ts';
 import { sequenceDiagram } from './sequence-diagram.ts';
 
 /** A longer history takes too long to read again, and its proofs are shown without their holds. */
-const MOST_EVENTS = 500_000;
+const MAX_EVENTS = 500_000;
 
 /**
  * The finding behind a mistake, or else the finding that best explains why the run failed.
@@ -26,7 +26,8 @@ export const findingBehind = (
 ): Finding | undefined => {
   const findings = checks.flatMap((check) => check.findings).filter(({ counts }) => counts);
   const proof = breach ?? evidence;
-  const withProof = proof && findings.find((one) => (one.breach ?? one.evidence) === proof);
+  const withProof =
+    proof && findings.find((finding) => (finding.breach ?? finding.evidence) === proof);
   return withProof ?? decisiveOverlap(checks) ?? findings[0];
 };
 
@@ -39,7 +40,7 @@ export class Proofs {
   }
 
   async timelineOf(run: RunResult, finding: Finding): Promise<FindingTimeline> {
-    if (run.events > MOST_EVENTS) return { zero: 0, holds: [] };
+    if (run.events > MAX_EVENTS) return { zero: 0, holds: [] };
     const timeline =
       this.#timelines.get(finding) ?? findingTimelineOf(finding, this.#historyOf(run));
     this.#timelines.set(finding, timeline);

@@ -15,7 +15,7 @@ import type { CheckResult, CheckVerdict, Finding, Quote, RunResult } from '../..
 import { replayCommand, triesOf } from '../outcome/run-in-words.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
 import type { Reported } from '../report.ts';
-import { timelineOf } from '../timeline/excerpt.ts';
+import { timelineOf } from '../timeline/read-timeline.ts';
 import { holdsHtml } from './holds.ts';
 import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
@@ -41,7 +41,7 @@ interface TimeAxis {
 }
 
 /** The longest history that is drawn, in lines. At this size the page opens in a second or two. */
-const MOST_LINES = 150_000;
+const MAX_HISTORY_LINES = 150_000;
 
 /** Further findings of a check are folded. */
 const FINDINGS_SHOWN = 3;
@@ -179,7 +179,7 @@ const timelineOfScenario = async (
   run: RunResult,
   { historyOf }: Reported,
 ): Promise<TimelineSection> => {
-  const timeline = await timelineOf(run, historyOf(run), MOST_LINES);
+  const timeline = await timelineOf(run, historyOf(run), MAX_HISTORY_LINES);
   if (!timeline) return { html: whyNoTimeline('the history is too long') };
   if (timeline.keys.length === 0) {
     return { html: whyNoTimeline('the history was removed, or no instance began to work') };
@@ -192,20 +192,24 @@ export const runDetails = async (
   run: RunResult,
   reported: Reported,
   proofs: Proofs,
-  hasAdvice: boolean,
+  isAdviceShownAbove: boolean,
 ): Promise<string> => {
   const { display, test } = reported;
   const isRunOfTrials = run.checks.length === 1 && run.checks[0]?.name === 'data';
   const timeline = isRunOfTrials
     ? await timelineOfTrial(run, proofs)
     : await timelineOfScenario(run, reported);
-  const mistakes = hasAdvice ? [] : mistakesOf(run).filter(({ advice }) => advice !== undefined);
-  const boxes = await Promise.all(
-    mistakes.map((one) => mistakeOf({ ...one, advice: [one.advice ?? []].flat() }, run, proofs)),
+  const mistakes = isAdviceShownAbove
+    ? []
+    : mistakesOf(run).filter(({ advice }) => advice !== undefined);
+  const mistakeBoxes = await Promise.all(
+    mistakes.map((mistake) =>
+      mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() }, run, proofs),
+    ),
   );
   // The box of a mistake shows the holds around its finding. A failure without such a box, such as
   // a limit of the lock, shows them separately.
-  const finding = hasAdvice || boxes.length > 0 ? undefined : findingBehind(run);
+  const finding = isAdviceShownAbove || mistakeBoxes.length > 0 ? undefined : findingBehind(run);
   const isFromLogs = run.scenario === '';
   return [
     paragraphSection('What happened', [
@@ -213,7 +217,7 @@ export const runDetails = async (
       // The repeat that confirms a bug of the data adds the same sentence again.
       ...new Set(run.outcome),
     ]),
-    ...boxes,
+    ...mistakeBoxes,
     finding ? holdsHtml(await proofs.timelineOf(run, finding)) : '',
     paragraphSection('Why this run may prove nothing', run.doubts),
     paragraphSection('Attempts', triesOf(run, display.cwd)),

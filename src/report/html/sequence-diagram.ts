@@ -34,18 +34,18 @@ const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
  * is an event of its `actor`.
  */
 const partiesOf = (proof: readonly ProofLine[]): string[] => {
-  const all = [
+  const parties = [
     ...new Set(proof.flatMap(({ actor, node }) => (node === undefined ? [actor] : [actor, node]))),
   ];
   // The clients are the contenders, and whoever else sends a query.
-  const senders = all.filter(
+  const clients = parties.filter(
     (name) =>
       isContenderName(name) ||
       proof.some(({ actor, node }) => actor === name && node !== undefined),
   );
-  const servers = all.filter((name) => !senders.includes(name) && name !== 'test');
+  const servers = parties.filter((name) => !clients.includes(name) && name !== 'test');
   // The set keeps each name at its first place, so `parties` only adds the test at the end.
-  return [...new Set([...senders.slice(0, 1), ...servers, ...senders.slice(1), ...all])];
+  return [...new Set([...clients.slice(0, 1), ...servers, ...clients.slice(1), ...parties])];
 };
 
 const label = (lines: readonly string[], x: number, top: number, cssClass: string): string =>

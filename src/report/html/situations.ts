@@ -66,16 +66,21 @@ const partOf = (part: AnswerPart): string => {
 
 const rowHtml = async (row: Answer, card: Scorecard, proofs: Proofs): Promise<string> => {
   const { colour, question, label, effect, parts, outcome, runs, bugRuns = [] } = row;
-  const own = outcome === 'survives' ? [] : distinct(runs.flatMap(findingsOfRun));
+  const provedHere = outcome === 'survives' ? [] : distinct(runs.flatMap(findingsOfRun));
   // Each bug of the data is proved once, so its run may belong to another situation.
-  const elsewhere = distinct(bugRuns.filter((run) => !runs.includes(run)).flatMap(findingsOfRun));
+  const provedElsewhere = distinct(
+    bugRuns.filter((run) => !runs.includes(run)).flatMap(findingsOfRun),
+  );
   // The evidence names the scenarios. `run` shows it in the row. `test` shows the effect on the
   // user's work there, and the evidence only when the row is opened.
   const evidence = parts.map(partOf).join('');
   const body = [
-    elsewhere.length > 0 ? `<p class="why">${elsewhereInWords(elsewhere.length)}</p>` : '',
+    provedElsewhere.length > 0
+      ? `<p class="why">${elsewhereInWords(provedElsewhere.length)}</p>`
+      : '',
   ];
-  for (const finding of [...elsewhere, ...own]) body.push(await findingHtml(finding, proofs));
+  for (const finding of [...provedElsewhere, ...provedHere])
+    body.push(await findingHtml(finding, proofs));
   if (card.test && partsInWords(parts) !== effect) body.push(`<p class="why">${evidence}</p>`);
   const content = body.join('');
   const cells = `${iconOfColour(colour)}<b>${html(question)}</b> <span class="word ${colour}">${html(label)}</span> <span class="why">${card.test ? prose(effect) : evidence}</span>`;

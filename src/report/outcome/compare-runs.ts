@@ -81,7 +81,10 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
  * Undefined if nothing changed. A different violation of the same rank is worse, because nobody has
  * accepted it. The same violation is not better only because it is accepted now.
  */
-const kindOf = (before: CombinedTrials, after: CombinedTrials): RunChangeKind | undefined => {
+const worseOrBetter = (
+  before: CombinedTrials,
+  after: CombinedTrials,
+): RunChangeKind | undefined => {
   const hasSameViolations =
     before.violations.length > 0 &&
     before.violations.every((violation) => after.violations.includes(violation));
@@ -96,7 +99,7 @@ const changeKindOf = (
   after: CombinedTrials | undefined,
 ): RunChangeKind | undefined => {
   if (!after) return 'gone';
-  return before ? kindOf(before, after) : 'new';
+  return before ? worseOrBetter(before, after) : 'new';
 };
 
 const KIND_ORDER: readonly RunChangeKind[] = ['worse', 'new', 'gone', 'better'];

@@ -92,20 +92,20 @@ const skippedInWords = ({ runs }: ShardReport): string => {
 const partsOfOneCommand = (
   parts: readonly ShardReport[],
 ): { readonly partsOfCommand: readonly ShardReport[]; readonly troubles: readonly string[] } => {
-  const [largest = []]: readonly (readonly ShardReport[])[] = [
+  const [largestGroup = []]: readonly (readonly ShardReport[])[] = [
     ...grouped(parts, commandKey).values(),
   ].toSorted((first, second) => second.length - first.length);
-  const partsOfCommand = largest.filter(
-    (part, at) => largest.findIndex(({ shard }) => shard.index === part.shard.index) === at,
+  const partsOfCommand = largestGroup.filter(
+    (part, at) => largestGroup.findIndex(({ shard }) => shard.index === part.shard.index) === at,
   );
   const troubles = parts.flatMap((part) => {
     if (partsOfCommand.includes(part)) return [];
-    const duplicateOf = largest.includes(part)
+    const duplicateOf = largestGroup.includes(part)
       ? partsOfCommand.find(({ shard }) => shard.index === part.shard.index)
       : undefined;
     const why = duplicateOf
       ? `part ${part.shard.index} is there twice, also as ${duplicateOf.file}`
-      : `of another command: ${largest[0] ? firstDifference(part, largest[0]) : ''}`;
+      : `of another command: ${largestGroup[0] ? firstDifference(part, largestGroup[0]) : ''}`;
     return [`${part.file}: ${why}. ${skippedInWords(part)}`];
   });
   return { partsOfCommand, troubles };
@@ -156,8 +156,10 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
  * have finished it.
  */
 const searchedIn = (first: DataFacts, second: DataFacts, kind: 'race' | 'fault'): string[] => {
-  const [one = [], other = []] = [first, second].map(({ searched }) => searched?.[kind]);
-  return first.pairs ? [...one, ...other] : one.filter((pair) => other.includes(pair));
+  const [ofFirst = [], ofSecond = []] = [first, second].map(({ searched }) => searched?.[kind]);
+  return first.pairs
+    ? [...ofFirst, ...ofSecond]
+    : ofFirst.filter((pair) => ofSecond.includes(pair));
 };
 
 /** Adds up two shares of the trials that check an application's data. */
@@ -258,7 +260,7 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
   const [firstTest, ...otherTests] = partsOfCommand.flatMap(({ test }) => test ?? []);
   // `test` also makes runs that no part could list in advance: the findings of the sweep and of the
   // data's trials, and the first check of the data, with one call at a time.
-  const searchRuns = firstTest
+  const unplannedRuns = firstTest
     ? partsOfCommand.flatMap((part) =>
         part.runs.filter(
           ({ scenario }) =>
@@ -269,7 +271,7 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
       )
     : [];
   return {
-    runs: [...runs, ...searchRuns],
+    runs: [...runs, ...unplannedRuns],
     ...(firstTest && { test: otherTests.reduce(joinTests, firstTest) }),
     skipped: skipped.flatMap(([first]) => first ?? []),
     options: wholeCommand.options,

@@ -165,7 +165,7 @@ export const verdictInWords = (
   if (isKnownBroken(run)) {
     return {
       word,
-      remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING})`,
+      remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING_OPTION})`,
     };
   }
   const failureClass = run.causeUnknown ? 'cause-unknown' : classOf(run);
@@ -220,7 +220,7 @@ export const isBrokenOnPurpose = ({ lock }: RunResult): boolean =>
   BROKEN_LOCKS.some(({ name }) => name === lock);
 
 /** The option that makes a known-broken lock pass in a scenario that has no expectation for it. */
-export const ACCEPTING = '--expect violated';
+export const ACCEPTING_OPTION = '--expect violated';
 
 /** A known-broken lock failed in a scenario that has no expectation of its own for it. */
 export const isKnownBroken = (result: RunResult): boolean =>

@@ -19,8 +19,8 @@ import { type TopologyKind, topologyInWords } from '../../model/topology.ts';
 import { randomInWords, stepInWords } from './step-in-words.ts';
 import { rangeInWords, timeInWords } from './time-in-words.ts';
 
-const settingsInWords = (all: Readonly<Record<string, string>>): string =>
-  Object.entries(all)
+const configInWords = (config: Readonly<Record<string, string>>): string =>
+  Object.entries(config)
     .map(([name, value]) => `${name} ${value === '' ? '""' : value}`)
     .join(', ');
 
@@ -74,11 +74,11 @@ export const serverSettingsInWords = ({
 }: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
-    ...(Object.keys(redis).length > 0 ? [`every Redis: ${settingsInWords(redis)}`] : []),
-    ...Object.entries(nodes).map(([name, config]) => `${name}: ${settingsInWords(config)}`),
+    ...(Object.keys(redis).length > 0 ? [`every Redis: ${configInWords(redis)}`] : []),
+    ...Object.entries(nodes).map(([name, config]) => `${name}: ${configInWords(config)}`),
     ...(Object.keys(sentinel).length > 0
       ? [
-          `sentinels: ${settingsInWords(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,
+          `sentinels: ${configInWords(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,
         ]
       : []),
   ].join('; ');
@@ -97,7 +97,7 @@ export const recoveryInWords = ({
 };
 
 /** The settings of a story, each with a name. */
-export const settingInWords = ({
+export const storySettingsInWords = ({
   story: { servers, options, workload, inTurn },
   losesAll,
 }: DistinctStory): readonly (readonly [name: string, words: string])[] => [
@@ -107,9 +107,7 @@ export const settingInWords = ({
   ...(losesAll
     ? [['Disk', 'Redis keeps nothing on it, so one that was killed comes back empty'] as const]
     : []),
-  ...(options
-    ? [['Options', `${settingsInWords(options)}, of locks that know them`] as const]
-    : []),
+  ...(options ? [['Options', `${configInWords(options)}, of locks that know them`] as const] : []),
 ];
 
 export const defaultLocksInWords = ({ locks }: Scenario): string => locks.join(', ') || 'your own';

@@ -11,8 +11,8 @@ import {
   expectations,
   fullExpectationInWords,
   recoveryInWords,
-  settingInWords,
   stepsInWords,
+  storySettingsInWords,
 } from './scenario-in-words.ts';
 
 const labelledLine = (name: string, words: string): string => `  ${name.padEnd(9)}  ${words}`;
@@ -22,7 +22,7 @@ const storyText = (distinct: DistinctStory): string[] => {
   const { where, story } = distinct;
   return [
     `On ${where}`,
-    ...settingInWords(distinct).map(([name, words]) => labelledLine(name, words)),
+    ...storySettingsInWords(distinct).map(([name, words]) => labelledLine(name, words)),
     ...stepsInWords(story).map((line, index) => `  ${String(index + 1).padStart(2)}. ${line}`),
     labelledLine('Recovery', recoveryInWords(story)),
     ...(story.thresholds ?? []).map((threshold) => labelledLine('Threshold', threshold)),
@@ -31,11 +31,11 @@ const storyText = (distinct: DistinctStory): string[] => {
 };
 
 const expectationText = (scenario: Scenario): string[] => {
-  const all = expectations(scenario);
-  const width = Math.max(...all.map(([subject]) => subject.length));
-  return all.map(
-    ([subject, expectation]) =>
-      `  ${subject.padEnd(width)}  ${fullExpectationInWords(expectation)}${expectation.why ? `, since ${expectation.why}` : ''}`,
+  const rows = expectations(scenario);
+  const width = Math.max(...rows.map(([lockInWords]) => lockInWords.length));
+  return rows.map(
+    ([lockInWords, expectation]) =>
+      `  ${lockInWords.padEnd(width)}  ${fullExpectationInWords(expectation)}${expectation.why ? `, since ${expectation.why}` : ''}`,
   );
 };
 

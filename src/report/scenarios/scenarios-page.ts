@@ -11,8 +11,8 @@ import {
   expectations,
   fullExpectationInWords,
   recoveryInWords,
-  settingInWords,
   stepsInWords,
+  storySettingsInWords,
 } from './scenario-in-words.ts';
 
 const row = (...cells: readonly string[]): string =>
@@ -44,7 +44,7 @@ const storySection = (distinct: DistinctStory): string[] => {
   return [
     `On ${where}:`,
     '',
-    ...settingInWords(distinct).map(([name, words]) => `- ${name}: ${words}`),
+    ...storySettingsInWords(distinct).map(([name, words]) => `- ${name}: ${words}`),
     `- Recovery: ${recoveryInWords(story)}`,
     ...(story.thresholds ?? []).map((threshold) => `- Threshold: \`${threshold}\``),
     '',
@@ -59,8 +59,8 @@ const section = (scenario: Scenario): string[] => [
   '',
   ...table(
     ['lock', 'expected', 'since'],
-    expectations(scenario).map(([subject, expectation]) => [
-      subject,
+    expectations(scenario).map(([lockInWords, expectation]) => [
+      lockInWords,
       `\`${fullExpectationInWords(expectation)}\``,
       expectation.why ?? '',
     ]),

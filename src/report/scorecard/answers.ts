@@ -181,15 +181,17 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
   // The report of an earlier release does not say which of its bugs a fault has shown.
   const candidates = provedBy ? proofs : allRuns.filter(({ mistakes }) => mistakes.some(isDataBug));
   const bugs = candidates.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
-  const isOnlyRepeat = bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
+  const areOnlyRepeatedCalls =
+    bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
   const isIgnored = candidates.length > 0 && candidates.every((run) => run.isIgnored);
-  const excused = candidates[0]?.label === ACCEPTED_BUG ? ACCEPTED_BUG : `${LABELS.bug}, ignored`;
+  const ignoredLabel =
+    candidates[0]?.label === ACCEPTED_BUG ? ACCEPTED_BUG : `${LABELS.bug}, ignored`;
   return {
     outcome: 'bug',
     isAccepted: false,
     colour: isIgnored ? 'yellow' : 'red',
-    label: isIgnored ? excused : LABELS.bug,
-    ...saying((isOnlyRepeat ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
+    label: isIgnored ? ignoredLabel : LABELS.bug,
+    ...saying((areOnlyRepeatedCalls ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
     bugRuns: proofs,
   };
 };
@@ -202,9 +204,11 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
 const withDataBug = (failure: Conclusion | undefined, dataBug: Conclusion): Conclusion => {
   if (failure?.outcome !== 'bug') return dataBug;
   const isDataWorse = failure.colour !== 'red' && dataBug.colour === 'red';
-  const bugRuns = [...new Set([failure, dataBug].flatMap((one) => one.bugRuns ?? []))];
-  const isProved = Number(dataBug.bugRuns?.length) > 0;
-  return { ...(isDataWorse && isProved ? dataBug : failure), bugRuns };
+  const bugRuns = [
+    ...new Set([failure, dataBug].flatMap((conclusion) => conclusion.bugRuns ?? [])),
+  ];
+  const hasProvingRun = Number(dataBug.bugRuns?.length) > 0;
+  return { ...(isDataWorse && hasProvingRun ? dataBug : failure), bugRuns };
 };
 
 const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: true } as const;
@@ -215,9 +219,9 @@ const DATA_SURVIVES = { ...SURVIVES, label: PASS_LABELS['DATA SAFE'], isOfData: 
 const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
   const { warned = 0, repeated = 0, unjudged = 0 } = trials ?? {};
   const held = (trials?.held ?? 0) - unjudged;
-  const rest = unjudged > 0 ? `, and ${unjudged} more could not be judged` : '';
+  const unjudgedNote = unjudged > 0 ? `, and ${unjudged} more could not be judged` : '';
   if (warned === 0)
-    return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}${rest}`) };
+    return { ...DATA_SURVIVES, ...saying(`checked in ${plural(held, 'trial')}${unjudgedNote}`) };
   return {
     ...DATA_SURVIVES,
     outcome: 'limit',
@@ -225,7 +229,7 @@ const passOfData = (trials: DataFaultFacts | undefined): Conclusion => {
     colour: 'yellow',
     label: 'warning',
     ...saying(
-      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the result differs in ${warned}`} of ${plural(held, 'trial')}${rest}`,
+      `${repeated > 0 ? `a call to the API is repeated in ${repeated}` : `the result differs in ${warned}`} of ${plural(held, 'trial')}${unjudgedNote}`,
     ),
   };
 };
@@ -358,8 +362,12 @@ const answersOfRoles = (id: QuestionId, results: BlamedResults): Pick<Answer, 'o
     // A run that aims at the role which gets the requests names no worker.
     const worker = isWorker ? name : undefined;
     const runs = results.runs.filter(({ result }) => result.asked?.worker === worker);
-    const own = { ...results, runs, data: { ...data, faults: { ...data.faults, ...faults } } };
-    return { ...answerTo(id, own, indexEvidence(runs, skipped)), question, role: name };
+    const resultsOfRole = {
+      ...results,
+      runs,
+      data: { ...data, faults: { ...data.faults, ...faults } },
+    };
+    return { ...answerTo(id, resultsOfRole, indexEvidence(runs, skipped)), question, role: name };
   });
   return ofRoles.length > 0 ? { ofRoles } : {};
 };

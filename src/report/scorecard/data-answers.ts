@@ -54,8 +54,8 @@ const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | unde
   const { held, unjudged } = dataTrialsOf(data, question) ?? {};
   // An older report has no count of unjudged trials. There, one unjudged pair of requests is
   // enough.
-  const hasCounts = Object.values(data?.faults ?? {}).some((facts) => facts.unjudged);
-  return hasCounts
+  const countsUnjudgedTrials = Object.values(data?.faults ?? {}).some((facts) => facts.unjudged);
+  return countsUnjudgedTrials
     ? unjudged !== undefined && unjudged === held
     : Number(data?.serial?.unjudged.length) > 0;
 };

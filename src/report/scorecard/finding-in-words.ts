@@ -7,7 +7,7 @@ import { differenceTable, orderInWords } from '../outcome/difference-in-words.ts
 import { proofInWords } from '../outcome/proof-in-words.ts';
 import { isOpen, type TestFinding } from './findings.ts';
 
-const MOST_PAIRS = 6;
+const MAX_PAIRS = 6;
 
 export const LEVELS = {
   bug: { noun: 'bug', colour: 'red' },
@@ -23,8 +23,8 @@ export const countsInWords = (
   findings: readonly TestFinding[],
   pairs: number | undefined,
 ): string => {
-  const nouns = grouped(findings, (one) =>
-    isOpen(one) ? LEVELS[one.level].noun : 'accepted finding',
+  const nouns = grouped(findings, (finding) =>
+    isOpen(finding) ? LEVELS[finding.level].noun : 'accepted finding',
   );
   const counts = list([...nouns].map(([noun, { length }]) => plural(length, noun)));
   return pairs ? `${counts}, in ${plural(pairs, 'pair')} of requests` : counts;
@@ -50,16 +50,17 @@ const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
 };
 
 /** The lines between the title and the proof. */
-export const introductionOf = (finding: TestFinding, mostPairs = MOST_PAIRS): string[] => {
+export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): string[] => {
   const { breach, pairs, notes, accepted } = finding;
-  const [own, ...otherPairs] = pairs;
-  const hidden = otherPairs.length - mostPairs;
-  const shown = hidden > 1 ? [...otherPairs.slice(0, mostPairs), `${hidden} more`] : otherPairs;
+  const [pairInProof, ...otherPairs] = pairs;
+  const hiddenCount = otherPairs.length - maxPairs;
+  const shown =
+    hiddenCount > 1 ? [...otherPairs.slice(0, maxPairs), `${hiddenCount} more`] : otherPairs;
   // A breach has a title of its own, which names its requests and may say more about the cause. It
   // is shown unless it only repeats the finding's title.
   const titleAddsNothing =
     breach.title?.toLowerCase().endsWith(finding.title.toLowerCase()) ?? true;
-  const requests = own && titleAddsNothing ? `Requests: ${own}` : breach.title;
+  const requests = pairInProof && titleAddsNothing ? `Requests: ${pairInProof}` : breach.title;
   return [
     ...codeInWords(finding),
     ...(requests

@@ -27,8 +27,8 @@ export interface TestFinding extends Omit<Occurrence, 'pair'> {
 const byRanks =
   <T>(ranksOf: (item: T) => readonly (number | boolean)[], textOf: (item: T) => string) =>
   (one: T, other: T): number => {
-    const [mine = [], theirs = []] = [one, other].map((item) => ranksOf(item).map(Number));
-    const difference = mine.map((rank, at) => rank - Number(theirs[at])).find(Boolean);
+    const [ranks = [], otherRanks = []] = [one, other].map((item) => ranksOf(item).map(Number));
+    const difference = ranks.map((rank, at) => rank - Number(otherRanks[at])).find(Boolean);
     return difference ?? textOf(one).localeCompare(textOf(other), 'en');
   };
 
@@ -108,10 +108,10 @@ export const occurrencesInRun = ({ checks, folder }: RunResult): Occurrence[] =>
       const breach = proved ?? notice;
       // Only a finding about the data has a label.
       if (!breach?.label) return [];
-      const doubt = text.startsWith('Warning') ? 'warning' : 'seen-once';
+      const levelOfNotice = text.startsWith('Warning') ? 'warning' : 'seen-once';
       return {
         id: breach.label.id,
-        level: proved ? 'bug' : doubt,
+        level: proved ? 'bug' : levelOfNotice,
         pair: '',
         columns: [],
         folder: basename(folder),

@@ -79,7 +79,7 @@ const clauses = (all: readonly string[]): string =>
  */
 const failureHeadline = (
   facts: HeadlineFacts,
-  share: (subset: readonly ScoredRun[]) => string,
+  shareInWords: (subset: readonly ScoredRun[]) => string,
 ): Headline | undefined => {
   const { judged, isUnsafe } = facts.subject;
   const bugs = facts.inGroup('bugs');
@@ -100,19 +100,19 @@ const failureHeadline = (
       ),
     );
     const isOneBug = distinctBugs.size === 1;
-    const others =
+    const unexplainedClause =
       unexplained.length > 0 ? [`${unexplained.length} more failed for an unknown cause`] : [];
     return withGaps(
       'red',
-      `Your ${judged} ${harm}: ${isOneBug ? 'a bug shows' : 'bugs show'} in ${share(bugs)}`,
-      ...others,
+      `Your ${judged} ${harm}: ${isOneBug ? 'a bug shows' : 'bugs show'} in ${shareInWords(bugs)}`,
+      ...unexplainedClause,
     );
   }
   if (unexplained.length > 0) {
-    return withGaps('red', `${share(unexplained)} failed for an unknown cause`);
+    return withGaps('red', `${shareInWords(unexplained)} failed for an unknown cause`);
   }
   return slow.length > 0
-    ? withGaps('yellow', `Your ${judged} is too slow in ${share(slow)}`)
+    ? withGaps('yellow', `Your ${judged} is too slow in ${shareInWords(slow)}`)
     : undefined;
 };
 
@@ -122,7 +122,7 @@ const failureHeadline = (
  */
 const doubtfulHeadline = (
   { runs, inGroup, subject: { judged, isUnsafe } }: HeadlineFacts,
-  share: (subset: readonly ScoredRun[]) => string,
+  shareInWords: (subset: readonly ScoredRun[]) => string,
 ): Headline | undefined => {
   const excuseOf = (subset: readonly ScoredRun[]): string =>
     subset.every(({ word }) => word === 'ACCEPTED') ? 'accepted' : 'known';
@@ -158,7 +158,7 @@ const doubtfulHeadline = (
   if (inGroup('known').length > 0) {
     return {
       colour: 'yellow',
-      parts: [`Your ${judged} ${isUnsafe} in ${share(inGroup('known'))}, as expected`],
+      parts: [`Your ${judged} ${isUnsafe} in ${shareInWords(inGroup('known'))}, as expected`],
     };
   }
   if (inGroup('unproved').length === runs.length) {
@@ -169,7 +169,7 @@ const doubtfulHeadline = (
 
 const noBugHeadline = (
   facts: HeadlineFacts,
-  share: (subset: readonly ScoredRun[]) => string,
+  shareInWords: (subset: readonly ScoredRun[]) => string,
 ): Headline => {
   const {
     runs,
@@ -177,13 +177,13 @@ const noBugHeadline = (
     situations,
     subject: { judged, peer },
   } = facts;
-  const precautions = new Set(
+  const precautionCount = new Set(
     runsOfClass(runs, 'precaution').map(({ result }) => result.precaution),
   ).size;
   const limits = runsOfClass(runs, 'limit');
   const reservations = [
-    ...(precautions > 0 ? [`it lacks ${plural(precautions, 'precaution')}`] : []),
-    ...(limits.length > 0 ? [`${share(limits)} hit a limit of this kind of ${peer}`] : []),
+    ...(precautionCount > 0 ? [`it lacks ${plural(precautionCount, 'precaution')}`] : []),
+    ...(limits.length > 0 ? [`${shareInWords(limits)} hit a limit of this kind of ${peer}`] : []),
     ...new Set(
       caveatsOf(runs).map(({ caveat }) =>
         caveat === SLOW ? 'it can be slow to recover' : 'work may be lost or repeated',
@@ -193,23 +193,26 @@ const noBugHeadline = (
   ];
   const { all, untested } = situations;
   const verb = untested === 1 ? 'was' : 'were';
-  const open = untested > 0 ? [`${untested} of ${all} situations ${verb} not tested`] : [];
+  const untestedClause =
+    untested > 0 ? [`${untested} of ${all} situations ${verb} not tested`] : [];
   const allRuns = runs.length === 1 ? 'its only run' : `all ${runs.length} runs`;
-  const passed = isRepeat ? `${share(runs)} passed` : `Your ${judged} passed ${allRuns}`;
+  const passed = isRepeat ? `${shareInWords(runs)} passed` : `Your ${judged} passed ${allRuns}`;
   const noBug = `No bug found in ${isRepeat ? 'these runs' : `your ${judged}`}`;
   const start = reservations.length > 0 ? noBug : passed;
-  const qualification = clauses([...reservations, ...open]);
-  const end = open.length === 0 ? `. All ${all} situations were tested` : '';
+  const qualification = clauses([...reservations, ...untestedClause]);
+  const end = untestedClause.length === 0 ? `. All ${all} situations were tested` : '';
   return qualification === ''
     ? { colour: 'green', parts: [`${start}${end}`] }
     : { colour: 'yellow', parts: [`${start}, but ${qualification}${end}`] };
 };
 
 const customLockHeadline = (facts: HeadlineFacts): Headline => {
-  const share = (subset: readonly ScoredRun[]): string =>
+  const shareInWords = (subset: readonly ScoredRun[]): string =>
     `${subset.length} of ${plural(facts.runs.length, 'run')}`;
   return (
-    failureHeadline(facts, share) ?? doubtfulHeadline(facts, share) ?? noBugHeadline(facts, share)
+    failureHeadline(facts, shareInWords) ??
+    doubtfulHeadline(facts, shareInWords) ??
+    noBugHeadline(facts, shareInWords)
   );
 };
 
@@ -217,12 +220,12 @@ const customLockHeadline = (facts: HeadlineFacts): Headline => {
 const mixedLocksHeadline = (facts: HeadlineFacts): Headline => {
   const { runs, inGroup } = facts;
   const all = plural(runs.length, 'run');
-  const failed = (
+  const failedCount = (
     ['bugs', 'cause-unknown', 'precautions', 'unexpected', 'slow', 'limits'] as const
   ).flatMap(inGroup).length;
   const gaps = gapsIn(facts);
-  if (failed > 0) {
-    return { colour: 'red', parts: [[`${failed} of ${all} failed`, ...gaps].join(', and ')] };
+  if (failedCount > 0) {
+    return { colour: 'red', parts: [[`${failedCount} of ${all} failed`, ...gaps].join(', and ')] };
   }
   const passed = runs.filter(({ status }) => status === 'passed').length;
   const failures = [
@@ -258,11 +261,11 @@ const singleRunHeadline = ({ result, word, colour, status }: ScoredRun): Headlin
   };
 };
 
-const chooseHeadline = (facts: HeadlineFacts, isAlone: boolean): Headline => {
+const chooseHeadline = (facts: HeadlineFacts, isSingleRun: boolean): Headline => {
   const { runs } = facts;
   const [first] = runs;
   if (!first) return { colour: 'red', parts: ['No run was made'] };
-  if (isAlone && !facts.isIncomplete) return singleRunHeadline(first);
+  if (isSingleRun && !facts.isIncomplete) return singleRunHeadline(first);
   return runs.every(({ result }) => isCustomLock(result) && result.lock === first.result.lock)
     ? customLockHeadline(facts)
     : mixedLocksHeadline(facts);
@@ -270,8 +273,8 @@ const chooseHeadline = (facts: HeadlineFacts, isAlone: boolean): Headline => {
 
 const ONLY_REPEATED = '. Only earlier failures were repeated: run everything for the full answer';
 
-export const headlineOf = (facts: HeadlineFacts, isAlone: boolean): Headline => {
-  const { colour, parts } = chooseHeadline(facts, isAlone);
+export const headlineOf = (facts: HeadlineFacts, isSingleRun: boolean): Headline => {
+  const { colour, parts } = chooseHeadline(facts, isSingleRun);
   if (!facts.isRepeat || facts.runs.length === 0) return { colour, parts };
   return { colour: colour === 'green' ? 'yellow' : colour, parts: [...parts, ONLY_REPEATED] };
 };

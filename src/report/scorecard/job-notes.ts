@@ -18,9 +18,9 @@ export const caveatsOf = (runs: readonly ScoredRun[]): Finding[] =>
   [...grouped(caveatsIn(checksOf(runs)), ({ caveat }) => caveat).values()].map(([first]) => first);
 
 /** Adds up one counter of the check `delivery`, such as `retried`, over the runs. */
-export const jobCountOf = (runs: readonly ScoredRun[], figure: string): number =>
+export const jobCountOf = (runs: readonly ScoredRun[], counter: string): number =>
   checksOf(runs).reduce(
-    (total, { name, values }) => total + (name === 'delivery' ? Number(values[figure]) : 0),
+    (total, { name, values }) => total + (name === 'delivery' ? Number(values[counter]) : 0),
     0,
   );
 
@@ -36,7 +36,7 @@ export const caveatInWords = ({ text, why }: Finding): string =>
 /** Returns sentences without their final full stop. */
 export const jobNotesOf = (runs: readonly ScoredRun[]): string[] => {
   const checks = checksOf(runs);
-  const sum = (figure: string): number => jobCountOf(runs, figure);
+  const sum = (counter: string): number => jobCountOf(runs, counter);
   // The check of mutual exclusion passes despite overlaps if all were absorbed, and says why.
   const whyHarmless = checks.find(
     ({ name, verdict, values }) =>

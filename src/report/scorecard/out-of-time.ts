@@ -16,7 +16,7 @@ const MINUTE: Millis = 60_000;
  * The default of `--for`. While some faults are not planned, the estimate is only a lower bound, so
  * the advice never goes below this.
  */
-const USUAL_MINUTES = 10;
+const DEFAULT_LIMIT_MINUTES = 10;
 /** The next test may be a little slower, and a limit that is too long costs nothing. */
 const MARGIN = 1.2;
 
@@ -48,7 +48,7 @@ const adviceInWords = (timeNeeded: TimeNeeded | undefined): string => {
   const time = lengthInWords(timeNeeded.millis);
   const minutes = Math.ceil((MARGIN * timeNeeded.millis) / MINUTE);
   return timeNeeded.isAtLeast
-    ? `At this pace the test needs at least ${time}, since it has not planned all faults yet. Run it again with --for ${Math.max(USUAL_MINUTES, minutes)}m or more.`
+    ? `At this pace the test needs at least ${time}, since it has not planned all faults yet. Run it again with --for ${Math.max(DEFAULT_LIMIT_MINUTES, minutes)}m or more.`
     : `At this pace the test needs about ${time}. To finish it, run it again with --for ${minutes}m.`;
 };
 

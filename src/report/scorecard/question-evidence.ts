@@ -133,7 +133,7 @@ export const survives = (
   { runs, skipped, notRun }: QuestionRuns,
   index: EvidenceIndex,
 ): boolean => {
-  const proofs = runs.filter(provesSurvival);
+  const provingRuns = runs.filter(provesSurvival);
   const passedScenarios = runs.filter(hasPassed).map(({ result }) => result.scenario);
   const leavesDoubt = (run: ScoredRun): boolean => {
     if (isSuspect(run)) return true;
@@ -144,6 +144,6 @@ export const survives = (
   };
   const absentScenarios = [...skipped.map(({ scenario }) => scenario), ...notRun];
   // A scenario of the user's own may stand in for a deciding one.
-  const lacksDeciding = absentScenarios.some(index.decides) && proofs.every(isBuiltIn);
-  return proofs.length > 0 && !runs.some(leavesDoubt) && !lacksDeciding;
+  const lacksDeciding = absentScenarios.some(index.decides) && provingRuns.every(isBuiltIn);
+  return provingRuns.length > 0 && !runs.some(leavesDoubt) && !lacksDeciding;
 };

@@ -1,4 +1,7 @@
-/** Says what the test has recorded of the user's client, what it has raced, and what it has left out. */
+/**
+ * Says what the test has recorded of the user's client, what it has raced, and what it has left
+ * out.
+ */
 
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';

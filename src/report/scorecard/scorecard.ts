@@ -58,7 +58,7 @@ export interface Scorecard {
    * The groups without the runs that prove a finding of `test`, since reports list those with their
    * finding.
    */
-  readonly unlisted: readonly Group[];
+  readonly remainingGroups: readonly Group[];
   readonly skipped: readonly SkippedRun[];
   /** Why the command could not make all runs. */
   readonly failure?: string;
@@ -102,7 +102,7 @@ const groupOf = (
 };
 
 /** Warns that a single run tests at most one situation. */
-const askedInWords = (answers: readonly Answer[], [run]: readonly RunResult[]): string => {
+const singleRunWarning = (answers: readonly Answer[], [run]: readonly RunResult[]): string => {
   // The replay of a bug in the data has no other check, and `run` has no scenarios to add to it.
   if (run?.checks.length === 1 && run.checks[0]?.name === 'data') {
     return 'This run has repeated a single trial. For the full answer, run your `test` command again.';
@@ -173,11 +173,14 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     all: applicable.length,
     untested: applicable.filter(({ outcome }) => outcome === 'not-tested').length,
   };
-  const isAlone = runs.length + skipped.length === 1;
+  const isSingleRun = runs.length + skipped.length === 1;
   const isOneScenario = scenariosOf(runs).length + skipped.length === 1;
   const isLonePass =
-    answers.length > 0 && isAlone && !isRepeat && runs.every(({ status }) => status === 'passed');
-  const notesOfRun = isLonePass ? [askedInWords(applicable, results)] : [];
+    answers.length > 0 &&
+    isSingleRun &&
+    !isRepeat &&
+    runs.every(({ status }) => status === 'passed');
+  const notesOfRun = isLonePass ? [singleRunWarning(applicable, results)] : [];
   const test =
     testFacts &&
     testVerdictOf({
@@ -199,7 +202,10 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     ...(test && { test }),
     headline:
       test?.headline ??
-      headlineOf({ runs, inGroup, isIncomplete, isRepeat, situations: counts, subject }, isAlone),
+      headlineOf(
+        { runs, inGroup, isIncomplete, isRepeat, situations: counts, subject },
+        isSingleRun,
+      ),
     scope: {
       // Only an application's run has a `witness`. Those runs are left out for `test`, whose own
       // notes say what it could not observe.
@@ -212,7 +218,7 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     ...(lock && { lock }),
     servers: allServersInWords(results),
     groups: groupsOf(() => true),
-    unlisted: groupsOf(({ result }) => !isListedIn(test?.findings, result)),
+    remainingGroups: groupsOf(({ result }) => !isListedIn(test?.findings, result)),
     skipped,
     ...(failure !== undefined && { failure }),
   };

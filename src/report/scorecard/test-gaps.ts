@@ -60,12 +60,14 @@ const ID_OR_TIME = /(?:[._]id|Id|_at|At|time|created|updated)$/;
 export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
   const count = racesLeft(data);
   const pairs = data?.pairs?.unfinished;
-  const unseen = data?.recording?.pairs.left ?? 0;
+  const pairsNotReached = data?.recording?.pairs.left ?? 0;
   return [
     ...(count > 0
       ? [`${plural(count, 'race')}${pairs ? ` of ${firstNames([...new Set(pairs)])}` : ''}`]
       : []),
-    ...(unseen > 0 ? [`up to ${plural(unseen, 'further pair')} of two different requests`] : []),
+    ...(pairsNotReached > 0
+      ? [`up to ${plural(pairsNotReached, 'further pair')} of two different requests`]
+      : []),
   ];
 };
 
@@ -86,8 +88,8 @@ export const isUsualGap = (
   { blindSpot }: SubjectWords,
 ): boolean => {
   const hasOnlyIdsAndTimes = data?.serial?.columns.every((name) => ID_OR_TIME.test(name));
-  const starts = [WITHOUT_RACE, LONG_DELAYS, blindSpot, hasOnlyIdsAndTimes && EXACT_VALUES];
-  return data !== undefined && starts.some((start) => start && gap.startsWith(start));
+  const usualPrefixes = [WITHOUT_RACE, LONG_DELAYS, blindSpot, hasOnlyIdsAndTimes && EXACT_VALUES];
+  return data !== undefined && usualPrefixes.some((start) => start && gap.startsWith(start));
 };
 
 /** What could not be compared with the same requests one after the other. */

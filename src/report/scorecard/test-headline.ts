@@ -20,11 +20,11 @@ import type { TestResults } from './test-results.ts';
 /** Claims that the data survives only for the situations in which the invariants were checked. */
 const survivalInWords = (
   tested: readonly Answer[],
-  isAll: boolean,
+  areAllTested: boolean,
   { facts: { data }, subject: { judged } }: TestResults,
 ): string => {
   const dataCount = tested.filter(({ isOfData }) => isOfData).length;
-  const situations = `${isAll ? 'all' : 'the'} ${plural(tested.length, 'tested situation')}`;
+  const situations = `${areAllTested ? 'all' : 'the'} ${plural(tested.length, 'tested situation')}`;
   if (dataCount === tested.length) return `Your data survives ${situations}`;
   if (dataCount > 0) {
     return `Your data survives ${plural(dataCount, 'situation')}, and your ${judged} ${tested.length - dataCount} more`;
@@ -76,7 +76,9 @@ const bugsInWords = (bugs: readonly ScoredRun[], { facts, subject }: TestResults
 };
 
 const exceptionsInWords = (ignored: readonly string[], facts: TestFacts): string => {
-  const accepted = findingsOfTest(facts).filter((one) => one.level === 'bug' && !isOpen(one));
+  const accepted = findingsOfTest(facts).filter(
+    (finding) => finding.level === 'bug' && !isOpen(finding),
+  );
   const exceptions = [
     ...(ignored.length > 0 ? [`the ignored ${list(ignored)}`] : []),
     ...(accepted.length > 0 ? [`${accepted.length} that the baseline accepts`] : []),
@@ -131,7 +133,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
       parts: [`No full answer: ${unconfirmedInWords(facts.data.seenOnce)}`],
     };
   }
-  const gap = isIncomplete
+  const whyIncomplete = isIncomplete
     ? 'not all runs could be made'
     : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
   // "No bugs" would reassure the reader, although nothing has been tested.
@@ -141,5 +143,8 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
   const soFar = hasAnyResult
     ? `No bugs found so far${except}`
     : 'Nothing has been tested to the end, so this says nothing about bugs';
-  return { colour: 'yellow', parts: [`No full answer${gap ? `: ${gap}` : ''}. ${soFar}`] };
+  return {
+    colour: 'yellow',
+    parts: [`No full answer${whyIncomplete ? `: ${whyIncomplete}` : ''}. ${soFar}`],
+  };
 };

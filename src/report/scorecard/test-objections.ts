@@ -54,8 +54,8 @@ const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
   });
 
 export const forbiddenWarnings = (facts: TestFacts): TestObjection[] => {
-  const ids = findingsOfTest(facts).flatMap((one) =>
-    isOpen(one) && one.level === 'warning' ? one.id : [],
+  const ids = findingsOfTest(facts).flatMap((finding) =>
+    isOpen(finding) && finding.level === 'warning' ? finding.id : [],
   );
   if (!facts.failsOnWarnings || ids.length === 0) return [];
   const text = `With --fail-on-warnings, the test fails because of ${list(ids)}.`;

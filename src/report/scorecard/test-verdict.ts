@@ -84,8 +84,8 @@ const pinOf = ({
 };
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
-  const first = findingsOfTest(facts).find(isOpen);
-  if (first) return { replay: replayOfFinding(first) };
+  const firstOpenFinding = findingsOfTest(facts).find(isOpen);
+  if (firstOpenFinding) return { replay: replayOfFinding(firstOpenFinding) };
   // A trial that broke the data is stored as a run, under a name with this prefix.
   const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
   // An ignored bug may have been found before the bug that the user has to fix.

@@ -21,7 +21,7 @@ const scenariosLeft = ({ unfinished, endedBy, isRacesOnly }: TestFacts): string[
 };
 
 /** If the sweep knows no queries, it has not begun. */
-const queriesLeft = ({ sweep }: TestFacts): string[] => {
+const sweepTrialsLeft = ({ sweep }: TestFacts): string[] => {
   const { requests: queries, trials, tried, skipped } = sweep;
   if (skipped !== undefined) return [];
   if (queries === 0) return ['the trials that each delay or fail one query'];
@@ -50,8 +50,9 @@ export const workLeftOf = (
   const races = unfinishedRaces(data);
   const trialCount = dataTrialsLeft(data) - racesLeft(data);
   const trials = trialCount > 0 ? [`${plural(trialCount, 'trial')} of the data`] : [];
-  const counted = [...trials, ...scenariosLeft(facts)];
-  if (races.length + counted.length + queriesLeft(facts).length === 0) return undefined;
+  const trialsAndScenarios = [...trials, ...scenariosLeft(facts)];
+  if (races.length + trialsAndScenarios.length + sweepTrialsLeft(facts).length === 0)
+    return undefined;
   if (endedBy === CALLS_IN_TURN) {
     return {
       reason: 'Nothing else was tested, since the data goes wrong even with one request at a time.',
@@ -62,9 +63,11 @@ export const workLeftOf = (
   const situations = cutOff.filter(({ question }) => question !== subject.race);
   const left = [
     ...races,
-    ...(situations.length > 0 ? situations.map((row) => situationsInWords([row])) : counted),
+    ...(situations.length > 0
+      ? situations.map((row) => situationsInWords([row]))
+      : trialsAndScenarios),
     // Until the scenarios are chosen, it is not known whether the sweep applies.
-    ...(unfinished.includes(ALL_SCENARIOS) ? [] : queriesLeft(facts)),
+    ...(unfinished.includes(ALL_SCENARIOS) ? [] : sweepTrialsLeft(facts)),
   ];
   if (endedBy !== undefined) {
     return {

@@ -25,14 +25,14 @@ export interface CountedRun {
   finish(result: RunResult | undefined): void;
 }
 
-type Entry = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
+type PlannedRun = { -readonly [Key in keyof RunTimes]: RunTimes[Key] };
 
 const NAMES_SHOWN = 3;
 
 /** Shows nothing for a single run: its report follows at once. */
 export class BatchProgress implements Disposable {
   readonly #progress: Progress;
-  readonly #entries = new Set<Entry>();
+  readonly #plannedRuns = new Set<PlannedRun>();
   /** The line for the whole command. It is undefined until one of several runs has started. */
   #overall: Disposable | undefined;
   #finished = 0;
@@ -48,20 +48,20 @@ export class BatchProgress implements Disposable {
 
   /** Plans one run. */
   add(times: Pick<RunTimes, 'usual' | 'alone'>): CountedRun {
-    const entry: Entry = { ...times };
-    this.#entries.add(entry);
+    const planned: PlannedRun = { ...times };
+    this.#plannedRuns.add(planned);
     return {
       start: (title) => {
-        entry.began ??= this.#now();
-        if (this.#entries.size > 1) {
+        planned.began ??= this.#now();
+        if (this.#plannedRuns.size > 1) {
           this.#overall ??= this.#progress.showOverall(() => this.#inWords());
         }
         return this.#progress.ofRun(title);
       },
       finish: (result) => {
-        if (!result) this.#entries.delete(entry);
-        else if (isUnfit(result)) this.#skip(entry, result);
-        else this.#finish(entry, result);
+        if (!result) this.#plannedRuns.delete(planned);
+        else if (isUnfit(result)) this.#skip(planned, result);
+        else this.#finish(planned, result);
       },
     };
   }
@@ -78,21 +78,21 @@ export class BatchProgress implements Disposable {
    * Drops a run which found that its scenario does not fit the lock. The reports do not count it
    * either.
    */
-  #skip(entry: Entry, result: RunResult): void {
-    this.#entries.delete(entry);
+  #skip(planned: PlannedRun, result: RunResult): void {
+    this.#plannedRuns.delete(planned);
     this.#skipped += 1;
     if (this.#overall) {
       this.#progress.log(
-        `${shortTitleOf(result)}: skipped, which leaves ${plural(this.#entries.size, 'run')} in all`,
+        `${shortTitleOf(result)}: skipped, which leaves ${plural(this.#plannedRuns.size, 'run')} in all`,
       );
     }
   }
 
-  #finish(entry: Entry, result: RunResult): void {
+  #finish(planned: PlannedRun, result: RunResult): void {
     const now = this.#now();
-    entry.ended = now;
+    planned.ended = now;
     this.#finished += 1;
-    const took = now - (entry.began ?? now);
+    const took = now - (planned.began ?? now);
     const status = testStatusOf(result);
     if (status === 'failed') this.#failed.push(result.scenario);
     if (status === 'error') this.#unanswered += 1;
@@ -108,11 +108,11 @@ export class BatchProgress implements Disposable {
   }
 
   #count(): string {
-    return `${this.#finished} of ${this.#entries.size}`;
+    return `${this.#finished} of ${this.#plannedRuns.size}`;
   }
 
   #timeLeft(): string[] {
-    const left = timeLeft([...this.#entries], this.#now());
+    const left = timeLeft([...this.#plannedRuns], this.#now());
     return left ? [`about ${roughly(left)} left`] : [];
   }
 

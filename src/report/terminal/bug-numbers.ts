@@ -33,21 +33,25 @@ const referenceTo = (numbers: readonly number[]): string =>
 
 /** @param ignored the bugs of `--ignore`, which the answer does not list */
 export const bugNumbersOf = (
-  { unlisted, table, test }: Scorecard,
+  { remainingGroups, table, test }: Scorecard,
   ignored: readonly string[],
 ): BugNumbers => {
   const isListed = ({ mistake }: ScorecardEntry): boolean =>
     mistake?.kind !== 'bug' || !ignored.includes(mistake.name);
   const findings = (test?.findings ?? []).filter(isOpen);
-  const bugs = unlisted
+  const bugs = remainingGroups
     .filter(({ name, needsAction }) => name === 'bugs' && needsAction)
     .flatMap(({ entries }) => entries.filter(isListed));
   // The answer lists the findings about the data first, so the numbers of the other bugs continue
   // after theirs.
-  const all = [...findings, ...bugs];
-  const referenceAmong = (isMeant: (bug: (typeof all)[number]) => boolean): string =>
-    referenceTo(all.flatMap((bug, index) => (all.length > 1 && isMeant(bug) ? index + 1 : [])));
-  const isShownBy = (bug: (typeof all)[number], run: ScoredRun): boolean =>
+  const numberedBugs = [...findings, ...bugs];
+  const referenceAmong = (isMeant: (bug: (typeof numberedBugs)[number]) => boolean): string =>
+    referenceTo(
+      numberedBugs.flatMap((bug, index) =>
+        numberedBugs.length > 1 && isMeant(bug) ? index + 1 : [],
+      ),
+    );
+  const isShownBy = (bug: (typeof numberedBugs)[number], run: ScoredRun): boolean =>
     isFindingOfData(bug) ? isProofOf(bug, run.result) : bug.mistake?.shownBy.includes(run) === true;
   const redRows = table.filter(({ outcome, colour }) => outcome === 'bug' && colour === 'red');
   const hasOneBugInManyRows =

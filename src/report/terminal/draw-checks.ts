@@ -37,7 +37,7 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
   const withEvidence = checks.flatMap(({ findings }) =>
     findings.slice(0, FINDINGS_SHOWN).filter(({ evidence }) => evidence),
   );
-  const proved = new Set([
+  const shownWithQueries = new Set([
     withEvidence.find(({ check }) => check !== 'liveness'),
     withEvidence.find(({ check }) => check === 'liveness'),
   ]);
@@ -56,7 +56,7 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     return [
       ` ${sign(check, style)} ${padTo(name, nameWidth)}  ${measured[0] ?? ''}`.trimEnd(),
       ...measured.slice(1).map((line) => ' '.repeat(margin) + line),
-      ...findingLines(check, proved, style),
+      ...findingLines(check, shownWithQueries, style),
     ];
   });
 };
@@ -76,22 +76,22 @@ const sign = ({ verdict, findings }: CheckResult, style: Style): string => {
 
 /** A finding in `shownWithQueries` appears even under a check that has passed. */
 const findingLines = (
-  { verdict, findings: all }: CheckResult,
-  proved: ReadonlySet<Finding | undefined>,
+  { verdict, findings }: CheckResult,
+  shownWithQueries: ReadonlySet<Finding | undefined>,
   style: Style,
 ): string[] => {
   const linesOf = (finding: Finding): string[] => [
     ...wrap(style.text(findingInWords(finding)), style.width, INDENT),
-    ...(finding.evidence && proved.has(finding)
+    ...(finding.evidence && shownWithQueries.has(finding)
       ? drawProof(finding.evidence, style, `${INDENT}  `)
       : []),
   ];
   if (verdict === 'pass' || verdict === 'info') {
-    return all.filter((finding) => proved.has(finding)).flatMap(linesOf);
+    return findings.filter((finding) => shownWithQueries.has(finding)).flatMap(linesOf);
   }
-  const hiddenCount = all.length - FINDINGS_SHOWN;
+  const hiddenCount = findings.length - FINDINGS_SHOWN;
   return [
-    ...all.slice(0, FINDINGS_SHOWN).flatMap(linesOf),
+    ...findings.slice(0, FINDINGS_SHOWN).flatMap(linesOf),
     ...(hiddenCount > 0
       ? [`${INDENT}and ${plural(hiddenCount, 'more finding')} in result.json`]
       : []),
@@ -99,8 +99,8 @@ const findingLines = (
 };
 
 const findingInWords = ({ text, why, lines }: Finding): string => {
-  const doubt = why === undefined ? '' : ` It does not count: ${why}.`;
+  const excuse = why === undefined ? '' : ` It does not count: ${why}.`;
   const where =
     lines.length > 0 ? ` (${lines.length === 1 ? 'line' : 'lines'} ${lines.join(', ')})` : '';
-  return `${text}${doubt}${where}`;
+  return `${text}${excuse}${where}`;
 };

@@ -20,7 +20,7 @@ import { drawProof } from './proof.ts';
 import { drawShortDifference, drawShortProof } from './short-proof.ts';
 
 /** Further warnings stay in the list, and `report` shows each by its id. */
-const MOST_WARNINGS_DRAWN = 4;
+const MAX_WARNINGS_DRAWN = 4;
 
 const signOf = (finding: TestFinding, style: Style): string => {
   if (!isOpen(finding)) return style.dim(style.aside);
@@ -31,20 +31,22 @@ const signOf = (finding: TestFinding, style: Style): string => {
 };
 
 /** Wraps a text to the right of `prefix`, and indents its further lines by `prefixWidth`. */
-const behind = (
-  start: string,
-  width: number,
+const wrapAfterPrefix = (
+  prefix: string,
+  prefixWidth: number,
   text: string,
   style: Style,
   paint = (line: string) => line,
 ): string[] =>
-  wrap(text, style.width - width, '').map(
-    (line, at) => (at === 0 ? start : ' '.repeat(width)) + paint(line),
+  wrap(text, style.width - prefixWidth, '').map(
+    (line, at) => (at === 0 ? prefix : ' '.repeat(prefixWidth)) + paint(line),
   );
 
 /** If any row is too wide for the terminal, every title gets a line to itself. */
 const listLines = (findings: readonly TestFinding[], style: Style): string[] => {
-  const rows = findings.map((one) => [one.title, ...cellsOfFinding(one), one.id].map(style.text));
+  const rows = findings.map((finding) =>
+    [finding.title, ...cellsOfFinding(finding), finding.id].map(style.text),
+  );
   const widths = [0, 1, 2, 3].map((column) => widest(rows.map((row) => row[column] ?? '')));
   const digits = String(findings.length).length;
   const indent = ' '.repeat(5 + digits);
@@ -58,11 +60,11 @@ const listLines = (findings: readonly TestFinding[], style: Style): string[] => 
   );
   const fits = indent.length + widest(lines) <= style.width;
   return findings.flatMap((finding, at) => {
-    const start = ` ${signOf(finding, style)} ${padLeft(`${at + 1}`, digits)}  `;
-    if (fits) return start + lines[at];
+    const prefix = ` ${signOf(finding, style)} ${padLeft(`${at + 1}`, digits)}  `;
+    if (fits) return prefix + lines[at];
     const [title = '', place = '', pairs = '', id = ''] = rows[at] ?? [];
     const details = `${indent}${padTo(id, widths[3] ?? 0)}  ${padTo(pairs, widths[2] ?? 0)}  ${place}`;
-    return [...behind(start, indent.length, title, style), style.dim(details.trimEnd())];
+    return [...wrapAfterPrefix(prefix, indent.length, title, style), style.dim(details.trimEnd())];
   });
 };
 
@@ -105,9 +107,15 @@ const drawFinding = (
 ): string[] => {
   const { title, id, breach } = finding;
   const paragraph = (text: string): string[] => wrap(style.text(text), style.width, '   ');
-  const start = ` ${signOf(finding, style)} ${number}`;
+  const prefix = ` ${signOf(finding, style)} ${number}`;
   return [
-    ...behind(start, 3 + number.length, style.text(`${title} (${id})`), style, style.bold),
+    ...wrapAfterPrefix(
+      prefix,
+      3 + number.length,
+      style.text(`${title} (${id})`),
+      style,
+      style.bold,
+    ),
     ...(isWhole
       ? introductionOf(finding, Number.POSITIVE_INFINITY)
       : shortIntroductionOf(finding)
@@ -157,13 +165,15 @@ export const drawFindings = (
   const open = findings.filter(isOpen);
   const hidden = isWhole
     ? []
-    : open.filter(({ level }) => level === 'warning').slice(MOST_WARNINGS_DRAWN);
+    : open.filter(({ level }) => level === 'warning').slice(MAX_WARNINGS_DRAWN);
   const drawn = open.filter((finding) => !hidden.includes(finding));
   return [
     wrap(counts, style.width, ' ').map(style.bold),
     [
       ...listLines(open, style),
-      ...findings.filter((one) => !isOpen(one)).map((one) => acceptedLine(one, style)),
+      ...findings
+        .filter((finding) => !isOpen(finding))
+        .map((finding) => acceptedLine(finding, style)),
     ],
     ...drawn.map((finding, at) => drawFinding(finding, `${at + 1}  `, isWhole, style)),
     isWhole ? [] : legendLines(drawn, hidden.length, style),

@@ -62,7 +62,7 @@ export const liveSituationsOf = (
   card: Scorecard,
   subject: Subject,
 ): LiveSituation[] => {
-  const { answers, situations: all, table } = card;
+  const { answers, situations: situationRows, table } = card;
   const words = SUBJECT_WORDS[subject];
   const isPlanned = parts.every((part) => part.isPlanned);
   const workOf = (...names: readonly PartName[]): TestWork[] =>
@@ -81,7 +81,7 @@ export const liveSituationsOf = (
     });
   });
   const answerNamed = (name: string) =>
-    [...all, ...table].find(({ question }) => question === name);
+    [...situationRows, ...table].find(({ question }) => question === name);
   // The remaining rows of the scorecard have no work of their own, such as "without any fault".
   const failures = table
     .filter((row) => !('id' in row) && ![words.race, OTHER_SCENARIOS].includes(row.question))

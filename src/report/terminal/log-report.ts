@@ -103,12 +103,12 @@ export const messageLines = ({ messages, moreMessages }: Question, style: Style)
     : `others: only the first ${SURVEYED_LINES} lines were listed`;
   return [
     `${INDENT}The messages in these logs ({*} varies):`,
-    ...messages.map((shape, index) => {
+    ...messages.map((message, index) => {
       const note =
-        shape.change === undefined
+        message.change === undefined
           ? ''
-          : style.dim(`  (read: ${READ_AS[shape.change] ?? 'does not have it'})`);
-      return `${INDENT}${String(index + 1).padStart(3)}  ${plural(shape.count, 'line').padEnd(width)}  ${style.text(optionOf(shape))}${note}`;
+          : style.dim(`  (read: ${READ_AS[message.change] ?? 'does not have it'})`);
+      return `${INDENT}${String(index + 1).padStart(3)}  ${plural(message.count, 'line').padEnd(width)}  ${style.text(optionOf(message))}${note}`;
     }),
     ...(moreMessages > 0 ? [`${INDENT}     and ${more}`] : []),
   ];

@@ -53,7 +53,7 @@ export const renderScorecard = (
   const sections = [
     card.lock ? subjectLines(card, style) : [],
     ...(test ? drawFindings(test, true, style) : [headlineLines(card, style)]),
-    ...card.unlisted
+    ...card.remainingGroups
       .filter(isExplained)
       .map((group) => drawGroup(group, { occasional, verbose }, style)),
     [

@@ -14,8 +14,8 @@ import { drawDifferenceTable } from './difference.ts';
 
 const INDENT = '     ';
 /** A longer proof keeps the lines around its delayed, failed and marked queries. */
-const MOST_LINES = 10;
-const MOST_DIFFERENCES = 4;
+const MAX_LINES = 10;
+const MAX_DIFFERENCES = 4;
 
 /**
  * Cuts the middle out of a query that is wider than `room`. The start has the verb and the table,
@@ -41,7 +41,7 @@ const shortened = (query: string, room: number, style: Style): string => {
  * Drops two notes of the test: the count of omitted queries, and the note that it holds a query
  * back. The outcome of the held query says that already.
  */
-const saysSomething = ({ actor, text }: ProofLine): boolean =>
+const isInformative = ({ actor, text }: ProofLine): boolean =>
   actor !== 'test' || !/^hold back (?:the \w+ \w+ )?\S+'s |not shown\)$/.test(text);
 
 /**
@@ -55,10 +55,10 @@ const isCentral = ({ decides, node, outcome = '' }: ProofLine): boolean =>
   decides !== undefined || node === undefined || NOTABLE_OUTCOME.test(outcome);
 
 const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
-  const lines = proof.filter(saysSomething);
-  const centres = lines.flatMap((line, at) => (isCentral(line) ? at : []));
+  const lines = proof.filter(isInformative);
+  const centralIndexes = lines.flatMap((line, at) => (isCentral(line) ? at : []));
   const distanceOf = (line: ProofLine): number =>
-    Math.min(lines.length, ...centres.map((at) => Math.abs(at - lines.indexOf(line))));
+    Math.min(lines.length, ...centralIndexes.map((at) => Math.abs(at - lines.indexOf(line))));
   // The same queries of the other request show what the marked ones have collided with.
   const counterparts = lines.filter(({ text, actor }) =>
     lines.some((marked) => marked.decides && marked.text === text && marked.actor !== actor),
@@ -68,7 +68,7 @@ const mainLinesOf = ({ proof }: Proof): ProofLine[] => {
     ...counterparts,
     ...lines.toSorted((one, other) => distanceOf(one) - distanceOf(other)),
   ]);
-  const shownLines = [...byImportance].slice(0, Math.max(MOST_LINES, centres.length));
+  const shownLines = [...byImportance].slice(0, Math.max(MAX_LINES, centralIndexes.length));
   return lines.filter((line) => shownLines.includes(line));
 };
 
@@ -94,20 +94,23 @@ export const drawShortDifference = (
   title: string,
   style: Style,
 ): string[] => {
-  const [first, ...others] = difference.rows;
+  const [repliesRow, ...dataRows] = difference.rows;
   // Rows that differ come first, and among them the row that the title names.
   const rankOf = ({ what, inTurn, atOnce }: DifferenceRow): number =>
     2 * Number(inTurn === atOnce) + Number(!title.split(' ').includes(what));
-  const sorted = others.toSorted((one, other) => rankOf(one) - rankOf(other));
-  const differing = sorted.filter(({ inTurn, atOnce }) => inTurn !== atOnce).length;
-  const rows = sorted.slice(0, Math.min(Math.max(differing, 2), MOST_DIFFERENCES));
+  const sorted = dataRows.toSorted((one, other) => rankOf(one) - rankOf(other));
+  const differingCount = sorted.filter(({ inTurn, atOnce }) => inTurn !== atOnce).length;
+  const rows = sorted.slice(0, Math.min(Math.max(differingCount, 2), MAX_DIFFERENCES));
   const notes = [
     new Set(difference.order).size > 1 &&
       `"One after the other" shows ${difference.order.join(', then ')}.`,
-    differing > rows.length && 'More data differs.',
+    differingCount > rows.length && 'More data differs.',
   ];
   return [
-    ...drawDifferenceTable({ ...difference, rows: first ? [first, ...rows] : rows }, style),
+    ...drawDifferenceTable(
+      { ...difference, rows: repliesRow ? [repliesRow, ...rows] : rows },
+      style,
+    ),
     ...wrap(style.text(notes.filter(Boolean).join(' ')), style.width, INDENT),
   ];
 };

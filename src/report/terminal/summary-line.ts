@@ -6,7 +6,7 @@ import { duration } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { TrialSummary } from '../outcome/trials.ts';
 import {
-  ACCEPTING,
+  ACCEPTING_OPTION,
   expectedOutcomeInWords,
   isKnownBroken,
   VERDICT_COLOURS,
@@ -54,9 +54,7 @@ export const trialsRow = (
     verdict: verdictsOf(runs, style),
     trials: `${asExpected} of ${count}`,
     time: duration(took),
-    remark: style.text(
-      `${expectedInWords(trials, runs)}${count > 1 ? `; ${rateInWords(rate)}` : ''}`,
-    ),
+    remark: style.text(`${remarkOf(trials, runs)}${count > 1 ? `; ${rateInWords(rate)}` : ''}`),
   };
 };
 
@@ -67,7 +65,7 @@ const signOfExpected = (runs: readonly RunResult[], style: Style): string =>
     : style.yellow('!');
 
 /** What happened, if every trial came out as expected. Otherwise what was expected. */
-const expectedInWords = (
+const remarkOf = (
   { expected, asExpected, count }: TrialSummary,
   runs: readonly RunResult[],
 ): string => {
@@ -78,7 +76,7 @@ const expectedInWords = (
       : `accepted: ${reason}`;
   }
   return runs.some(isKnownBroken)
-    ? `broken on purpose (accept that with ${ACCEPTING})`
+    ? `broken on purpose (accept that with ${ACCEPTING_OPTION})`
     : `unexpected (should be: ${expected})`;
 };
 

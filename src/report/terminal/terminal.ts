@@ -21,7 +21,7 @@ import { cutTo, padTo, widthOf } from '../text/columns.ts';
 import { shortLockName } from '../text/lock-name.ts';
 import { type Style, styleOf, type TerminalOptions } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
-import { timelineOf } from '../timeline/excerpt.ts';
+import { timelineOf } from '../timeline/read-timeline.ts';
 import type { Timeline } from '../timeline/timeline.ts';
 import { closeUp } from './close-up.ts';
 import { renderConclusion } from './conclusion.ts';

@@ -4,7 +4,7 @@
  * next. `--verbose` prints the longer scorecard instead.
  */
 
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
@@ -36,11 +36,12 @@ const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
 
 /** If there are bugs, suggests how to check a fix, and how to let them pass until then. */
 export const offersOnBugs = (
-  { unlisted }: Scorecard,
+  { remainingGroups }: Scorecard,
   { replay, findings, toAccept }: TestVerdict,
   style: Style,
 ): string[] => {
-  const bugs = unlisted.find(({ name, needsAction }) => name === 'bugs' && needsAction)?.runs ?? [];
+  const bugs =
+    remainingGroups.find(({ name, needsAction }) => name === 'bugs' && needsAction)?.runs ?? [];
   const open = findings.filter(isOpen);
   if (bugs.length + open.length === 0) return [];
   const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
@@ -128,7 +129,7 @@ export const renderTestAnswer = (
   const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
   const sections = [
     ...drawFindings(test, false, style),
-    ...card.unlisted
+    ...card.remainingGroups
       // Only the reader can tell whether an unexplained overlap matters, even if it passes.
       .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
       .map((group) => failureLines(group, bugs, hasRoles, style)),

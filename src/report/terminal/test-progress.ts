@@ -65,7 +65,7 @@ export interface TestProgress {
   /** Absent while the pace is unknown. `isTooLong`: `--for` will cut the test short. */
   readonly needed?: (TimeNeeded & { readonly isTooLong: boolean }) | undefined;
   /** The checkpoint when a piece of work was last finished. */
-  readonly whenAdvanced: Checkpoint;
+  readonly lastAdvance: Checkpoint;
 }
 
 /** The pace is known once this share of a phase's work has been done, or this many pieces of it. */
@@ -98,7 +98,7 @@ const shareOf = (parts: readonly TestPart[]): number => {
 const phaseOf = (part: PartName): Phase => (part === 'races' ? 'races' : 'faults');
 
 const longestOf = (work: readonly PlannedWork[]): Millis =>
-  work.reduce((most, piece) => Math.max(most, timeToDo(piece)), 0);
+  work.reduce((longest, piece) => Math.max(longest, timeToDo(piece)), 0);
 
 /**
  * Adds the remaining work to the time so far, at the pace of the current phase. That pace reflects
@@ -131,25 +131,25 @@ export const timeNeededIn = ({ parts, phase, elapsed }: TestState): TimeNeeded |
 export const progressOf = (
   state: TestState,
   limit: Millis,
-  before?: TestProgress,
+  previous?: TestProgress,
 ): TestProgress => {
   const { parts, elapsed } = state;
   const work = parts.flatMap((part) => part.work);
   const checkpoint = { at: elapsed, done: timeDone(work) };
-  const whenAdvanced =
-    before?.whenAdvanced.done === checkpoint.done ? before.whenAdvanced : checkpoint;
-  const isOverdue = elapsed - whenAdvanced.at > Math.max(LONGEST_LULL, 2 * longestOf(work));
+  const lastAdvance =
+    previous?.lastAdvance.done === checkpoint.done ? previous.lastAdvance : checkpoint;
+  const isOverdue = elapsed - lastAdvance.at > Math.max(LONGEST_LULL, 2 * longestOf(work));
   const needed = timeNeededIn(state);
   const isTooLong = needed !== undefined && needed.millis >= limit;
   const knowsEnd = needed !== undefined && !needed.isAtLeast && !isTooLong && !isOverdue;
   return {
     elapsed,
     // The test ends at its time limit, so it is at least as far as the clock says.
-    share: Math.min(1, Math.max(before?.share ?? 0, shareOf(parts), elapsed / limit)),
+    share: Math.min(1, Math.max(previous?.share ?? 0, shareOf(parts), elapsed / limit)),
     left: knowsEnd
       ? { time: needed.millis - elapsed, isBound: false }
       : { time: Math.max(0, limit - elapsed), isBound: true },
     needed: needed && { ...needed, isTooLong },
-    whenAdvanced,
+    lastAdvance,
   };
 };

@@ -135,7 +135,7 @@ const trialOf = (
   const instances = run.begin.contenders.map((instance) => ({
     name: nameOf(instance),
     requests: requestsOf(
-      calls.filter(({ copy }) => copy === instance),
+      calls.filter(({ copy: caller }) => caller === instance),
       to,
     ),
     queries: run.traffic

@@ -7,7 +7,7 @@
 import { type FaultSpan, FaultSpans } from '../../history/fault-spans.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 
 /** A span (`<-- cut … -->`), or a moment: then `to` equals `from`. */

@@ -12,7 +12,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { TimeSpan } from '../../history/time-span.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 
@@ -46,8 +46,8 @@ const holdOfSection = (hold: Hold, of: ShownHold['of']): ShownHold => {
   const holder = of === 'work' ? processOf(contender) : contender;
   const leaseEnd = Math.max(from, hold.grant?.leaseEnd ?? to);
   const end = hold.end === 'exit' ? 'regular' : 'unknown';
-  const isLate = hold.keylessSince !== undefined || (hold.grant?.leaseEnd ?? to) < from;
-  if (of === 'lock' && isLate) return { holder, of: 'unlocked', key, from, to, end };
+  const beganWithoutLock = hold.keylessSince !== undefined || (hold.grant?.leaseEnd ?? to) < from;
+  if (of === 'lock' && beganWithoutLock) return { holder, of: 'unlocked', key, from, to, end };
   // A release during the hold also ends the lease, and is no expiry.
   const hasExpired = of === 'lock' && leaseEnd < Math.min(to, hold.grant?.releaseInvokedAt ?? to);
   return hasExpired
@@ -142,7 +142,8 @@ const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState)
  */
 const mayTakeLock = (profile: CallProfile): boolean =>
   profilesIn(profile).some(
-    ({ locks, requests }) => locks || requests.every(({ role }) => role === undefined),
+    ({ locks, requests: queries }) =>
+      locks || queries.every(({ role: purpose }) => purpose === undefined),
   );
 
 /** The locks that the instances took in a trial of the data. */

@@ -8,7 +8,7 @@ import { RunState } from '../../history/run-state.ts';
 import { PROXY } from '../../model/conversation.ts';
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import { type NemesisMark, NemesisMarks } from './nemesis-marks.ts';
 import { type NodeKey, nodeKeysIn } from './node-keys.ts';
@@ -82,12 +82,12 @@ export const buildTimeline = (
   events: Iterable<HistoryEvent>,
   before: readonly HistoryEvent[] = [],
 ): Timeline => {
-  const lines = [...events];
-  const all = [...before, ...lines];
-  const begin = all.find((event): event is EventOf<'begin'> => event.type === 'begin');
-  const start = workloadStart(all);
-  const from = Math.max(start, lines.find(isDrawn)?.at ?? start);
-  const to = lines.reduce(
+  const shownEvents = [...events];
+  const allEvents = [...before, ...shownEvents];
+  const begin = allEvents.find((event): event is EventOf<'begin'> => event.type === 'begin');
+  const start = workloadStart(allEvents);
+  const from = Math.max(start, shownEvents.find(isDrawn)?.at ?? start);
+  const to = shownEvents.reduce(
     (latest, event) => (isDrawn(event) ? Math.max(latest, event.at) : latest),
     from,
   );
@@ -95,8 +95,8 @@ export const buildTimeline = (
   const waiting = new WaitSpans();
   const nemesis = new NemesisMarks();
   const overlapping: (readonly [first: Hold, second: Hold])[] = [];
-  for (const [index, event] of all.entries()) nemesis.observe(event, index + 1);
-  lines.forEach((event, index) => {
+  for (const [index, event] of allEvents.entries()) nemesis.observe(event, index + 1);
+  shownEvents.forEach((event, index) => {
     const { granted, opened } = run.observe(event, index + 1) ?? {};
     if (opened) {
       // `opened` is the hold that this event begins. Its rivals are the open holds that the lock
@@ -121,10 +121,10 @@ export const buildTimeline = (
     })),
   ];
   const byKey = grouped(activities, ({ key }) => key);
-  const paused = grouped(pausesIn(lines, to), ({ contender }) => contender);
+  const paused = grouped(pausesIn(shownEvents, to), ({ contender }) => contender);
   const overlapSpans = overlapping.map((pair) => overlapSpanOf(...pair, to));
   const overlaps = grouped(overlapSpans, ({ key }) => key);
-  const nodes = grouped(nodeKeysIn(lines, run.holds.grants), ({ key }) => key);
+  const nodes = grouped(nodeKeysIn(shownEvents, run.holds.grants), ({ key }) => key);
   // A program that does its own work gets a new contender name for each job, so its names are not
   // known in advance.
   const doesOwnWork = begin?.work;

@@ -9,7 +9,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { serviceOutputOf } from '../../model/service.ts';
 import { every } from '../../model/ticks.ts';
 import type { Millis } from '../../model/time.ts';
-import { endOfOutput } from '../../testbed/drivers/service-start.ts';
+import { endOfOutput } from '../../testbed/drivers/slow-start.ts';
 
 /** An instance may print thousands of errors a second, and only its last in this time is kept. */
 const INTERVAL: Millis = 500;

@@ -7,7 +7,7 @@
 
 import { pause } from '../../model/deadline.ts';
 import type { HistoryEvent, QueueEntry } from '../../model/event.ts';
-import { endedIncarnation, incarnationOf } from '../../model/life.ts';
+import { endedIncarnation, incarnationOf } from '../../model/incarnation.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 

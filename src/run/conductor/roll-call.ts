@@ -29,7 +29,7 @@ import { RARE_WORK, USUAL_WORK } from '../../model/application.ts';
 import { pause } from '../../model/deadline.ts';
 import type { RollCallLine } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { list } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import type { Recovery } from '../../model/scenario.ts';

@@ -8,7 +8,7 @@
  */
 
 import type { End, HistoryEvent } from '../../model/event.ts';
-import { incarnationName } from '../../model/life.ts';
+import { incarnationName } from '../../model/incarnation.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { excerptFilter } from './excerpt-filter.ts';

@@ -5,7 +5,7 @@
 
 import { isGrant } from '../../history/is-grant.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
-import { incarnationOf } from '../../model/life.ts';
+import { incarnationOf } from '../../model/incarnation.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import type { Phase } from '../../model/verdict.ts';

@@ -21,7 +21,7 @@ import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import type { Begin, HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { duration, list } from '../../model/phrases.ts';
 import {
   askerNames,

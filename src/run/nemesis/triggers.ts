@@ -10,7 +10,7 @@ import type { RunPeriods } from '../../history/run-periods.ts';
 import { PROXY } from '../../model/conversation.ts';
 import { pause, until } from '../../model/deadline.ts';
 import type { HistoryEvent } from '../../model/event.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { draw } from '../../model/random.ts';
 import { inMillis, type Trigger } from '../../model/scenario.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';

@@ -89,7 +89,7 @@ export const missingAmong = (
  * Undefined if the servers support the story, and otherwise the reason why they do not. A step that
  * looks at the lock's key (`on: 'key'`, `losesKey`) needs servers whose protocol we can read.
  */
-export const supportedByServers = ({
+export const objectionOfServers = ({
   story,
   topology,
 }: {

@@ -176,11 +176,11 @@ export class Link {
   async #updateOutage(): Promise<void> {
     const combinedEffect = (stream: Direction) => {
       const toxics = [...this.#wanted.values()].filter(({ direction }) => direction === stream);
-      const closing = toxics.reduce(
+      const closeDelay = toxics.reduce(
         (sum, toxic) => sum + (toxic.type === 'slow_close' ? toxic.attributes.delay : 0),
         0,
       );
-      return { down: toxics.some(({ type }) => type === 'outage'), closing };
+      return { down: toxics.some(({ type }) => type === 'outage'), closeDelay };
     };
     // Listeners hear of an outage before it begins, and of its end only after it has ended.
     if (this.#wantedState !== 'up') await this.#notifyListeners();
@@ -230,7 +230,7 @@ export class Link {
 
   /** The names of the toxics that are in effect, as Toxiproxy reports them. */
   async toxics(): Promise<string[]> {
-    const { toxics } = await this.#state();
+    const { toxics } = await this.#fetchState();
     // An outage has no toxic under its own name, so the state of the fixed toxics answers for it.
     const isInEffect = ({ type, direction }: OutageToxic): boolean =>
       (type === 'outage' ? isDown : closesLate)(direction, toxics);
@@ -246,14 +246,14 @@ export class Link {
 
   /** Whether it refuses connections, as Toxiproxy reports it. */
   async isClosed(): Promise<boolean> {
-    return !(await this.#state()).enabled;
+    return !(await this.#fetchState()).enabled;
   }
 
   /**
    * Reads the link's state from Toxiproxy's API, because the client package's `Proxy` omits the
    * toxics.
    */
-  async #state(): Promise<ToxiproxyState> {
+  async #fetchState(): Promise<ToxiproxyState> {
     const { data } = await answerTo(
       `looking at ${this.name}`,
       this.#toxiproxyLink.api.get<ToxiproxyState>(this.#toxiproxyLink.getPath()),

@@ -45,7 +45,7 @@ export type Direction = (typeof DIRECTIONS)[number];
 /** The combined effect of all faults on one direction. */
 interface WantedOutage {
   readonly down: boolean;
-  readonly closing: Millis;
+  readonly closeDelay: Millis;
 }
 
 type WantedOutages = Readonly<Record<Direction, WantedOutage>>;
@@ -56,7 +56,8 @@ interface OutageToxicState {
   readonly holds: boolean;
 }
 
-const anyDown = (wanted: WantedOutages): boolean => DIRECTIONS.some((way) => wanted[way].down);
+const anyDown = (wanted: WantedOutages): boolean =>
+  DIRECTIONS.some((direction) => wanted[direction].down);
 
 /** The state of each permanent toxic for the wanted outages, in the order in which data passes. */
 const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
@@ -71,9 +72,9 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
     holds: anyDown(wanted),
   },
   ...DIRECTIONS.flatMap((stream): OutageToxicState[] => {
-    const { down: holds, closing } = wanted[stream];
+    const { down: holds, closeDelay } = wanted[stream];
     // While the link is down, the end of a connection must not get through either.
-    const delay = closing + (holds ? ENDLESS_DELAY : 0);
+    const delay = closeDelay + (holds ? ENDLESS_DELAY : 0);
     const data = {
       name: `outage-data-${stream}`,
       type: 'latency',
@@ -95,7 +96,7 @@ const outageToxics = (wanted: WantedOutages): readonly OutageToxicState[] => [
   }),
 ];
 
-const UP: WantedOutage = { down: false, closing: 0 };
+const UP: WantedOutage = { down: false, closeDelay: 0 };
 
 export class Outage {
   readonly #toxiproxyLink: ToxiproxyProxy;
@@ -165,10 +166,10 @@ const OWN_NAMES = new Set(
 export const isOutageToxicName = ({ name }: ListedToxic): boolean => OWN_NAMES.has(name);
 
 /** Whether this direction is down, judged by Toxiproxy's list. */
-export const isDown = (way: Direction, listed: readonly ListedToxic[]): boolean =>
-  listed.some(({ name, toxicity }) => name === `outage-data-${way}` && toxicity > 0) &&
-  closesLate(way, listed);
+export const isDown = (direction: Direction, listed: readonly ListedToxic[]): boolean =>
+  listed.some(({ name, toxicity }) => name === `outage-data-${direction}` && toxicity > 0) &&
+  closesLate(direction, listed);
 
 /** Whether the closing of connections is delayed in this direction. */
-export const closesLate = (way: Direction, listed: readonly ListedToxic[]): boolean =>
-  listed.some(({ name, toxicity }) => name === `outage-end-${way}` && toxicity > 0);
+export const closesLate = (direction: Direction, listed: readonly ListedToxic[]): boolean =>
+  listed.some(({ name, toxicity }) => name === `outage-end-${direction}` && toxicity > 0);

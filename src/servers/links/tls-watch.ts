@@ -33,39 +33,39 @@ const TLS_RECORD = /^1[56]03/;
 const POSTGRES_TLS_REQUEST = '0000000804d2162f';
 const POSTGRES_GSS_REQUEST = '0000000804d21630';
 
-type Awaited = 'first-bytes' | 'mysql-login' | 'postgres-answer' | 'handshake' | 'nothing';
+type Expected = 'first-bytes' | 'mysql-login' | 'postgres-answer' | 'handshake' | 'nothing';
 
 export class TlsWatch {
   readonly #onSign: (sign: TlsSign) => void;
-  #awaited: Awaited = 'first-bytes';
+  #expected: Expected = 'first-bytes';
 
   constructor(onSign: (sign: TlsSign) => void) {
     this.#onSign = onSign;
   }
 
   fromClient(chunk: Buffer): void {
-    if (this.#awaited === 'mysql-login') {
+    if (this.#expected === 'mysql-login') {
       const asksForTls = chunk.length >= HEADER + 2 && (chunk.readUInt16LE(HEADER) & SSL) !== 0;
-      if (asksForTls) this.#awaited = 'handshake';
-      else this.#note('readable', 'nothing');
-    } else if (this.#awaited === 'first-bytes') {
+      if (asksForTls) this.#expected = 'handshake';
+      else this.#reportAndExpect('readable', 'nothing');
+    } else if (this.#expected === 'first-bytes') {
       // A request for GSS encryption gives no sign, since one for TLS may still follow.
       const start = chunk.toString('hex', 0, 8);
-      if (start === POSTGRES_TLS_REQUEST) this.#awaited = 'postgres-answer';
-      else if (TLS_RECORD.test(start)) this.#note('hello', 'handshake');
-      else if (start !== POSTGRES_GSS_REQUEST) this.#note('readable', 'nothing');
+      if (start === POSTGRES_TLS_REQUEST) this.#expected = 'postgres-answer';
+      else if (TLS_RECORD.test(start)) this.#reportAndExpect('hello', 'handshake');
+      else if (start !== POSTGRES_GSS_REQUEST) this.#reportAndExpect('readable', 'nothing');
     }
   }
 
   fromServer(chunk: Buffer): void {
-    if (this.#awaited === 'first-bytes' && isMysqlGreeting(chunk)) {
-      if (capabilitiesIn(chunk) & SSL) this.#awaited = 'mysql-login';
-      else this.#note('not-offered', 'mysql-login');
-    } else if (this.#awaited === 'postgres-answer') {
-      if (chunk.toString('latin1', 0, 1) === 'S') this.#note('encrypted', 'nothing');
-      else this.#note('declined', 'first-bytes');
-    } else if (this.#awaited === 'handshake' && TLS_RECORD.test(chunk.toString('hex', 0, 2))) {
-      this.#note('encrypted', 'nothing');
+    if (this.#expected === 'first-bytes' && isMysqlGreeting(chunk)) {
+      if (capabilitiesIn(chunk) & SSL) this.#expected = 'mysql-login';
+      else this.#reportAndExpect('not-offered', 'mysql-login');
+    } else if (this.#expected === 'postgres-answer') {
+      if (chunk.toString('latin1', 0, 1) === 'S') this.#reportAndExpect('encrypted', 'nothing');
+      else this.#reportAndExpect('declined', 'first-bytes');
+    } else if (this.#expected === 'handshake' && TLS_RECORD.test(chunk.toString('hex', 0, 2))) {
+      this.#reportAndExpect('encrypted', 'nothing');
     }
   }
 
@@ -74,16 +74,16 @@ export class TlsWatch {
    * must then give no sign.
    */
   onClientEnd(): void {
-    this.#awaited = 'nothing';
+    this.#expected = 'nothing';
   }
 
   /** The proxy has terminated the client's TLS, so further chunks are decrypted. */
   onDecrypted(): void {
-    this.#note('certificate', 'first-bytes');
+    this.#reportAndExpect('certificate', 'first-bytes');
   }
 
-  #note(sign: TlsSign, awaited: Awaited): void {
-    this.#awaited = awaited;
+  #reportAndExpect(sign: TlsSign, next: Expected): void {
+    this.#expected = next;
     this.#onSign(sign);
   }
 }

@@ -130,9 +130,9 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
   }
   findPeers([...sockets.values()].flat());
   return new Map(
-    [...sockets].map(([leader, own]) => [
+    [...sockets].map(([leader, groupSockets]) => [
       leader,
-      new Set(own.flatMap((socket) => peerOf(socket) ?? []).map(decodeAddress)),
+      new Set(groupSockets.flatMap((socket) => peerOf(socket) ?? []).map(decodeAddress)),
     ]),
   );
 };

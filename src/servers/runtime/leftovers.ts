@@ -9,7 +9,7 @@ import { connectEngine } from './docker/engine.ts';
 import { listRuns, removeProject } from './docker/leftovers.ts';
 import { removeFolder } from './local/leftovers.ts';
 import { type OwnerMark, ownerState, pidOf, readMark } from './owner.ts';
-import { endFamily, marksOf } from './process-family.ts';
+import { endFamily, markPrefixOf } from './process-family.ts';
 import { kill, processTable } from './process-table.ts';
 import type { Runtime } from './runtime.ts';
 import { removeShortPath } from './short-path.ts';
@@ -119,11 +119,11 @@ export const cleanUp = async (mode: Runtime['mode']): Promise<string[]> => {
     ({ kept, owner }) => !kept && ownerState(owner) === 'dead',
   );
   // A dead run's programs may be older than this process, so the search goes back to the boot.
-  const startedSinceBoot = 0;
+  const bootTime = 0;
   // First kill the user's programs that these owners started. No owner is missed, because a run
   // keeps its folder for as long as its programs may run.
   for (const owner of new Set(dead.map(({ owner }) => owner))) {
-    endFamily({ mark: marksOf(owner) }, startedSinceBoot);
+    endFamily({ mark: markPrefixOf(owner) }, bootTime);
   }
   const outcomes = await Promise.allSettled(dead.map(({ remove }) => remove()));
   for (const outcome of outcomes) {

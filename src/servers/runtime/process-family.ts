@@ -37,19 +37,19 @@ export interface Family {
  * The twelve digits with which all marks of one owner begin. The digits come from a hash, and begin
  * with 1 to 8, so that a whole mark has 19 digits and stays below 2^63.
  */
-export const marksOf = (owner: string): string =>
+export const markPrefixOf = (owner: string): string =>
   String(
     10 ** 11 + (createHash('sha256').update(owner).digest().readUIntBE(0, 6) % (8 * 10 ** 11)),
   );
 
-let ownMarks: string | undefined;
-let lastMark = 0;
+let ownMarkPrefix: string | undefined;
+let markCount = 0;
 
 /** The mark for a new family: this process's prefix, and a counter. */
 export const newMark = (): string => {
-  ownMarks ??= marksOf(thisOwner());
-  lastMark += 1;
-  return `${ownMarks}${String(lastMark).padStart(7, '0')}`;
+  ownMarkPrefix ??= markPrefixOf(thisOwner());
+  markCount += 1;
+  return `${ownMarkPrefix}${String(markCount).padStart(7, '0')}`;
 };
 
 /**

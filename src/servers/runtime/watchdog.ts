@@ -34,19 +34,19 @@ const spawnWatchdog = (): ChildProcess => {
 };
 
 let watchdog: ChildProcess | undefined;
-const users = new Set<Disposable>();
+const claims = new Set<Disposable>();
 
 /**
  * Makes sure that a watchdog runs. Runs at the same time share one. Dispose of the result when
  * everything has been removed: the watchdog is killed when no run needs it any more.
  */
 export const startWatchdog = (): Disposable => {
-  if (users.size === 0) watchdog = spawnWatchdog();
-  const user: Disposable = {
+  if (claims.size === 0) watchdog = spawnWatchdog();
+  const claim: Disposable = {
     [Symbol.dispose]() {
-      if (users.delete(user) && users.size === 0) watchdog?.kill('SIGKILL');
+      if (claims.delete(claim) && claims.size === 0) watchdog?.kill('SIGKILL');
     },
   };
-  users.add(user);
-  return user;
+  claims.add(claim);
+  return claim;
 };

@@ -272,7 +272,7 @@ export class ObservedCustomLock implements Lock {
     const ownKey = held.find(
       (heldKey) =>
         (token === undefined || heldKey.token === token) &&
-        !otherHolders.has(heldKey.token, heldKey.until),
+        !otherHolders.ownsKey(heldKey.token, heldKey.until),
     );
     if (!ownKey) {
       // `complete`: every server has answered, so the key is certainly gone.
@@ -308,7 +308,7 @@ export class ObservedCustomLock implements Lock {
     const { key, lookup, otherHolders, clock } = this.#options;
     const found = key === undefined ? undefined : await lookup.find(key);
     // Where all holders write the same value, the key may be another holder's.
-    if (!found || otherHolders.knows(token)) return undefined;
+    if (!found || otherHolders.hadLatestGrant(token)) return undefined;
     const own = found.held.find((heldKey) => heldKey.token === token);
     // A late query or a failed renewal may leave younger keys on a minority of the servers. Those
     // keys outlive the lease, and must not be taken for its renewal.

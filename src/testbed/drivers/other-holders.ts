@@ -7,7 +7,7 @@
 
 import { Tail } from '../../history/tail.ts';
 import type { EventOf } from '../../model/event.ts';
-import { processOf } from '../../model/life.ts';
+import { processOf } from '../../model/incarnation.ts';
 import { millisToNanos, type Nanos } from '../../model/time.ts';
 
 const REMEMBERED_GRANTS = 1_000;
@@ -50,7 +50,7 @@ export class OtherHolders implements AsyncDisposable {
   }
 
   /** Whether a key with this value and lease belongs to another contender. */
-  has(token: string, leaseEnd: Nanos): boolean {
+  ownsKey(token: string, leaseEnd: Nanos): boolean {
     this.#readNewEvents();
     const grant = this.#grants.get(token);
     if (grant === undefined) return false;
@@ -64,7 +64,7 @@ export class OtherHolders implements AsyncDisposable {
   }
 
   /** Whether the latest grant with this value was another contender's, also if it is over. */
-  knows(token: string): boolean {
+  hadLatestGrant(token: string): boolean {
     this.#readNewEvents();
     return this.#grants.has(token);
   }

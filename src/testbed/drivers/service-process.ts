@@ -15,7 +15,7 @@ import { EndedError } from './driver.ts';
 import { OutputTail } from './output-tail.ts';
 import type { ProgramFamily } from './program-family.ts';
 import type { ProgramProcess, ProgramStart } from './program-process.ts';
-import { endOfOutput, lateStartError } from './service-start.ts';
+import { endOfOutput, lateStartError } from './slow-start.ts';
 
 const LISTEN_INTERVAL: Millis = 25;
 /** How much is kept from the end of the output of `--load`. */

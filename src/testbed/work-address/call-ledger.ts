@@ -8,7 +8,7 @@ import { isSelfDriven, type ServiceOptions } from '../../model/service.ts';
 import type { Nanos } from '../../model/time.ts';
 import { callPatternOf, type WorkRoute, workRouteOf } from '../../model/work-route.ts';
 import { idempotencyKeyOf } from './call-headers.ts';
-import { type ApiRequest, routeOf } from './call-route.ts';
+import { type ApiRequest, keyReaderOf } from './call-route.ts';
 
 export interface WorkCall extends WorkRoute {
   readonly instance: string;
@@ -28,7 +28,7 @@ export class CallLedger {
 
   constructor(options: ServiceOptions) {
     const pattern = options.call === undefined ? undefined : callPatternOf(options.call);
-    const keyOf = routeOf(options);
+    const keyOf = keyReaderOf(options);
     // Without `--call`, the subject must be guessed. In an application that works by itself, the
     // body may be all that tells one job from the next, so it counts. If the test sends the
     // requests, only the path counts: two of them may rightly lead to equal bodies, such as two

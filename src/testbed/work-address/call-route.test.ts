@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ApiRequest, routeOf, seenCallOf } from './call-route.ts';
+import { type ApiRequest, keyReaderOf, seenCallOf } from './call-route.ts';
 
 const call = (line: string, more: Partial<ApiRequest> = {}): ApiRequest => {
   const [method = '', path = '', query] = line.split(/[ ?]/);
@@ -8,18 +8,20 @@ const call = (line: string, more: Partial<ApiRequest> = {}): ApiRequest => {
 
 it('takes the path and query of any call for its key', () => {
   expect(
-    ['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => routeOf({})(call(line))),
+    ['GET /jobs/7?at=1', 'POST /backup/', 'GET /'].map((line) => keyReaderOf({})(call(line))),
   ).toEqual(['jobs/7?at=1', 'backup', 'work']);
 });
 
 it.each([{}, { call: '/{key}' }])('keeps long keys apart: %j', (options) => {
-  const [one, other] = [1, 2].map((end) => routeOf(options)(call(`GET /${'x'.repeat(300)}${end}`)));
+  const [one, other] = [1, 2].map((end) =>
+    keyReaderOf(options)(call(`GET /${'x'.repeat(300)}${end}`)),
+  );
   expect(one).toHaveLength(200);
   expect(one).not.toBe(other);
 });
 
 it('takes only the named route for a hold', () => {
-  const keyOf = routeOf({ call: 'post /v1.0/*/orders/{key}/charge' });
+  const keyOf = keyReaderOf({ call: 'post /v1.0/*/orders/{key}/charge' });
   const lines = [
     'POST /v1.0/eu/orders/7/charge',
     'GET /v1.0/eu/orders/7/charge',
@@ -40,13 +42,13 @@ it.each([
   ['query.order', {}, '8'],
   ['body.order.id', { body: '{"order":null}' }, undefined],
 ])('finds the key in %s', (callKey, more, key) => {
-  expect(routeOf({ call: '/charge', callKey })(call('POST /charge?order=8', more))).toBe(key);
+  expect(keyReaderOf({ call: '/charge', callKey })(call('POST /charge?order=8', more))).toBe(key);
 });
 
 it('refuses options that it cannot read', () => {
-  expect(() => routeOf({ call: 'charge' })).toThrow('not a route');
-  expect(() => routeOf({ call: '/charge', callKey: 'order' })).toThrow('not a field');
-  expect(() => routeOf({ call: '/{key}', callKey: 'body.id' })).toThrow('another place');
+  expect(() => keyReaderOf({ call: 'charge' })).toThrow('not a route');
+  expect(() => keyReaderOf({ call: '/charge', callKey: 'order' })).toThrow('not a field');
+  expect(() => keyReaderOf({ call: '/{key}', callKey: 'body.id' })).toThrow('another place');
 });
 
 it('shows the fields of a call without their values', () => {

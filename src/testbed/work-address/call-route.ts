@@ -66,7 +66,7 @@ export const fieldOf = (call: ApiRequest, place: string): string | undefined => 
  * Without `--call`, every call is a hold, and its path and query are the key.
  * @throws UsageError for options that cannot be read
  */
-export const routeOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => {
+export const keyReaderOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall => {
   if (route === undefined) {
     return ({ path, query }) =>
       shortened(`${withoutOuterSlashes(path) || 'work'}${query.size > 0 ? `?${query}` : ''}`);

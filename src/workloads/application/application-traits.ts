@@ -22,7 +22,7 @@ export const traitsOfApplication = (
   const { service, foundLock } = traits;
   const traitsOfKind = service?.application
     ? ofMeasuredApplication(traits, service, service.application, plan)
-    : ofObservedProgram(lock, traits, plan);
+    : ofProgramWithReadLock(lock, traits, plan);
   return {
     work: true, // it takes locks for its own work, and not on the test's orders
     ...promisesOf(lock, plan),
@@ -94,7 +94,7 @@ const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean
  * A service whose lock is known, or a program that reports its jobs in the events file
  * (REDLOCK_CHAOS_EVENTS). Its lease is read from the servers, like that of any other lock.
  */
-const ofObservedProgram = (
+const ofProgramWithReadLock = (
   lock: LockDefinition,
   traits: LockTraits,
   plan: ScenarioPlan,

@@ -99,8 +99,11 @@ class Instances implements AsyncDisposable {
     this.#caller = caller;
     // An application with roles may migrate its database when web starts, so one instance of web
     // starts alone.
-    const alone = bed.roles.length > 0 && !loop ? 1 : 0;
-    for (const group of [bed.instances.slice(0, alone), bed.instances.slice(alone)]) {
+    const firstGroupSize = bed.roles.length > 0 && !loop ? 1 : 0;
+    for (const group of [
+      bed.instances.slice(0, firstGroupSize),
+      bed.instances.slice(firstGroupSize),
+    ]) {
       // Opening its gate starts an instance.
       await Promise.all(
         group.map((instance) => bed.testbed.contenders.gate(instance, 'acquire', 'open')),
@@ -120,12 +123,14 @@ class Instances implements AsyncDisposable {
       });
     }
     const learning = bed.isSelfDriven ? this.#learnLoop(step) : this.#learnRequests(step, index);
-    const { learned, deaf } = await learning.catch((error) => withUnusedDatabase(bed, error));
+    const { learned, deaf: deafRoleTraits } = await learning.catch((error) =>
+      withUnusedDatabase(bed, error),
+    );
     warnOfOtherDatabases(bed);
     if (!learned) return undefined;
     for (const warning of tlsWarningsOf(bed.testbed.proxy.tlsSigns)) bed.warn(warning);
     const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);
-    return { ...learned, profile: { ...learned.profile, ...workTraits, ...deaf } };
+    return { ...learned, profile: { ...learned.profile, ...workTraits, ...deafRoleTraits } };
   }
 
   /** `learnLoop` starts one instance alone. It is never idle, so SIGTERM is not tried on it. */
@@ -141,7 +146,7 @@ class Instances implements AsyncDisposable {
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
     const caller = await this.#start();
-    const deaf = await learnDeafRoles(bed, { mayEnd: true });
+    const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: true });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
     const { recordings } = this.#shared;
@@ -149,7 +154,7 @@ class Instances implements AsyncDisposable {
       ? learnRecording(bed, caller, step, recordings)
       : learnCalls(bed, caller, step, index));
 
-    return { learned, deaf };
+    return { learned, deaf: deafRoleTraits };
   }
 
   async findPairs(profile: CallProfile): Promise<Extension> {
@@ -175,11 +180,11 @@ interface RunParts extends RunCompany {
   readonly bed: DataBed;
   readonly instances: Instances;
   /** Undefined in the first run of a test. */
-  readonly known: CallProfile | undefined;
+  readonly knownProfile: CallProfile | undefined;
 }
 
 const runnerOf = (
-  { bed, instances, known: knownProfile, director }: RunParts,
+  { bed, instances, knownProfile, director }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
   let learned: Learned | undefined;
@@ -249,7 +254,7 @@ export const openDataStage = (
       call.answer(bed.options.callAnswer ?? '{}');
     };
     return {
-      trialsOf: (nemesis) => runnerOf({ bed, instances, known: knownProfile, ...company }, nemesis),
+      trialsOf: (nemesis) => runnerOf({ bed, instances, knownProfile, ...company }, nemesis),
       [Symbol.asyncDispose]: close,
     };
   });

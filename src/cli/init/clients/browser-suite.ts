@@ -14,14 +14,14 @@ const URL_STRING = /["'`](https?:\/\/[^\s"'`]+)/g;
 /**
  * What stands before an address that is used, as opposed to an address that is typed into a form.
  */
-const USE =
+const BEFORE_USED_ADDRESS =
   /(\b(goto|visit|request|fetch|origin|get|post|put|patch|delete)\(|(url|uri|host|api|endpoint|base|server|origin)["']?\s*[:=]|\?\?|\|\|)\s*f?$/i;
 const VARIABLE = /(?:process\.env(?:\.|\[["'])|(?:environ(?:\[|\.get\()|getenv\()["'])(\w+)/g;
 /** What stands between a variable and its default, in JavaScript or in Python. */
-const FALLBACK =
+const BEFORE_DEFAULT_ADDRESS =
   /(?:process\.env(?:\.|\[["'])|(?:environ\.get|getenv)\(["'])(\w+)["'\])]*\s*(?:\?\?|\|\||,|or)\s*$/;
 /** The number of characters before an address that are searched for its use or its variable. */
-const CONTEXT = 120;
+const LOOK_BEHIND = 120;
 
 export const VARIABLES_OF_TEST = ['BASE_URL', 'CYPRESS_BASE_URL', 'PLAYWRIGHT_TEST_BASE_URL'];
 
@@ -76,15 +76,15 @@ export const suitesIn = (paths: readonly string[], file: RegExp, library: string
  */
 const fixedOriginsIn = (code: string, variables: readonly string[]): string[] =>
   [...code.matchAll(URL_STRING)].flatMap(({ 1: url = '', index }) => {
-    const before = code.slice(Math.max(0, index - CONTEXT), index);
-    const isUnusedDefault = variables.includes(FALLBACK.exec(before)?.[1] ?? '');
+    const before = code.slice(Math.max(0, index - LOOK_BEHIND), index);
+    const isUnusedDefault = variables.includes(BEFORE_DEFAULT_ADDRESS.exec(before)?.[1] ?? '');
     const isExample = /[/.]example\.(com|org|net)$/.test(originOf(url));
-    return !isUnusedDefault && !isExample && (isLocal(url) || USE.test(before))
+    return !isUnusedDefault && !isExample && (isLocal(url) || BEFORE_USED_ADDRESS.test(before))
       ? [originOf(url)]
       : [];
   });
 
-interface Covered {
+interface RedirectedAddresses {
   /** The variables that the proposed command sets. */
   readonly variables?: readonly string[];
   /** The origins that need no further change. */
@@ -92,33 +92,36 @@ interface Covered {
 }
 
 /** What the user must change so that these files use no other address than the test's. */
-export const addressChanges = (files: readonly TextFile[], covered: Covered = {}): string[] => {
+export const addressChanges = (
+  files: readonly TextFile[],
+  redirected: RedirectedAddresses = {},
+): string[] => {
   const variables = [
     ...VARIABLES_OF_TEST,
     'DATABASE_URL',
     'REDIS_URL',
-    ...(covered.variables ?? []),
+    ...(redirected.variables ?? []),
   ];
-  const search = (find: (code: string) => string[]): string =>
+  const listMatches = (find: (code: string) => string[]): string =>
     firstFew(files.flatMap(({ path, text = '' }) => find(text).map((one) => `${one} (${path})`)));
-  const origins = search((code) =>
-    fixedOriginsIn(code, variables).filter((origin) => !covered.origins?.includes(origin)),
+  const origins = listMatches((code) =>
+    fixedOriginsIn(code, variables).filter((origin) => !redirected.origins?.includes(origin)),
   );
   // The test withholds the user's variables, but a suite may load them from a .env file.
-  const unknown = search((code) =>
+  const unsetVariables = listMatches((code) =>
     environmentVariablesIn(code).filter(
       (name) => /(URL|URI|HOST|ORIGIN|ENDPOINT)$/i.test(name) && !variables.includes(name),
     ),
   );
-  const overrides = search((code) =>
+  const overrides = listMatches((code) =>
     code.includes('dotenv') ? captures(code, /\b(override(?:: *true|=True))/g) : [],
   );
   return [
     ...unreadableAmong(files),
     origins &&
       `The suite names ${origins}. Where that is your application, use a relative path or the variable BASE_URL instead. Leave out the tests that change data elsewhere.`,
-    unknown &&
-      `The suite takes an address from ${unknown}. Where that is your application, write \`NAME={url}\` before the runner in \`client\`. Leave out the tests that change data elsewhere.`,
+    unsetVariables &&
+      `The suite takes an address from ${unsetVariables}. Where that is your application, write \`NAME={url}\` before the runner in \`client\`. Leave out the tests that change data elsewhere.`,
     overrides && `Remove ${overrides}, since it lets a .env file replace the test's address.`,
   ].filter((change) => change !== '');
 };

@@ -44,10 +44,10 @@ const parseYaml = (file: TextFile): BrunoFile => {
   try {
     const yaml = schema.partial().parse(parse(file.text ?? '', { logLevel: 'error' }) ?? {});
     const entries = [yaml, yaml.request, yaml.runtime]
-      .flatMap((one) => one?.variables ?? [])
+      .flatMap((section) => section?.variables ?? [])
       .filter(({ disabled }) => disabled !== true)
       .map(({ name, value }) => [name, String(value ?? '')] as const);
-    const urls = [yaml.http, yaml.graphql].flatMap((one) => one?.url ?? []);
+    const urls = [yaml.http, yaml.graphql].flatMap((section) => section?.url ?? []);
     return { ...file, urls, variables: new Map(entries) };
   } catch {
     // A file without a text is reported to the user as unreadable.
@@ -65,32 +65,34 @@ const brunoClient = (manifest: string, paths: readonly string[]): Client[] => {
   const environments = files.filter(({ path }) =>
     isBelow(posix.join(folder, 'environments'), path),
   );
-  const items = files.filter((file) => !environments.includes(file));
+  const collectionFiles = files.filter((file) => !environments.includes(file));
   const rootPath = isYaml ? manifest : posix.join(folder, 'collection.bru');
-  const root = items.find(({ path }) => path === rootPath);
-  const requests = items.flatMap(({ urls, path }) =>
+  const rootFile = collectionFiles.find(({ path }) => path === rootPath);
+  const requests = collectionFiles.flatMap(({ urls, path }) =>
     urls.filter(Boolean).map((url) => ({ url, path })),
   );
   if (requests.length === 0) return [];
-  const text = items.map((item) => item.text).join('\n');
+  const text = collectionFiles.map((file) => file.text).join('\n');
   const client = collectionClient(
     {
       name: nameIn(folder, 'the Bruno collection'),
       folder,
       requests,
       text,
-      defaults: root?.variables ?? new Map(),
+      defaults: rootFile?.variables ?? new Map(),
       environments: environments.map(({ path, variables }) => ({
         option: `--env-file ${pathWord(posix.relative(folder, path))}`,
         values: variables,
       })),
       assigned: [
         ...assignedByScripts(text),
-        ...items.filter((item) => item !== root).flatMap(({ variables }) => [...variables.keys()]),
+        ...collectionFiles
+          .filter((file) => file !== rootFile)
+          .flatMap(({ variables }) => [...variables.keys()]),
       ],
       changes: [
-        ...unreadableAmong(items),
-        ...items.flatMap((item) => scriptChanges(item.path, item.text ?? '')),
+        ...unreadableAmong(collectionFiles),
+        ...collectionFiles.flatMap((file) => scriptChanges(file.path, file.text ?? '')),
       ],
       variableOption: '--env-var',
       // Without a local installation, `npx bru` would fetch an unrelated package.

@@ -46,7 +46,7 @@ const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
 };
 
 export const withClient = (proposal: Proposal): Proposal => {
-  const [client, ...others] = findClients();
+  const [client, ...otherClients] = findClients();
   if (client === undefined) return proposal;
   const { name, command, changes, advice } = client;
   const isReady = changes.length === 0;
@@ -55,9 +55,9 @@ export const withClient = (proposal: Proposal): Proposal => {
       ? `Found ${name}, so the client is \`${command}\`.`
       : `Found ${name}. Some requests might not go to the test, so \`client\` is commented out. Before you use it:`,
     ...(isReady ? [] : [...changes, ...advice].map((step) => `- ${step}`)),
-    ...(others.length > 0
+    ...(otherClients.length > 0
       ? [
-          `Also found ${firstFew(others.map((other) => other.name))}. To record another client, change \`client\`.`,
+          `Also found ${firstFew(otherClients.map((other) => other.name))}. To record another client, change \`client\`.`,
         ]
       : []),
   ];

@@ -37,7 +37,7 @@ export interface Collection {
   command(options: readonly string[]): string;
 }
 
-const NOTES = /(^|\/)(Makefile|justfile|package\.json|readme\.md|[^/]+\.sh)$/i;
+const README_OR_SCRIPT = /(^|\/)(Makefile|justfile|package\.json|readme\.md|[^/]+\.sh)$/i;
 /** Matches `host=http://localhost/api` as well as `URL=${URL:-http://localhost/api}`. */
 const DOCUMENTED = /\b([\w-]{1,64})(?:=|:-)["']?(https?:\/\/[\w.:/-]+)/g;
 
@@ -45,7 +45,7 @@ const DOCUMENTED = /\b([\w-]{1,64})(?:=|:-)["']?(https?:\/\/[\w.:/-]+)/g;
 const documentedAddresses = (folder: string, paths: readonly string[]): Variables =>
   new Map(
     paths
-      .filter((path) => NOTES.test(path) && isBelow(posix.dirname(path), `${folder}/`))
+      .filter((path) => README_OR_SCRIPT.test(path) && isBelow(posix.dirname(path), `${folder}/`))
       .flatMap((path) => [...(readText(path) ?? '').matchAll(DOCUMENTED)])
       .map(([, name = '', url = '']) => [name, url]),
   );
@@ -71,15 +71,15 @@ export const scriptChanges = (path: string, scripts: string): string[] => {
   return call === undefined ? [] : [change];
 };
 
-const strayChanges = (
+const changesForOtherOrigins = (
   collection: Collection,
   values: Variables,
   addresses: Variables,
 ): string[] => {
-  const strays = collection.requests.filter(({ url }) => !leadsToTest(url, values));
-  if (strays.length === 0) return [];
-  const files = firstFew(strays.map(({ path }) => path));
-  const origins = firstFew(originsOf(strays.map(({ url }) => url)));
+  const requestsElsewhere = collection.requests.filter(({ url }) => !leadsToTest(url, values));
+  if (requestsElsewhere.length === 0) return [];
+  const files = firstFew(requestsElsewhere.map(({ path }) => path));
+  const origins = firstFew(originsOf(requestsElsewhere.map(({ url }) => url)));
   const [name] = [...addresses].find(([, value]) => value.startsWith('{url}')) ?? [];
   const replacement = name
     ? `{{${name}}}, which \`client\` sets to ${addresses.get(name)}`
@@ -100,34 +100,43 @@ const unsetAdvice = ({ text, assigned, variableOption }: Collection, known: read
 export const collectionClient = (collection: Collection, paths: readonly string[]): Client => {
   const { name, defaults, assigned, variableOption } = collection;
   const urls = collection.requests.map(({ url }) => url);
-  const origin = originsOf(urls).find((one) => one.includes('{{')) ?? '';
-  const fitting = collection.environments.filter(({ values }) =>
-    variablesIn(origin).some((variable) => values.has(variable)),
+  const mainOrigin = originsOf(urls).find((candidate) => candidate.includes('{{')) ?? '';
+  const environmentsWithAddress = collection.environments.filter(({ values }) =>
+    variablesIn(mainOrigin).some((variable) => values.has(variable)),
   );
   // Only an environment that points to this machine is passed to the runner. Any other may have the
   // credentials of production, so we take only the path of its address, such as `/api`.
-  const local = fitting.find(({ values }) => isLocal(expanded(origin, merged(defaults, values))));
+  const localEnvironment = environmentsWithAddress.find(({ values }) =>
+    isLocal(expanded(mainOrigin, merged(defaults, values))),
+  );
   const documented = documentedAddresses(collection.folder, paths);
-  const hints = merged(documented, fitting[0]?.values, defaults, local?.values);
+  const usualValues = merged(
+    documented,
+    environmentsWithAddress[0]?.values,
+    defaults,
+    localEnvironment?.values,
+  );
   const recordPort = recordPortFor(urls);
-  const found = addressVariables(urls, hints);
-  const addresses = found.size > 0 || recordPort ? found : new Map([['baseUrl', '{url}']]);
-  const values = new Map([...defaults, ...(local?.values ?? []), ...addresses]);
+  const foundAddresses = addressVariables(urls, usualValues);
+  const addresses =
+    foundAddresses.size > 0 || recordPort ? foundAddresses : new Map([['baseUrl', '{url}']]);
+  const values = new Map([...defaults, ...(localEnvironment?.values ?? []), ...addresses]);
   const overridden = assigned.filter((variable) => addresses.has(variable));
-  const overriding = `The requests or their scripts set ${firstFew(overridden)} themselves, which overrides the test's address. Remove that assignment.`;
-  const isPathUnknown = originOf(expanded(origin, hints)).endsWith('}}') && found.size > 0;
-  const pathAdvice = `Found no usual value for ${origin}. If it should end in a path such as /api, add that in \`client\`.`;
+  const removeAssignment = `The requests or their scripts set ${firstFew(overridden)} themselves, which overrides the test's address. Remove that assignment.`;
+  const isPathUnknown =
+    originOf(expanded(mainOrigin, usualValues)).endsWith('}}') && foundAddresses.size > 0;
+  const pathAdvice = `Found no usual value for ${mainOrigin}. If it should end in a path such as /api, add that in \`client\`.`;
   return {
     name,
     recordPort,
     command: collection.command([
-      ...(local ? [local.option] : []),
+      ...(localEnvironment ? [localEnvironment.option] : []),
       ...[...addresses].map((entry) => `${variableOption} ${addressWord(entry.join('='))}`),
     ]),
     changes: [
       ...collection.changes,
-      ...(recordPort ? [] : strayChanges(collection, values, addresses)),
-      ...(overridden.length > 0 ? [overriding] : []),
+      ...(recordPort ? [] : changesForOtherOrigins(collection, values, addresses)),
+      ...(overridden.length > 0 ? [removeAssignment] : []),
     ],
     advice: [
       ...(isPathUnknown ? [pathAdvice] : []),

@@ -30,19 +30,19 @@ export const cypressClients = (paths: readonly string[]): Client[] =>
     const testsOnlyComponents = /\bcomponent:/.test(code) && !/\be2e\b/.test(code);
     if (testsOnlyComponents) return [];
     const [baseUrl = ''] = valuesOf('baseUrl', code);
-    const prefix = pathOf(firstUrlIn(baseUrl) ?? '').replace(/\/$/, '');
+    const basePath = pathOf(firstUrlIn(baseUrl) ?? '').replace(/\/$/, '');
     // The command sets the suite's own variables for `baseUrl`. It sets CYPRESS_BASE_URL only to
     // keep a path such as `/shop`, which the test's own value lacks.
-    const assignments = [
+    const variablesToSet = [
       ...environmentVariablesIn(baseUrl).filter(
         (name) => /URL$/.test(name) && !/^(CYPRESS_)?BASE_URL$/.test(name),
       ),
-      ...(prefix ? ['CYPRESS_BASE_URL'] : []),
+      ...(basePath ? ['CYPRESS_BASE_URL'] : []),
     ];
     const files = [
       // `baseUrl` is overridden, so it is left out of the search for other addresses.
       { path, text: text?.replace(baseUrl, '') },
-      ...paths.filter((one) => isSuiteFile(folder, one)).map(readCode),
+      ...paths.filter((candidate) => isSuiteFile(folder, candidate)).map(readCode),
     ];
     const overrides = files
       .filter((file) => /\.baseUrl *=[^=]|Cypress\.config\(["']baseUrl["'],/.test(file.text ?? ''))
@@ -53,10 +53,10 @@ export const cypressClients = (paths: readonly string[]): Client[] =>
     return {
       name: nameIn(folder, 'the Cypress suite'),
       command: runIn(folder, [
-        ...assignments.map((name) => `${name}=${addressWord(`{url}${prefix}`)}`),
+        ...variablesToSet.map((name) => `${name}=${addressWord(`{url}${basePath}`)}`),
         'npx cypress run',
       ]),
-      changes: [...overrides, ...addressChanges(files, { variables: assignments })],
+      changes: [...overrides, ...addressChanges(files, { variables: variablesToSet })],
       advice: frontEndAdvice(folder),
     };
   });

@@ -9,7 +9,7 @@ import { originOf } from './url-parts.ts';
 const REQUEST = /^[ \t]*(?!HTTP\b)[A-Z]+[ \t]+((?:\{\{[^{}\n]*\}\}|\S)+)/gm;
 const CAPTURES_SECTION = /^[ \t]*\[Captures\].*((?:\n(?![ \t]*(?:\[|[A-Z]+ )).*)*)/gm;
 const VARIABLES_FILE = /(\.(env|properties|vars)|(^|\/)(vars|variables)(\.txt)?)$/;
-const FUNCTIONS = ['newUuid', 'newDate'];
+const BUILT_IN_FUNCTIONS = ['newUuid', 'newDate'];
 
 const environmentOf = (path: string): Environment => ({
   option: `--variables-file ${pathWord(path)}`,
@@ -58,7 +58,7 @@ const hurlClient = (folder: string, paths: readonly string[]): Client[] => {
       defaults: new Map(),
       environments: ownPaths.filter((path) => VARIABLES_FILE.test(path)).map(environmentOf),
       assigned: [
-        ...FUNCTIONS,
+        ...BUILT_IN_FUNCTIONS,
         ...capturedIn(text),
         ...captures(text, /^[ \t]*variable *: *([\w-]+)/gm),
       ],

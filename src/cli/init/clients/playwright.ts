@@ -88,9 +88,9 @@ const addressingOf = (code: string): Addressing => {
   const recordPort = recordPortFor(literals);
   const fixedUrls = baseUrls.filter((value) => !FROM_VARIABLE.test(value)).map(firstUrlIn);
   const isFixed = !recordPort && fixedUrls.length > 0;
-  const prefix = pathOf(fixedUrls[0] ?? '').replace(/^\/$/, '');
+  const basePath = pathOf(fixedUrls[0] ?? '').replace(/^\/$/, '');
   // The user is told to read BASE_URL instead, so that variable must keep the present path.
-  if (isFixed && prefix) variables.set('BASE_URL', `{url}${prefix}`);
+  if (isFixed && basePath) variables.set('BASE_URL', `{url}${basePath}`);
   return { variables, recordPort, origins: recordPort ? literals.map(originOf) : [], isFixed };
 };
 

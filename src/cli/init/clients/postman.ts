@@ -14,7 +14,7 @@ import {
 type Json = Readonly<Record<string, unknown>>;
 
 /** A project may have thousands of JSON files, so only their beginnings are searched. */
-const BEGINNING = 4_096;
+const SEARCHED_BYTES = 4_096;
 const POSTMAN_MARK = /"_postman_id"\s*:|"schema"\s*:\s*"https:\/\/schema\.(get)?postman\.com/;
 const POSTMAN_LIST = /"(item|values)"\s*:\s*\[/;
 
@@ -57,7 +57,7 @@ export const postmanClients = (paths: readonly string[]): Client[] => {
   const files = paths
     .filter((path) => /\.(json|postman_(collection|environment))$/i.test(path))
     .flatMap((path) => {
-      const beginning = readText(path, BEGINNING) ?? '';
+      const beginning = readText(path, SEARCHED_BYTES) ?? '';
       const isMarked = POSTMAN_MARK.test(beginning);
       const mayFit = isMarked || POSTMAN_LIST.test(beginning) || /postman/i.test(path);
       return mayFit ? [{ path, isMarked, json: readJson(path) }] : [];

@@ -16,18 +16,19 @@ const USES_BROWSER = /\b(from|import) playwright\b|\bpage\.goto\(/;
 const pytestClient = (folder: string, paths: readonly string[]): Client[] => {
   const sources = paths.filter((path) => isBelow(folder, path) && path.endsWith('.py'));
   const allTests = sources.filter((path) => TEST_FILE.test(path));
-  const tests = allTests.filter((path) => USES_BROWSER.test(readText(path) ?? ''));
-  if (tests.length === 0) return [];
+  const browserTests = allTests.filter((path) => USES_BROWSER.test(readText(path) ?? ''));
+  if (browserTests.length === 0) return [];
   // Tests without a browser send nothing that could be recorded, and may empty the test's database.
   // So pytest gets a whole subfolder only if it has none of them, and otherwise single files.
-  const otherTests = allTests.filter((path) => !tests.includes(path));
-  const targets = tests.map((path) => {
+  const otherTests = allTests.filter((path) => !browserTests.includes(path));
+  const targets = browserTests.map((path) => {
     const parent = posix.dirname(path);
     return parent === folder || otherTests.some((other) => isBelow(parent, other)) ? path : parent;
   });
   const isLoaded = (path: string): boolean =>
     targets.some((target) => path === target || isBelow(target, path)) ||
-    (path.endsWith('conftest.py') && tests.some((test) => isBelow(posix.dirname(path), test)));
+    (path.endsWith('conftest.py') &&
+      browserTests.some((test) => isBelow(posix.dirname(path), test)));
   const files = sources.filter(isLoaded).map(readCode);
   const overrides = files.flatMap(({ path, text = '' }) => {
     const [fixture] = /\blive_server\w*|(?<=def )base_url\b/.exec(text) ?? [];

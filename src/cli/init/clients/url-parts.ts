@@ -20,7 +20,7 @@ export const isLocal = (url: string): boolean =>
  * because it may mean ::1, where the user's development server can listen on the same port.
  */
 export const recordPortFor = (urls: readonly string[]): number | undefined => {
-  const [origin = '', ...others] = new Set(urls.map(originOf));
+  const [origin = '', ...otherOrigins] = new Set(urls.map(originOf));
   const port = Number(/^http:\/\/127\.0\.0\.1:(\d+)$/.exec(origin)?.[1]);
-  return others.length === 0 && port >= 1024 && port <= 65_535 ? port : undefined;
+  return otherOrigins.length === 0 && port >= 1024 && port <= 65_535 ? port : undefined;
 };

@@ -12,7 +12,7 @@ import { earlyLossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import type { EventOf, Outcome, Stamp } from '../../../model/event.ts';
-import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
+import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 

@@ -10,7 +10,7 @@
 import { awaitsHandshake } from '../../../history/ignored-handshake.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Handlers } from '../checker.ts';
 

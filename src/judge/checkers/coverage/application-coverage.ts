@@ -13,7 +13,7 @@ import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Turn } from '../../../history/turns.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { keyInProse, span } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';

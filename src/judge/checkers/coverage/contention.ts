@@ -11,7 +11,7 @@ import type { Hold, Holds, InvokedOperation } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { endedIncarnation, holderIncarnation } from '../../../model/life.ts';
+import { endedIncarnation, holderIncarnation } from '../../../model/incarnation.ts';
 
 /** What an attempt claims unless it is a reader's, which claims `shared` access. */
 const EXCLUSIVE_CLAIM = {};

@@ -7,7 +7,7 @@
 
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { TIME_TO_LEAVE } from '../../../model/tolerances.ts';
 

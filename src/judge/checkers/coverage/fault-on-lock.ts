@@ -12,7 +12,7 @@ import type { Grant, Hold } from '../../../history/holds.ts';
 import type { ServerState } from '../../../history/server-state.ts';
 import type { Outcome } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
@@ -242,7 +242,7 @@ export class FaultOnLock {
     return this.#hitHolds.map(({ hold }) => hold);
   }
 
-  get unchallenged(): readonly string[] {
+  get unchallengedHolders(): readonly string[] {
     return [...new Set(this.#hitHolds.map(({ hold }) => hold.contender))];
   }
 }

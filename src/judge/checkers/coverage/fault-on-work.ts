@@ -10,7 +10,7 @@
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import { isContenderName } from '../../../model/scenario.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -142,7 +142,7 @@ export class FaultOnWork {
    * Counts the fault as tested if one rival's query was decisive. A rival that got the key just as
    * its holder left is not. Call it after the last line of the history.
    */
-  weighRivals(isDecisive: (rival: AnsweredRival) => boolean): void {
+  judgeRivalQueries(isDecisive: (rival: AnsweredRival) => boolean): void {
     this.#isTested ||= [...this.#rivalQueries.values()].some(isDecisive);
   }
 

@@ -7,7 +7,7 @@
  * nothing, because it would have behaved the same with a broken lock.
  */
 import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 /** This many of an instance's first holds are enough to see whether it always uses one key. */

@@ -8,7 +8,7 @@
  */
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 
 export class LateInstances {
   readonly #periods: RunPeriods;

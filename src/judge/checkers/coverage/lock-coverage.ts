@@ -13,7 +13,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { EventOf, Outcome } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { endedIncarnation, holderIncarnation, processOf } from '../../../model/life.ts';
+import { endedIncarnation, holderIncarnation, processOf } from '../../../model/incarnation.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -212,7 +212,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #whyUntested(
-    { fault, met, bystanders, tested, unchallenged, hitHolds }: FaultOnLock,
+    { fault, met, bystanders, tested, unchallengedHolders, hitHolds }: FaultOnLock,
     before: readonly CheckResult[],
   ): string | undefined {
     // A fault cannot meet a lock that refuses everybody, so that is no gap.
@@ -229,7 +229,9 @@ export class LockCoverage implements CoverageRule {
     const earlyLeaver = this.#unreadyServers.releasedEarly(fault);
     if (earlyLeaver !== undefined) return unreadyInWords(fault.words, earlyLeaver);
     const during =
-      unchallenged.length > 0 ? `while ${list(unchallenged)} held the lock` : 'during a hold';
+      unchallengedHolders.length > 0
+        ? `while ${list(unchallengedHolders)} held the lock`
+        : 'during a hold';
     return tested
       ? undefined
       : `After "${fault.words}" no other instance reached a server ${during}, so the fault tested nothing. Try a longer --ttl, or \`detain\` in a scenario file.`;

@@ -8,7 +8,7 @@
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { lateTimerOf } from '../../../model/period.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';

@@ -7,7 +7,7 @@
  * have got job 7 if its lock had failed.
  */
 import type { Hold } from '../../../history/holds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 
 export class NewWork {

@@ -9,7 +9,7 @@ import { leaseOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
 
 /** A query of another instance for the key of an open hold. */

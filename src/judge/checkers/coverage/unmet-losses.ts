@@ -11,7 +11,7 @@ import { earlyLossOf, lossOf } from '../../../history/loss.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import type { Expectation } from '../../../model/expectation.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { list, span } from '../../../model/phrases.ts';
 import { ROUND_TRIP, TIME_TO_LEAVE } from '../../../model/tolerances.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';

@@ -173,7 +173,7 @@ export class WorkCoverage implements CoverageRule {
     const fault = this.#faults.find((candidate) => candidate.fault === span);
     // A rival's query has tested the fault if the held key refused it, or if the run found an
     // overlap.
-    fault?.weighRivals(
+    fault?.judgeRivalQueries(
       (rival) => hasCountingOverlap(before) || this.#serviceKeys?.wasKeptOut(rival) === true,
     );
     return { met: fault?.met === true, gap: fault?.whyUntested(remedyForIdleFault(this.#run)) };

@@ -9,7 +9,7 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../../history/time-span.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';

@@ -9,7 +9,7 @@ import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { leastRemaining, ROUND_TRIP, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp, serverFreezes } from '../hold-ups.ts';

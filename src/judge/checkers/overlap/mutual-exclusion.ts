@@ -14,7 +14,7 @@ import { resentInWords, resentQueryBefore } from '../../../history/resent-query.
 import type { RunState } from '../../../history/run-state.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
 import { OVERLAP_CLASSES, type OverlapClass } from '../../../model/failures.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { SAMPLING_DELAY } from '../../../model/tolerances.ts';
 import type { CheckVerdict, Finding } from '../../../model/verdict.ts';
@@ -35,7 +35,7 @@ import {
   overlapsAmong,
 } from './overlapping-holds.ts';
 import { excuseOfOverrun } from './overrun-excuses.ts';
-import { isLongEnough, isWitnessed } from './service-overlaps.ts';
+import { isCertainOverlap, isWitnessed } from './service-overlaps.ts';
 
 /** The findings to report for one kind and key: the first hundred, and the longest. */
 interface ReportedOverlaps {
@@ -177,7 +177,7 @@ export class MutualExclusion implements Checker {
   }
 
   #kindOf(pair: HoldPair): OverlapKind {
-    const isCertain = isLongEnough(pair, this.#run);
+    const isCertain = isCertainOverlap(pair, this.#run);
     return isCertain ? this.#classOf(pair) : 'indeterminate';
   }
 

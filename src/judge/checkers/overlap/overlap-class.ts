@@ -24,7 +24,7 @@ import { NEVER } from '../../../history/time-span.ts';
 import { PROXY } from '../../../model/conversation.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Nanos } from '../../../model/time.ts';
 import {
   CLOCK_ERROR,

@@ -11,7 +11,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import type { OverlapClass } from '../../../model/failures.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { Witness } from '../../../model/service.ts';
 import { type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -41,7 +41,11 @@ export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   if (run.begin.application && run.contract.oncePer) return false;
   // Only a witness's lines can feign an overlap. A run of a plain lock has no witness, and calls to
   // the work address are recorded by the test itself.
-  if (run.begin.witness === undefined || run.begin.witness === 'work' || isLongEnough(pair, run)) {
+  if (
+    run.begin.witness === undefined ||
+    run.begin.witness === 'work' ||
+    isCertainOverlap(pair, run)
+  ) {
     return true;
   }
   const holdUps = faultsHoldingUp(processOf(pair.inside.contender), run).filter(
@@ -54,7 +58,7 @@ export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
  * The order of the lines must prove the overlap. In a log, it must also have lasted longer than a
  * line can be late.
  */
-export const isLongEnough = (
+export const isCertainOverlap = (
   { inside, entering }: HoldPair,
   { begin: { witness } }: RunState,
 ): boolean => {

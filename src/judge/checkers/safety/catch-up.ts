@@ -11,7 +11,7 @@ import { longestOf } from '../../../history/fault-spans.ts';
 import type { Hold } from '../../../history/holds.ts';
 import type { RunPeriods } from '../../../history/run-periods.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { upperMedian } from '../../../model/median.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CRON_RESOLUTION } from '../../../model/tolerances.ts';

@@ -116,7 +116,7 @@ export class FencingCheck implements Checker {
       },
       // A resource that checks tokens relies on them during an overlap of two holders. A wrong
       // token is then a failure in itself, and is not attributed to the overlap.
-      findings: this.#findings.all(this.#resourceChecksTokens ? [] : before),
+      findings: this.#findings.attributedToOverlapsIn(this.#resourceChecksTokens ? [] : before),
     } as const;
   }
 }

@@ -25,7 +25,7 @@ export class GrantFindings {
    * A finding is `ofOverlap` if it is about the grants of an overlap's holders, and came before
    * that overlap began. A later event cannot have caused the overlap.
    */
-  all(before: readonly CheckResult[]): readonly Finding[] {
+  attributedToOverlapsIn(before: readonly CheckResult[]): readonly Finding[] {
     const overlaps = before.flatMap(({ name, findings }) =>
       name === 'mutual-exclusion' ? findings : [],
     );

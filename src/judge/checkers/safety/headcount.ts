@@ -9,7 +9,7 @@
 import type { Hold } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { holderIncarnation } from '../../../model/life.ts';
+import { holderIncarnation } from '../../../model/incarnation.ts';
 import { list, plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, Finding } from '../../../model/verdict.ts';

@@ -10,7 +10,7 @@
 import type { Hold, Holds } from '../../../history/holds.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { Begin, EventOf } from '../../../model/event.ts';
-import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/life.ts';
+import { endedIncarnation, holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { CheckResult, CheckVerdict } from '../../../model/verdict.ts';

@@ -17,7 +17,7 @@ import type { RunState } from '../../../history/run-state.ts';
 import { withEffect } from '../../../history/work-record.ts';
 import { PROXY } from '../../../model/conversation.ts';
 import { grouped } from '../../../model/grouped.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { list, plural, span } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP, SHORTEST_GAP } from '../../../model/tolerances.ts';

@@ -73,7 +73,7 @@ export class ReleaseCheck implements Checker {
         value: this.#summary(thefts, isUnjudged),
       },
       values: { releases: this.#releaseCount, thefts },
-      findings: this.#findings.all(earlierResults),
+      findings: this.#findings.attributedToOverlapsIn(earlierResults),
     } as const;
   }
 }

@@ -5,7 +5,7 @@
  */
 import type { Hold, Holds } from '../../../history/holds.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { holderIncarnation, incarnationOf } from '../../../model/life.ts';
+import { holderIncarnation, incarnationOf } from '../../../model/incarnation.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import { FirstFindings } from '../first-findings.ts';
 

@@ -125,10 +125,10 @@ interface Control {
 
 /** Undefined unless there were at least two fresh takeovers, and all of them succeeded. */
 const controlOf = (run: RunState): Control | undefined => {
-  const [fastest, ...others] = takeoversOf('fresh-takeover', run).toSorted(
+  const [fastest, ...slowerTakeovers] = takeoversOf('fresh-takeover', run).toSorted(
     (one, other) => one.maxDelay - other.maxDelay,
   );
-  const slowest = others.at(-1);
+  const slowest = slowerTakeovers.at(-1);
   return fastest && slowest && slowest.maxDelay < NEVER
     ? { slowest, maxNormalDelay: 2 * slowest.maxDelay - fastest.maxDelay + CLEANUP_TIME }
     : undefined;

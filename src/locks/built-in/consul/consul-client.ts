@@ -67,7 +67,7 @@ export class ConsulClient extends HttpClient {
   }
 
   /** Consul refuses the query if the key does not exist. */
-  entry(key: string): Promise<HttpReply<readonly ConsulKey[]>> {
+  readKey(key: string): Promise<HttpReply<readonly ConsulKey[]>> {
     return this.sendToAny({ method: 'GET', path: `/v1/${pathOfKey(key)}` });
   }
 
@@ -84,7 +84,7 @@ export class ConsulClient extends HttpClient {
     return this.sendToAny(put(`session/destroy/${session}`));
   }
 
-  change(
+  transact(
     key: string,
     session: string,
     ...verbs: readonly Verb[]

@@ -77,7 +77,7 @@ class ConsulLock {
   async acquire(key: string): Promise<Granted | Refused | Unanswered> {
     // Reads the key first, since most attempts come while the lock is held. That is cheaper than
     // creating and destroying a session.
-    const found = await this.#client.entry(key);
+    const found = await this.#client.readKey(key);
     // Consul refuses the read if the key does not exist.
     const isFree =
       found.failure === 'refused' ||
@@ -102,7 +102,7 @@ class ConsulLock {
     // `false`, which the broken variant takes for a grant below.
     const reply = await (this.#mistakes.ignoresAnswer
       ? this.#client.acquire(key, token)
-      : this.#client.change(key, token, 'lock'));
+      : this.#client.transact(key, token, 'lock'));
     const answers = [
       answerOf(reply, reply.failure === undefined && reply.value !== false ? 'granted' : 'refused'),
     ];
@@ -135,7 +135,11 @@ class ConsulLock {
   }
 
   async release(key: string, token: string): Promise<ReleaseOrExtension> {
-    const reply = await this.#client.change(key, token, ...(this.#mistakes.release ?? ['unlock']));
+    const reply = await this.#client.transact(
+      key,
+      token,
+      ...(this.#mistakes.release ?? ['unlock']),
+    );
     await this.#client.destroySession(token);
     return outcomeOf(reply, 'no longer held');
   }

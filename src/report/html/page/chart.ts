@@ -10,31 +10,31 @@ import { colorOf } from './colors.ts';
 
 export interface ChartContext {
   /** The element that the charts are appended to. */
-  readonly place: HTMLElement;
+  readonly container: HTMLElement;
   /** From the beginning to the end of the run, in milliseconds. */
-  readonly all: readonly [from: number, to: number];
+  readonly fullRange: readonly [from: number, to: number];
   /** The width of the labels on the left, in pixels. */
   readonly margin: number;
   /** Called when the reader zooms or scrolls, so that all charts show the same time. */
-  readonly moved: (from: number, to: number) => void;
+  readonly onRangeChange: (from: number, to: number) => void;
 }
 
 const FONT = `12px ${getComputedStyle(document.body).fontFamily}`;
 
 /** The width of an average character of a lane's name, in pixels. */
-export const CHARACTER = 7;
+export const CHARACTER_WIDTH = 7;
 export const LABEL_GAP = 12;
 
 /**
  * The width of the labels on the left: room for the longest row name, but at most a quarter of the
  * chart (or 90 pixels, if that is more).
  */
-export const marginFor = ({ lanes }: Picture, place: HTMLElement): number => {
+export const marginFor = ({ lanes }: Picture, container: HTMLElement): number => {
   const longest = lanes.reduce(
     (length, { name }) => Math.max(length, name.length),
     'redis-1'.length,
   );
-  return Math.min(longest * CHARACTER + LABEL_GAP, Math.max(90, place.clientWidth / 4));
+  return Math.min(longest * CHARACTER_WIDTH + LABEL_GAP, Math.max(90, container.clientWidth / 4));
 };
 
 /**
@@ -63,13 +63,13 @@ type ChartOptions = Pick<uPlot.Options, 'height' | 'series' | 'axes' | 'scales' 
  * out.
  */
 export const makeChart = (
-  { place, all, moved }: ChartContext,
+  { container, fullRange, onRangeChange }: ChartContext,
   options: ChartOptions,
   data: uPlot.AlignedData,
 ): uPlot => {
   const chart = new uPlot(
     {
-      width: place.clientWidth,
+      width: container.clientWidth,
       ...options,
       scales: { x: { time: false }, ...options.scales },
       axes: [axis({ values: tickLabels, size: 28, space: 64 }), ...(options.axes ?? [])],
@@ -81,15 +81,15 @@ export const makeChart = (
         setScale: [
           ({ scales }, name) => {
             const { min, max } = scales['x'] ?? {};
-            if (name === 'x' && min != null && max != null) moved(min, max);
+            if (name === 'x' && min != null && max != null) onRangeChange(min, max);
           },
         ],
       },
     },
     data,
-    place,
+    container,
   );
   // uPlot's own double click would zoom out to the data only, not to the whole run.
-  chart.over.addEventListener('dblclick', () => moved(...all));
+  chart.over.addEventListener('dblclick', () => onRangeChange(...fullRange));
   return chart;
 };

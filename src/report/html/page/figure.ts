@@ -56,10 +56,10 @@ export class RunFigure {
     this.#caption.className = 'caption';
     container.append(legendOf(picture));
     const context: ChartContext = {
-      place: container,
-      all: this.#fullRange,
+      container,
+      fullRange: this.#fullRange,
       margin: marginFor(picture, container),
-      moved: (from: number, to: number) => this.#setRange(from, to),
+      onRangeChange: (from: number, to: number) => this.#setRange(from, to),
     };
     this.#lanes = new Lanes(context, picture, (words) => {
       this.#caption.textContent = words;

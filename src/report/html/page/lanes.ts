@@ -4,7 +4,7 @@
  */
 import type uPlot from 'uplot';
 import type { Bar, Picture, PictureLane } from '../picture.ts';
-import { axis, CHARACTER, type ChartContext, LABEL_GAP, makeChart } from './chart.ts';
+import { axis, CHARACTER_WIDTH, type ChartContext, LABEL_GAP, makeChart } from './chart.ts';
 import { colorOf, colorOfBar, MEANINGS } from './colors.ts';
 
 const LANE_HEIGHT = 24;
@@ -13,7 +13,7 @@ const AXIS_HEIGHT = 38;
 /** Bars are at least one pixel wide. Of several bars of a kind within one pixel, one is drawn. */
 const MIN_BAR_WIDTH = 1;
 /** The deciding write has no duration, but is drawn wider so that it stands out. */
-const MARK_WIDTH = 3;
+const DECIDING_WRITE_WIDTH = 3;
 /** These kinds of bar are drawn first, below the others. */
 const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
 
@@ -34,7 +34,7 @@ const PAUSE_KINDS = ['kept', 'stopped', 'blocked'];
 
 export const seconds = (at: number): string => `${(at / 1_000).toFixed(3)} s`;
 
-const span = (from: number, to: number): string =>
+const periodInWords = (from: number, to: number): string =>
   `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
 
 /**
@@ -52,10 +52,10 @@ const barInWords = (
 ): string => {
   const keySuffix = lane.key ? ` (${lane.key})` : '';
   if (kind === 'key') {
-    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${span(from, to)}${keySuffix}`;
+    return `${lane.name} has the key of ${label || 'an unknown holder'} from ${periodInWords(from, to)}${keySuffix}`;
   }
-  if (label !== undefined) return `${label}, from ${span(from, to)}`;
-  return `${lane.name} ${MEANINGS[shows][kind] ?? kind} from ${span(from, to)}${keySuffix}`;
+  if (label !== undefined) return `${label}, from ${periodInWords(from, to)}`;
+  return `${lane.name} ${MEANINGS[shows][kind] ?? kind} from ${periodInWords(from, to)}${keySuffix}`;
 };
 
 export class Lanes {
@@ -80,7 +80,7 @@ export class Lanes {
             splits: () => this.#lanes.map((_, index) => index + 0.5),
             values: () =>
               this.#lanes.map(({ name }) =>
-                shortened(name, (context.margin - LABEL_GAP) / CHARACTER),
+                shortened(name, (context.margin - LABEL_GAP) / CHARACTER_WIDTH),
               ),
           }),
         ],
@@ -90,7 +90,7 @@ export class Lanes {
         },
       },
       // Placeholder data, which is never drawn. It only makes the time axis cover the whole run.
-      [[...context.all], [0, 1]],
+      [[...context.fullRange], [0, 1]],
     );
   }
 
@@ -157,7 +157,7 @@ export class Lanes {
       ctx.fillRect(
         left,
         top + inset,
-        Math.max(kind === 'deciding' ? MARK_WIDTH : MIN_BAR_WIDTH, right - left),
+        Math.max(kind === 'deciding' ? DECIDING_WRITE_WIDTH : MIN_BAR_WIDTH, right - left),
         bottom - top - 2 * inset,
       );
       if (label) this.#drawLabel(chart, label, left, right, (top + bottom) / 2, kind);

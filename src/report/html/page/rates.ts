@@ -44,17 +44,17 @@ const rateOptions = (
   hooks: { drawClear: [drawFaults(picture)] },
 });
 
-const addTitle = ({ place }: ChartContext, words: string): void => {
+const addTitle = ({ container }: ChartContext, words: string): void => {
   const line = document.createElement('div');
   line.className = 'chart-title';
   line.textContent = words;
-  place.append(line);
+  container.append(line);
 };
 
 /** A scatter chart with a point for each grant. */
 export const waitsChart = (context: ChartContext, picture: Picture): uPlot => {
   addTitle(context, 'How long each holder waited for the lock, in milliseconds');
-  const [from, to] = context.all;
+  const [from, to] = context.fullRange;
   const points = {
     show: true,
     size: 5,
@@ -70,7 +70,7 @@ export const waitsChart = (context: ChartContext, picture: Picture): uPlot => {
 
 export const grantsChart = (context: ChartContext, picture: Picture): uPlot => {
   addTitle(context, 'How often the lock was taken, per second');
-  const [from, to] = context.all;
+  const [from, to] = context.fullRange;
   const bucketWidth = (to - from) / BUCKETS;
   const counts = Array.from({ length: BUCKETS }, () => 0);
   for (const [at] of picture.waits) {

@@ -43,49 +43,49 @@ export const shortId = (session: string): string => session.slice(0, 8);
 
 const keyCall = (method: string, key: string, parameters: URLSearchParams): ConsulCall => {
   // `index` makes a read wait for a change. `index=0` does not, so it counts as absent.
-  const used = LOCK_PARAMETERS.filter(
+  const lockParameters = LOCK_PARAMETERS.filter(
     (parameter) =>
       parameters.has(parameter) && (parameter !== 'index' || parameters.get(parameter) !== '0'),
   );
-  const locking = (['acquire', 'release'] as const).filter(
+  const lockActions = (['acquire', 'release'] as const).filter(
     (kind) => method === 'PUT' && parameters.has(kind),
   );
-  const writes: ConsulWrite[] = locking.map((kind) => ({
+  const writes: ConsulWrite[] = lockActions.map((kind) => ({
     kind,
     key,
     session: parameters.get(kind) ?? '',
   }));
   if (method === 'DELETE')
     writes.push({ kind: 'delete', key, isPrefix: parameters.has('recurse') });
-  const shown = used
+  const parametersText = lockParameters
     .map((parameter) =>
       [parameter, shortId(parameters.get(parameter) ?? '')].filter(Boolean).join('='),
     )
     .join('&');
-  const text = `${method} kv/${key}${shown && `?${shown}`}`;
+  const text = `${method} kv/${key}${parametersText && `?${parametersText}`}`;
   return {
     name: `${method} kv`,
     text,
-    shape: [method, 'kv', ...used].join(' '),
+    shape: [method, 'kv', ...lockParameters].join(' '),
     keys: [key],
     writes,
-    blocks: used.includes('index'),
+    blocks: lockParameters.includes('index'),
   };
 };
 
 /** A transaction is a list of operations, each either on a key (`KV`) or on a session. */
 const transactionCall = (body: unknown): ConsulCall => {
   const operations = (Array.isArray(body) ? body : []).map((operation) => {
-    const pair = fieldOf(operation, 'kv');
+    const keyOperation = fieldOf(operation, 'kv');
     const session = fieldOf(operation, 'session');
     return {
-      verb: textOf(pair ?? session, 'verb'),
-      key: pair ? textOf(pair, 'key') : undefined,
-      pair,
+      verb: textOf(keyOperation ?? session, 'verb'),
+      key: keyOperation ? textOf(keyOperation, 'key') : undefined,
+      pair: keyOperation,
       session,
     };
   });
-  const writes = operations.flatMap(({ verb, key, pair, session }): ConsulWrite[] => {
+  const writes = operations.flatMap(({ verb, key, pair: keyOperation, session }): ConsulWrite[] => {
     // Without a key, the operation is on a session. Deleting a session releases its locks.
     if (key === undefined) {
       return verb === 'delete'
@@ -96,7 +96,13 @@ const transactionCall = (body: unknown): ConsulCall => {
       return [{ kind: 'delete', key, isPrefix: verb === 'delete-tree' }];
     }
     return ['lock', 'unlock'].includes(verb)
-      ? [{ kind: verb === 'lock' ? 'acquire' : 'release', key, session: textOf(pair, 'session') }]
+      ? [
+          {
+            kind: verb === 'lock' ? 'acquire' : 'release',
+            key,
+            session: textOf(keyOperation, 'session'),
+          },
+        ]
       : [];
   });
   const keys = operations.flatMap(({ key }) => key ?? []);

@@ -24,7 +24,7 @@ export const consulClients: ClientSupport = {
   sessions: true,
   answerLimit: ANSWER_LIMIT,
   async addresses({ nodes }, open) {
-    const [first, ...others] = nodes.map(({ address }) => address);
+    const [first, ...otherAddresses] = nodes.map(({ address }) => address);
     if (!first) throw new UsageError('there is no Consul for this lock');
     const candidates = nodes.map(({ name, address }) => ({
       name,
@@ -44,7 +44,7 @@ export const consulClients: ClientSupport = {
       return { socket: connect(address.port, address.host) };
     };
     const address =
-      others.length === 0
+      otherAddresses.length === 0
         ? first
         : await open(new Forwarder({ connect: connectToAnyServer })).listening();
     const url = `http://${hostAndPort(address)}`;

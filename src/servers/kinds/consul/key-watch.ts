@@ -44,7 +44,7 @@ interface Holder extends KeyValue {
 }
 
 /** Whether the session still has the key, and has not lost and regained it in between. */
-const isSameHold = (holder: Holder, entry: KeyValue | undefined): boolean =>
+const hasKeptKey = (holder: Holder, entry: KeyValue | undefined): boolean =>
   holder.Session === entry?.Session &&
   holder.CreateIndex === entry.CreateIndex &&
   holder.LockIndex >= entry.LockIndex;
@@ -125,11 +125,11 @@ export class ConsulWatch implements KeyWatch {
     if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) {
       this.#turnOff();
     }
-    const isFirst = this.#index === undefined;
+    const isFirstReading = this.#index === undefined;
     this.#index = index;
-    if (isFirst) this.#context.write({ type: 'watch', state: 'on' });
+    if (isFirstReading) this.#context.write({ type: 'watch', state: 'on' });
     for (const [key, holder] of this.#holders) {
-      if (isSameHold(holder, byKey.get(key))) continue;
+      if (hasKeptKey(holder, byKey.get(key))) continue;
       this.#holders.delete(key);
       this.#report(holder, 'lost');
     }
@@ -138,7 +138,7 @@ export class ConsulWatch implements KeyWatch {
       const holder = { ...entry, Session, since: 0 };
       this.#holders.set(entry.Key, holder);
       // Nobody knows which query acquired a key that was held before the watch began.
-      if (isFirst) this.#write(holder, 'created', {});
+      if (isFirstReading) this.#write(holder, 'created', {});
       else this.#report(holder, 'acquired');
     }
   }

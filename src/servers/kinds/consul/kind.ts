@@ -22,10 +22,11 @@ const startConsul = async ({
   );
   // Wait until each server can create a session. Knowing the leader is not enough, since a session
   // belongs to an entry in Consul's catalog of nodes, which may be registered later.
-  const serves = (server: ConsulServer) => () => server.createTestSession().catch(() => undefined);
+  const createsSession = (server: ConsulServer) => () =>
+    server.createTestSession().catch(() => undefined);
   await Promise.all(
     [...servers].map(([name, server]) =>
-      until(READY_LIMIT, `${name} making a session`, serves(server), signal),
+      until(READY_LIMIT, `${name} making a session`, createsSession(server), signal),
     ),
   );
   const [first] = servers.values();

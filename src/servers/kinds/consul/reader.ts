@@ -51,13 +51,13 @@ export const consulReader = (keys: LockKeys, writes: ConsulWrites): MessageReade
         });
         // Unrelated queries may have the user's data, so only their name is recorded.
         if (topic === 'other') return { id: sent.id, topic, text: call.name, shape: call.name };
-        const named = call.keys.filter((key) => keys.concerns(key));
+        const lockKeys = call.keys.filter((key) => keys.concerns(key));
         return {
           id: sent.id,
           topic,
           text: call.text,
           shape: call.shape,
-          keys: named,
+          keys: lockKeys,
           ...(call.blocks && { listens: true }),
         };
       }),

@@ -41,7 +41,7 @@ const MAX_UNSEEN = 10_000;
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
 /** Whether a write, if it succeeds, takes the key from that session. */
-const ends = (write: ConsulWrite, { key, session }: Holding): boolean => {
+const endsHolding = (write: ConsulWrite, { key, session }: Holding): boolean => {
   if (write.kind === 'delete') {
     return write.isPrefix ? key.startsWith(write.key) : key === write.key;
   }
@@ -72,13 +72,13 @@ export class ConsulSuspect implements Suspect<HolderChange> {
     const isUnsent = this.query.passedAt === undefined;
     return wasAnsweredBeforeHolding || isUnsent
       ? undefined
-      : this.writes.find((write) => ends(write, holding));
+      : this.writes.find((write) => endsHolding(write, holding));
   }
 
   involvement(change: HolderChange): Involvement {
-    const begins = (write: ConsulWrite): boolean =>
+    const beginsHolding = (write: ConsulWrite): boolean =>
       write.kind === 'acquire' && write.key === change.key && write.session === change.session;
-    const write = change.isRemoval ? this.endOf(change) : this.writes.find(begins);
+    const write = change.isRemoval ? this.endOf(change) : this.writes.find(beginsHolding);
     if (!write) return 'did-not';
     // Only a confirmed acquire or release is proof. Consul also confirms the deletion of a key, or
     // the end of a session, that is gone already.
@@ -120,13 +120,13 @@ export class ConsulWrites {
     for (const [suspect, { key, session }] of this.#unseenAcquires) {
       const since = suspect.query.passedAt;
       if (since === undefined) continue; // it has not reached Consul yet
-      const isSeen = !isWatched(key) || holderOf(key) === session;
+      const isAccountedFor = !isWatched(key) || holderOf(key) === session;
       const mayHaveEndedUnseen =
-        !isSeen &&
+        !isAccountedFor &&
         (this.mayHaveExpired(session, now()) ||
           this.attribution.suspects.some((candidate) => candidate.endOf({ key, session, since })));
       isMissed ||= mayHaveEndedUnseen;
-      if (isSeen || mayHaveEndedUnseen) this.#unseenAcquires.delete(suspect);
+      if (isAccountedFor || mayHaveEndedUnseen) this.#unseenAcquires.delete(suspect);
     }
     return isMissed;
   }

@@ -104,14 +104,14 @@ const branchOf = (operations: readonly Fields[], isSuccess: boolean): EtcdCall[]
     // An operation has one of four fields, from `request_range` to `request_txn`. They are listed
     // in the order of their protobuf numbers, 1 to 4.
     Object.entries({ range, put, delete_range: deleteRange, txn }).flatMap(
-      ([name, read], position) =>
-        operation.messages(`request_${name}`, position + 1).map((query): EtcdCall => {
-          const call = read(query);
+      ([name, interpret], fieldIndex) =>
+        operation.messages(`request_${name}`, fieldIndex + 1).map((query): EtcdCall => {
+          const call = interpret(query);
           const ownReplies = (reply: Fields): readonly Fields[] =>
             hasSucceeded(reply) === isSuccess
               ? (reply
                   .messages('responses', 3)
-                  [index]?.messages(`response_${name}`, position + 1) ?? [])
+                  [index]?.messages(`response_${name}`, fieldIndex + 1) ?? [])
               : [];
           const writes = (call.writes ?? []).map((write) => ({
             ...write,
@@ -133,8 +133,8 @@ const txn = (query: Fields): EtcdCall => {
     .map((compare) => ({ key: compare.text('key', 3), end: compare.text('range_end', 64) }));
   const success = branchOf(query.messages('success', 2), true);
   const failure = branchOf(query.messages('failure', 3), false);
-  const all = [...success, ...failure];
-  const ranges = [...compared, ...all.flatMap((call) => call.ranges ?? [])];
+  const operations = [...success, ...failure];
+  const ranges = [...compared, ...operations.flatMap((call) => call.ranges ?? [])];
   // A transaction is named after its success branch, such as `Put` or `Put+Range`.
   const variant = success.map(({ name }) => name).join('+');
   return {
@@ -144,7 +144,7 @@ const txn = (query: Fields): EtcdCall => {
       .trim(),
     variant,
     ranges,
-    writes: all.flatMap((call) => call.writes ?? []),
+    writes: operations.flatMap((call) => call.writes ?? []),
     replyText: (reply) => (hasSucceeded(reply) ? 'succeeded' : 'comparison failed'),
   };
 };
@@ -204,13 +204,13 @@ const enqueue =
     const lease = query.integer('lease', 2);
     // The key is named after the lease. Without a lease the server grants one, so any key in the
     // queue may be meant. (`0` is the character after `/`.)
-    const place =
+    const queueKeys =
       lease === 0n ? { key: `${queue}/`, end: `${queue}0` } : singleKey(`${queue}/${inHex(lease)}`);
     return {
       name,
       detail: queue,
-      ranges: [place],
-      writes: [{ kind: 'enqueue', ...place, lease }],
+      ranges: [queueKeys],
+      writes: [{ kind: 'enqueue', ...queueKeys, lease }],
       listens: true,
       replyText: ok,
     };
@@ -264,11 +264,11 @@ const CALLS = new Map<string, (query: Fields) => EtcdCall>(
  */
 export const etcdCallOf = (path: string, query: () => Fields): EtcdCall => {
   const name = /([^/?]*)(?:\?.*)?$/.exec(path)?.[1] ?? '';
-  const read = /^\/v3\w*\/auth\//.test(path)
+  const interpret = /^\/v3\w*\/auth\//.test(path)
     ? undefined
     : CALLS.get(name.toLowerCase().replace(/^lease/, ''));
   // A path of the old v2 API ends in a key, and not in the name of a call.
-  return read
-    ? read(query())
+  return interpret
+    ? interpret(query())
     : { name: path.startsWith('/v2/') ? 'v2' : name, detail: '', replyText: ok };
 };

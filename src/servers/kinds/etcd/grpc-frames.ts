@@ -51,19 +51,19 @@ export class GrpcFrames {
   /** @throws if a frame is malformed, or a message is compressed */
   read(chunk: Buffer): Ending<GrpcEvent>[] {
     const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
-    const found: Ending<GrpcEvent>[] = [];
+    const events: Ending<GrpcEvent>[] = [];
     let at = Math.min(this.#skip, bytes.length);
     this.#skip -= at;
     while (at + FRAME_HEAD <= bytes.length) {
       const end = at + FRAME_HEAD + bytes.readUIntBE(at, 3);
       if (end > bytes.length) break;
       for (const message of this.#frame(bytes.subarray(at, end))) {
-        found.push({ end: end - this.#rest.length, message });
+        events.push({ end: end - this.#rest.length, message });
       }
       at = end;
     }
     this.#rest = bytes.subarray(at);
-    return found;
+    return events;
   }
 
   #frame(frame: Buffer): GrpcEvent[] {
@@ -91,7 +91,7 @@ export class GrpcFrames {
   }
 
   #messages(stream: number, payload: Buffer): GrpcEvent[] {
-    const found: GrpcEvent[] = [];
+    const events: GrpcEvent[] = [];
     let bytes = Buffer.concat([this.#partialMessages.get(stream) ?? NO_BYTES, payload]);
     while (bytes.length >= MESSAGE_HEAD) {
       const end = MESSAGE_HEAD + bytes.readUInt32BE(1);
@@ -99,11 +99,11 @@ export class GrpcFrames {
         throw new Error('a message is compressed or too long');
       }
       if (end > bytes.length) break;
-      found.push({ type: 'message', stream, bytes: bytes.subarray(MESSAGE_HEAD, end) });
+      events.push({ type: 'message', stream, bytes: bytes.subarray(MESSAGE_HEAD, end) });
       bytes = bytes.subarray(end);
     }
     if (bytes.length > 0) this.#partialMessages.set(stream, bytes);
     else this.#partialMessages.delete(stream);
-    return found;
+    return events;
   }
 }

@@ -48,8 +48,11 @@ const fromHuffman = (bytes: Buffer): string => {
 
 type Header = readonly [name: string, value: string];
 
-const STATIC_SIZE = 61;
-const STATIC: Readonly<Record<number, Header>> = { 4: [':path', '/'], 5: [':path', '/index.html'] };
+const STATIC_TABLE_SIZE = 61;
+const STATIC_TABLE: Readonly<Record<number, Header>> = {
+  4: [':path', '/'],
+  5: [':path', '/index.html'],
+};
 /**
  * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. 2,048
  * entries are enough to fill a table of 64 KiB.
@@ -62,7 +65,9 @@ export class HeaderDecoder {
 
   #entry(index: number): Header {
     const entry =
-      index <= STATIC_SIZE ? (STATIC[index] ?? ['', '']) : this.#table[index - STATIC_SIZE - 1];
+      index <= STATIC_TABLE_SIZE
+        ? (STATIC_TABLE[index] ?? ['', ''])
+        : this.#table[index - STATIC_TABLE_SIZE - 1];
     if (!entry) throw new RangeError(`HPACK has no entry ${index}`);
     return entry;
   }
@@ -85,11 +90,11 @@ export class HeaderDecoder {
       return value;
     };
     const string = (): string => {
-      const isCoded = block.readUInt8(at) > 127;
+      const isHuffmanCoded = block.readUInt8(at) > 127;
       const length = integer(7);
       const bytes = block.subarray(at, at + length);
       at += length;
-      return isCoded ? fromHuffman(bytes) : bytes.toString('latin1');
+      return isHuffmanCoded ? fromHuffman(bytes) : bytes.toString('latin1');
     };
     const literal = (bits: number): Header => {
       const index = integer(bits);
@@ -97,16 +102,16 @@ export class HeaderDecoder {
     };
     const headers: Header[] = [];
     while (at < block.length) {
-      const first = block.readUInt8(at);
+      const firstByte = block.readUInt8(at);
       // The high bits tell the form (section 6): an index, a literal that joins the table, an
       // update of the table's size, or a literal that does not join it.
-      if (first >= 0x80) {
+      if (firstByte >= 0x80) {
         headers.push(this.#entry(integer(7)));
-      } else if (first >= 0x40) {
+      } else if (firstByte >= 0x40) {
         const header = literal(6);
         headers.push(header);
         if (this.#table.unshift(header) > MAX_ENTRIES) this.#table.pop();
-      } else if (first >= 0x20) {
+      } else if (firstByte >= 0x20) {
         integer(5);
       } else {
         headers.push(literal(4));

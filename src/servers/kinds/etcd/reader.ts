@@ -74,33 +74,33 @@ const gatewayReader = (open: OpenStream): MessageReader => {
   const unanswered: EtcdStream[] = [];
   // The streams whose query and reply are being read. One HTTP body may have several JSON values,
   // and all but the first of them have `continues`.
-  let requesting: EtcdStream | undefined;
-  let answering: EtcdStream | undefined;
+  let queryStream: EtcdStream | undefined;
+  let replyStream: EtcdStream | undefined;
   return {
     queriesIn: (chunk, newQuery) =>
       described(messages.client.read(chunk), ({ start: [, path], body, continues }) => {
         if (!continues) {
-          requesting = open(path);
-          unanswered.push(requesting);
+          queryStream = open(path);
+          unanswered.push(queryStream);
         }
-        return requesting?.query(
+        return queryStream?.query(
           () => jsonFields(parseExactJson(body, digitsOfLongInteger)),
           newQuery(),
         );
       }),
     repliesIn: (chunk) =>
       described(messages.server.read(chunk), ({ start: [, status], body, continues }) => {
-        if (!continues) answering = unanswered.shift();
+        if (!continues) replyStream = unanswered.shift();
         const json = (jsonIn(body) ?? {}) as GatewayBody;
         if (status === '200' && json.error === undefined) {
-          return answering?.reply(() => jsonFields(json.result ?? json));
+          return replyStream?.reply(() => jsonFields(json.result ?? json));
         }
         const error =
           typeof json.error === 'object' ? { code: json.error.grpc_code, ...json.error } : json;
-        return answering?.failure(error.code ?? UNKNOWN_STATUS, error.message ?? '');
+        return replyStream?.failure(error.code ?? UNKNOWN_STATUS, error.message ?? '');
       }),
     onClosed() {
-      for (const etcdStream of [answering, ...unanswered]) etcdStream?.abandon();
+      for (const etcdStream of [replyStream, ...unanswered]) etcdStream?.abandon();
     },
   };
 };

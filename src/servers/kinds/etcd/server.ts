@@ -108,35 +108,36 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
       sort_target: 'CREATE',
       sort_order: 'ASCEND',
     };
-    const found = ((await this.call('kv/range', range))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
-    const first = found.find(
+    const entries =
+      ((await this.call('kv/range', range))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
+    const oldest = entries.find(
       (entry) => entry.key === toBase64(key) || fromBase64(entry.key).startsWith(`${key}/`),
     );
-    if (!first) return null;
+    if (!oldest) return null;
     // etcd's own lock service stores no value, so the lease identifies the owner.
-    const value = fromBase64(first.value ?? '') || (first.lease ?? '');
-    if (first.lease === undefined) return { value, pttl: FOR_EVER };
-    const left = await this.call('lease/timetolive', { ID: first.lease }, LEASE_LIMIT).catch(
+    const value = fromBase64(oldest.value ?? '') || (oldest.lease ?? '');
+    if (oldest.lease === undefined) return { value, pttl: FOR_EVER };
+    const leaseTimes = await this.call('lease/timetolive', { ID: oldest.lease }, LEASE_LIMIT).catch(
       () => undefined,
     );
-    if (!left) return { value };
+    if (!leaseTimes) return { value };
     return {
       value,
-      pttl: Math.max(0, SECOND * Number(left['TTL'] ?? 0)),
-      lease: SECOND * Number(left['grantedTTL'] ?? 0),
+      pttl: Math.max(0, SECOND * Number(leaseTimes['TTL'] ?? 0)),
+      lease: SECOND * Number(leaseTimes['grantedTTL'] ?? 0),
     };
   }
 
   async lockEntries(): Promise<ReadonlyMap<string, string>> {
-    const found =
+    const entries =
       ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
-    return new Map(found.map(({ key, value = '' }) => [fromBase64(key), fromBase64(value)]));
+    return new Map(entries.map(({ key, value = '' }) => [fromBase64(key), fromBase64(value)]));
   }
 
   /** The names of the locks. All keys of a queue count as one lock. */
   async keys(): Promise<readonly string[]> {
-    const found =
+    const entries =
       ((await this.call('kv/range', EVERY_KEY))['kvs'] as EtcdKeyValue[] | undefined) ?? [];
-    return [...new Set(found.map(lockOf))];
+    return [...new Set(entries.map(lockOf))];
   }
 }

@@ -32,7 +32,7 @@ export type CallOutcome = Fields | number | 'abandoned';
  * lease that is gone), PermissionDenied, FailedPrecondition, OutOfRange and Unauthenticated. After
  * any other error, the query may have been applied.
  */
-const REFUSALS = [3, 5, 7, 9, 11, 16];
+const REFUSAL_CODES = [3, 5, 7, 9, 11, 16];
 const SECOND: Millis = 1_000;
 const MAX_LEASES = 10_000;
 
@@ -64,12 +64,12 @@ class EtcdSuspect implements Suspect<EtcdChange> {
     if (this.#call.name === 'LeaseRevoke') {
       return change.isRemoval && change.lease === this.#call.lease ? 'may' : 'did-not';
     }
-    const all = (this.#call.writes ?? [])
+    const involvements = (this.#call.writes ?? [])
       .filter((write) => isInRange(write, change.key))
       .map((write) => this.#involvementOf(write, change));
     return (
-      all.find((involvement) => involvement === 'did') ??
-      all.find((involvement) => involvement === 'may') ??
+      involvements.find((involvement) => involvement === 'did') ??
+      involvements.find((involvement) => involvement === 'may') ??
       'did-not'
     );
   }
@@ -129,7 +129,7 @@ export class EtcdWrites {
       // key before it failed.
       const isRefused =
         typeof outcome === 'number' &&
-        REFUSALS.includes(outcome) &&
+        REFUSAL_CODES.includes(outcome) &&
         call.writes?.[0]?.kind !== 'enqueue';
       // A refused query is no longer a suspect. Both `clear` and `review` decide the changes that
       // were waiting for this outcome.

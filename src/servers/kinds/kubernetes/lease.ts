@@ -55,10 +55,10 @@ const ageOf = (
     ...managedFields.flatMap(({ time }) => (time === undefined ? [] : Date.parse(time))),
   );
   // The server's clock was rounded down, so its true time may be up to a second later.
-  const byServer = Math.max(0, server + SECOND - writtenAt);
-  const byHolder = here - Date.parse(renewTime);
+  const ageByServer = Math.max(0, server + SECOND - writtenAt);
+  const ageByHolder = here - Date.parse(renewTime);
   // A `renewTime` in the future is useless, and so is a missing one, which gives NaN.
-  return byHolder >= 0 ? Math.min(byHolder, byServer) : byServer;
+  return ageByHolder >= 0 ? Math.min(ageByHolder, ageByServer) : ageByServer;
 };
 
 /**

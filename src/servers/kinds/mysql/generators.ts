@@ -9,7 +9,7 @@ import type { Session } from './session.ts';
 import { quotedName } from './table-rows.ts';
 import { type Table, tablesOf, withoutIdGenerators } from './tables.ts';
 
-const statementOf = async ({ query }: Session, { name, type }: Table): Promise<string> => {
+const advanceStatementOf = async ({ query }: Session, { name, type }: Table): Promise<string> => {
   const table = quotedName(name);
   const column = type === 'SEQUENCE' ? 'next_not_cached_value' : ID_TABLE.column;
   const [value] = (await query(`select concat(coalesce(max(${column}), 0)) from ${table}`)).flat();
@@ -20,10 +20,10 @@ const statementOf = async ({ query }: Session, { name, type }: Table): Promise<s
 
 export const generatorStatements = async (session: Session): Promise<string[]> => {
   const tables = await tablesOf(session);
-  const withData = await withoutIdGenerators(session, tables);
+  const dataTables = await withoutIdGenerators(session, tables);
   const statements: string[] = [];
   for (const table of tables) {
-    if (!withData.includes(table)) statements.push(await statementOf(session, table));
+    if (!dataTables.includes(table)) statements.push(await advanceStatementOf(session, table));
   }
   return statements;
 };

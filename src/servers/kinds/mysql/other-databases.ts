@@ -56,7 +56,7 @@ export const listDatabases = async ({ query }: Session): Promise<DatabaseNames> 
 const allChecksums = async (session: Session): Promise<Checksums> =>
   checksumsOf(session, await watchedTablesOf(session));
 
-const filledChecksums = async (session: Session): Promise<Checksums> =>
+const nonEmptyChecksums = async (session: Session): Promise<Checksums> =>
   new Map([...(await allChecksums(session))].filter(([, sum]) => sum !== EMPTY_CHECKSUM));
 
 const skipIfOutOfReach = (error: { errno?: number }): undefined => {
@@ -74,7 +74,7 @@ const saveDatabase = (
   earlier: DatabaseRows | undefined,
 ): Promise<SavedDatabase> =>
   withSnapshot(session, async () => {
-    const checksums = await filledChecksums(session);
+    const checksums = await nonEmptyChecksums(session);
     try {
       await checkRowCount(session);
       return { checksums, rows: await saveTables(session, checksums, earlier) };
@@ -111,7 +111,7 @@ export class OtherDatabases implements Disposable {
 
   #checksumsOf(name: string): Promise<Checksums | undefined> {
     return this.#inDatabase(name, (session) =>
-      withSnapshot(session, () => filledChecksums(session)),
+      withSnapshot(session, () => nonEmptyChecksums(session)),
     ).catch(skipIfOutOfReach);
   }
 
@@ -121,7 +121,7 @@ export class OtherDatabases implements Disposable {
    */
   async read(
     names: readonly string[],
-    chooseTables = filledChecksums,
+    chooseTables = nonEmptyChecksums,
   ): Promise<OtherTables<CheckedRows>> {
     const databases = new Map<string, DatabaseRows | undefined>();
     for (const name of names) {
@@ -168,28 +168,28 @@ export class OtherDatabases implements Disposable {
   async restore(
     names: readonly string[],
     saved: SavedDatabases,
-    includes: (table: string) => boolean,
+    shouldRestore: (table: string) => boolean,
   ): Promise<void> {
     for (const name of new Set([...names, ...saved.keys()])) {
       const database = saved.has(name) ? saved.get(name) : EMPTY_DATABASE;
-      if (database) await this.#restoreDatabase(name, database, includes);
+      if (database) await this.#restoreDatabase(name, database, shouldRestore);
     }
   }
 
   async #restoreDatabase(
     name: string,
     { checksums, rows }: SavedDatabase,
-    includes: (table: string) => boolean,
+    shouldRestore: (table: string) => boolean,
   ): Promise<void> {
     const current = await this.#checksumsOf(name);
     const changed = [...checksums.keys(), ...(current?.keys() ?? [])]
       .filter((table) => checksums.get(table) !== current?.get(table))
       .map((table) => table.toLowerCase());
-    if (!changed.some(includes)) return;
+    if (!changed.some(shouldRestore)) return;
     if (!current) throw new UnrestorableData(`lost the database ${name}`);
     if (rows instanceof UnrestorableData) throw rows;
     await this.#inDatabase(name, async (session, cache) => {
-      await restoreRows(session, rows, includes, async (tables) =>
+      await restoreRows(session, rows, shouldRestore, async (tables) =>
         cache.read(session, await checksumsOf(session, tables)),
       );
       cache.expect(rows);

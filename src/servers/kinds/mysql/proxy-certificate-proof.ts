@@ -50,7 +50,7 @@ export class CertificateProof {
   readonly #options: ProofOptions;
   /** The login's OK packet, while it waits for the response to the proxy's query. */
   #held: { readonly ok: Buffer; readonly response: Response; text: string } | undefined;
-  #isOver = false;
+  #isLoginOver = false;
 
   constructor(options: ProofOptions) {
     this.#options = options;
@@ -62,13 +62,13 @@ export class CertificateProof {
    * then that OK packet with the new proof. All other packets pass unchanged.
    */
   filter(packet: Buffer): Buffer | undefined {
-    if (this.#isOver) return packet;
+    if (this.#isLoginOver) return packet;
     const held = this.#held;
     if (held) {
       held.response.read(packet);
       held.text += packet.toString('latin1');
-      this.#isOver = held.response.isComplete;
-      return this.#isOver ? this.#withOwnProof(held.ok, held.text) : undefined;
+      this.#isLoginOver = held.response.isComplete;
+      return this.#isLoginOver ? this.#withOwnProof(held.ok, held.text) : undefined;
     }
     if (packet[HEADER] === OK && proofOffsetIn(packet) !== undefined) {
       const { dialect, toServer } = this.#options;
@@ -76,12 +76,12 @@ export class CertificateProof {
       toServer(queryPacket('show create user', dialect));
       return undefined;
     }
-    this.#isOver = packet[HEADER] === OK || packet[HEADER] === ERROR;
+    this.#isLoginOver = packet[HEADER] === OK || packet[HEADER] === ERROR;
     return packet;
   }
 
   /** The packet stays as it is if none of the account's stored passwords gives its proof. */
-  #withOwnProof(ok: Buffer, account: string): Buffer {
+  #withOwnProof(ok: Buffer, accountDefinition: string): Buffer {
     const { greeting, serversCertificate, ownCertificate } = this.#options;
     const proofOf = (password: string, certificate: Certificate): string =>
       createHash('sha256')
@@ -92,7 +92,7 @@ export class CertificateProof {
         .toUpperCase();
     const at = proofOffsetIn(ok) ?? 0;
     const proof = ok.toString('latin1', at, at + PROOF_SIZE);
-    const password = account
+    const password = accountDefinition
       .match(STORED_PASSWORD)
       ?.find((stored) => proofOf(stored, serversCertificate()) === proof);
     if (password === undefined) return ok;

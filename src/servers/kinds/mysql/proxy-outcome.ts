@@ -24,7 +24,7 @@ const NULL = 0xfb;
 /**
  * A prepared statement's rows are binary. In a text row, each value follows a byte with its length.
  */
-const beginsWithNothing = (row: Buffer, columns: number, isBinary: boolean): boolean => {
+const beginsWithZeroOrNull = (row: Buffer, columns: number, isBinary: boolean): boolean => {
   if (!isBinary) {
     return row[HEADER] === NULL || row.toString('latin1', HEADER, HEADER + 2) === '\x010';
   }
@@ -76,7 +76,7 @@ export class Outcome {
       this.#isLockRefused ||=
         this.#rows === 1 &&
         GET_LOCK.test(this.#statement.sql) &&
-        beginsWithNothing(packet, columns, this.#isBinary);
+        beginsWithZeroOrNull(packet, columns, this.#isBinary);
     } else if (kind === 'status') {
       // The rows of a cursor are not part of this response, so their absence says nothing.
       this.#hasResultSet ||= columns > 0 && (statusIn(packet) & CURSOR_EXISTS) === 0;

@@ -64,18 +64,18 @@ export const queryPacket = (sql: string, { hasAttributes }: Dialect): Buffer => 
 /** How many more bytes a length-encoded integer has, by its first byte. */
 const NUMBER_SIZES: Readonly<Record<number, number>> = { 252: 2, 253: 3, 254: 8 };
 
-const afterNumber = (packet: Buffer, at: number): number =>
+const offsetAfterNumber = (packet: Buffer, at: number): number =>
   at + 1 + (NUMBER_SIZES[packet.readUInt8(at)] ?? 0);
 
 /** The count of rows in an OK packet, as it is encoded there. */
 export const affectedRowsIn = (packet: Buffer): Buffer =>
-  packet.subarray(HEADER + 1, afterNumber(packet, HEADER + 1));
+  packet.subarray(HEADER + 1, offsetAfterNumber(packet, HEADER + 1));
 
 /** Where an OK or EOF packet has its status flags. */
 export const statusOffsetIn = (packet: Buffer): number =>
   packet[HEADER] === EOF && packet.length === EOF_SIZE
     ? HEADER + 3
-    : afterNumber(packet, afterNumber(packet, HEADER + 1));
+    : offsetAfterNumber(packet, offsetAfterNumber(packet, HEADER + 1));
 
 export const statusIn = (packet: Buffer): number => packet.readUInt16LE(statusOffsetIn(packet));
 
@@ -99,7 +99,7 @@ export class Response {
   /** Whether an EOF packet follows a list of definitions. Newer clients ask to omit it. */
   readonly #hasEof: boolean;
   /** Rows follow the `columns` of a result set, but nothing follows a PREPARE's `definitions`. */
-  #next: ResponseForm | 'definitions' | 'columns' | 'nothing';
+  #expected: ResponseForm | 'definitions' | 'columns' | 'nothing';
   /** How many packets of the current list of definitions are still to come. */
   #missing = 0;
   #isContinued = false;
@@ -107,12 +107,12 @@ export class Response {
   columns = 0;
 
   constructor(form: ResponseForm, hasEof: boolean) {
-    this.#next = form;
+    this.#expected = form;
     this.#hasEof = hasEof;
   }
 
   get isComplete(): boolean {
-    return this.#next === 'nothing';
+    return this.#expected === 'nothing';
   }
 
   /** @throws if the packet is too short for its kind */
@@ -122,12 +122,12 @@ export class Response {
     if (isContinuation) return 'continuation';
     if (packet[HEADER] === ERROR) {
       if (packet.readUInt16LE(HEADER + 1) === PROGRESS) return 'other';
-      this.#next = 'nothing';
+      this.#expected = 'nothing';
       return 'error';
     }
     // A huge row may begin like a closing packet.
     const isClosing = packet[HEADER] === EOF && !isFull(packet);
-    switch (this.#next) {
+    switch (this.#expected) {
       case 'results':
         return this.#beginResult(packet);
       case 'prepared':
@@ -138,7 +138,7 @@ export class Response {
       case 'rows':
         return isClosing ? this.#endResult(packet) : 'row';
       default:
-        this.#next = 'nothing';
+        this.#expected = 'nothing';
         return packet[HEADER] === OK ? 'status' : 'other';
     }
   }
@@ -146,14 +146,14 @@ export class Response {
   #beginResult(packet: Buffer): PacketKind {
     if (packet[HEADER] === OK) return this.#endResult(packet);
     if (packet[HEADER] === SEND_FILE) {
-      this.#next = 'nothing';
+      this.#expected = 'nothing';
       return 'other';
     }
-    const end = afterNumber(packet, HEADER);
+    const end = offsetAfterNumber(packet, HEADER);
     this.columns = end === HEADER + 1 ? packet.readUInt8(HEADER) : packet.readUInt16LE(HEADER + 1);
     // A further byte of 0 says that the definitions are left out, since the client knows them.
     this.#missing = (packet[end] === 0 ? 0 : this.columns) + Number(this.#hasEof);
-    this.#next = this.#missing > 0 ? 'columns' : 'rows';
+    this.#expected = this.#missing > 0 ? 'columns' : 'rows';
     return 'head';
   }
 
@@ -162,7 +162,7 @@ export class Response {
     const columnCount = packet.readUInt16LE(HEADER + 5);
     const parameterCount = packet.readUInt16LE(HEADER + 7);
     this.#missing = packetsFor(columnCount) + packetsFor(parameterCount);
-    this.#next = this.#missing > 0 ? 'definitions' : 'nothing';
+    this.#expected = this.#missing > 0 ? 'definitions' : 'nothing';
     return 'other';
   }
 
@@ -171,13 +171,13 @@ export class Response {
     if (this.#missing === 0) {
       // The rows of a cursor come only when the client fetches them.
       const opensCursor = isClosing && (statusIn(packet) & CURSOR_EXISTS) !== 0;
-      this.#next = this.#next === 'columns' && !opensCursor ? 'rows' : 'nothing';
+      this.#expected = this.#expected === 'columns' && !opensCursor ? 'rows' : 'nothing';
     }
     return isClosing ? 'status' : 'other';
   }
 
   #endResult(packet: Buffer): PacketKind {
-    this.#next = statusIn(packet) & MORE_RESULTS ? 'results' : 'nothing';
+    this.#expected = statusIn(packet) & MORE_RESULTS ? 'results' : 'nothing';
     return 'status';
   }
 }

@@ -29,14 +29,14 @@ const withoutTransaction = (packet: Buffer): Buffer => {
 /** `command` is a COM_QUERY with one statement, or a COM_STMT_EXECUTE. */
 export const splitCommand = (command: Buffer, dialect: Dialect): SplitStatement => {
   const input = new MessageBuffer();
-  const newAnswer = () => ({
+  const newCollector = () => ({
     response: new Response('results', dialect.hasEof),
     packets: [] as Buffer[],
   });
-  const begin = newAnswer();
-  const statement = newAnswer();
-  const commit = newAnswer();
-  const later: Buffer[] = [];
+  const begin = newCollector();
+  const statement = newCollector();
+  const commit = newCollector();
+  const packetsAfterCommit: Buffer[] = [];
   return {
     statement: Buffer.concat([queryPacket('begin', dialect), command]),
     // A plain COMMIT would obey the session's `completion_type`.
@@ -44,9 +44,11 @@ export const splitCommand = (command: Buffer, dialect: Dialect): SplitStatement 
     fromServer(chunk) {
       input.add(chunk);
       for (const packet of packetsIn(input)) {
-        const answer = [begin, statement, commit].find(({ response }) => !response.isComplete);
-        const hasStatus = answer?.response.read(packet) === 'status';
-        (answer?.packets ?? later).push(hasStatus ? withoutTransaction(packet) : packet);
+        const collector = [begin, statement, commit].find(({ response }) => !response.isComplete);
+        const hasStatus = collector?.response.read(packet) === 'status';
+        (collector?.packets ?? packetsAfterCommit).push(
+          hasStatus ? withoutTransaction(packet) : packet,
+        );
       }
     },
     get hasRun() {
@@ -56,18 +58,22 @@ export const splitCommand = (command: Buffer, dialect: Dialect): SplitStatement 
       return commit.response.isComplete;
     },
     takeReply() {
-      const outcome = commit.packets.at(-1);
+      const commitOutcome = commit.packets.at(-1);
       const last = statement.packets.at(-1);
       // The statement's response stands if the commit has succeeded, or if it is an error itself.
-      if (outcome?.[HEADER] !== ERROR || !last || last[HEADER] === ERROR) {
-        return Buffer.concat([...statement.packets, ...later, ...input.takeAll()]);
+      if (commitOutcome?.[HEADER] !== ERROR || !last || last[HEADER] === ERROR) {
+        return Buffer.concat([...statement.packets, ...packetsAfterCommit, ...input.takeAll()]);
       }
       // The commit's error takes the place of the statement's last packet, and its sequence number.
-      const error = [outcome.subarray(0, 3), last.subarray(3, HEADER), outcome.subarray(HEADER)];
+      const error = [
+        commitOutcome.subarray(0, 3),
+        last.subarray(3, HEADER),
+        commitOutcome.subarray(HEADER),
+      ];
       return Buffer.concat([
         ...statement.packets.slice(0, -1),
         ...error,
-        ...later,
+        ...packetsAfterCommit,
         ...input.takeAll(),
       ]);
     },

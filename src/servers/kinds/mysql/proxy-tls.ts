@@ -19,12 +19,12 @@ import type { Address } from '../../../model/topology.ts';
 import { newCertificate } from '../../links/proxy/certificate.ts';
 import type { Sockets } from '../../links/proxy/protocol.ts';
 
-const GENERATED = /^CN=(?:\S+_Auto_Generated_Server_Certificate|MariaDB Server)$/;
+const GENERATED_SUBJECT = /^CN=(?:\S+_Auto_Generated_Server_Certificate|MariaDB Server)$/;
 /**
  * The time for fetching the server's certificate. The client's login waits meanwhile, and MySQL
  * gives up on it after this long.
  */
-const LOOK_LIMIT: Millis = 10_000;
+const CERTIFICATE_LIMIT: Millis = 10_000;
 /** MySQL 5.7 and its clients may speak only old versions of TLS, so the proxy accepts those too. */
 const ANY_VERSION = { minVersion: 'TLSv1', ciphers: 'DEFAULT:@SECLEVEL=0' } as const;
 
@@ -51,13 +51,13 @@ const hasGeneratedCertificate = async (
   { host, port }: Address,
   sslPacket: Buffer,
 ): Promise<boolean> => {
-  const signal = abortedAfter(LOOK_LIMIT);
+  const signal = abortedAfter(CERTIFICATE_LIMIT);
   const socket = connect({ host, port }).on('error', () => {}); // each wait gets the error too
   try {
     await once(socket, 'data', { signal });
     const secure = await startTls(socket, sslPacket);
     await once(secure, 'secureConnect', { signal });
-    return GENERATED.test(secure.getPeerX509Certificate()?.subject ?? '');
+    return GENERATED_SUBJECT.test(secure.getPeerX509Certificate()?.subject ?? '');
   } finally {
     socket.destroy();
   }

@@ -171,7 +171,7 @@ class MysqlProtocol implements Protocol {
     input.add(chunk);
     if (this.#isReadable === undefined) this.#readFirstPacket();
     if (this.#isReadable) {
-      for (const packet of packetsIn(input)) this.#readQuery(packet);
+      for (const packet of packetsIn(input)) this.#readClientPacket(packet);
     } else if (this.#isReadable === false) {
       this.#fallback.fromClient(this.unread('client'));
     }
@@ -183,11 +183,11 @@ class MysqlProtocol implements Protocol {
     if (!packet) return;
     const flags = packet.readInt32LE(HEADER);
     this.#capabilities &= flags;
-    if ((flags & (COMPRESS | SSL)) === SSL) this.#endTls(packet);
+    if ((flags & (COMPRESS | SSL)) === SSL) this.#terminateTls(packet);
     else this.#isReadable = (flags & COMPRESS) === 0;
   }
 
-  #endTls(sslPacket: Buffer): void {
+  #terminateTls(sslPacket: Buffer): void {
     const { node, toServer } = this.#context;
     // A client begins its handshake without waiting for an answer.
     const handshake = this.unread('client').subarray(sslPacket.length);
@@ -209,7 +209,7 @@ class MysqlProtocol implements Protocol {
     });
   }
 
-  #readQuery(packet: Buffer): void {
+  #readClientPacket(packet: Buffer): void {
     const unfinished = this.#unfinished;
     // A file ends with an empty packet.
     if (unfinished !== 'file' || packet.length === HEADER) {
@@ -223,11 +223,11 @@ class MysqlProtocol implements Protocol {
       command === CLOSE ||
       command === SEND_DATA;
     if (getsNoResponse) this.#context.toServer(packet);
-    else this.#begin(packet, command);
+    else this.#beginQuery(packet, command);
   }
 
   /** Creates a query. A packet that is no command is taken as part of the login. */
-  #begin(packet: Buffer, command: number | undefined): void {
+  #beginQuery(packet: Buffer, command: number | undefined): void {
     const statement = this.#statementIn(packet, command);
     const preparing = command === PREPARE ? withComments(describeMysql, sqlIn(packet)) : undefined;
     if (preparing) this.#prepared.set(LAST_PREPARED, preparing);

@@ -93,11 +93,11 @@ const rewrite = async (
 export const restoreRows = async (
   session: Session,
   saved: DatabaseRows,
-  includes: (name: string) => boolean,
+  shouldRestore: (name: string) => boolean,
   readRows: (tables: readonly Table[]) => Promise<DatabaseRows>,
 ): Promise<void> => {
   const tables = (await restorableTablesOf(session)).filter(({ name }) =>
-    includes(name.toLowerCase()),
+    shouldRestore(name.toLowerCase()),
   );
   const restore = async ({ isOverdue }: Attempt): Promise<void> => {
     const checksums = await inShortTransaction(session, 0, () => checksumsOf(session, tables));

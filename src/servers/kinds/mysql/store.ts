@@ -44,15 +44,15 @@ const BIT = 16;
  * MySQL has 1 and 0 for true and false. They become booleans in a column of length 1, such as a
  * comparison, a BOOL or a BIT(1), and in the first column, where an invariant has its answer.
  */
-const withTruth = (
+const asBooleanIfMeant = (
   value: unknown,
   { columnLength, columnType }: FieldPacket,
   index: number,
 ): unknown => {
-  const isTruth = index === 0 || columnLength === 1;
+  const mayBeBoolean = index === 0 || columnLength === 1;
   const isBit = columnType === BIT && columnLength === 1 && Buffer.isBuffer(value);
   const number = isBit ? value[0] : value;
-  return isTruth && (number === 0 || number === 1) ? number === 1 : value;
+  return mayBeBoolean && (number === 0 || number === 1) ? number === 1 : value;
 };
 
 interface Databases<Others> {
@@ -82,7 +82,7 @@ export const mysqlStore = (
   const cache = new RowCache();
   // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
   // SQL leaves no settings or locks in the kept session.
-  const connected = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
+  const inNewSession = <T>(work: (session: Session) => Promise<T>): Promise<T> =>
     withSession(endpoint, database, work);
   // The other databases have their own connection, so they are read while the main one is.
   const readAll = <Main, Others>(
@@ -92,12 +92,12 @@ export const mysqlStore = (
   ): Promise<{ names: DatabaseNames; main: Main; others: Others }> =>
     mainConnection.use(async (session) => {
       const names = await listDatabases(session);
-      const ofOthers = readOthers(names.others);
-      ofOthers.catch(() => {}); // a failure is thrown below, after the main transaction
+      const readingOthers = readOthers(names.others);
+      readingOthers.catch(() => {}); // a failure is thrown below, after the main transaction
       const tables = await listTables(session);
       await checkRowCount(session);
       const main = await withSnapshot(session, () => readMain(session, tables));
-      return { names, main, others: await ofOthers };
+      return { names, main, others: await readingOthers };
     });
   const readRows = async (session: Session, tables: readonly Table[]): Promise<DatabaseRows> =>
     cache.read(session, await checksumsOf(session, tables));
@@ -130,8 +130,8 @@ export const mysqlStore = (
         { ...before, others: savedTablesOf(before.others) },
         { ...after, others: savedTablesOf(after.others) },
       ),
-    generators: () => connected(generatorStatements),
-    advanceGenerators: (statements) => connected((session) => loadDump(session, statements)),
+    generators: () => inNewSession(generatorStatements),
+    advanceGenerators: (statements) => inNewSession((session) => loadDump(session, statements)),
     async watchRows() {
       const before = await readWatched();
       return async () => changesInAll(before, await readWatched());
@@ -145,27 +145,29 @@ export const mysqlStore = (
       ];
     },
     indirectNames: () => mainConnection.use(indirectNames),
-    blockedStatements: () => connected(blockedStatements),
-    isEmpty: async () => (await connected(tablesOf)).length === 0,
-    dump: () => connected(dumpDatabase),
+    blockedStatements: () => inNewSession(blockedStatements),
+    isEmpty: async () => (await inNewSession(tablesOf)).length === 0,
+    dump: () => inNewSession(dumpDatabase),
     async load(statements) {
       try {
-        await connected((session) => loadDump(session, statements));
+        await inNewSession((session) => loadDump(session, statements));
       } catch (error) {
         // The failure may have closed the first connection.
-        await connected(dropTables);
+        await inNewSession(dropTables);
         throw error;
       }
     },
     read: (sql) =>
-      connected(async ({ query, connection }) => {
+      inNewSession(async ({ query, connection }) => {
         await query('start transaction read only');
         const [rows, fields] = await connection.query<RowDataPacket[]>({
           sql,
           timeout: STATEMENT_LIMIT,
         });
         return rows.map((row) =>
-          fields.map((field, index) => [field.name, withTruth(row[index], field, index)] as const),
+          fields.map(
+            (field, index) => [field.name, asBooleanIfMeant(row[index], field, index)] as const,
+          ),
         );
       }),
     [Symbol.dispose]() {

@@ -14,7 +14,7 @@ const HOST = '127.0.0.1';
 
 export class KnockResponder implements Disposable {
   readonly #server: Address;
-  readonly #runs: () => Promise<boolean>;
+  readonly #isServerRunning: () => Promise<boolean>;
   readonly #listener = createServer(
     { allowHalfOpen: true, noDelay: true },
     (client) => void this.#serve(client),
@@ -25,9 +25,9 @@ export class KnockResponder implements Disposable {
    * A knock is answered only while `isServerRunning`, because the kernel accepts connections for a
    * paused process too.
    */
-  constructor(server: Address, runs: () => Promise<boolean>) {
+  constructor(server: Address, isServerRunning: () => Promise<boolean>) {
     this.#server = server;
-    this.#runs = runs;
+    this.#isServerRunning = isServerRunning;
   }
 
   async listen(): Promise<Address> {
@@ -46,7 +46,7 @@ export class KnockResponder implements Disposable {
     server.pipe(client);
     client.on('data', async (chunk: Buffer) => {
       if (!chunk.equals(HTTP_KNOCK.bytes)) server.write(chunk);
-      else if (await this.#runs().catch(() => false)) client.write('\n');
+      else if (await this.#isServerRunning().catch(() => false)) client.write('\n');
     });
   }
 

@@ -38,13 +38,13 @@ const readAddress = ({
 /** @throws UsageError */
 export const readRunningServers = (
   texts: readonly string[],
-  elsewhere: boolean,
+  allowsRemote: boolean,
 ): readonly ExternalServer[] => {
   const servers = namedServers(texts).map(readAddress);
   const remote = servers
     .filter(({ endpoint }) => !isOnThisMachine(endpoint.host))
     .map(({ label }) => label);
-  if (remote.length > 0 && !elsewhere) {
+  if (remote.length > 0 && !allowsRemote) {
     throw new UsageError(`${list(remote)}: not on this machine, so others may be using it`, {
       hint: 'The test lets your program write to it, and then pauses and kills that program. Add --yes if nobody minds.',
     });

@@ -193,7 +193,7 @@ export const useServerCommands = (
   });
   const [first] = servers;
   if (!first) return plan;
-  const started = servers.map((server) =>
+  const serverNodes = servers.map((server) =>
     nodeOf(server.name, serverScript(server.command, server, servers), server.place, 'server'),
   );
   // The script writes the exit code of the user's command to the file SETUP_STATUS.
@@ -203,7 +203,7 @@ export const useServerCommands = (
   return {
     ...plan,
     namespaces,
-    nodes: [...nodes, ...started],
+    nodes: [...nodes, ...serverNodes],
     ...(setupScript && { setupCommand: nodeOf(SETUP_NAME, setupScript, first.place, 'task') }),
   };
 };

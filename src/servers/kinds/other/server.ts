@@ -94,7 +94,7 @@ export class OtherServer extends KnockedServer implements Server {
   /** Undefined for a server that the user runs. */
   #runtime: Runtime | undefined;
   /** Undefined until the server has answered a knock, or is found to be silent. */
-  #kind: 'answering' | 'silent' | undefined;
+  #responsiveness: 'answering' | 'silent' | undefined;
   /** Since when it has accepted connections without answering. */
   #acceptsSince: Nanos | undefined;
   #responder: KnockResponder | undefined;
@@ -104,7 +104,7 @@ export class OtherServer extends KnockedServer implements Server {
   }
 
   get isSilent(): boolean {
-    return this.#kind === 'silent';
+    return this.#responsiveness === 'silent';
   }
 
   /**
@@ -113,21 +113,25 @@ export class OtherServer extends KnockedServer implements Server {
    * accepting a connection is enough from then on.
    */
   override async answers(limit: Millis = PROBE_TIMEOUT, signal?: AbortSignal): Promise<boolean> {
-    if (this.#kind === 'answering') return super.answers(limit, signal);
-    if (this.#kind === undefined && (await super.answers(Math.min(limit, PROBE_TIMEOUT), signal))) {
-      this.#kind = 'answering';
+    if (this.#responsiveness === 'answering') return super.answers(limit, signal);
+    if (
+      this.#responsiveness === undefined &&
+      (await super.answers(Math.min(limit, PROBE_TIMEOUT), signal))
+    ) {
+      this.#responsiveness = 'answering';
       return true;
     }
     const accepts =
-      (await this.#runs()) && (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
+      (await this.#isRunning()) &&
+      (await acceptsConnections(this.address, abortedAfter(CONNECT_LIMIT)));
     this.#acceptsSince = accepts ? (this.#acceptsSince ?? now()) : undefined;
     const acceptsFor = nanosToMillis(now() - (this.#acceptsSince ?? now()));
-    if (acceptsFor >= SILENT_AFTER[this.#runtime?.mode ?? 'local']) this.#kind = 'silent';
+    if (acceptsFor >= SILENT_AFTER[this.#runtime?.mode ?? 'local']) this.#responsiveness = 'silent';
     return accepts && this.isSilent;
   }
 
   /** A server that the user runs is assumed to be running. */
-  async #runs(): Promise<boolean> {
+  async #isRunning(): Promise<boolean> {
     return !this.#runtime || (await this.#runtime.state(this.name)) === 'running';
   }
 
@@ -140,9 +144,9 @@ export class OtherServer extends KnockedServer implements Server {
     { mode }: Runtime,
     signal: AbortSignal,
   ): Promise<void> {
-    if (this.#kind === undefined) await this.answered(READINESS_LIMIT, signal);
+    if (this.#responsiveness === undefined) await this.answered(READINESS_LIMIT, signal);
     if (!this.isSilent || mode !== 'local') return;
-    this.#responder = new KnockResponder(this.address, () => this.#runs());
+    this.#responder = new KnockResponder(this.address, () => this.#isRunning());
     const address = await this.#responder.listen();
     await Promise.all(links.map((link) => link.leadTo(address)));
   }
@@ -167,7 +171,7 @@ export class OtherServer extends KnockedServer implements Server {
    * left out for these servers.
    * @throws InfrastructureError
    */
-  async #unknown(what: string): Promise<never> {
+  async #rejectQuestion(what: string): Promise<never> {
     throw new InfrastructureError(
       `${this.name} cannot be asked for ${what}: its protocol is not known`,
     );
@@ -176,7 +180,7 @@ export class OtherServer extends KnockedServer implements Server {
   async process(): Promise<ServerProcess> {
     return this.#runtime
       ? { id: String(await this.#runtime.processId(this.name)) }
-      : this.#unknown('its process');
+      : this.#rejectQuestion('its process');
   }
 
   loseData(runtime: Runtime): Promise<string> {
@@ -184,11 +188,11 @@ export class OtherServer extends KnockedServer implements Server {
   }
 
   time(): Promise<ClockReading> {
-    return this.#unknown('its time');
+    return this.#rejectQuestion('its time');
   }
 
   observe(): Promise<ObservedKey> {
-    return this.#unknown('keys');
+    return this.#rejectQuestion('keys');
   }
 
   speaksFirst(): Promise<boolean> {

@@ -32,7 +32,7 @@ const TRACE_LINE = /^\s*$|^\s+\S|^[}\]]$|^Node\.js v/;
 
 /** `exit` is the setup's exit code, or the signal that ended it. */
 export const setupFailure = (
-  end: string | number | undefined,
+  exit: string | number | undefined,
   output: string,
   hint = 'It must end with code 0 once the servers are prepared.',
 ): InfrastructureError => {
@@ -40,9 +40,9 @@ export const setupFailure = (
   const line = (lines.findLast((candidate) => !TRACE_LINE.test(candidate)) ?? lines.at(-1))
     ?.trim()
     .slice(0, 300);
-  const how = end ? ` with ${String(end).startsWith('SIG') ? '' : 'code '}${end}` : '';
+  const exitInWords = exit ? ` with ${String(exit).startsWith('SIG') ? '' : 'code '}${exit}` : '';
   return new InfrastructureError(
-    `--setup failed${how}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
+    `--setup failed${exitInWords}; ${line ? `its last line: ${line}` : 'it printed nothing'}`,
     { hint },
   );
 };

@@ -15,13 +15,13 @@ import type { Stack } from '../../runtime/stack/stack.ts';
 export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
   const names = stack.servers.map(({ name }) => name);
   const upstreams = stack.servers.map((server) => addressInStack(stack, server));
-  const { places, nodes, namespaces } = replaceServers(plan, names, (link, place) => ({
+  const { places, nodes, namespaces } = replaceServers(plan, names, (link, index) => ({
     ...link,
-    upstream: upstreams[place] as string,
+    upstream: upstreams[index] as string,
   }));
   const servers = names.map(
-    (name, place): NodePlan => ({
-      ...(places[place] as NodePlan),
+    (name, index): NodePlan => ({
+      ...(places[index] as NodePlan),
       name,
       role: 'other',
       processControls: false, // our library for clock and disk faults is not loaded into it
@@ -29,14 +29,14 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
       stackService: name,
     }),
   );
-  const forwards = servers.map(({ name, namespace, port }, place) => ({
+  const forwards = servers.map(({ name, namespace, port }, index) => ({
     name: `admin>${name}`,
     namespace,
     port,
-    upstream: upstreams[place] as string,
+    upstream: upstreams[index] as string,
   }));
   // Stop publishing the ports of the replaced servers and links that the new plan does not use.
-  const plannedPorts = [...places, ...plan.namespaces.flatMap(({ links }) => links)].map(
+  const formerPorts = [...places, ...plan.namespaces.flatMap(({ links }) => links)].map(
     ({ port }) => port,
   );
   const usedPorts = [...servers, ...namespaces.flatMap(({ links }) => links)].map(
@@ -48,7 +48,7 @@ export const useStack = (plan: ClusterPlan, stack: Stack): ClusterPlan => {
     namespaces: namespaces.map((namespace) => ({
       ...namespace,
       ports: namespace.ports.filter(
-        (port) => usedPorts.includes(port) || !plannedPorts.includes(port),
+        (port) => usedPorts.includes(port) || !formerPorts.includes(port),
       ),
       forwards: forwards.filter((forward) => forward.namespace === namespace.name),
     })),

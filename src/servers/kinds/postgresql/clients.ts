@@ -46,18 +46,18 @@ export const postgresClients: ClientSupport = {
     }));
     // Finds the last server that is not in recovery. The standby is last in the list, so after its
     // promotion it wins, even if the old primary still accepts writes.
-    const primary = async (): Promise<Address | undefined> => {
+    const findPrimary = async (): Promise<Address | undefined> => {
       const answers = candidates.map(({ name, server }) =>
         within(ANSWER_LIMIT, name, server.value('select pg_is_in_recovery()')),
       );
       const isStandby = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
       return candidates[isStandby.lastIndexOf(false)]?.address;
     };
-    const toPrimary = async () => {
+    const connectToPrimary = async () => {
       const { host, port } = await until(
         PRIMARY_LIMIT,
         'a primary PostgreSQL',
-        primary,
+        findPrimary,
         closed.signal,
         POLL_INTERVAL,
       );
@@ -65,7 +65,9 @@ export const postgresClients: ClientSupport = {
     };
     open({ [Symbol.asyncDispose]: async () => closed.abort() });
     const address =
-      standbys.length === 0 ? first : await open(new Forwarder({ connect: toPrimary })).listening();
+      standbys.length === 0
+        ? first
+        : await open(new Forwarder({ connect: connectToPrimary })).listening();
     const url = urlOf(address);
     const variables = postgresVariables(address.host, String(address.port));
     return { nodes: nodes.map((node) => urlOf(node.address)), url, sentinels: [], variables };

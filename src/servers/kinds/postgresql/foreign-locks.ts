@@ -51,7 +51,7 @@ from pg_locks join pg_stat_activity using (pid) where ${IS_ADVISORY}`;
 /** The alias of the user's row. The prefix `its_` keeps our aliases apart from the user's names. */
 const ROW = 'its_row';
 
-const lockedRows = (table: Table): string =>
+const selectLockedRows = (table: Table): string =>
   `select ${nameSql('locked-row', table)}, ${idSql(table, ROW)}, its_session, null::jsonb, ${FOR_EVER} from ${table.name} as ${ROW}
 join (select transactionid as its_number, ${SESSION} as its_session from pg_locks join pg_stat_activity using (pid) where ${IS_TRANSACTION})
 as its_transaction on ${ROW}.xmax = its_number`;
@@ -60,7 +60,7 @@ as its_transaction on ${ROW}.xmax = its_number`;
  * The SELECT for rows whose time in this column lies ahead, or none if the column holds no times. A
  * time more than `time.furthest` ms ahead is not taken for the end of a lease.
  */
-const leaseRows = (table: Table, column: string): string[] => {
+const selectLeaseRows = (table: Table, column: string): string[] => {
   const time = timeColumnOf(table, column, ROW);
   if (!time) return [];
   const timeLeft = `${time.sql} - ${NOW_SQL}`;
@@ -75,7 +75,7 @@ from ${table.name} as ${ROW} where ${timeLeft} > 0${time.furthest ? ` and (${isE
 /** The row of a lock that was just granted is among the latest of its table. */
 const LATEST_ROWS = 'order by age(xmin) limit 3';
 
-const records = (table: Table, clause: string): string =>
+const selectRecords = (table: Table, clause: string): string =>
   `(select ${nameSql('record', table)}, ${idSql(table, ROW)}, null, ${fieldsSql(ROW)}, ${FOR_EVER} from ${table.name} as ${ROW} ${clause})`;
 
 /**
@@ -100,9 +100,9 @@ const isRefusal = (error: unknown): boolean => {
  * Runs the SELECTs as one query. It fails if a table was dropped, changed or locked since it was
  * listed, or has a value that JSON cannot hold. Bisection then finds that SELECT, and skips it.
  */
-const readAll = async (ask: RunQuery, selects: readonly string[]): Promise<readonly Row[]> => {
+const readAll = async (runQuery: RunQuery, selects: readonly string[]): Promise<readonly Row[]> => {
   try {
-    return await ask(
+    return await runQuery(
       `set local ${LOCK_TIMEOUT}; select * from (${selects.join('\nunion all ')}) as its_lock (name, id, session, fields, pttl)`,
     );
   } catch (error) {
@@ -112,8 +112,8 @@ const readAll = async (ask: RunQuery, selects: readonly string[]): Promise<reado
     if (selects.length === 1) return [];
     const half = Math.ceil(selects.length / 2);
     return [
-      ...(await readAll(ask, selects.slice(0, half))),
-      ...(await readAll(ask, selects.slice(half))),
+      ...(await readAll(runQuery, selects.slice(0, half))),
+      ...(await readAll(runQuery, selects.slice(half))),
     ];
   }
 };
@@ -123,12 +123,12 @@ const readAll = async (ask: RunQuery, selects: readonly string[]): Promise<reado
  * the session for an advisory lock or a locked row, and otherwise the row's content.
  */
 const readLocks = async (
-  ask: RunQuery,
+  runQuery: RunQuery,
   tables: readonly Table[],
   selects: readonly string[],
 ): Promise<ForeignLocks> => {
   const locks = new Map<string, ForeignLock>();
-  const rows = selects.length > 0 ? await readAll(ask, selects) : [];
+  const rows = selects.length > 0 ? await readAll(runQuery, selects) : [];
   for (const { name, id, session, fields, pttl } of rows) {
     const lock = { ...(name as LockName), id: String(id) };
     const table = tables.find((candidate) => 'table' in lock && candidate.name === lock.table);
@@ -148,39 +148,39 @@ const readLocks = async (
  * Finds the locks that are held now, in all forms but `record`. If a row has several times, each
  * may be the end of a lease.
  */
-export const findForeignLocks = async (ask: RunQuery): Promise<ForeignLocks> => {
-  const tables = await readTables(ask);
+export const findForeignLocks = async (runQuery: RunQuery): Promise<ForeignLocks> => {
+  const tables = await readTables(runQuery);
   const rows = tables.flatMap((table) => [
-    lockedRows(table),
-    ...Object.keys(table.types).flatMap((column) => leaseRows(table, column)),
+    selectLockedRows(table),
+    ...Object.keys(table.types).flatMap((column) => selectLeaseRows(table, column)),
   ]);
-  return readLocks(ask, tables, [ADVISORY_LOCKS, ...rows]);
+  return readLocks(runQuery, tables, [ADVISORY_LOCKS, ...rows]);
 };
 
 /** Finds recently written rows, which may be locks although they have no expiry time. */
-export const findRecords = async (ask: RunQuery): Promise<ForeignLocks> => {
-  const tables = (await readTables(ask)).filter((table) => table.known_by.length > 0);
+export const findRecords = async (runQuery: RunQuery): Promise<ForeignLocks> => {
+  const tables = (await readTables(runQuery)).filter((table) => table.known_by.length > 0);
   return readLocks(
-    ask,
+    runQuery,
     tables,
-    tables.map((table) => records(table, LATEST_ROWS)),
+    tables.map((table) => selectRecords(table, LATEST_ROWS)),
   );
 };
 
 /** Reads one lock that was found earlier. Undefined if it is free. */
 export const readForeignLock = async (
-  ask: RunQuery,
+  runQuery: RunQuery,
   lock: LockName,
 ): Promise<ForeignLock | undefined> => {
   if (lock.form === 'advisory') {
-    return (await readLocks(ask, [], [ADVISORY_LOCKS])).get(keyOf(lock));
+    return (await readLocks(runQuery, [], [ADVISORY_LOCKS])).get(keyOf(lock));
   }
-  const tables = (await readTables(ask)).filter(({ name }) => name === lock.table);
+  const tables = (await readTables(runQuery)).filter(({ name }) => name === lock.table);
   const selects = tables.flatMap((table) => {
-    if (lock.form === 'lease-row') return leaseRows(table, lock.column);
+    if (lock.form === 'lease-row') return selectLeaseRows(table, lock.column);
     return lock.form === 'record'
-      ? records(table, `where ${idSql(table, ROW)} = ${quoted(lock.id)}`)
-      : lockedRows(table);
+      ? selectRecords(table, `where ${idSql(table, ROW)} = ${quoted(lock.id)}`)
+      : selectLockedRows(table);
   });
-  return (await readLocks(ask, tables, selects)).get(keyOf(lock));
+  return (await readLocks(runQuery, tables, selects)).get(keyOf(lock));
 };

@@ -11,7 +11,7 @@ import { USERS_RELATIONS } from './relations.ts';
  * Returns one `setval` statement for each sequence. If the other server lacks that sequence,
  * `to_regclass` gives null, and `setval` does nothing.
  */
-const OF_SEQUENCES = `select format(
+const SEQUENCE_STATEMENTS = `select format(
     'select setval(to_regclass(%1$L), greatest(%2$s, pg_sequence_last_value(to_regclass(%1$L))))',
     format('%I.%I', schemaname, sequencename), last_value) as statement
   from pg_sequences where last_value is not null and increment_by > 0 and schemaname <> 'redlock_chaos'`;
@@ -22,7 +22,7 @@ const ID_TABLES = `select format('%I.%I', nspname, relname) as id from ${USERS_R
 
 export const generatorStatements = async (client: Client): Promise<string[]> => {
   const { column } = ID_TABLE;
-  const sequences = await client.query<{ statement: string }>(OF_SEQUENCES);
+  const sequences = await client.query<{ statement: string }>(SEQUENCE_STATEMENTS);
   const statements = sequences.rows.map(({ statement }) => statement);
   for (const { id } of (await client.query<{ id: string }>(ID_TABLES)).rows) {
     const { rows } = await client.query(`select coalesce(max(${column}), 0) as value from ${id}`);

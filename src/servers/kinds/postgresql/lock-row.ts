@@ -102,7 +102,11 @@ const saysFree = ([name, value]: Field): boolean =>
 const areCleared = (fields: readonly Field[]): boolean =>
   fields.length > 0 && fields.every(([, value]) => (value ?? '') === '');
 
-export const readLockRow = (fields: StoredFields, table: Table, hasEnd: boolean): LockRow => {
+export const readLockRow = (
+  fields: StoredFields,
+  table: Table,
+  hasLeaseEndColumn: boolean,
+): LockRow => {
   const { types, known_by: keyColumns } = table;
   const allFields = Object.entries(fields);
   // The fields that may tell the holder or the state. The unique key only names the lock, and a
@@ -119,10 +123,10 @@ export const readLockRow = (fields: StoredFields, table: Table, hasEnd: boolean)
     if (stateFields.some(saysFree)) return true;
     // If no column has the end of a lease, a held row is expected to have some other time, such as
     // `locked_at`.
-    if (!hasEnd && areCleared(fieldsOfType(/^timestamp/))) return true;
+    if (!hasLeaseEndColumn && areCleared(fieldsOfType(/^timestamp/))) return true;
     if (ownerFields.length > 0) return areCleared(ownerFields);
     // No column is named like an owner, so any text column may be the one that names the holder.
-    if (!hasEnd && areCleared(fieldsOfType(/^(?:text|character|uuid)/))) return true;
+    if (!hasLeaseEndColumn && areCleared(fieldsOfType(/^(?:text|character|uuid)/))) return true;
     // Fall back on the rule for all kinds of server: the lock is free if a field such as
     // `expires_at` is empty or 0. That does not depend on the present time, so we pass 0 for it.
     return decodeLock(fields, 0).isFree;

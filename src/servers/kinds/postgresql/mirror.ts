@@ -66,16 +66,17 @@ interface TableScan extends Scan {
 const scanTables = async (
   client: Client,
   tables: readonly Relation[],
-  since: Moment | undefined,
+  previousMoment: Moment | undefined,
 ): Promise<TableScan[]> => {
   if (tables.length === 0) return [];
   const sql = tables.map(scanSql).join(' union all ');
   const name = `redlock_chaos_${createHash('sha256').update(sql).digest('hex').slice(0, 32)}`;
   // A snapshot has 64-bit transaction ids, and the type `xid` has only their lower 32 bits.
-  const horizon = since && String(Number.parseInt(since.snapshot, 10) % 2 ** 32);
+  const oldestOpenXid =
+    previousMoment && String(Number.parseInt(previousMoment.snapshot, 10) % 2 ** 32);
   const { rows: found } = await client.query<{ age: number | null; isPrepared: boolean }>(
     'select age($1::xid), exists (select from pg_prepared_statements where name = $2) as "isPrepared"',
-    [horizon, name],
+    [oldestOpenXid, name],
   );
   if (!found[0]?.isPrepared) await client.query(`prepare ${name} (int) as ${sql}`);
   const { rows } = await client.query<[number, number, number, string | null]>({
@@ -114,13 +115,13 @@ export class Mirror {
   async read(client: Client, { anySize = false } = {}): Promise<DatabaseState> {
     const moment = (await client.query<Moment>(MOMENT)).rows[0] as Moment;
     const latest = this.#latest;
-    const since = latest?.moment.epoch === moment.epoch ? latest.moment : undefined;
-    if (latest && since?.snapshot === moment.snapshot) {
+    const previousMoment = latest?.moment.epoch === moment.epoch ? latest.moment : undefined;
+    if (latest && previousMoment?.snapshot === moment.snapshot) {
       if (!anySize) checkSize(latest.rowCount, 'rows');
       return latest.tables;
     }
     const relations = (await this.relations(client)).filter(({ isView }) => !isView);
-    const scans = await scanTables(client, relations, since);
+    const scans = await scanTables(client, relations, previousMoment);
     const rowCount = scans.reduce((sum, scan) => sum + scan.rowCount, 0);
     if (!anySize) checkSize(rowCount, 'rows');
 
@@ -130,7 +131,7 @@ export class Mirror {
       const { relation, layout } = scan;
       const earlier = latest?.tables.get(relation.id);
       const chunks =
-        since && earlier?.layout === layout
+        previousMoment && earlier?.layout === layout
           ? await reader.readChanges(relation.id, earlier.chunks, scan)
           : await reader.readAll(relation.id, earlier?.chunks);
       tables.set(relation.id, { relation, layout, chunks });

@@ -109,14 +109,14 @@ const restoreTable = async (
   if (added.length === 0 && removed.length === 0) return;
   const { id, columns } = current.relation;
   // An overdue attempt has no locks, so the rows may have changed again since they were read.
-  const isWhole = isOverdue || !saved || rowCountOf(saved) <= SMALL_TABLE;
-  if (isWhole) {
+  const rewritesWholeTable = isOverdue || !saved || rowCountOf(saved) <= SMALL_TABLE;
+  if (rewritesWholeTable) {
     await client.query(`delete from only ${id}`);
   } else {
-    const places = added.map(({ ctid }) => ctid);
-    await client.query(`delete from only ${id} where ctid = any ($1::tid[])`, [places]);
+    const ctids = added.map(({ ctid }) => ctid);
+    await client.query(`delete from only ${id} where ctid = any ($1::tid[])`, [ctids]);
   }
-  const missing = isWhole && saved ? rowsOf(saved) : removed;
+  const missing = rewritesWholeTable && saved ? rowsOf(saved) : removed;
   if (missing.length === 0) return;
   const names = columns
     .filter(({ isGenerated }) => !isGenerated)
@@ -137,15 +137,15 @@ export const restoreSavedData = async (
   client: Client,
   mirror: Mirror,
   saved: SavedData,
-  includes: (name: string) => boolean,
+  shouldRestore: (name: string) => boolean,
 ): Promise<void> => {
-  const relations = (await mirror.relations(client)).filter(({ name }) => includes(name));
-  const parts = partsOf(relations).filter(({ name }) => includes(name));
+  const relations = (await mirror.relations(client)).filter(({ name }) => shouldRestore(name));
+  const parts = partsOf(relations).filter(({ name }) => shouldRestore(name));
   const read = (): Promise<DatabaseState> => mirror.read(client, { anySize: true });
   const write = async (tables: DatabaseState, attempt: Attempt): Promise<void> => {
     await client.query(WITHOUT_TRIGGERS);
     for (const [id, table] of tables) {
-      if (includes(table.relation.name)) {
+      if (shouldRestore(table.relation.name)) {
         await restoreTable(client, table, saved.tables.get(id), attempt);
       }
     }

@@ -45,7 +45,7 @@ const STAT_OF_SUPERUSER = "select pg_read_file('/proc/self/stat')";
 const IS_SUPERUSER = "select current_setting('is_superuser')::boolean";
 
 export class PostgresServer extends PostgresConnection implements Server {
-  readonly #ask: RunQuery = (text) => this.call(text);
+  readonly #runQuery: RunQuery = (text) => this.call(text);
   #statQuery: string | undefined;
 
   async process(): Promise<ServerProcess> {
@@ -66,18 +66,18 @@ export class PostgresServer extends PostgresConnection implements Server {
     // The key of a user's lock says where it is stored, as `advisory lock 42` does, and
     // `lockNameOf` parses that. Any other key belongs to a lock that ships with this tool.
     const lock = lockNameOf(key);
-    if (lock) return (await readForeignLock(this.#ask, lock)) ?? null;
+    if (lock) return (await readForeignLock(this.#runQuery, lock)) ?? null;
     const [found] = await this.call(READ_BUILT_IN_LOCK, key);
     return found ? { value: String(found['value']), pttl: Number(found['pttl']) } : null;
   }
 
   /** The keys of the locks that the user's code holds. */
   async keys(): Promise<readonly string[]> {
-    return [...(await findForeignLocks(this.#ask)).keys()];
+    return [...(await findForeignLocks(this.#runQuery)).keys()];
   }
 
   async records(): Promise<readonly string[]> {
-    return [...(await findRecords(this.#ask)).keys()];
+    return [...(await findRecords(this.#runQuery)).keys()];
   }
 
   async connections(): Promise<readonly string[]> {

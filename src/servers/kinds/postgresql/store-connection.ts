@@ -56,17 +56,17 @@ export const withNewClient = async <T>(
   }
 };
 
-const serverOf = async (client: Client): Promise<unknown> =>
+const serverStartTimeOf = async (client: Client): Promise<unknown> =>
   (await client.query('select pg_postmaster_start_time()::text as start')).rows[0]?.start;
 
 export const keptClient = (target: StoreTarget): KeptConnection<Client> =>
   new KeptConnection({
     open: () => connect(target),
     async check(client) {
-      const server = await serverOf(client);
+      const startTime = await serverStartTimeOf(client);
       // The old primary goes on answering. So a promotion shows only in that a new connection
       // reaches a server with another start time.
-      if (target.hasStandby && server !== (await withNewClient(target, serverOf))) {
+      if (target.hasStandby && startTime !== (await withNewClient(target, serverStartTimeOf))) {
         throw new Error('another server is the primary');
       }
     },

@@ -87,8 +87,8 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
   return {
     async fingerprints() {
       const { tables, checksums } = await inSnapshot((client) => readData(client, mirror, others));
-      const ofTables = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
-      return new Map([...ofTables, ...checksums]);
+      const tableChecksums = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
+      return new Map([...tableChecksums, ...checksums]);
     },
     save: (earlier) => inSnapshot((client) => saveData(client, mirror, others, earlier)),
     restore: (saved, includes) =>
@@ -112,10 +112,10 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
     unreadDatabases: others.unread,
     async columns() {
       const tables = await readTables();
-      const ofOthers = [...tables.others].flatMap(([name, state]) =>
+      const otherColumns = [...tables.others].flatMap(([name, state]) =>
         state ? columnsIn(state, name) : [],
       );
-      return [...columnsIn(tables.main), ...ofOthers];
+      return [...columnsIn(tables.main), ...otherColumns];
     },
     indirectNames: () => inSnapshot(indirectNames),
     blockedStatements: () => inTransaction(blockedStatements),

@@ -13,7 +13,7 @@ export interface Scan {
 }
 
 /** Since this version, the server reads a range of pages without scanning the whole table. */
-const HAS_RANGE_SCANS = 140_000;
+const FIRST_VERSION_WITH_RANGE_SCANS = 140_000;
 const PAGES_PER_CHUNK = 8;
 const MOST_PAGES = 2 ** 32 - 1;
 
@@ -40,7 +40,7 @@ const hasSameVersions = (one: Chunk, other: Chunk): boolean =>
 /** The chunks in which rows have come or gone. Trials mostly change the same rows again. */
 const busyChunks = new WeakSet<Chunk>();
 
-const markChanged = (earlier: Chunks, chunks: Chunks): void => {
+const markChangedAsBusy = (earlier: Chunks, chunks: Chunks): void => {
   for (const [index, chunk] of chunks) {
     if (chunk !== earlier.get(index)) busyChunks.add(chunk);
   }
@@ -56,7 +56,8 @@ export class TableReader {
    */
   constructor(client: Client, serverVersion: number) {
     this.#client = client;
-    this.#pagesPerChunk = serverVersion >= HAS_RANGE_SCANS ? PAGES_PER_CHUNK : MOST_PAGES;
+    this.#pagesPerChunk =
+      serverVersion >= FIRST_VERSION_WITH_RANGE_SCANS ? PAGES_PER_CHUNK : MOST_PAGES;
   }
 
   /** Fetches every row. The result shares the chunks of `earlier` that turn out to be the same. */
@@ -86,14 +87,16 @@ export class TableReader {
       const { rows } = await this.#client.query<RowVersion>(sql, [places]);
       chunks = this.#withVersions(earlier, rows);
     }
-    markChanged(earlier, chunks);
+    markChangedAsBusy(earlier, chunks);
     // The busy chunks are searched first, which usually saves a second scan of the whole table.
     for (const isBusy of [true, false]) {
       if (rowCountOf({ chunks }) === rowCount) break;
-      const suspects = new Map([...chunks].filter(([, chunk]) => busyChunks.has(chunk) === isBusy));
-      if (suspects.size > 0) chunks = await this.#withoutDeleted(id, chunks, suspects);
+      const chunksToSearch = new Map(
+        [...chunks].filter(([, chunk]) => busyChunks.has(chunk) === isBusy),
+      );
+      if (chunksToSearch.size > 0) chunks = await this.#withoutDeleted(id, chunks, chunksToSearch);
     }
-    markChanged(earlier, chunks);
+    markChangedAsBusy(earlier, chunks);
     return chunks;
   }
 
@@ -111,8 +114,8 @@ export class TableReader {
     return new Map([...chunks, ...changed]);
   }
 
-  async #withoutDeleted(id: string, chunks: Chunks, suspects: Chunks): Promise<Chunks> {
-    const indexes = [...suspects.keys()];
+  async #withoutDeleted(id: string, chunks: Chunks, chunksToSearch: Chunks): Promise<Chunks> {
+    const indexes = [...chunksToSearch.keys()];
     const startOf = (index: number): string => `(${index * this.#pagesPerChunk},0)`;
     const { rows } = await this.#client.query<{ index: number; places: string | null }>(
       shrunkChunksSql(id),
@@ -120,7 +123,7 @@ export class TableReader {
         indexes,
         indexes.map(startOf),
         indexes.map((index) => startOf(index + 1)),
-        [...suspects.values()].map(({ size }) => size),
+        [...chunksToSearch.values()].map(({ size }) => size),
       ],
     );
     const remaining = new Map(chunks);

@@ -35,8 +35,8 @@ where relkind = 'r' and nspname !~ '^(pg_|information_schema$|redlock_chaos$)'
 and (relpersistence = 'p' or not pg_is_in_recovery()) and has_table_privilege(c.oid, 'select') and has_schema_privilege(n.oid, 'usage')
 and not exists (select from pg_locks where locktype = 'relation' and relation = c.oid and mode = 'AccessExclusiveLock')`;
 
-export const readTables = async (ask: RunQuery): Promise<readonly Table[]> =>
-  (await ask(TABLES)) as readonly (Row & Table)[];
+export const readTables = async (runQuery: RunQuery): Promise<readonly Table[]> =>
+  (await runQuery(TABLES)) as readonly (Row & Table)[];
 
 const columnOf = (row: string, name: string): string => `${row}."${name.replaceAll('"', '""')}"`;
 

@@ -14,9 +14,9 @@ type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
  */
 export const clusterFailover = (
   members: ReadonlyMap<string, Member>,
-  shardNodes: ReadonlySet<string>,
+  shardNames: ReadonlySet<string>,
 ): Succession => {
-  const shard = [...members].filter(([name]) => shardNodes.has(name));
+  const shardMembers = [...members].filter(([name]) => shardNames.has(name));
   /** Whether the node is a replica. Undefined if it does not answer. */
   const isReplica = async (name: string): Promise<boolean | undefined> =>
     members
@@ -28,7 +28,7 @@ export const clusterFailover = (
     async primary() {
       const answers = [...members.values()].map(async ({ server }) => {
         const masters = await server.masters().catch((): readonly string[] => []);
-        return shard.find(([, { id }]) => masters.includes(id))?.[0];
+        return shardMembers.find(([, { id }]) => masters.includes(id))?.[0];
       });
       const name = majorityOf(await Promise.all(answers));
       return name !== undefined && (await isReplica(name)) === false ? name : undefined;
@@ -39,13 +39,16 @@ export const clusterFailover = (
     followsProof: 'its ROLE is slave',
     whyNoPromotion: async () => '',
     async handOver() {
-      const shardMembers = await Promise.all(
-        shard.map(async ([name, { server }]) => ({ server, isReplica: await isReplica(name) })),
+      const shardStates = await Promise.all(
+        shardMembers.map(async ([name, { server }]) => ({
+          server,
+          isReplica: await isReplica(name),
+        })),
       );
-      const replica = shardMembers.find((node) => node.isReplica);
+      const replica = shardStates.find((node) => node.isReplica);
       if (!replica) throw new InfrastructureError('there is no replica to promote');
       // Without FORCE the replica would ask its master to coordinate, which fails if none answers.
-      const hasNoMaster = shardMembers.every((node) => node.isReplica !== false);
+      const hasNoMaster = shardStates.every((node) => node.isReplica !== false);
       await replica.server.call('CLUSTER', 'FAILOVER', ...(hasNoMaster ? ['FORCE'] : []));
     },
     // Cluster nodes are connected directly, not through links, so no fault can isolate one.

@@ -40,7 +40,7 @@ export const commandsIn = (file: Buffer): Command[] => {
     const head = readLine();
     if (head.startsWith('#')) continue;
     const words: string[] = [];
-    for (let left = Number(head.slice(1)); left > 0; left -= 1) {
+    for (let missingWords = Number(head.slice(1)); missingWords > 0; missingWords -= 1) {
       const length = Number(readLine().slice(1));
       words.push(file.toString('latin1', at, at + length));
       at += length + 2;

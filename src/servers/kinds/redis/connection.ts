@@ -84,7 +84,7 @@ export class RedisConnection implements Connection {
       {
         name: this.#name,
         answers: (attemptLimit, stop) => this.answers(attemptLimit, stop),
-        rest: (stop) => this.#connected(stop),
+        rest: (stop) => this.#waitForConnection(stop),
       },
       limit,
       signal,
@@ -95,7 +95,7 @@ export class RedisConnection implements Connection {
    * Waits for the next connection, but only briefly: Docker accepts connections to a published port
    * even if no server listens.
    */
-  async #connected(signal: AbortSignal): Promise<void> {
+  async #waitForConnection(signal: AbortSignal): Promise<void> {
     const stop = new AbortController();
     const ready = once(this.#redis, 'ready', { signal: stop.signal });
     ready.catch(() => {});

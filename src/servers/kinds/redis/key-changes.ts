@@ -33,7 +33,7 @@ const withoutReplaced = (primaries: Primaries): Primaries => {
  * been created or deleted when it was only down. The exception is a failover: if the other moment
  * has a primary that is missing here, that one has the keys, and nothing is left out.
  */
-const comparable = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys[] => {
+const comparablePrimaries = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys[] => {
   const hasSubstitute = [...atOtherMoment.keys()].some((name) => !primaries.has(name));
   return [...primaries]
     .filter(([name]) => hasSubstitute || atOtherMoment.has(name))
@@ -44,25 +44,25 @@ const comparable = (primaries: Primaries, atOtherMoment: Primaries): PrimaryKeys
 const identityOf = ({ value, ttl }: StoredKey): string => `${ttl === undefined} ${value}`;
 
 /** The distinct versions of a key. There are several only if the servers disagree. */
-const versionsOf = (part: string, primaries: readonly PrimaryKeys[]): StoredKey[] => {
-  const versions = primaries.flatMap(({ keys }) => keys.get(part) ?? []);
+const versionsOf = (dbAndKey: string, primaries: readonly PrimaryKeys[]): StoredKey[] => {
+  const versions = primaries.flatMap(({ keys }) => keys.get(dbAndKey) ?? []);
   return [...new Map(versions.map((version) => [identityOf(version), version])).values()];
 };
 
 /** The result is sorted by the number of the database, as text, and then by the key. */
 export const keyChangesBetween = (earlier: Primaries, later: Primaries): KeyChange[] => {
-  const oldPrimaries = comparable(withoutReplaced(earlier), withoutReplaced(later));
-  const newPrimaries = comparable(withoutReplaced(later), withoutReplaced(earlier));
-  const parts = [...oldPrimaries, ...newPrimaries].flatMap(({ keys }) => [...keys.keys()]);
-  return [...new Set(parts)].sort().flatMap((part) => {
-    const oldVersions = versionsOf(part, oldPrimaries);
-    const newVersions = versionsOf(part, newPrimaries);
+  const oldPrimaries = comparablePrimaries(withoutReplaced(earlier), withoutReplaced(later));
+  const newPrimaries = comparablePrimaries(withoutReplaced(later), withoutReplaced(earlier));
+  const dbsAndKeys = [...oldPrimaries, ...newPrimaries].flatMap(({ keys }) => [...keys.keys()]);
+  return [...new Set(dbsAndKeys)].sort().flatMap((dbAndKey) => {
+    const oldVersions = versionsOf(dbAndKey, oldPrimaries);
+    const newVersions = versionsOf(dbAndKey, newPrimaries);
     const { added, removed } = differenceOf(oldVersions, newVersions, identityOf);
     if (added.length === 0 && removed.length === 0) return [];
     // If the servers disagree, prefer the version that has changed.
     const before = removed[0] ?? oldVersions[0];
     const after = added[0] ?? newVersions[0];
-    const key = part.slice(part.indexOf(':') + 1);
+    const key = dbAndKey.slice(dbAndKey.indexOf(':') + 1);
     return { key, ...(before && { before }), ...(after && { after }) };
   });
 };

@@ -28,11 +28,11 @@ export const redis: ServerKind = {
   async check(roles, program) {
     const [role] = roles.filter((candidate) => redis.roles.includes(candidate));
     if (role === undefined) return;
-    const found = await program('redis-server', role);
-    checkVersion(found, { server: 'Redis', least: '5.0' });
+    const redisServer = await program('redis-server', role);
+    checkVersion(redisServer, { server: 'Redis', least: '5.0' });
     if (roles.includes('sentinel')) {
       // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`).
-      checkVersion(found, {
+      checkVersion(redisServer, {
         server: 'Redis',
         least: '6.2',
         purpose: 'a run with Sentinel',

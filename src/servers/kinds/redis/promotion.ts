@@ -13,9 +13,9 @@ import type { RedisServer } from './server.ts';
 /**
  * Sentinels ping once a second, so after a longer time without an answer they have lost contact.
  */
-const SILENCE: Millis = 1_200;
+const LOST_CONTACT_AFTER: Millis = 1_200;
 /** How long we wait for all sentinels to lose contact with an isolated node. */
-const SILENCE_LIMIT: Millis = 5_000;
+const ISOLATION_LIMIT: Millis = 5_000;
 
 export interface PromotionOptions {
   readonly sentinels: readonly { readonly node: Node; readonly sentinel: Sentinel }[];
@@ -55,12 +55,12 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       const tilted = await Promise.all(
         sentinels.map(({ sentinel }) => sentinel.isInTilt().catch(() => false)),
       );
-      const names = sentinels
+      const tiltedNames = sentinels
         .filter((_, index) => tilted[index])
         .map(({ sentinel }) => sentinel.name);
-      return names.length === 0
+      return tiltedNames.length === 0
         ? ''
-        : `: in TILT, so they do nothing for 30 s: ${names.join(', ')}`;
+        : `: in TILT, so they do nothing for 30 s: ${tiltedNames.join(', ')}`;
     },
     async handOver() {
       for (const { node, sentinel } of sentinels) {
@@ -70,10 +70,11 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
     },
     async isIsolated(node, signal) {
       const hasLostContact = async (sentinel: Sentinel): Promise<true | undefined> =>
-        ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > SILENCE || undefined;
+        ((await sentinel.silenceOf(node)) ?? Number.POSITIVE_INFINITY) > LOST_CONTACT_AFTER ||
+        undefined;
       const waits = sentinels.map(({ sentinel }) =>
         until(
-          SILENCE_LIMIT,
+          ISOLATION_LIMIT,
           `${sentinel.name} hearing nothing of ${node}`,
           () => hasLostContact(sentinel),
           signal,

@@ -25,7 +25,7 @@ const confOf = ({ role, service }: NodePlan): string | undefined =>
  * @throws UsageError if a setting is missing
  */
 export const sentinelSettings = (nodes: readonly NodePlan[]): SentinelSettings | undefined => {
-  const found = nodes.flatMap((node) => {
+  const sentinels = nodes.flatMap((node) => {
     const conf = confOf(node);
     if (conf === undefined) return [];
     const [, group] = /^sentinel monitor (\S+) /m.exec(conf) ?? [];
@@ -37,11 +37,11 @@ export const sentinelSettings = (nodes: readonly NodePlan[]): SentinelSettings |
     }
     return [{ name: node.name, group, downAfter: Number(downAfter) }];
   });
-  const [first] = found;
+  const [first] = sentinels;
   return (
     first && {
       group: first.group,
-      downAfter: Object.fromEntries(found.map(({ name, downAfter }) => [name, downAfter])),
+      downAfter: Object.fromEntries(sentinels.map(({ name, downAfter }) => [name, downAfter])),
     }
   );
 };

@@ -42,7 +42,7 @@ const GONE = -2;
 const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
 /** A hash with more fields than this is not a lock, so their expiry times are not read. */
 const MAX_FIELDS = 1_000;
-const MORE_REPLICAS = 1_000;
+const MORE_REPLICAS_THAN_EXIST = 1_000;
 const MARKER = 'redlock-chaos:marker';
 /**
  * Causes a write to disk, and leaves no key. It is one script, since a separate deletion would be a
@@ -51,7 +51,7 @@ const MARKER = 'redlock-chaos:marker';
 const WRITE_SCRIPT = "redis.call('SET', KEYS[1], '1') redis.call('DEL', KEYS[1])";
 
 /** The command that reads a value, for each type other than strings. */
-const CONTENTS: Readonly<Record<string, readonly [command: string, ...words: string[]]>> = {
+const READ_COMMANDS: Readonly<Record<string, readonly [command: string, ...words: string[]]>> = {
   hash: ['HGETALL'],
   list: ['LRANGE', '0', '-1'],
   set: ['SMEMBERS'],
@@ -118,15 +118,15 @@ export class RedisServer extends RedisConnection implements Server {
   /** Reads a lock in the first database that has its key, beginning with the connection's own. */
   async observe(key: string): Promise<ObservedKey> {
     const own = this.#endpoint.db ?? 0;
-    const [inOwn, databases] = await Promise.all([
+    const [inOwnDatabase, databases] = await Promise.all([
       this.#observeIn(own, key),
       this.#isExternal ? [] : this.#databases(),
     ]);
-    if (inOwn) return inOwn;
-    const inOthers = await Promise.all(
+    if (inOwnDatabase) return inOwnDatabase;
+    const inOtherDatabases = await Promise.all(
       databases.flatMap(({ db }) => (db === own ? [] : this.#observeIn(db, key))),
     );
-    return inOthers.find((state) => state !== null) ?? null;
+    return inOtherDatabases.find((state) => state !== null) ?? null;
   }
 
   async #observeIn(db: number, key: string): Promise<ObservedKey> {
@@ -205,7 +205,7 @@ export class RedisServer extends RedisConnection implements Server {
 
   /** The contents of a hash, list or set as a flat list. Undefined for other types. */
   async #elementsOf(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
-    const [command, ...words] = CONTENTS[type] ?? [];
+    const [command, ...words] = READ_COMMANDS[type] ?? [];
     return command === undefined
       ? undefined
       : [await this.#read(db, command, key, ...words)].flat().map(String);
@@ -317,14 +317,14 @@ export class RedisServer extends RedisConnection implements Server {
      * replication stream. PUBLISH would not do that in a cluster.
      */
     writeMarker: async () => {
-      await this.call('WAIT', MORE_REPLICAS, 1);
+      await this.call('WAIT', MORE_REPLICAS_THAN_EXIST, 1);
     },
     position: async () => {
       const replicationInfo = await this.#replicationInfo();
       return `${replicationInfo.get('master_replid')}:${replicationInfo.get('master_repl_offset')}`;
     },
-    hasReached: async (written) => {
-      const [stream, offset] = written.split(':');
+    hasReached: async (position) => {
+      const [stream, offset] = position.split(':');
       const replicationInfo = await this.#replicationInfo();
       if (stream === replicationInfo.get('master_replid')) {
         return Number(replicationInfo.get('slave_repl_offset')) >= Number(offset);

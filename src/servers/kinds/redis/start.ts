@@ -89,11 +89,11 @@ const waitForSentinels = async (
 ): Promise<void> => {
   await Promise.all(sentinels.map((sentinel) => sentinel.shortenPeriods()));
   const replicas = withRole('replica').length;
-  const sees = async (sentinel: Sentinel): Promise<true | undefined> =>
+  const seesEveryone = async (sentinel: Sentinel): Promise<true | undefined> =>
     (await sentinel.seesEveryone(replicas, sentinels.length - 1)) || undefined;
   await Promise.all(
     sentinels.map((sentinel) =>
-      until(READY_LIMIT, `${sentinel.name} seeing everyone`, () => sees(sentinel), signal),
+      until(READY_LIMIT, `${sentinel.name} seeing everyone`, () => seesEveryone(sentinel), signal),
     ),
   );
   const periods = plan.settings.sentinel ?? {};
@@ -113,7 +113,7 @@ const lockServers = (
 ): Partial<LockServers> => {
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
   // Sentinels know a server by the port of the link through which the other servers reach it.
-  const announced = (name: string): string => {
+  const announcedAddressOf = (name: string): string => {
     const serverLink = links.find((link) => link.to === name && !link.ofContenders);
     const port = plan.namespaces
       .flatMap((namespace) => namespace.links)
@@ -128,6 +128,8 @@ const lockServers = (
       ({ to }) => plan.nodes.find(({ name }) => name === to)?.port ?? 0,
     ),
     group,
-    natMap: Object.fromEntries(toServers.map((link) => [announced(link.to), link.address])),
+    natMap: Object.fromEntries(
+      toServers.map((link) => [announcedAddressOf(link.to), link.address]),
+    ),
   };
 };

@@ -104,13 +104,13 @@ const isOutage = (error: Error): boolean =>
 const restore = async (
   client: Redis,
   saved: ReadonlyMap<string, Dump>,
-  includes: (name: string) => boolean,
+  shouldRestore: (name: string) => boolean,
 ): Promise<void> => {
   const current = await dumpAll(client);
   const changed = [...new Set([...saved.keys(), ...current.keys()])].filter((part) => {
     const value = current.get(part)?.value;
     const isSame = value !== undefined && saved.get(part)?.value.equals(value);
-    return !isSame && includes(keyOf(part).toString());
+    return !isSame && shouldRestore(keyOf(part).toString());
   });
   if (changed.length === 0) return;
   const transaction = client.multi();
@@ -160,6 +160,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
         [...dumps].map(([part, dump]) => [part, sharedWith(earlier?.get(part), dump)]),
       );
     },
-    restore: (saved, includes) => withClient((client) => restore(client, saved, includes)),
+    restore: (saved, shouldRestore) =>
+      withClient((client) => restore(client, saved, shouldRestore)),
   };
 };

@@ -18,19 +18,22 @@ import type { Stack, StackServer } from '../../runtime/stack/stack.ts';
  */
 export const soleRedisOf = ({ application, servers }: Stack): StackServer | undefined => {
   const [redis, ...otherRedis] = servers.filter(({ product }) => product === 'redis');
-  const fits = servers.length <= 2 && servers.every(({ product }) => product !== undefined);
-  return application.length > 0 && fits && otherRedis.length === 0 ? redis : undefined;
+  const hasAtMostTwoKnownServers =
+    servers.length <= 2 && servers.every(({ product }) => product !== undefined);
+  return application.length > 0 && hasAtMostTwoKnownServers && otherRedis.length === 0
+    ? redis
+    : undefined;
 };
 
 /** @param plan has one standalone Redis, whose name and links the stack's Redis takes over */
 export const useStackRedis = (plan: ClusterPlan, stack: Stack, redis: StackServer): ClusterPlan => {
-  const place = plan.nodes.find(({ role }) => role === 'independent') as NodePlan;
+  const plannedRedis = plan.nodes.find(({ role }) => role === 'independent') as NodePlan;
   const { password } = accessOf(stack, redis);
   const access = password === undefined ? {} : { password };
-  const node: NodePlan = { ...place, stack, stackService: redis.name, access };
+  const redisNode: NodePlan = { ...plannedRedis, stack, stackService: redis.name, access };
   const database = stack.servers.find((server) => server !== redis);
   const dataNode: NodePlan | undefined = database && {
-    ...place,
+    ...plannedRedis,
     name: DATA_NODE,
     role: 'other',
     port: DATA_PORT,
@@ -44,21 +47,25 @@ export const useStackRedis = (plan: ClusterPlan, stack: Stack, redis: StackServe
     upstream: addressInStack(stack, server),
   });
   const forwards = [
-    forwardTo(redis, node),
+    forwardTo(redis, redisNode),
     ...(database && dataNode ? [forwardTo(database, dataNode)] : []),
   ];
   return {
     ...plan,
-    nodes: plan.nodes.map((other) => (other === place ? node : other)),
+    nodes: plan.nodes.map((plannedNode) =>
+      plannedNode === plannedRedis ? redisNode : plannedNode,
+    ),
     ...(dataNode && { dataNode }),
     namespaces: plan.namespaces.map((namespace) => ({
       ...namespace,
-      ...(namespace.name === place.namespace && {
+      ...(namespace.name === plannedRedis.namespace && {
         ports: [...namespace.ports, ...(dataNode ? [DATA_PORT] : [])],
         forwards,
       }),
       links: namespace.links.map((link) =>
-        link.to === place.name ? { ...link, upstream: addressInStack(stack, redis), access } : link,
+        link.to === plannedRedis.name
+          ? { ...link, upstream: addressInStack(stack, redis), access }
+          : link,
       ),
     })),
   };

@@ -74,12 +74,12 @@ export class FourLetterConnection implements Connection {
    * dead one seems to send an empty answer. Neither may be mistaken for "no lock is held".
    * @throws InfrastructureError if the server does not serve clients, or the answer is incomplete
    */
-  async wordWhileServing(word: string, last: string): Promise<string> {
+  async wordWhileServing(word: string, endMarker: string): Promise<string> {
     const answer = await this.word(word);
     if (answer.includes(NOT_SERVING)) {
       throw new InfrastructureError(`${this.name} ${word}: it does not serve clients now`);
     }
-    if (!answer.includes(last)) {
+    if (!answer.includes(endMarker)) {
       throw new InfrastructureError(`${this.name} ${word}: its answer was incomplete`);
     }
     return answer;

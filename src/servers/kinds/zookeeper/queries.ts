@@ -6,7 +6,7 @@
 import type { ZookeeperMessage } from './wire-client.ts';
 
 /** The operations by their code. The variants of an operation share a name. */
-const NAMES: Readonly<Record<number, string>> = {
+const OPERATION_NAMES: Readonly<Record<number, string>> = {
   1: 'create',
   2: 'delete',
   3: 'exists',
@@ -102,7 +102,7 @@ const listOf = <T>(fields: ZookeeperMessage, read: () => T): T[] => {
 };
 
 const operationIn = (type: number, fields: ZookeeperMessage): Operation => {
-  const name = NAMES[type];
+  const name = OPERATION_NAMES[type];
   if (name === undefined || WITHOUT_PATH.includes(name)) {
     return { name: name ?? `operation ${type}` };
   }
@@ -149,7 +149,7 @@ const partsOf = <T>(fields: ZookeeperMessage, read: (type: number) => T): T[] =>
  */
 export const queryIn = (fields: ZookeeperMessage): ZookeeperQuery => {
   const type = fields.int();
-  const name = NAMES[type];
+  const name = OPERATION_NAMES[type];
   if (name === 'multi') {
     return { name, operations: partsOf(fields, (part) => operationIn(part, fields)) };
   }
@@ -192,9 +192,9 @@ export const resultIn = ({ name }: ZookeeperQuery, fields: ZookeeperMessage): Zo
       const partCode = fields.int();
       if (code === 0) code = partCode;
     }
-    const path = NAMES[type] === 'create' ? fields.text() : undefined;
+    const path = OPERATION_NAMES[type] === 'create' ? fields.text() : undefined;
     // Skip the Stat, which follows the result of `setData` and of the newer variants of `create`.
-    const hasStat = NAMES[type] === 'setData' || (path !== undefined && type !== CREATE);
+    const hasStat = OPERATION_NAMES[type] === 'setData' || (path !== undefined && type !== CREATE);
     if (hasStat) Array.from({ length: STAT_NUMBERS }, fields.int);
     return path;
   });

@@ -21,7 +21,7 @@ export const isSequential = (path: string): boolean => /\d{10}$/.test(path);
 /** The path with which a sequential znode was requested. */
 export const withoutNumber = (path: string): string => path.slice(0, -DIGITS);
 
-const numberOf = (node: string): string => node.slice(-DIGITS);
+const numberOf = (znode: string): string => znode.slice(-DIGITS);
 
 /** Compares znodes by the sequence number at their end. The prefix says nothing about the order. */
 export const byNumber = (left: string, right: string): number =>

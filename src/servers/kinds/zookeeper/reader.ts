@@ -17,7 +17,7 @@ import {
   type ZookeeperQuery,
   type ZookeeperResult,
 } from './queries.ts';
-import { EVENT, ZookeeperMessage } from './wire-client.ts';
+import { NOTIFICATION_XID, ZookeeperMessage } from './wire-client.ts';
 import type { ClientSession, ZookeeperWrites } from './writes.ts';
 import { placeOf } from './znode-place.ts';
 
@@ -37,21 +37,21 @@ class Frames {
    */
   read(chunk: Buffer): Ending<ZookeeperMessage>[] {
     const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
-    const found: Ending<ZookeeperMessage>[] = [];
+    const frames: Ending<ZookeeperMessage>[] = [];
     let at = 0;
     while (at + LENGTH_SIZE <= bytes.length) {
       const length = bytes.readUInt32BE(at);
       if (length > LONGEST_FRAME) throw new RangeError('a frame is too long');
       const end = at + LENGTH_SIZE + length;
       if (end > bytes.length) break;
-      found.push({
+      frames.push({
         end: end - this.#rest.length,
         message: new ZookeeperMessage(bytes.subarray(at + LENGTH_SIZE, end)),
       });
       at = end;
     }
     this.#rest = bytes.subarray(at);
-    return found;
+    return frames;
   }
 }
 
@@ -75,7 +75,7 @@ export class ZookeeperReader implements MessageReader {
   /** The queries without a reply. This is a list and not a map, because all pings share one xid. */
   readonly #pending: Pending[] = [];
   /** The id of the handshake's query. Undefined until the client has sent it. */
-  #handshake: number | undefined;
+  #handshakeId: number | undefined;
   #session: ClientSession | undefined;
   /**
    * True if the connection carries a four-letter admin command, such as `isro`, and has no session.
@@ -89,7 +89,7 @@ export class ZookeeperReader implements MessageReader {
 
   queriesIn(chunk: Buffer, newQuery: () => SentQuery): Ending<Query>[] {
     this.#isAdminCommand ||=
-      this.#handshake === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
+      this.#handshakeId === undefined && /^[a-z]{4}\s*$/.test(chunk.toString('latin1'));
     if (this.#isAdminCommand) return [];
     return this.#frames.client
       .read(chunk)
@@ -124,8 +124,8 @@ export class ZookeeperReader implements MessageReader {
   }
 
   #query(fields: ZookeeperMessage, sent: SentQuery): Query {
-    if (this.#handshake === undefined) {
-      this.#handshake = sent.id;
+    if (this.#handshakeId === undefined) {
+      this.#handshakeId = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
     }
     const xid = fields.int();
@@ -142,13 +142,13 @@ export class ZookeeperReader implements MessageReader {
         : [];
     // A read that also sets a watch is shown as `exists /orders watch`. Names such as `addWatch`
     // say so already.
-    const watch = listens && !name.includes('Watch') ? ' watch' : '';
-    const text = `${name} ${parts.join(', ')}`.trim() + watch;
+    const watchSuffix = listens && !name.includes('Watch') ? ' watch' : '';
+    const text = `${name} ${parts.join(', ')}`.trim() + watchSuffix;
     const query: Query = {
       id: sent.id,
       topic,
       text,
-      shape: name + watch,
+      shape: name + watchSuffix,
       keys: lockOperations.flatMap(({ path }) => path ?? []),
       ...(listens && { listens }),
     };
@@ -166,7 +166,7 @@ export class ZookeeperReader implements MessageReader {
     const xid = fields.int();
     const zxid = fields.long();
     // This special xid marks a notification of a watch, which answers no query.
-    if (xid === EVENT) {
+    if (xid === NOTIFICATION_XID) {
       fields.int(); // the error code
       const type = fields.int();
       fields.int(); // the state of the connection
@@ -190,7 +190,7 @@ export class ZookeeperReader implements MessageReader {
     fields.int(); // the version of the protocol
     const timeout = fields.int();
     const id = fields.long();
-    const inReplyTo = this.#handshake === undefined ? {} : { request: this.#handshake };
+    const inReplyTo = this.#handshakeId === undefined ? {} : { request: this.#handshakeId };
     this.#session = { id, timeout };
     // The server grants no time to a session that has expired.
     if (timeout <= 0) return { ...inReplyTo, text: 'SessionExpired', error: true };

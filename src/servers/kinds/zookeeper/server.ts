@@ -49,7 +49,7 @@ const ownerOf = ({ path, session }: EphemeralZnode): string =>
   isSequential(path) ? path.slice(path.lastIndexOf('/') + 1) : session;
 
 /** Two computed start times that differ by less than this belong to the same process. */
-const SAME_START: Millis = 200;
+const START_TOLERANCE: Millis = 200;
 /** How long a server may take to serve clients after its start, on a busy machine. */
 const SERVING_LIMIT: Millis = 20_000;
 const { now } = clockFrom('0');
@@ -87,10 +87,12 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
       this.#readMetrics().catch(() => undefined),
     );
     const start = nanosToMillis(now()) - metric('zk_uptime');
-    const known = this.#starts.findIndex((knownStart) => Math.abs(knownStart - start) < SAME_START);
-    if (known < 0) this.#starts.push(start);
+    const knownIndex = this.#starts.findIndex(
+      (knownStart) => Math.abs(knownStart - start) < START_TOLERANCE,
+    );
+    if (knownIndex < 0) this.#starts.push(start);
     return {
-      id: String(known < 0 ? this.#starts.length - 1 : known),
+      id: String(knownIndex < 0 ? this.#starts.length - 1 : knownIndex),
       keys: metric('zk_ephemerals_count'),
     };
   }
@@ -129,8 +131,8 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
 
   /** Reads a lock's holder, without a remaining time: only the leader knows when a session ends. */
   async observe(key: string): Promise<ObservedKey> {
-    const first = await this.#holderOf(key);
-    return first === undefined ? null : { value: ownerOf(first) };
+    const holder = await this.#holderOf(key);
+    return holder === undefined ? null : { value: ownerOf(holder) };
   }
 
   async keys(): Promise<readonly string[]> {
@@ -143,8 +145,8 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
    * `delay` is 0.
    */
   async session(key: string): Promise<LockSession | undefined> {
-    const [first, connections] = await Promise.all([this.#holderOf(key), this.word('cons')]);
-    const timeout = new RegExp(`sid=${first?.session},.*?to=(\\d+)`).exec(connections)?.[1];
+    const [holder, connections] = await Promise.all([this.#holderOf(key), this.word('cons')]);
+    const timeout = new RegExp(`sid=${holder?.session},.*?to=(\\d+)`).exec(connections)?.[1];
     return timeout === undefined ? undefined : { ttl: Number(timeout), delay: 0 };
   }
 

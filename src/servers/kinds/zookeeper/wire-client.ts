@@ -23,8 +23,8 @@ const OPERATION_CODES = {
 type Operation = keyof typeof OPERATION_CODES;
 
 /** The fixed xids of pings and of notifications. Those of other queries count up. */
-const PING = -2;
-export const EVENT = -1;
+const PING_XID = -2;
+export const NOTIFICATION_XID = -1;
 const PASSWORD_SIZE = 16;
 const PROTOCOL_VERSION = 0;
 /** The mode of a watch that covers a whole subtree, and stays after it has fired. */
@@ -200,10 +200,10 @@ export class ZookeeperConnection {
   }
 
   #handle(answer: ZookeeperMessage): void {
-    const number = answer.int();
+    const xid = answer.int();
     const zxid = answer.long();
     const code = answer.int();
-    if (number === EVENT) {
+    if (xid === NOTIFICATION_XID) {
       const type = answer.int();
       answer.int(); // the state of the connection
       const path = answer.text();
@@ -212,8 +212,8 @@ export class ZookeeperConnection {
       return;
     }
     if (zxid > this.seen) this.seen = zxid;
-    const waiting = this.#pending.get(number);
-    this.#pending.delete(number);
+    const waiting = this.#pending.get(xid);
+    this.#pending.delete(xid);
     if (code === 0) waiting?.resolve(answer);
     else waiting?.reject(new ZookeeperRefusal(code));
   }
@@ -229,13 +229,13 @@ export class ZookeeperConnection {
   /** As `ask`, but `pending` is called before any later notification is handled. */
   send(operation: Operation, body: readonly Buffer[], pending: PendingQuery): void {
     this.#queryCount += 1;
-    const number = operation === 'ping' ? PING : this.#queryCount;
+    const xid = operation === 'ping' ? PING_XID : this.#queryCount;
     if (this.ended.aborted) {
       pending.reject(new Error('the connection has ended'));
     } else {
-      this.#pending.set(number, pending);
+      this.#pending.set(xid, pending);
       this.#socket.write(
-        sized(Buffer.concat([int(number), int(OPERATION_CODES[operation]), ...body])),
+        sized(Buffer.concat([int(xid), int(OPERATION_CODES[operation]), ...body])),
       );
     }
   }

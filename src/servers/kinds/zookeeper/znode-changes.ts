@@ -70,7 +70,7 @@ const ownerIn = (stat: ZookeeperMessage): bigint => {
   return stat.long();
 };
 
-const unlessGone = (error: unknown): undefined => {
+const ignoreMissingZnode = (error: unknown): undefined => {
   if (error instanceof ZookeeperRefusal && error.code === NO_NODE) return undefined;
   throw error;
 };
@@ -123,7 +123,9 @@ export class ZnodeChanges {
   }
 
   async #readZnode(path: string): Promise<void> {
-    const stat = await this.#connection.ask('exists', text(path), NO_WATCH).catch(unlessGone);
+    const stat = await this.#connection
+      .ask('exists', text(path), NO_WATCH)
+      .catch(ignoreMissingZnode);
     if (stat) this.#znodes.set(path, { owner: ownerIn(stat) });
     else this.#znodes.delete(path);
   }
@@ -131,7 +133,9 @@ export class ZnodeChanges {
   async #readTree(path: string): Promise<void> {
     if (path === '/zookeeper') return; // the server's own data
     if (path !== '/') await this.#readZnode(path);
-    const reply = await this.#connection.ask('children', text(path), NO_WATCH).catch(unlessGone);
+    const reply = await this.#connection
+      .ask('children', text(path), NO_WATCH)
+      .catch(ignoreMissingZnode);
     const children = reply ? Array.from({ length: reply.int() }, reply.text) : [];
     await Promise.all(
       children.map((child) => this.#readTree(`${path === '/' ? '' : path}/${child}`)),

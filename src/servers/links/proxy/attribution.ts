@@ -62,18 +62,18 @@ export interface ReportedChange {
   mayBeExpiry(at: Millis): boolean;
 }
 
-export interface Attributed<Found> {
+export interface Attributed<KindSuspect> {
   /** The client and its query, each only if it is certain. */
   readonly author: { readonly by?: string; readonly request?: number };
   /** The queries that may have made the change. */
-  readonly suspects: readonly Found[];
+  readonly suspects: readonly KindSuspect[];
   readonly isUnprompted: boolean;
 }
 
-interface WaitingChange<Change, Found> {
+interface WaitingChange<Change, KindSuspect> {
   readonly change: Change;
   readonly at: Millis;
-  readonly write: (attributed: Attributed<Found>) => void;
+  readonly write: (attributed: Attributed<KindSuspect>) => void;
 }
 
 /** Names the client if all queries are its own, and the query too if there is only one. */
@@ -84,11 +84,11 @@ const authorAmong = ([first, ...others]: readonly SentQuery[]): Attributed<never
 
 export class Attribution<
   Change extends ReportedChange,
-  Found extends Suspect<Change> = Suspect<Change>,
+  KindSuspect extends Suspect<Change> = Suspect<Change>,
 > {
   /** For each suspect, the changes that it is known to have made, such as `delete /orders`. */
-  readonly #suspects = new Map<Found, Set<string>>();
-  readonly #waiting: WaitingChange<Change, Found>[] = [];
+  readonly #suspects = new Map<KindSuspect, Set<string>>();
+  readonly #waiting: WaitingChange<Change, KindSuspect>[] = [];
   #timer: NodeJS.Timeout | undefined;
   #knowsAllQueries = true;
 
@@ -97,12 +97,12 @@ export class Attribution<
     return this.#knowsAllQueries;
   }
 
-  get suspects(): readonly Found[] {
+  get suspects(): readonly KindSuspect[] {
     return [...this.#suspects.keys()];
   }
 
   /** Adds a suspect. Beyond the limit, it drops the oldest answered one, or else the oldest. */
-  add(suspect: Found): void {
+  add(suspect: KindSuspect): void {
     this.#suspects.set(suspect, new Set());
     if (this.#suspects.size <= MAX_SUSPECTS) return;
     const all = [...this.#suspects.keys()];
@@ -113,7 +113,7 @@ export class Attribution<
   }
 
   /** Drops a suspect that the server has refused, and that has therefore changed nothing. */
-  clear(suspect: Found): void {
+  clear(suspect: KindSuspect): void {
     this.#suspects.delete(suspect);
     this.review();
   }
@@ -127,7 +127,7 @@ export class Attribution<
   }
 
   /** Calls `write` once the author of the change is decided. Changes keep their order. */
-  report(change: Change, write: (attributed: Attributed<Found>) => void): void {
+  report(change: Change, write: (attributed: Attributed<KindSuspect>) => void): void {
     this.#waiting.push({ change, at: now(), write });
     this.review();
   }
@@ -167,8 +167,8 @@ export class Attribution<
    * Sorts the suspects by their part in a change. It also drops those that can explain no more
    * changes: lost queries, and those whose changes the watch has reported already.
    */
-  #groupSuspects(change: Change, at: Millis): Record<Involvement, Found[]> {
-    const involved: Record<Involvement, Found[]> = { did: [], may: [], 'did-not': [] };
+  #groupSuspects(change: Change, at: Millis): Record<Involvement, KindSuspect[]> {
+    const involved: Record<Involvement, KindSuspect[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.query;
       const isLost = suspect.position === undefined && at - passedAt > LOST_AFTER;
@@ -186,8 +186,8 @@ export class Attribution<
   /**
    * Returns what is known about a change, and how long after it more facts are worth waiting for.
    */
-  #examine({ change, at }: WaitingChange<Change, Found>): {
-    attributed: Attributed<Found>;
+  #examine({ change, at }: WaitingChange<Change, KindSuspect>): {
+    attributed: Attributed<KindSuspect>;
     maxWait: Millis;
   } {
     const involved = this.#groupSuspects(change, at);

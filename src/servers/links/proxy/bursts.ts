@@ -39,10 +39,10 @@ export const bursts = (
     },
     fromServer(chunk) {
       if (!beginsBurst('server')) return toClient(chunk);
-      const request = unanswered;
+      const queryId = unanswered;
       unanswered = undefined;
       toClient(chunk, {
-        ...(request !== undefined && { request }),
+        ...(queryId !== undefined && { request: queryId }),
         text: plural(chunk.length, 'byte'),
       });
     },

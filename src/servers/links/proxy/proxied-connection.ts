@@ -310,7 +310,7 @@ export class ProxiedConnection {
     return this.#isOpen && !this.#sockets.client.isPaused();
   }
 
-  get sent(): number {
+  get bytesSent(): number {
     return this.#tcpSockets.client.bytesRead;
   }
 

@@ -108,15 +108,15 @@ class ProxyHost implements ProxyCalls {
    * @returns the protocol of each server that has one, by the server's name
    */
   #openKinds(
-    { servers: all, keys }: ProxyPlan,
+    { servers: allServers, keys }: ProxyPlan,
     log: ProxyLog,
     clock: Clock,
   ): ReadonlyMap<string, KindProxy['protocol']> {
     const protocols = new Map<string, KindProxy['protocol']>();
     // A Redis primary and its replicas, for example, share one function to open their kind.
-    const openers = new Set(all.flatMap(({ role }) => this.#kinds[role] ?? []));
+    const openers = new Set(allServers.flatMap(({ role }) => this.#kinds[role] ?? []));
     for (const open of openers) {
-      const servers = all.filter(({ role }) => this.#kinds[role] === open);
+      const servers = allServers.filter(({ role }) => this.#kinds[role] === open);
       const kind = open({
         servers,
         keys: new LockKeys(keys),
@@ -146,7 +146,10 @@ class ProxyHost implements ProxyCalls {
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {
         this.#connections.delete(connection);
-        this.#sentEarlier.set(route.by, (this.#sentEarlier.get(route.by) ?? 0) + connection.sent);
+        this.#sentEarlier.set(
+          route.by,
+          (this.#sentEarlier.get(route.by) ?? 0) + connection.bytesSent,
+        );
       },
     });
     this.#connections.add(connection);
@@ -213,7 +216,7 @@ class ProxyHost implements ProxyCalls {
     return {
       openConnections: ownConnections.filter(({ hasClient }) => hasClient).length,
       sent: ownConnections.reduce(
-        (sum, { sent }) => sum + sent,
+        (sum, { bytesSent }) => sum + bytesSent,
         this.#sentEarlier.get(contender) ?? 0,
       ),
     };

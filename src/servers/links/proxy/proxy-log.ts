@@ -85,7 +85,7 @@ export class ProxyLog {
   #waiting: string[] = [];
   #lineCount = 0;
   /** The value of `#lineCount` at the last tick. */
-  #reported = 0;
+  #reportedLineCount = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
   #lastActive: Nanos;
@@ -147,8 +147,8 @@ export class ProxyLog {
   #tick(): void {
     if (this.#state === 'recording') this.#noticeOverload(this.#noticeStall());
     this.flush();
-    if (this.#reported < this.#lineCount) this.#options.onWrite();
-    this.#reported = this.#lineCount;
+    if (this.#reportedLineCount < this.#lineCount) this.#options.onWrite();
+    this.#reportedLineCount = this.#lineCount;
   }
 
   flush(): void {

@@ -52,7 +52,7 @@ interface ActiveTrap {
    * A trap with `spec.followedBy`, such as `COMMIT`, lets its matching query pass, and catches the
    * next query of that shape on the same connection. This field is set at the match.
    */
-  followed?: ProxiedConnection;
+  matchedConnection?: ProxiedConnection;
   caught?: CaughtQuery;
   /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
@@ -73,18 +73,18 @@ const covers = (
  * @returns whether it is the query that the trap waits for
  */
 const countAndMatch = (trap: ActiveTrap, connection: ProxiedConnection, query: Query): boolean => {
-  const { spec, followed } = trap;
+  const { spec, matchedConnection } = trap;
   // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
   // too.
   const shape = bounded(query.shape);
-  if (followed) return followed === connection && shape === spec.followedBy;
+  if (matchedConnection) return matchedConnection === connection && shape === spec.followedBy;
   // `notOn` excludes families of keys, in which `worker:*:alive` stands for `worker:17:alive`.
   if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(query.keys) }))) return false;
   if (spec.shape !== undefined && spec.shape !== shape) return false;
   trap.matchCount += 1;
   if (trap.matchCount < spec.count) return false;
   if (spec.followedBy === undefined) return true;
-  trap.followed = connection;
+  trap.matchedConnection = connection;
   return false;
 };
 
@@ -114,7 +114,7 @@ export class Traps implements ConnectionTraps {
   #catch(trap: ActiveTrap, connection: ProxiedConnection, chunk: Chunk<Query>, query: Query): void {
     const commit = trap.spec.holds === 'commit' ? connection.holdCommit(chunk) : undefined;
     // If the commit cannot be held, as inside a transaction, the query itself is held instead.
-    const goesOn = trap.spec.holds === 'reply' || commit !== undefined;
+    const reachesServer = trap.spec.holds === 'reply' || commit !== undefined;
     const comments = connection.commentsOf(query);
     const trapped: TrappedQuery = {
       id: query.id,
@@ -122,16 +122,16 @@ export class Traps implements ConnectionTraps {
       text: bounded(query.text),
       keys: boundedKeys(query.keys),
       // An error can replace only a query that has not reached the server.
-      errors: goesOn ? [] : connection.errorsFor(query),
+      errors: reachesServer ? [] : connection.errorsFor(query),
       ...(commit && { hasRun: true }),
       ...(comments && { comments }),
     };
     const passing = new Set(
-      connection.waitingQueries.filter((waiting) => goesOn || waiting !== chunk),
+      connection.waitingQueries.filter((waiting) => reachesServer || waiting !== chunk),
     );
     trap.caught = { connection, chunk, query: trapped, passing, commit };
     const limit = query.shape === 'COMMIT' ? COMMIT_LIMIT : REPLY_LIMIT;
-    if (goesOn) trap.timer = setTimeout(() => this.#spring(trap), limit);
+    if (reachesServer) trap.timer = setTimeout(() => this.#spring(trap), limit);
     else this.#spring(trap);
   }
 

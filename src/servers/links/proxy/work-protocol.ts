@@ -33,10 +33,10 @@ export const workProtocol = (context: ConnectionContext, call: string | undefine
       }),
     repliesIn: (chunk) =>
       described(replies.read(chunk), ({ start: [, status] }) => {
-        const request = unanswered.shift();
-        if (request === undefined) return undefined;
+        const queryId = unanswered.shift();
+        if (queryId === undefined) return undefined;
         return {
-          request,
+          request: queryId,
           text: status,
           ...(Number(status) >= FIRST_ERROR_STATUS && { error: true }),
         };

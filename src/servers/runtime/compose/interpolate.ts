@@ -26,7 +26,7 @@ const LOCAL_MODE_VARIABLES = [
 type LookUpVariable = (name: string) => string | undefined;
 
 /** @throws UsageError for any other form of substitution, which compose would treat differently. */
-export const interpolate = (text: string, value: LookUpVariable): string =>
+export const interpolate = (text: string, lookUp: LookUpVariable): string =>
   text.replace(VARIABLE, (form, name: string | undefined, fallback: string | undefined) => {
     if (form === '$$') return '$';
     if (name === undefined) {
@@ -34,7 +34,7 @@ export const interpolate = (text: string, value: LookUpVariable): string =>
         hint: 'Write ${NAME}, ${NAME:-default} or $$.',
       });
     }
-    return value(name) || (fallback ?? '');
+    return lookUp(name) || (fallback ?? '');
   });
 
 /**

@@ -164,7 +164,7 @@ const withOwnLinks = (
   { apart, others }: NonNullable<ClusterRequirements['contenders']>,
 ): NamespacePlan => {
   const contenderLinks = namespace.links.filter(({ from }) => from === 'contenders');
-  const own = apart.flatMap((contender, index) =>
+  const ownLinks = apart.flatMap((contender, index) =>
     contenderLinks.map((link) => ({
       ...link,
       name: `${contender}>${link.to}`,
@@ -175,11 +175,14 @@ const withOwnLinks = (
   const remainingLinks = others
     ? namespace.links
     : namespace.links.filter((link) => !contenderLinks.includes(link));
-  const unused = new Set(others ? [] : contenderLinks.map(({ port }) => port));
+  const unusedPorts = new Set(others ? [] : contenderLinks.map(({ port }) => port));
   return {
     ...namespace,
-    links: [...remainingLinks, ...own],
-    ports: [...namespace.ports.filter((port) => !unused.has(port)), ...own.map(({ port }) => port)],
+    links: [...remainingLinks, ...ownLinks],
+    ports: [
+      ...namespace.ports.filter((port) => !unusedPorts.has(port)),
+      ...ownLinks.map(({ port }) => port),
+    ],
   };
 };
 
@@ -220,17 +223,19 @@ export const servicesFor = (
     'ledger',
     ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
   ]);
-  const onlyOne = requirements.topologies.every((kind) => kind === 'single');
+  const needsOneServer = requirements.topologies.every((kind) => kind === 'single');
   // The role `independent` is a Redis without replication. The file has several for Redlock, and
   // only as many are started as the run needs.
-  const count = onlyOne ? 1 : (requirements.servers?.independent ?? Number.POSITIVE_INFINITY);
-  const all = Object.entries(file.services).filter(([, service]) =>
+  const independentCount = needsOneServer
+    ? 1
+    : (requirements.servers?.independent ?? Number.POSITIVE_INFINITY);
+  const candidates = Object.entries(file.services).filter(([, service]) =>
     wanted.has(service.labels['redlock-chaos.role'] as NodeRole),
   );
-  const surplus = all
+  const surplus = candidates
     .filter(([, service]) => service.labels['redlock-chaos.role'] === 'independent')
-    .slice(count);
-  return all.filter((entry) => !surplus.includes(entry));
+    .slice(independentCount);
+  return candidates.filter((entry) => !surplus.includes(entry));
 };
 
 /**
@@ -280,7 +285,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
   checkNames(file, requirements, new Set(services.map(([name]) => name)));
   const groups = groupNamespaces(services, requirements);
   // A merged namespace takes the name of its first member.
-  const merged = new Map(
+  const mergedNameOf = new Map(
     [...groups].flatMap(([, members]) =>
       members.map((namespace) => [namespace, members[0] ?? namespace] as const),
     ),
@@ -296,7 +301,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
     return {
       name,
       role,
-      namespace: merged.get(namespace) ?? namespace,
+      namespace: mergedNameOf.get(namespace) ?? namespace,
       port,
       service: {
         ...servicePlan(name, service, command),

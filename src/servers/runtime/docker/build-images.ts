@@ -121,15 +121,15 @@ const fillRoot = async (
   root: string,
   { program, paths, folders, loads }: ImageRecipe,
 ): Promise<void> => {
-  const main = realpathSync(requireProgram(program));
+  const mainProgram = realpathSync(requireProgram(program));
   for (const [name, to] of Object.entries(paths)) copyInto(root, requireProgram(name), to);
-  const binaries = [...Object.keys(paths).map(requireProgram), ...(loads?.(main) ?? [])];
+  const binaries = [...Object.keys(paths).map(requireProgram), ...(loads?.(mainProgram) ?? [])];
   for (const binary of binaries) {
     for (const library of await librariesOf(binary)) copyInto(root, library, library);
   }
   // The filter skips symbolic links whose target is not installed.
   const options = { recursive: true, dereference: true, filter: existsSync };
-  for (const [from, to] of Object.entries(folders?.(main) ?? {})) {
+  for (const [from, to] of Object.entries(folders?.(mainProgram) ?? {})) {
     cpSync(from, join(root, to), options);
   }
   mkdirSync(join(root, 'etc'), { recursive: true });
@@ -195,7 +195,7 @@ const removeReplaced = async (
 const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
   const version = await versionOf(requireProgram(recipe.program));
   const name = `${ownRepository(recipe.name)}:${tagOf(version)}`;
-  const before = await imageId(docker, name);
+  const replacedId = await imageId(docker, name);
   const root = makeTempFolder('redlock-chaos-images');
   try {
     await fillRoot(root, recipe);
@@ -203,7 +203,7 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
-  await removeReplaced(docker, before, await imageId(docker, name));
+  await removeReplaced(docker, replacedId, await imageId(docker, name));
   return name;
 };
 

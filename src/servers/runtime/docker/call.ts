@@ -33,8 +33,8 @@ const ADVICE: readonly (readonly [words: RegExp, hint: string])[] = [
   ],
 ];
 
-const adviceOn = (words: string): { readonly hint?: string } => {
-  const hint = ADVICE.find(([pattern]) => pattern.test(words))?.[1];
+const adviceOn = (message: string): { readonly hint?: string } => {
+  const hint = ADVICE.find(([pattern]) => pattern.test(message))?.[1];
   return hint === undefined ? {} : { hint };
 };
 
@@ -57,8 +57,8 @@ export const call = async <T>(
   } catch (cause) {
     timeout.abort();
     if (cause instanceof InfrastructureError) throw cause;
-    const words = engineMessageOf(cause);
-    throw new InfrastructureError(`Docker, ${what}: ${words}`, { ...adviceOn(words), cause });
+    const message = engineMessageOf(cause);
+    throw new InfrastructureError(`Docker, ${what}: ${message}`, { ...adviceOn(message), cause });
   }
 };
 

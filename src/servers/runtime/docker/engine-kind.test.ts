@@ -1,7 +1,7 @@
 /** What is said of an engine, by what it says of itself. */
 import type Docker from 'dockerode';
 import { expect, it } from 'vitest';
-import { checkCounters, leakyNetwork, openPorts } from './engine-kind.ts';
+import { checkThrottleCounters, leakyNetworkWarning, openPortsWarning } from './engine-kind.ts';
 
 /** An engine with these parts beside its own. */
 const engine = (Version: string, parts: readonly string[] = [], platform = ''): Docker => {
@@ -16,15 +16,15 @@ const podman = {
 } as unknown as Docker;
 
 it('refuses to throttle on Podman, which does not count how often it does', async () => {
-  await expect(checkCounters(podman)).rejects.toThrow(
+  await expect(checkThrottleCounters(podman)).rejects.toThrow(
     'the fault throttle cannot be proved on Podman 4.3.1',
   );
-  await checkCounters(engine('20.10.24', ['containerd']));
+  await checkThrottleCounters(engine('20.10.24', ['containerd']));
 });
 
 it('warns of ports that the local network can reach: with Docker before 28, where containers are in a network of this machine', async () => {
   for (const version of ['20.10.24', '27.5.1']) {
-    expect(await openPorts(engine(version))).toMatch(
+    expect(await openPortsWarning(engine(version))).toMatch(
       `Docker ${version} lets machines of its local network reach the ports`,
     );
   }
@@ -34,11 +34,13 @@ it('warns of ports that the local network can reach: with Docker before 28, wher
     engine('27.5.1', [], 'Docker Desktop 4.38.0 (181591)'),
     podman,
   ]) {
-    expect(await openPorts(closed)).toBeUndefined();
+    expect(await openPortsWarning(closed)).toBeUndefined();
   }
 });
 
 it('warns on Podman that the network of a stack may lead to this machine', async () => {
-  expect(await leakyNetwork(podman)).toContain('may be able to reach the ports of this machine');
-  expect(await leakyNetwork(engine('28.0.0'))).toBeUndefined();
+  expect(await leakyNetworkWarning(podman)).toContain(
+    'may be able to reach the ports of this machine',
+  );
+  expect(await leakyNetworkWarning(engine('28.0.0'))).toBeUndefined();
 });

@@ -29,7 +29,7 @@ export const isDesktop = async (docker: Docker): Promise<boolean> =>
  * the option that leaves its bridge without an address:
  * https://github.com/containers/podman/blob/main/pkg/api/handlers/compat/networks.go
  */
-export const leakyNetwork = async (docker: Docker): Promise<string | undefined> =>
+export const leakyNetworkWarning = async (docker: Docker): Promise<string | undefined> =>
   hasComponent(await askVersion(docker), 'Podman')
     ? 'On Podman, the copy of your services may be able to reach the ports of this machine, such as that of your own database. Check that none of their settings points there.'
     : undefined;
@@ -46,7 +46,7 @@ export const psColumns = async (docker: Docker): Promise<string> =>
  * cannot prove that the fault `throttle` took effect.
  * @throws UsageError on Podman, which does not
  */
-export const checkCounters = async (docker: Docker): Promise<void> => {
+export const checkThrottleCounters = async (docker: Docker): Promise<void> => {
   const version = await askVersion(docker);
   if (!hasComponent(version, 'Podman')) return;
   throw new UsageError(
@@ -67,7 +67,7 @@ const FIRST_SAFE_VERSION = 28;
  * Returns a warning if machines of the local network can reach the ports that we publish, and
  * otherwise undefined. Rootless engines and Docker Desktop are not affected.
  */
-export const openPorts = async (docker: Docker): Promise<string | undefined> => {
+export const openPortsWarning = async (docker: Docker): Promise<string | undefined> => {
   const version = await askVersion(docker);
   const { Version } = version;
   const blocksNeighbours =

@@ -111,12 +111,12 @@ const pull = async (
   const authconfig = await findLogin(name).catch((error: InfrastructureError) =>
     say(`${error.message}. Pulling without a login.`),
   );
-  const begin = (timeout: AbortSignal): Promise<NodeJS.ReadableStream> =>
+  const startPull = (timeout: AbortSignal): Promise<NodeJS.ReadableStream> =>
     docker.pull(name, {
       ...(authconfig && { authconfig }),
       abortSignal: AbortSignal.any([timeout, signal]),
     });
-  const stream = await call(`pulling ${name}`, begin, PULL_SILENCE_LIMIT);
+  const stream = await call(`pulling ${name}`, startPull, PULL_SILENCE_LIMIT);
   await followToEnd(`pulling ${name}`, stream as Readable, PULL_SILENCE_LIMIT, signal);
   const id = await imageId(docker, name);
   if (id === undefined) {
@@ -128,8 +128,8 @@ const pull = async (
 };
 
 /** Registries give the same answer for a private image and for one that does not exist. */
-const adviceOn = (words: string, name: string): string =>
-  /unauthorized|denied|authentication|basic auth/i.test(words)
+const adviceOn = (message: string, name: string): string =>
+  /unauthorized|denied|authentication|basic auth/i.test(message)
     ? `Log in with \`docker login ${registryOf(name)}\`, or check the name.`
     : 'Without a registry: `npx redlock-chaos images build` builds images from your own programs, or use --infra local.';
 
@@ -143,10 +143,12 @@ export const chooseImage = async (
   const name = interpolate(template, userValue);
   const id = await imageId(docker, name);
   if (id !== undefined) return { name, id };
-  const own = namedByUser(template) ? undefined : await findBuiltImage(docker, name);
-  if (own) {
-    say(`The image ${name} is not here: using ${own.name}, built from programs of this machine.`);
-    return own;
+  const builtImage = namedByUser(template) ? undefined : await findBuiltImage(docker, name);
+  if (builtImage) {
+    say(
+      `The image ${name} is not here: using ${builtImage.name}, built from programs of this machine.`,
+    );
+    return builtImage;
   }
   try {
     say(`Pulling ${name} …`);

@@ -106,12 +106,12 @@ export class Namespaces {
 
   async createMember(
     service: ServicePlan,
-    owner: Container,
+    idleContainer: Container,
     signal: AbortSignal,
   ): Promise<Container> {
     const options = memberOptions(
       service,
-      owner.id,
+      idleContainer.id,
       await this.#resources.image(service, signal),
       this.#resources.labels,
     );
@@ -120,7 +120,7 @@ export class Namespaces {
     return container;
   }
 
-  ownerOf(namespace: string): Container {
+  idleContainerOf(namespace: string): Container {
     return this.#namespace(namespace).container;
   }
 

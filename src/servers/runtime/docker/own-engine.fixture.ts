@@ -98,26 +98,26 @@ export class OwnEngine implements AsyncDisposable {
 
   /** Starts dockerd; resolves when it answers. */
   async startAgain(): Promise<void> {
-    const at = (name: string): string => join(this.folder, name);
-    const places = [
+    const pathOf = (name: string): string => join(this.folder, name);
+    const pathOptions = [
       '--host',
       `unix://${this.socket}`,
       '--data-root',
-      at('data'),
+      pathOf('data'),
       '--exec-root',
-      at('exec'),
+      pathOf('exec'),
       '--pidfile',
-      at('pid'),
+      pathOf('pid'),
     ];
     // The systemd driver would fail inside a PID namespace: systemd has other ids for our
     // processes, and would not find them.
     const cgroups = ['--exec-opt', 'native.cgroupdriver=cgroupfs'];
     this.#engine = this.#spawn(
-      [...this.beside, '--mount', 'dockerd', ...places, ...cgroups, ...this.#dockerdArguments],
-      openSync(at('log'), 'a'),
+      [...this.beside, '--mount', 'dockerd', ...pathOptions, ...cgroups, ...this.#dockerdArguments],
+      openSync(pathOf('log'), 'a'),
     );
     const ended = once(this.#engine, 'exit').then(() => {
-      throw new Error(`dockerd ended: ${readFileSync(at('log'), 'utf8').slice(-2_000)}`);
+      throw new Error(`dockerd ended: ${readFileSync(pathOf('log'), 'utf8').slice(-2_000)}`);
     });
     ended.catch(() => {});
     const answers = (): Promise<true | undefined> =>
@@ -143,7 +143,7 @@ export class OwnEngine implements AsyncDisposable {
    * @returns the address of the engine's end
    */
   connect(): string {
-    const [ours, its] = ADDRESSES;
+    const [testAddress, engineAddress] = ADDRESSES;
     const ip = (...words: string[]): Buffer => execFileSync('ip', words);
     ip(
       'link',
@@ -157,16 +157,16 @@ export class OwnEngine implements AsyncDisposable {
       'netns',
       String(this.#namespaceHolder.pid),
     );
-    ip('address', 'add', `${ours}/30`, 'dev', 'rlc-test');
+    ip('address', 'add', `${testAddress}/30`, 'dev', 'rlc-test');
     ip('link', 'set', 'rlc-test', 'up');
     const [enter = '', ...words] = this.beside;
     execFileSync(enter, [
       ...words,
       'sh',
       '-c',
-      `ip address add ${its}/30 dev rlc-test && ip link set rlc-test up`,
+      `ip address add ${engineAddress}/30 dev rlc-test && ip link set rlc-test up`,
     ]);
-    return its;
+    return engineAddress;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

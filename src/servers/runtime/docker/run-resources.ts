@@ -45,11 +45,11 @@ export class RunResources {
 
   /** The name of a service's image. It is chosen, and pulled if need be, only once. */
   async image(service: Pick<ServicePlan, 'image'>, signal: AbortSignal): Promise<string> {
-    const known =
+    const chosen =
       this.#images.get(service.image) ??
       chooseImage(this.#docker, service.image, this.#say, signal);
-    this.#images.set(service.image, known);
-    return (await known).name;
+    this.#images.set(service.image, chosen);
+    return (await chosen).name;
   }
 
   async images(): Promise<Readonly<Record<string, string>>> {
@@ -111,13 +111,13 @@ export class RunResources {
   ): Promise<T> {
     signal.throwIfAborted();
     this.failIfOver(what);
-    const work = create(this.#ended.signal);
-    this.#creations.add(work);
-    const settled = (): void => {
-      this.#creations.delete(work);
+    const creation = create(this.#ended.signal);
+    this.#creations.add(creation);
+    const forget = (): void => {
+      this.#creations.delete(creation);
     };
-    work.then(settled, settled);
-    return await call(what, () => work, START_LIMIT);
+    creation.then(forget, forget);
+    return await call(what, () => creation, START_LIMIT);
   }
 
   failIfOver(what: string): void {

@@ -62,13 +62,13 @@ export class RunningStack implements AsyncDisposable {
   /**
    * For each service, the user's files and folders that are copied in, since they are not mounted.
    */
-  readonly #copies: ReadonlyMap<string, readonly PathCopy[]>;
+  readonly #pathCopies: ReadonlyMap<string, readonly PathCopy[]>;
   readonly #copier: StackCopier;
   /** The containers and volumes that have their copies of the user's files. */
   readonly #filled = { services: new Set<string>(), volumes: new Set<string>() };
   /** Compose does not lock a project against concurrent commands, so changes run one at a time. */
   readonly #enqueue = pLimit(1);
-  readonly #doing: SetupWait['doing'];
+  readonly #showProgress: SetupWait['doing'];
   /**
    * How long the services may take to get ready. Setups and health checks wait for each other, so
    * they share one limit.
@@ -76,11 +76,11 @@ export class RunningStack implements AsyncDisposable {
   readonly readyLimit: Millis;
 
   constructor(docker: Docker, stack: Stack, options: IsolateOptions, setupWait?: SetupWait) {
-    this.#doing = setupWait?.doing;
+    this.#showProgress = setupWait?.doing;
     this.readyLimit = setupWait && stack.setups.length > 0 ? setupWait.limit : READY_LIMIT;
     this.#docker = docker;
     this.#stack = stack;
-    ({ file: this.#file, copies: this.#copies } = isolateStack(stack, options));
+    ({ file: this.#file, copies: this.#pathCopies } = isolateStack(stack, options));
     this.#copier = new StackCopier(docker, options);
   }
 
@@ -106,7 +106,7 @@ export class RunningStack implements AsyncDisposable {
 
   /** The paths of the files that are written into a service's container, and not mounted. */
   writtenFilesOf(service: string): string[] {
-    const copies = this.#copies.get(service) ?? [];
+    const copies = this.#pathCopies.get(service) ?? [];
     return [
       ...copies.flatMap((copy) => ('target' in copy ? copy.target : [])),
       ...inlineFilesOf(this.#stack.project, service),
@@ -142,10 +142,10 @@ export class RunningStack implements AsyncDisposable {
       for (const service of [server, ...setups]) this.#filled.services.delete(service);
       for (const volume of volumes) this.#filled.volumes.delete(volume);
       // Only the setups on which the server depends run before it. `setUpAgain` repeats the others.
-      const preparing = dependenciesOf(this.#stack.project, server).filter((name) =>
+      const earlierSetups = dependenciesOf(this.#stack.project, server).filter((name) =>
         setups.includes(name),
       );
-      for (const service of [...preparing, server]) this.#removed.add(service);
+      for (const service of [...earlierSetups, server]) this.#removed.add(service);
     });
   }
 
@@ -202,7 +202,7 @@ export class RunningStack implements AsyncDisposable {
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
     const started = services.filter((service) => !isRole(this.#stack, service));
-    const hasCopies = unfilled.some((service) => this.#copies.get(service)?.length);
+    const hasCopies = unfilled.some((service) => this.#pathCopies.get(service)?.length);
     const hasTemplates = started.length < services.length;
     if (hasCopies || hasTemplates) await up('--no-start', services);
     for (const service of unfilled) await this.#copyUserFiles(service, signal);
@@ -214,7 +214,7 @@ export class RunningStack implements AsyncDisposable {
    * come first, since a file's target may lie in one of them.
    */
   async #copyUserFiles(service: string, signal: AbortSignal): Promise<void> {
-    const copies = this.#copies.get(service) ?? [];
+    const copies = this.#pathCopies.get(service) ?? [];
     for (const copy of copies) {
       if (!('volume' in copy) || this.#filled.volumes.has(copy.volume)) continue;
       // A server may refuse settings and keys that others can write.
@@ -240,10 +240,10 @@ export class RunningStack implements AsyncDisposable {
     const deadline = abortedAfter(this.readyLimit, stop);
     let awaited = 'the services of --stack';
     using _ = showWait(
-      this.#doing,
+      this.#showProgress,
       () => awaited,
       async () => {
-        const { service } = (await this.#firstNotReady(services)) ?? {};
+        const { service } = (await this.#worstNotReady(services)) ?? {};
         awaited = service ?? awaited;
         return service === undefined ? '' : await readLog(this.container(service), service);
       },
@@ -252,17 +252,17 @@ export class RunningStack implements AsyncDisposable {
     try {
       await this.#composeUp(services, deadline);
       isStarted = true;
-      let notReady = await this.#firstNotReady(services);
+      let notReady = await this.#worstNotReady(services);
       while (notReady) {
         if (notReady.isFinal) {
           throw new InfrastructureError(`${notReady.service} ${notReady.reason}`);
         }
         await pause(POLL_INTERVAL, deadline);
-        notReady = await this.#firstNotReady(services);
+        notReady = await this.#worstNotReady(services);
       }
     } catch (cause) {
       stop.throwIfAborted();
-      const notReady = await this.#firstNotReady(services).catch(() => undefined);
+      const notReady = await this.#worstNotReady(services).catch(() => undefined);
       const onlyOptionalAreLate = notReady?.isOptional && isStarted && deadline.aborted;
       if (onlyOptionalAreLate) return;
       // A service explains the failure only if it has failed for good, or has used up the time.
@@ -294,7 +294,7 @@ export class RunningStack implements AsyncDisposable {
    * The most serious of the services that are not ready: one that has failed for good, or else a
    * required one, or else an optional one. Undefined if all are ready.
    */
-  async #firstNotReady(services: readonly string[]): Promise<NotReady | undefined> {
+  async #worstNotReady(services: readonly string[]): Promise<NotReady | undefined> {
     const reasons = await Promise.all(
       services.map(async (service) =>
         this.#whyNotReady(service, (await this.#inspect(service)).State),

@@ -71,7 +71,7 @@ export class DockerRuntime implements Runtime {
   readonly #namespaces: Namespaces;
   readonly #processes: ServerProcesses;
   /** The plans of the servers that we started ourselves, by name. */
-  readonly #services = new Map<string, ServicePlan>();
+  readonly #ownServicePlans = new Map<string, ServicePlan>();
   /** The content of the preload library, by the image's name in the compose file. */
   readonly #preloads = new Map<string, Buffer>();
   #stack: RunningStack | undefined;
@@ -132,18 +132,18 @@ export class DockerRuntime implements Runtime {
     { service, namespace, processControls }: NodePlan,
     signal: AbortSignal,
   ): Promise<void> {
-    const wanted = processControls
+    const plan = processControls
       ? { ...service, environment: { ...service.environment, ...CONTROLS_ENVIRONMENT } }
       : service;
     const container = await this.#namespaces.createMember(
-      wanted,
-      this.#namespaces.ownerOf(namespace),
+      plan,
+      this.#namespaces.idleContainerOf(namespace),
       signal,
     );
     const preload = processControls ? this.#preloads.get(service.image) : undefined;
     if (preload) await copyControls(container, preload);
     await copyServiceFiles(container, service);
-    this.#services.set(service.name, service);
+    this.#ownServicePlans.set(service.name, service);
     await this.#resources.startContainer(service.name, container, signal);
   }
 
@@ -196,7 +196,7 @@ export class DockerRuntime implements Runtime {
       settings,
       signal,
     );
-    const Container = this.#namespaces.ownerOf(namespace).id;
+    const Container = this.#namespaces.idleContainerOf(namespace).id;
     const join = (abortSignal: AbortSignal) => {
       // dockerode accepts the signal, though its types do not say so.
       const options = { Container, abortSignal };
@@ -263,7 +263,7 @@ export class DockerRuntime implements Runtime {
 
   /** Resolves a path in the server's working folder. */
   #path(node: string, path: string): string {
-    return posix.join(this.#services.get(node)?.workingDir ?? '/', path);
+    return posix.join(this.#ownServicePlans.get(node)?.workingDir ?? '/', path);
   }
 
   async readFile(node: string, path: string): Promise<Buffer | undefined> {

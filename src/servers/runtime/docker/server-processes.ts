@@ -56,14 +56,14 @@ export class ServerProcesses {
     const container = this.#members.get(node);
     const { State, Config } = await this.#inspect(node);
     // A clean shutdown uses the container's own stop signal, if it has one.
-    const sent =
+    const actualSignal =
       signal === 'SIGTERM' ? (Config as { StopSignal?: string }).StopSignal || signal : signal;
     await callUnlessGone(`killing ${node}`, (abortSignal) =>
-      container.kill({ signal: sent, abortSignal }),
+      container.kill({ signal: actualSignal, abortSignal }),
     );
     // We compare process ids instead of waiting for the container: if something has started it
     // again, the wait would not end.
-    await until(KILL_LIMIT, `${node} ending after ${sent}`, async () => {
+    await until(KILL_LIMIT, `${node} ending after ${actualSignal}`, async () => {
       const currentPid = await this.processId(node);
       // The engine reports the id 0 for a container that is not running.
       const hasEnded = currentPid === 0 || currentPid !== State.Pid;

@@ -57,7 +57,7 @@ export class StackCopier {
     signal: AbortSignal,
   ): Promise<void> {
     // Docker Desktop lets any user write to a mounted folder, so the copy must allow that too.
-    const opensFiles = isForOwnCode && (await isDesktop(this.#docker));
+    const needsWriteAccess = isForOwnCode && (await isDesktop(this.#docker));
     // Two containers are needed, because the engine locks a container while it reads or writes an
     // archive.
     await using from = await this.#mount({ Type: 'bind', Source: source, ReadOnly: true });
@@ -86,7 +86,7 @@ export class StackCopier {
     }
     const copy = async (): Promise<void> => {
       const original = await from.container.getArchive({ path: MOUNTED_AT, abortSignal: stop });
-      const archive = opensFiles ? writableForAll(original) : original;
+      const archive = needsWriteAccess ? writableForAll(original) : original;
       await to.container.putArchive(Readable.from(withSizeLimit(archive), { objectMode: false }), {
         path: '/',
         abortSignal: stop,

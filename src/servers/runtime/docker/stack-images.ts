@@ -7,7 +7,7 @@ import { builderOf, imageOf, type Project } from '../stack/project.ts';
 import { type Stack, type StackServer, servicesOf, tcpPortsIn } from '../stack/stack.ts';
 import { call } from './call.ts';
 import { connectEngine } from './engine.ts';
-import { leakyNetwork } from './engine-kind.ts';
+import { leakyNetworkWarning } from './engine-kind.ts';
 import { imageId } from './images.ts';
 
 /**
@@ -56,7 +56,7 @@ export const fetchStackImages = async (
 ): Promise<StackServer[]> => {
   const { project } = stack;
   const docker = await connectEngine();
-  const warning = await leakyNetwork(docker);
+  const warning = await leakyNetworkWarning(docker);
   if (warning !== undefined) say(warning);
   for (const [name] of servicesOf(stack)) {
     // One service may use the image that another builds.

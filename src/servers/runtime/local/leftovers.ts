@@ -45,8 +45,8 @@ export const serversIn = (folder: string): number[] => {
     file === `${folder}.log` || (dirname(file) === folder && file.endsWith('.log'));
   const logsThere = (pid: string): boolean =>
     [STDERR, LOG_DESCRIPTOR].some((descriptor) => isLog(procLink(pid, `fd/${descriptor}`)));
-  const others = everyPid().filter((pid) => pid !== process.pid);
-  return others.filter((pid) => worksThere(String(pid)) || logsThere(String(pid)));
+  const otherPids = everyPid().filter((pid) => pid !== process.pid);
+  return otherPids.filter((pid) => worksThere(String(pid)) || logsThere(String(pid)));
 };
 
 /**
@@ -66,16 +66,16 @@ export const endServersIn = (folder: string): Promise<true> =>
  * @throws InfrastructureError if one does not end
  */
 export const removeFolder = async (folder: string): Promise<void> => {
-  const leaving = `${folder}-leaving`;
+  const renamedFolder = `${folder}-leaving`;
   try {
-    renameSync(folder, leaving);
+    renameSync(folder, renamedFolder);
   } catch (cause) {
     // Another process is removing it.
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return;
     throw cause;
   }
-  await endServersIn(leaving);
+  await endServersIn(renamedFolder);
   // The removal is asynchronous: a database has thousands of files, and other runs need this thread
   // meanwhile.
-  await rm(leaving, { recursive: true, force: true });
+  await rm(renamedFolder, { recursive: true, force: true });
 };

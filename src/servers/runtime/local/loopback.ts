@@ -42,9 +42,9 @@ export class LoopbackNetwork implements AsyncDisposable {
       const prefix = `127.${randomInt(1, 255)}.${randomInt(0, 255)}`;
       const reservation = await listen(`${prefix}.254`);
       if (!reservation) continue;
-      const first = await listen(`${prefix}.1`);
-      if (first) {
-        await close(first);
+      const trialListener = await listen(`${prefix}.1`);
+      if (trialListener) {
+        await close(trialListener);
         return new LoopbackNetwork(prefix, reservation);
       }
       await close(reservation);

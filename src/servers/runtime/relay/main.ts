@@ -18,17 +18,17 @@ import type { FromRelay, ToRelay } from './messages.ts';
 import { Tunnel } from './tunnel.ts';
 
 /** We poll, since no event tells that another process has begun to listen. */
-const LOOK_INTERVAL = 50;
+const POLL_INTERVAL = 50;
 
 /** The relay gives its connections odd numbers, and the other end of the tunnel even ones. */
 let lastConnection = -1;
-let ownPorts: readonly number[] = [];
+let relayPorts: readonly number[] = [];
 /** Where the instance serves. Undefined while that is being looked for. */
 let target: Address | undefined;
 let isLooking = false;
 
 const listen = async (addresses: readonly Address[]): Promise<void> => {
-  ownPorts = addresses.map(({ port }) => port);
+  relayPorts = addresses.map(({ port }) => port);
   const listening = addresses.map((address, index) => {
     const server = createServer({ allowHalfOpen: true }, (socket) => {
       lastConnection += 2;
@@ -58,7 +58,7 @@ const observedPort = (): number | undefined => {
       return ''; // the engine has no IPv6
     }
   });
-  return listeningPortsIn(tables.join('\n')).find((port) => !ownPorts.includes(port));
+  return listeningPortsIn(tables.join('\n')).find((port) => !relayPorts.includes(port));
 };
 
 /**
@@ -78,7 +78,7 @@ const awaitPort = async (port: number | undefined): Promise<void> => {
   isLooking = true;
   target = undefined;
   while (!target) {
-    await setTimeout(port === undefined ? 4 * LOOK_INTERVAL : LOOK_INTERVAL);
+    await setTimeout(port === undefined ? 4 * POLL_INTERVAL : POLL_INTERVAL);
     target = await addressOf(port ?? observedPort());
   }
   isLooking = false;

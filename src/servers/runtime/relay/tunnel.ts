@@ -1,7 +1,7 @@
 /**
  * Carries many TCP connections, and messages about them, over one pair of streams. One end runs on
- * this machine, and the other in a relay container, whose standard input and output are the streams.
- * So the relay needs neither a published port nor a way out of its closed network.
+ * this machine, and the other in a relay container, whose standard input and output are the
+ * streams. So the relay needs neither a published port nor a way out of its closed network.
  *
  * A frame has one byte for its kind, four for the number of its connection, four for the length of
  * its content, and then that content.

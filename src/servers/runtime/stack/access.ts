@@ -25,15 +25,15 @@ type Login = { readonly [Key in keyof Access]?: string | undefined };
  * Returns the value of the first of these variables that is set. `NAME_FILE` may name a file with
  * the value of `NAME`.
  */
-type Setting = (...names: string[]) => string | undefined;
+type ReadSetting = (...names: string[]) => string | undefined;
 
 /** Reads a file by its path in the server's container. */
 type ReadFile = (path: string) => string | undefined;
 
-const textOf = (written: string | undefined): string | undefined => {
+const textOf = (hostPath: string | undefined): string | undefined => {
   try {
-    if (written === undefined || !statOf(written)?.isFile()) return undefined;
-    return readFileSync(unescaped(written), 'utf8');
+    if (hostPath === undefined || !statOf(hostPath)?.isFile()) return undefined;
+    return readFileSync(unescaped(hostPath), 'utf8');
   } catch {
     return undefined; // The server then refuses our login, and that error is shown.
   }
@@ -58,7 +58,7 @@ const fileIn = (project: Project, service: Service, path: string): string | unde
   return mount && textOf(posix.join(mount.source ?? '', posix.relative(mount.target, path)));
 };
 
-const postgresLogin = (setting: Setting): Login => {
+const postgresLogin = (setting: ReadSetting): Login => {
   // Bitnami's image makes its named user an ordinary one, and has this variable for the superuser.
   const adminPassword = setting('POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD');
   const user = setting('POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER');
@@ -96,18 +96,18 @@ export const withAdminLogin = (service: Service, { product }: StackServer): Serv
 };
 
 /** The accounts that the image creates, with the most privileged first. */
-const mysqlLogins = (setting: Setting): Login[] => {
-  const either = (name: string) => setting(`MARIADB_${name}`, `MYSQL_${name}`);
-  const database = either('DATABASE');
+const mysqlLogins = (setting: ReadSetting): Login[] => {
+  const mysqlSetting = (name: string) => setting(`MARIADB_${name}`, `MYSQL_${name}`);
+  const database = mysqlSetting('DATABASE');
   const root = {
-    username: either('ROOT_USER') ?? 'root',
-    password: either('ROOT_PASSWORD'),
+    username: mysqlSetting('ROOT_USER') ?? 'root',
+    password: mysqlSetting('ROOT_PASSWORD'),
     database,
   };
-  const user = { username: either('USER'), password: either('PASSWORD'), database };
+  const user = { username: mysqlSetting('USER'), password: mysqlSetting('PASSWORD'), database };
   if (user.username === undefined) return [root];
   const allowsEmpty =
-    either('ALLOW_EMPTY_PASSWORD') ??
+    mysqlSetting('ALLOW_EMPTY_PASSWORD') ??
     setting('MARIADB_ALLOW_EMPTY_ROOT_PASSWORD', 'ALLOW_EMPTY_PASSWORD');
   // Root is of use only if we know its password, or it needs none.
   return root.password !== undefined || allowsEmpty ? [root, user] : [user];
@@ -132,7 +132,11 @@ const REQUIREPASS = /(?:--|^\s*)requirepass[ =]+(?:"([^"]*)"|'([^']*)'|((?:\$\([
  * Looks for the password in this order: among the words of the command, in a shell script that the
  * command runs, in variables with options or the configuration file, and in a variable of its own.
  */
-const redisPassword = (service: Service, setting: Setting, read: ReadFile): string | undefined => {
+const redisPassword = (
+  service: Service,
+  setting: ReadSetting,
+  read: ReadFile,
+): string | undefined => {
   const words = [service.entrypoint ?? [], service.command ?? []].flat().map(unescaped);
   if (words.includes('--requirepass')) return words[words.indexOf('--requirepass') + 1];
   const script = words.join(' ');
@@ -172,7 +176,7 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
   const service = withAdminLogin(stack.project.services[server.name] as Service, server);
   const variables = variablesOf(service);
   const read = (path: string) => fileIn(stack.project, service, path)?.replace(/\n+$/, '');
-  const setting: Setting = (...names) =>
+  const setting: ReadSetting = (...names) =>
     names.map((name) => variables[name] || read(variables[`${name}_FILE`] ?? '')).find(Boolean);
   const logins: Login[] = {
     redis: () => [{ password: redisPassword(service, setting, read) }],

@@ -36,12 +36,12 @@ const withOwnMounts = (project: Project, service: Service): Service => {
  * may connect to it.
  */
 const withoutUnusedAddresses = (project: Project, service: Service): Service => {
-  const settings = JSON.stringify(
-    Object.values(project.services).map(({ networks: _, ...others }) => others),
+  const mentionedAddresses = JSON.stringify(
+    Object.values(project.services).map(({ networks: _, ...otherSettings }) => otherSettings),
   ).split(/[^\d.]+/);
   const networks = Object.entries(service.networks).map(([name, network]) => {
     const { ipv4_address: address, ipv6_address: _, ...rest } = network ?? {};
-    return [name, settings.includes(String(address)) ? network : rest];
+    return [name, mentionedAddresses.includes(String(address)) ? network : rest];
   });
   return { ...service, networks: Object.fromEntries(networks) };
 };

@@ -79,11 +79,13 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const { project, roles, available } = survey;
   // A role also uses the servers of its pooler, and of the team's other code, such as a migration.
   // It does not use the database of a third-party service such as Keycloak.
-  const passesOn = (name: string): boolean =>
+  const actsForRoles = (name: string): boolean =>
     roles.includes(name) ||
     isIntermediary(project, name) ||
     (builderOf(project, name) !== undefined && hasPurpose(survey, name, 'setup', 'own code'));
-  const used = reachedFrom(roles, (name) => (passesOn(name) ? servicesUsedBy(project, name) : []));
+  const used = reachedFrom(roles, (name) =>
+    actsForRoles(name) ? servicesUsedBy(project, name) : [],
+  );
   // Among servers of one kind, we guess only if none is known to be used.
   const usedOrUnclaimed = (names: readonly string[]): string[] =>
     names.some((name) => used.includes(name) || named.includes(name))
@@ -110,7 +112,7 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
   const isRouter = (name: string): boolean =>
     hasPurpose(survey, name, 'proxy') &&
     (project.services[name] as Service).volumes.some(({ source }) => source?.endsWith('.sock'));
-  const needs = (name: string): string[] =>
+  const servicesNeededBy = (name: string): string[] =>
     servicesUsedBy(project, name).filter((other) => {
       if (!available.includes(other) || hasPurpose(survey, other, 'tool')) return false;
       const isDeclared = servicesDeclaredBy(project, name).includes(other);
@@ -127,19 +129,21 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
       (hasPurpose(survey, name, 'scheduler') && builderOf(project, name) !== undefined) ||
       (hasPurpose(survey, name, 'backing', 'store') && isUnclaimed(survey, name)),
   );
-  const running = reachedFrom([...roles, ...servers, ...wanted], needs);
+  const running = reachedFrom([...roles, ...servers, ...wanted], servicesNeededBy);
   const setups = available.filter((name) => {
     const used = servicesUsedBy(project, name);
     // If the file does not show what a setup uses, it counts only if it is the team's own code.
-    const preparesOurs =
+    const preparesStack =
       used.length === 0
         ? builderOf(project, name) !== undefined
         : used.some((other) => running.includes(other));
     // A setup that waits for a role cannot run, since the roles start after the setups.
     const waitsForRole = dependenciesOf(project, name).some((other) => roles.includes(other));
-    return hasPurpose(survey, name, 'setup') && preparesOurs && !waitsForRole;
+    return hasPurpose(survey, name, 'setup') && preparesStack && !waitsForRole;
   });
-  return reachedFrom([...running, ...setups], needs).filter((name) => !roles.includes(name));
+  return reachedFrom([...running, ...setups], servicesNeededBy).filter(
+    (name) => !roles.includes(name),
+  );
 };
 
 const noServer = ({ project, roles }: Survey): UsageError => {
@@ -202,22 +206,25 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
       labelledKindOf(project, name) !== 'unused' &&
       replicasOf(project.services[name] as Service) > 0,
   );
-  const withEnv = (some: Project): Project => withVariables(some, roles, choice.variables ?? {});
+  const withEnv = (original: Project): Project =>
+    withVariables(original, roles, choice.variables ?? {});
   const survey = { project: withEnv(project), purposes, roles, available };
   const candidates = chooseServers(survey, choice.servers);
   if (candidates.length === 0) throw noServer(survey);
   const servers = candidates.slice(0, Math.max(MAX_SERVERS, choice.servers.length));
   const otherServices = chooseOtherServices(survey, candidates);
-  const others = names.filter((name) => otherServices.includes(name) && !servers.includes(name));
+  const setupsAndSupport = names.filter(
+    (name) => otherServices.includes(name) && !servers.includes(name),
+  );
   const adapted = adaptServices(project, [...roles, ...otherServices], roles);
   for (const name of [...roles, ...servers]) checkIsolable(adapted, name, true);
-  for (const name of others) checkIsolable(adapted, name, false);
+  for (const name of setupsAndSupport) checkIsolable(adapted, name, false);
   const stack: Stack = {
     project: adapted,
     application,
     servers: servers.map((name) => serverOf(adapted, name)),
-    setups: others.filter((name) => purposes.get(name) === 'setup'),
-    support: others.filter((name) => purposes.get(name) !== 'setup'),
+    setups: setupsAndSupport.filter((name) => purposes.get(name) === 'setup'),
+    support: setupsAndSupport.filter((name) => purposes.get(name) !== 'setup'),
   };
   return { ...stack, caveats: caveatsOf({ ...stack, project: withEnv(adapted) }, choice.servers) };
 };

@@ -60,15 +60,15 @@ const outsideCaveats = ({ project, application }: Stack): string[] => {
  */
 const poolerCaveats = (
   { project, application, servers, support }: Stack,
-  named: readonly string[],
+  namedServers: readonly string[],
 ) => {
   const addressed = application.flatMap(({ name }) => servicesAddressedBy(project, name));
   const used = application.flatMap(({ name }) => servicesUsedBy(project, name));
   const poolers = support.filter((name) => used.includes(name) && isIntermediary(project, name));
   return poolers.flatMap((pooler) => {
-    const behind = servers.find(({ name }) => servicesUsedBy(project, pooler).includes(name));
-    const server = behind?.name ?? 'the server';
-    const addressesServer = addressed.includes(server) || named.includes(server);
+    const pooledServer = servers.find(({ name }) => servicesUsedBy(project, pooler).includes(name));
+    const server = pooledServer?.name ?? 'the server';
+    const addressesServer = addressed.includes(server) || namedServers.includes(server);
     const addressesPooler = addressed.includes(pooler);
     if (addressesServer && !addressesPooler) return [];
     // With both addresses, or with neither, some queries may still go straight to the server.
@@ -88,15 +88,15 @@ const poolerCaveats = (
   });
 };
 
-const fastCgiCaveats = ({ project, application: [first] }: Stack): string[] => {
-  if (first === undefined) return [];
-  const { image, tag, command } = programOf(project, first.name);
+const fastCgiCaveats = ({ project, application: [webRole] }: Stack): string[] => {
+  if (webRole === undefined) return [];
+  const { image, tag, command } = programOf(project, webRole.name);
   // Without a command the image's default runs, which is PHP-FPM in `php:8.3-fpm`.
   const runsFpm =
     command === '' ? image === 'php' && /fpm/.test(tag) : /php-fpm\S*( -\S+)*$/.test(command);
   if (!runsFpm) return [];
   return [
-    `${first.name} runs PHP-FPM, which does not speak HTTP, and the test sends its requests straight to each instance. Give it a command that serves HTTP in a second compose file, such as \`php -S 0.0.0.0:8000 -t public\`.`,
+    `${webRole.name} runs PHP-FPM, which does not speak HTTP, and the test sends its requests straight to each instance. Give it a command that serves HTTP in a second compose file, such as \`php -S 0.0.0.0:8000 -t public\`.`,
   ];
 };
 

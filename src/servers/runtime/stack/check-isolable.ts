@@ -79,14 +79,14 @@ const obstacleIn = (
   service: Service,
   needsOwnNetwork: boolean,
 ): string | undefined => {
-  const scale = replicasOf(service);
-  const setting = unsafeSettingOf(service);
+  const replicas = replicasOf(service);
+  const unsafeSetting = unsafeSettingOf(service);
   return [
     networkObstacle(service, needsOwnNetwork),
-    scale === 1
+    replicas === 1
       ? undefined
-      : `has ${scale} replicas, and a run needs one container for each service`,
-    setting && `has ${setting}, ${CANNOT_ISOLATE}`,
+      : `has ${replicas} replicas, and a run needs one container for each service`,
+    unsafeSetting && `has ${unsafeSetting}, ${CANNOT_ISOLATE}`,
     ...service.volumes.map(mountObstacle),
     ...fileObstacles(project, service),
   ].find(Boolean);

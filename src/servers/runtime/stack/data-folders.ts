@@ -25,7 +25,7 @@ const looksLikeData = ({ source = '', target, read_only }: Mount): boolean =>
   !read_only &&
   (DATA_PATH.test(target) || !entriesOf(source)?.some((name) => !name.startsWith('.')));
 
-const usersOf = (stack: Stack, folder: string): { name: string; mount: Mount }[] =>
+const mountsOf = (stack: Stack, folder: string): { name: string; mount: Mount }[] =>
   servicesOf(stack).flatMap(([name, { volumes }]) =>
     volumes.filter(({ source }) => source === folder).map((mount) => ({ name, mount })),
   );
@@ -36,14 +36,14 @@ const usersOf = (stack: Stack, folder: string): { name: string; mount: Mount }[]
  * support service which shares a folder with the application, as nginx does.
  */
 const keeperOf = (stack: Stack, folder: string): string | undefined => {
-  const users = usersOf(stack, folder);
-  const isOfApplication = users.some(
+  const mounts = mountsOf(stack, folder);
+  const isOfApplication = mounts.some(
     ({ name }) => !stack.setups.includes(name) && runsOwnCode(stack, name),
   );
   const mayKeepData = (name: string): boolean =>
     stack.servers.some((server) => server.name === name) ||
     (stack.support.includes(name) && !isOfApplication);
-  return users.find(({ name, mount }) => mayKeepData(name) && looksLikeData(mount))?.name;
+  return mounts.find(({ name, mount }) => mayKeepData(name) && looksLikeData(mount))?.name;
 };
 
 /** A folder that this user may not list is taken to have files. */
@@ -56,7 +56,7 @@ const isEmptyFolder = (folder: string): boolean =>
  */
 export const startsEmpty = (stack: Stack, folder: string): boolean =>
   isEmptyFolder(folder)
-    ? usersOf(stack, folder).some(({ mount }) => !mount.read_only)
+    ? mountsOf(stack, folder).some(({ mount }) => !mount.read_only)
     : keeperOf(stack, folder) !== undefined;
 
 /** A sentence for each folder whose files the run does not get. */

@@ -47,9 +47,9 @@ const withCopy = (stage: BuiltImage, argument: string): BuiltImage => {
   // With `--from`, the files come from another stage or image, and not from the build context.
   if (argument.includes('--from=')) return stage;
   const sources = commandLineOf(argument.replace(/^(--\S+\s+)+/, '')).split(/\s+/);
-  const written = sources.pop() ?? '';
-  const isFolder = /(^\.|\/)$/.test(written);
-  const target = posix.resolve(stage.workdir, written) + (isFolder ? '/' : '');
+  const destination = sources.pop() ?? '';
+  const isFolder = /(^\.|\/)$/.test(destination);
+  const target = posix.resolve(stage.workdir, destination) + (isFolder ? '/' : '');
   return { ...stage, copies: [...stage.copies, ...sources.map((source) => ({ source, target }))] };
 };
 
@@ -71,9 +71,9 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
       (_, braced, fallback, bare) => values.get(braced ?? bare) || (fallback ?? ''),
     );
   const stages = new Map<string, BuiltImage>();
-  let current = '';
+  let stageName = '';
   for (const [keyword, argument] of instructionsIn(text)) {
-    const stage = stages.get(current);
+    const stage = stages.get(stageName);
     if (keyword === 'ARG' || keyword === 'ENV') {
       const [name = '', value = values.get(name) ?? ''] = argument
         .replace(/["']/g, '')
@@ -83,19 +83,19 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
       const words = expanded(argument).split(/\s+/);
       // The form is `FROM [--option] base [AS name]`, where the base may be an earlier stage.
       const [base = '', , name = `#${stages.size}`] = words.filter((word) => !/^--/.test(word));
-      current = name.toLowerCase();
+      stageName = name.toLowerCase();
       stages.set(
-        current,
+        stageName,
         stages.get(base.toLowerCase()) ?? { base, exposed: [], workdir: '/', copies: [] },
       );
     } else if (stage) {
       // The variables in a command are not expanded, since they get their values only in the
       // running container.
       const value = ['CMD', 'ENTRYPOINT'].includes(keyword) ? argument : expanded(argument);
-      stages.set(current, withInstruction(stage, keyword, value));
+      stages.set(stageName, withInstruction(stage, keyword, value));
     }
   }
-  return stages.get(build.target?.toLowerCase() ?? current);
+  return stages.get(build.target?.toLowerCase() ?? stageName);
 };
 
 /** Undefined if the Dockerfile cannot be read, as when the context is the URL of a repository. */

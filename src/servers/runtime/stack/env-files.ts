@@ -14,15 +14,15 @@ const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
  * The command that makes a missing file from its example, in backticks: `cp .env.example .env`.
  * Undefined if the file exists, or has no example beside it.
  */
-export const copyOfExample = (file: string): string | undefined => {
+export const commandToCopyExample = (file: string): string | undefined => {
   const folder = dirname(file);
   if (statOf(file) || !statOf(folder)?.isDirectory()) return undefined;
-  const bare = (name: string): string => name.replace(EXAMPLE_WORD, '').replace(/^\./, '');
-  const wanted = bare(basename(file));
+  const stemOf = (name: string): string => name.replace(EXAMPLE_WORD, '').replace(/^\./, '');
+  const wanted = stemOf(basename(file));
   const examples = readdirSync(folder).filter((name) => EXAMPLE_WORD.test(name));
   // A project may offer several, such as `.env.example.mysql`. Then the user must choose.
-  const exact = examples.find((name) => bare(name) === wanted);
-  const sources = exact ? [exact] : examples.filter((name) => bare(name).startsWith(wanted));
+  const exact = examples.find((name) => stemOf(name) === wanted);
+  const sources = exact ? [exact] : examples.filter((name) => stemOf(name).startsWith(wanted));
   const commands = sources.map((name) => `\`${shellWords(['cp', join(folder, name), file])}\``);
   return commands.join(' or ') || undefined;
 };
@@ -32,19 +32,19 @@ const MISSING_FILE = /env file (.+?) not found|[Ff]ailed to load (.+?): .*no suc
 /** The error for a compose file that Compose has refused with this line. */
 export const composeComplaint = (files: readonly string[], line: string): UsageError => {
   const option = `--stack ${files.join(', ')}`;
-  const [, path, olderForm] = MISSING_FILE.exec(line) ?? [];
-  const missing = path ?? olderForm;
+  const [, path, pathInOlderMessage] = MISSING_FILE.exec(line) ?? [];
+  const missing = path ?? pathInOlderMessage;
   if (missing !== undefined) {
     const file = relative('.', missing);
-    const copy = copyOfExample(file);
+    const copyCommand = commandToCopyExample(file);
     return new UsageError(`${option}: its env_file ${file} does not exist`, {
-      hint: copy ? `Make it with ${copy}.` : 'Create it, as for `docker compose up`.',
+      hint: copyCommand ? `Make it with ${copyCommand}.` : 'Create it, as for `docker compose up`.',
     });
   }
-  const copy = copyOfExample(join(dirname(files[0] ?? ''), '.env'));
+  const copyCommand = commandToCopyExample(join(dirname(files[0] ?? ''), '.env'));
   return new UsageError(`${option}: ${line}`, {
-    hint: copy
-      ? `It may need a .env, which you can make with ${copy}.`
+    hint: copyCommand
+      ? `It may need a .env, which you can make with ${copyCommand}.`
       : 'Check it with `docker compose config`.',
   });
 };

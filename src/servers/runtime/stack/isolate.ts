@@ -115,7 +115,7 @@ export const isolateStack = (
   });
 
   const services = startedServices.map(([name, service]) => {
-    const server = servers.find((one) => one.name === name);
+    const server = servers.find((candidate) => candidate.name === name);
     return [
       name,
       isolatedService(name, server ? withAdminLogin(service, server) : service),

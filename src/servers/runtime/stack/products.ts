@@ -6,7 +6,7 @@
  * The image alone does not decide. A service that runs `pg_dump` in the image `postgres` is no
  * server, but a service that is built `FROM postgres` is.
  */
-import { isAwaited, type Project, type Service } from './project.ts';
+import { isAwaitedToExit, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
 
 export type Product = 'redis' | 'postgresql' | 'mysql';
@@ -80,8 +80,8 @@ export const isIntermediary = (project: Project, name: string): boolean => {
 
 const productOfImage = (image: string): Product | undefined => {
   if (hasWord(image, ACCESSORY)) return undefined;
-  const last = wordsOf(image).findLast((word) => !EDITION.test(word)) ?? '';
-  return PRODUCTS.find((product) => SIGNS[product].image.test(last));
+  const productWord = wordsOf(image).findLast((word) => !EDITION.test(word)) ?? '';
+  return PRODUCTS.find((product) => SIGNS[product].image.test(productWord));
 };
 
 /**
@@ -91,11 +91,13 @@ const productOfImage = (image: string): Product | undefined => {
 const productOfSettings = (name: string, service: Service): Product | undefined =>
   PRODUCTS.find((product) => {
     const { image, variable, dataFolder, port } = SIGNS[product];
-    const isSetUp = Object.keys(variablesOf(service)).some((key) => variable?.test(key));
-    const isNamedSo = service.build && (image.test(name) || /^(db|database)$/.test(name));
+    const hasServerVariable = Object.keys(variablesOf(service)).some((key) => variable?.test(key));
+    const isBuiltWithServerName =
+      service.build && (image.test(name) || /^(db|database)$/.test(name));
     const keepsData = service.volumes.some(({ target }) => dataFolder?.test(target));
-    const hasPort = service.build && service.ports.some(({ target }) => target === port);
-    return isSetUp && (isNamedSo || keepsData || hasPort);
+    const isBuiltWithServerPort =
+      service.build && service.ports.some(({ target }) => target === port);
+    return hasServerVariable && (isBuiltWithServerName || keepsData || isBuiltWithServerPort);
   });
 
 const runsServer = (project: Project, name: string, product: Product, program: Program) => {
@@ -111,7 +113,7 @@ const runsServer = (project: Project, name: string, product: Product, program: P
 
 /** The product of which this service is a server, if the test knows it. */
 export const productOf = (project: Project, name: string): Product | undefined => {
-  if (isAwaited(project, name) || isIntermediary(project, name)) return undefined;
+  if (isAwaitedToExit(project, name) || isIntermediary(project, name)) return undefined;
   const program = programOf(project, name);
   const product =
     productOfImage(program.image) ??

@@ -164,7 +164,7 @@ export const buildOf = (project: Project, name: string): Build | undefined =>
   project.services[builderOf(project, name) ?? '']?.build;
 
 /** Whether another service waits for this one to exit, so that it is meant to run once. */
-export const isAwaited = ({ services }: Project, name: string): boolean =>
+export const isAwaitedToExit = ({ services }: Project, name: string): boolean =>
   Object.values(services).some(
     ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
   );

@@ -5,7 +5,7 @@
  */
 import { labelledKindOf } from './labels.ts';
 import { productOf } from './products.ts';
-import { builderOf, imageOf, isAwaited, type Project, type Service } from './project.ts';
+import { builderOf, imageOf, isAwaitedToExit, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf } from './service-program.ts';
 import type { Stack } from './stack.ts';
 
@@ -78,7 +78,11 @@ const purposeOfImage = (image: string): Purpose | undefined => {
 /**
  * Recognises a tool, a scheduler or a setup. Undefined for anything else, such as a web service.
  */
-const purposeOfJob = (name: string, service: Service, program: Program): Purpose | undefined => {
+const purposeOfNameAndCommand = (
+  name: string,
+  service: Service,
+  program: Program,
+): Purpose | undefined => {
   const step = lastStepOf(program.command);
   if (hasWord(name, TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
   // What the command plainly does counts for more than the name.
@@ -95,12 +99,12 @@ const purposeOfJob = (name: string, service: Service, program: Program): Purpose
 /** @throws UsageError for a label that is not known */
 export const purposeOf = (project: Project, name: string): Purpose => {
   const label = labelledKindOf(project, name);
-  if (label === 'setup' || isAwaited(project, name)) return 'setup';
+  if (label === 'setup' || isAwaitedToExit(project, name)) return 'setup';
   if (label === 'server' || productOf(project, name) !== undefined) return 'server';
   const program = programOf(project, name);
   const purposeOfPulledImage = TOOL_IMAGE.test(program.image) ? 'tool' : 'unknown';
   return (
-    purposeOfJob(name, project.services[name] as Service, program) ??
+    purposeOfNameAndCommand(name, project.services[name] as Service, program) ??
     purposeOfImage(program.image) ??
     // A team may build its own image of nginx or RabbitMQ, and then names the service after it.
     purposeOfImage(name) ??

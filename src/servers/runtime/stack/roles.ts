@@ -70,7 +70,7 @@ const webScoreOf = (project: Project, name: string): number => {
 };
 
 /** Services with equal results run the same code. */
-const codeOf = (project: Project, name: string): string => {
+const buildKeyOf = (project: Project, name: string): string => {
   const build = buildOf(project, name);
   return JSON.stringify([build?.context, build?.dockerfile, build?.target]);
 };
@@ -85,15 +85,17 @@ const backEndsAmong = (project: Project, purposes: Purposes, names: readonly str
   const looksLikeFront = (name: string): boolean =>
     hasWord(name, FRONT_WORD) && !servicesDeclaredBy(project, name).some(holdsData);
   const candidates = names.filter((name) => !looksLikeFront(name));
-  const users = candidates.filter((name) => servicesUsedBy(project, name).some(holdsData));
+  const databaseClients = candidates.filter((name) =>
+    servicesUsedBy(project, name).some(holdsData),
+  );
   // If no service shows a database, the addresses may all be in the application's own configuration
   // files. Then only the names can tell.
-  if (users.length === 0) return candidates.length > 0 ? candidates : names;
+  if (databaseClients.length === 0) return candidates.length > 0 ? candidates : names;
   return candidates.filter(
     (name) =>
-      users.includes(name) ||
+      databaseClients.includes(name) ||
       isWorker(project, name) ||
-      users.some((user) => codeOf(project, user) === codeOf(project, name)),
+      databaseClients.some((client) => buildKeyOf(project, client) === buildKeyOf(project, name)),
   );
 };
 
@@ -165,8 +167,8 @@ export const chooseRoles = (
   purposes: Purposes,
   services: readonly string[],
 ): StackRole[] => {
-  const texts = services.length > 0 ? services : guessedRoles(project, purposes);
-  const roles = texts.map((text) => namedRole(project, text));
+  const serviceOptions = services.length > 0 ? services : guessedRoles(project, purposes);
+  const roles = serviceOptions.map((text) => namedRole(project, text));
   const repeated = roles.find(({ name }, at) => roles.findIndex((role) => role.name === name) < at);
   if (repeated) throw new UsageError(`--service names ${repeated.name} twice`);
   return roles;

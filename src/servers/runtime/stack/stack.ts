@@ -15,7 +15,13 @@ import { checkIsolable } from './check-isolable.ts';
 import { labelledKindOf, labelledPortOf } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
 import { configuredPortOf, type Product, productOf, usualPortOf } from './products.ts';
-import { dependenciesOf, hostNamesOf, isAwaited, type Project, type Service } from './project.ts';
+import {
+  dependenciesOf,
+  hostNamesOf,
+  isAwaitedToExit,
+  type Project,
+  type Service,
+} from './project.ts';
 
 const SETUP_NAME = /(^|[-_.])(init|setup|bootstrap|migrat)|(init|setup)$/i;
 
@@ -129,7 +135,9 @@ export const chooseStack = (userProject: Project, servers: readonly string[]): S
   const isSetup = (name: string): boolean => {
     const kind = labelledKindOf(project, name);
     return (
-      kind === 'setup' || isAwaited(project, name) || (kind === undefined && SETUP_NAME.test(name))
+      kind === 'setup' ||
+      isAwaitedToExit(project, name) ||
+      (kind === undefined && SETUP_NAME.test(name))
     );
   };
   const usesServer = (name: string): boolean =>

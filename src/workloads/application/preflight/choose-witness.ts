@@ -9,7 +9,7 @@
 
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { ServiceLog, ServiceTraits } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
@@ -35,7 +35,7 @@ import {
   whyNoPeriodicJob,
   whyNoWitness,
 } from './service-traits.ts';
-import { type ServiceContext, type Sighting, watchService } from './watch-service.ts';
+import { type InstanceActivity, type ServiceContext, watchService } from './watch-service.ts';
 
 const MOST_LINES = 5_000;
 const NEXT_HOLD_LIMIT: Millis = 65_000;
@@ -94,7 +94,7 @@ const logOf = ({ sample, usualHold, repeatsEntry }: SeenLog, isLeader: boolean):
 const chooseLog = (
   { on: topology, contract }: ServiceContext,
   seen: SeenLog,
-  { loadedAt, linesBeforeLoad, isLeader }: Sighting,
+  { loadedAt, linesBeforeLoad, isLeader }: InstanceActivity,
 ): Choice => {
   const hasOwnWork = loadedAt === undefined || seen.firstLine < linesBeforeLoad;
   const hasOneKey = new Set(seen.holds).size === 1;
@@ -157,13 +157,13 @@ const showsHolds = (log: SeenLog | undefined): boolean =>
 const observeOnRedis = async (
   context: ServiceContext,
   family: KeyFamily,
-  sighting: Sighting,
+  activity: InstanceActivity,
 ): Promise<LockTraits | undefined> => {
   const { name, options, contract, say } = context;
-  const traits = serviceOnRedis(family, sighting);
+  const traits = serviceOnRedis(family, activity);
   const { log, busiestKey: recurringKey } = traits.service ?? {};
   const logNamesKeys = log !== undefined;
-  const hasLog = showsHolds(sighting.log);
+  const hasLog = showsHolds(activity.log);
   // The log is used alone in two cases. It names these keys, but none of them recurs, so there is
   // no key to direct the instances to. Or it names other things, and the user has chosen its
   // messages with `--enter`.
@@ -171,12 +171,13 @@ const observeOnRedis = async (
   if (hasLog && prefersLogAlone) return undefined;
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
   const isLockNamed = logNamesKeys || options.key !== undefined;
-  const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, sighting.uses);
+  const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, activity.uses);
   // The period serves to rule out keys that are taken too often to be the job's lock. That is not
   // needed if the log names the keys. And under `--load`, it is the test that makes the service ask
   // several times in a period.
   const period = logNamesKeys || options.load !== undefined ? undefined : contract?.oncePer;
-  const isPossibleLock = (one: KeyFamily): boolean => whyNoPeriodicJob(one, period) === undefined;
+  const isPossibleLock = (candidate: KeyFamily): boolean =>
+    whyNoPeriodicJob(candidate, period) === undefined;
   if (otherLocks.some(isPossibleLock))
     throw whichLock(name, [family, ...otherLocks].filter(isPossibleLock));
   const reason =
@@ -185,7 +186,7 @@ const observeOnRedis = async (
     (await whyNoWitnessWithTwoInstances(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);
-  for (const line of locksInWords(name, family, traits, sighting)) say(line);
+  for (const line of locksInWords(name, family, traits, activity)) say(line);
   return { ...traits, ...(contract && { contract }) };
 };
 
@@ -200,8 +201,8 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
       hint: 'Leave it out. On other servers, the test finds the lock by itself.',
     });
   }
-  const sighting = await watchService(context);
-  const { firstEnter, loadedAt, family, log, isLeader } = sighting;
+  const activity = await watchService(context);
+  const { firstEnter, loadedAt, family, log, isLeader } = activity;
   // The work address or the events file has reported a hold.
   if (firstEnter) {
     const hasOwnWork = loadedAt === undefined || firstEnter.at < loadedAt;
@@ -216,8 +217,8 @@ export const chooseWitness = async (context: ServiceContext): Promise<Choice> =>
     };
   }
   // A leader keeps its lock for good, so its holds come from its log.
-  const traits = family && !isLeader ? await observeOnRedis(context, family, sighting) : undefined;
+  const traits = family && !isLeader ? await observeOnRedis(context, family, activity) : undefined;
   if (traits) return { lockSeenInQueries: traits };
   if (!log) throw new Error('the service has shown no hold');
-  return chooseLog(context, log, sighting);
+  return chooseLog(context, log, activity);
 };

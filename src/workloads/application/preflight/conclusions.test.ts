@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { millisToNanos } from '../../../model/time.ts';
-import { conclude, measuredInWords, type Results } from './conclusions.ts';
+import { conclude, type ExperimentResults, measuredInWords } from './conclusions.ts';
 import type { SeenLock } from './describe-lock.ts';
 
 const pace = {
@@ -21,18 +21,18 @@ const seen: SeenLock = {
   guardsWork: true,
 };
 
-it.each<[string, Partial<Results>, object]>([
+it.each<[string, Partial<ExperimentResults>, object]>([
   ['a late takeover shows a lease', {}, { ownTtl: 5_000 }],
   ['a prompt takeover shows none', { kill: takeover(300) }, { ownTtl: null }],
-  ['the wait after an expiry is a back-off', { seen }, { ownTtl: 2_000, backOff: 3_000 }],
+  ['the wait after an expiry is a back-off', { seenLock: seen }, { ownTtl: 2_000, backOff: 3_000 }],
   [
     'a queue counts its takeover',
-    { seen: { ...seen, lock: { ...seen.lock, isQueue: true } } },
+    { seenLock: { ...seen, lock: { ...seen.lock, isQueue: true } } },
     { ownTtl: 5_000 },
   ],
   [
     'a connection has no lease',
-    { seen: { ...seen, expiredAt: undefined, endsWithConnection: true } },
+    { seenLock: { ...seen, expiredAt: undefined, endsWithConnection: true } },
     { ownTtl: null, backOff: 5_000 },
   ],
   [
@@ -78,12 +78,15 @@ it.each<[string, Partial<Results>, object]>([
   expect({ ownTtl, renews, backOff: application.backOff }).toEqual(expected);
 });
 
-it.each<[string, Partial<Results>, boolean]>([
-  ['a lock on the servers', { seen }, true],
+it.each<[string, Partial<ExperimentResults>, boolean]>([
+  ['a lock on the servers', { seenLock: seen }, true],
   ['work whose lock was not seen', {}, false],
   [
     'a queue',
-    { seen: { ...seen, lock: { ...seen.lock, isQueue: true } }, longWork: { wasSilent: false } },
+    {
+      seenLock: { ...seen, lock: { ...seen.lock, isQueue: true } },
+      longWork: { wasSilent: false },
+    },
     false,
   ],
   ['work that nobody takes over', { kill: { victimAt: 0, heirAt: undefined } }, false],

@@ -38,7 +38,7 @@ export type LongWork =
  * What the experiments have shown about the application. A field is absent if its experiment was
  * not made.
  */
-export interface Results {
+export interface ExperimentResults {
   readonly service: ServiceTraits;
   /** Its work is done only once on the same servers, as a migration is. */
   readonly worksOnce: boolean;
@@ -53,7 +53,7 @@ export interface Results {
   /** How often and how long the instances worked without a fault. */
   readonly pace?: Pace | undefined;
   /** The lock, if it was found on the servers. */
-  readonly seen?: SeenLock | undefined;
+  readonly seenLock?: SeenLock | undefined;
   /** When the victim had entered, and when the heir did, if any. */
   readonly kill?: { readonly victimAt: Nanos; readonly heirAt: Nanos | undefined };
   readonly longWork?: LongWork | undefined;
@@ -66,15 +66,15 @@ export type Measured = Lease & {
   readonly application: ApplicationTraits;
 };
 
-const isLeader = ({ service }: Results): boolean => service.log?.leader !== undefined;
+const isLeader = ({ service }: ExperimentResults): boolean => service.log?.leader !== undefined;
 
 /** The time within which some instance takes a free lock. */
-export const intervalOf = (results: Results): Millis =>
+export const intervalOf = (results: ExperimentResults): Millis =>
   results.period ??
   results.pace?.interval ??
   (isLeader(results) ? FOLLOWER_INTERVAL : SHORTEST_LEASE);
 
-const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Millis => {
+const usualHoldOf = ({ service: { callsWork, log }, pace, period }: ExperimentResults): Millis => {
   // Such work has no length of its own: the test ends a call, and a leader stays inside for good.
   if (callsWork || log?.leader) return USUAL_WORK;
   const unmeasured = period === undefined ? 0 : USUAL_WORK;
@@ -86,7 +86,7 @@ const usualHoldOf = ({ service: { callsWork, log }, pace, period }: Results): Mi
  * holder. The time must be longer than the wait for that instance's next attempt. For example, with
  * an attempt every 3 s, a takeover after 3.2 s shows no lease, and one after 10 s does.
  */
-const isLease = (time: Millis, results: Results): boolean => {
+const showsLease = (time: Millis, results: ExperimentResults): boolean => {
   // A leader's interval is only assumed, so it is not counted.
   const untilNextAttempt = isLeader(results) ? 0 : intervalOf(results);
   return time > Math.max(SHORTEST_LEASE, untilNextAttempt + LEASE_MARGIN);
@@ -96,15 +96,16 @@ const isLease = (time: Millis, results: Results): boolean => {
  * When the dead holder's key expired. Undefined for a queue, which hands the job out again only
  * long after its key has expired.
  */
-const expiryOf = ({ seen }: Results): Nanos | undefined =>
-  seen?.lock.isQueue ? undefined : seen?.expiredAt;
+const expiryOf = ({ seenLock }: ExperimentResults): Nanos | undefined =>
+  seenLock?.lock.isQueue ? undefined : seenLock?.expiredAt;
 
-const leaseOf = (takeover: Millis, results: Results): Lease => {
-  const { seen, longWork } = results;
+const leaseOf = (takeover: Millis, results: ExperimentResults): Lease => {
+  const { seenLock, longWork } = results;
   const hasExpired = expiryOf(results) !== undefined;
-  const leaseByTakeover = isLease(takeover, results) && !seen?.endsWithConnection ? takeover : null;
+  const leaseByTakeover =
+    showsLease(takeover, results) && !seenLock?.endsWithConnection ? takeover : null;
   // If the key was seen to expire, its time to live is more exact than the time of the takeover.
-  const ownTtl = hasExpired ? (seen?.lease ?? null) : leaseByTakeover;
+  const ownTtl = hasExpired ? (seenLock?.lease ?? null) : leaseByTakeover;
   // Without long work, only a leader has shown that it keeps its lock.
   if (!longWork) return { ownTtl, ...(isLeader(results) && { renews: true }) };
   // The holder kept its lock. If it needed no query for that, the lock has no lease, and the
@@ -120,58 +121,58 @@ const leaseOf = (takeover: Millis, results: Results): Lease => {
 /**
  * The lease of a holder that lost its lock during the long work. A rival that entered as soon as it
  * had started shows no lease, unless the takeover did.
- * @param ofTakeover the lease that the takeover has shown, if any
+ * @param leaseByTakeover the lease that the takeover has shown, if any
  */
 const leaseAfterLoss = (
-  ofTakeover: Millis | null,
+  leaseByTakeover: Millis | null,
   { lostAfter, alone }: Extract<LongWork, { lostAfter: Millis }>,
-  results: Results,
+  results: ExperimentResults,
 ): Millis | null => {
-  const keptFor = ofTakeover === null ? lostAfter - alone : lostAfter;
+  const keptFor = leaseByTakeover === null ? lostAfter - alone : lostAfter;
   // Either time may include a wait for the next attempt, so the shorter one is nearer the lease.
-  return isLease(keptFor, results) ? Math.min(lostAfter, ofTakeover ?? lostAfter) : null;
+  return showsLease(keptFor, results) ? Math.min(lostAfter, leaseByTakeover ?? lostAfter) : null;
 };
 
 interface Conclusion {
   readonly lease: Lease;
-  readonly behaviour: Partial<ApplicationTraits>;
+  readonly traits: Partial<ApplicationTraits>;
 }
 
 /**
  * Without experiments, only the key's time to live can show a lease. A very long one may only be
  * there to remove abandoned keys.
  */
-const concludeWithoutKill = ({ seen }: Results): Conclusion =>
-  seen?.lease !== undefined && seen.lease <= LONGEST_LEASE
-    ? { lease: { ownTtl: seen.lease }, behaviour: { isLeaseSeen: true } }
-    : { lease: { ownTtl: null }, behaviour: {} };
+const concludeWithoutKill = ({ seenLock }: ExperimentResults): Conclusion =>
+  seenLock?.lease !== undefined && seenLock.lease <= LONGEST_LEASE
+    ? { lease: { ownTtl: seenLock.lease }, traits: { isLeaseSeen: true } }
+    : { lease: { ownTtl: null }, traits: {} };
 
 /**
  * Nobody took over from the killed holder, so only the long work can show a lease. A takeover time
  * of 0 makes `leaseOf` ignore the kill.
  */
-const leaseWithoutTakeover = (results: Results): Lease =>
+const leaseWithoutTakeover = (results: ExperimentResults): Lease =>
   results.longWork && 'lostAfter' in results.longWork
     ? leaseOf(0, results)
     : { ownTtl: null, renews: true };
 
-const conclusionOf = (results: Results): Conclusion => {
-  const { seen, kill, longWork, longestSleep = 0 } = results;
+const conclusionOf = (results: ExperimentResults): Conclusion => {
+  const { seenLock, kill, longWork, longestSleep = 0 } = results;
   if (!kill) return concludeWithoutKill(results);
   const { victimAt, heirAt } = kill;
   const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
   if (heirAt === undefined) {
     // `takeover: null` says that none came. An absent `takeover` says that no holder was killed.
-    return { lease: leaseWithoutTakeover(results), behaviour: { takeover: null, ...hangUp } };
+    return { lease: leaseWithoutTakeover(results), traits: { takeover: null, ...hangUp } };
   }
   const takeover = Math.ceil(nanosToMillis(heirAt - victimAt));
   const expiredAt = expiryOf(results);
   // If the lock was free before the heir entered, the heir slept for the difference.
-  const freedAt = seen?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
+  const freedAt = seenLock?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
   const backOff = Math.max(longestSleep, Math.ceil(nanosToMillis(heirAt - freedAt)));
   return {
     lease: leaseOf(takeover, results),
-    behaviour: {
+    traits: {
       takeover,
       ...(backOff > intervalOf(results) + LEASE_MARGIN && { backOff }),
       ...(expiredAt !== undefined && { isLeaseSeen: true }),
@@ -180,9 +181,9 @@ const conclusionOf = (results: Results): Conclusion => {
   };
 };
 
-export const conclude = (results: Results): Measured => {
+export const conclude = (results: ExperimentResults): Measured => {
   const { worksOnce, hasRerun, pace } = results;
-  const { lease, behaviour } = conclusionOf(results);
+  const { lease, traits } = conclusionOf(results);
   return {
     ...lease,
     jobDuration: usualHoldOf(results),
@@ -191,7 +192,7 @@ export const conclude = (results: Results): Measured => {
       ...((worksOnce || hasRerun) && { runsOnce: true }),
       ...(worksOnce && { worksOnce: true }),
       ...(pace?.takesTurns && { takesTurns: true }),
-      ...behaviour,
+      ...traits,
     },
   };
 };
@@ -224,14 +225,14 @@ interface ClaimWords {
   readonly longerTakeover: string;
 }
 
-const OF_LOCK: ClaimWords = {
+const LOCK_WORDS: ClaimWords = {
   keeps: 'A working holder keeps its lock',
   loses: 'A working holder loses its lock',
   longerTakeover: 'If its lease is longer, state it with --ttl.',
 };
 
 /** For a queue, and wherever the servers have shown no lock. */
-const OF_WORK: ClaimWords = {
+const WORK_WORDS: ClaimWords = {
   keeps: 'A running instance keeps its work',
   loses: 'A running instance loses its work',
   longerTakeover: 'If a takeover needs more time, state that time with --ttl.',
@@ -243,11 +244,16 @@ const OF_WORK: ClaimWords = {
  */
 export const measuredInWords = (
   measured: Measured,
-  { seen, service, worksOnce }: Results,
+  { seenLock, service, worksOnce }: ExperimentResults,
   askedTtl: Millis,
 ): string[] => [
-  ...(seen ? [lockInWords(seen, worksOnce)] : []),
-  ...takeoverInWords(measured, service, askedTtl, seen && !seen.lock.isQueue ? OF_LOCK : OF_WORK),
+  ...(seenLock ? [lockInWords(seenLock, worksOnce)] : []),
+  ...takeoverInWords(
+    measured,
+    service,
+    askedTtl,
+    seenLock && !seenLock.lock.isQueue ? LOCK_WORDS : WORK_WORDS,
+  ),
 ];
 
 const longWorkInWords = (

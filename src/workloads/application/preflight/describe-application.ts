@@ -1,4 +1,6 @@
-/** Turns what an application's preflight has found into the description that its runs start from. */
+/**
+ * Turns what an application's preflight has found into the description that its runs start from.
+ */
 
 import type { ApplicationTraits } from '../../../model/application.ts';
 import type { CustomLock } from '../../../model/custom-lock.ts';
@@ -7,10 +9,10 @@ import { runsInContainers } from '../../../model/roles.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from '../../lock/preflight/bypass-checks.ts';
 import type { ServersInUse } from '../../lock/preflight/server-inspector.ts';
-import { conclude, measuredInWords, type Results } from './conclusions.ts';
+import { conclude, type ExperimentResults, measuredInWords } from './conclusions.ts';
 import type { LockFacts } from './read-lock.ts';
 import { noWorkLeft } from './service-refusals.ts';
-import type { Session } from './session.ts';
+import type { PreflightSession } from './session.ts';
 import { judgeStoppedWork, StoppedWorkError } from './stopped-preflight.ts';
 import { workTraitsOf } from './work-traits.ts';
 
@@ -24,7 +26,7 @@ export interface DescribedApplication {
 const UNUSED_TRAITS = { key: '', extends: false, sameValue: false, fenced: false } as const;
 
 const customLockOf = (
-  { program, options, on, settings }: Session,
+  { program, options, on, settings }: PreflightSession,
   facts: LockFacts,
 ): CustomLock => {
   const { usersServers } = settings.deployment;
@@ -43,8 +45,8 @@ const customLockOf = (
 };
 
 const factsOf = (
-  { bed, askedTtl, contract }: Session,
-  results: Results,
+  { bed, askedTtl, contract }: PreflightSession,
+  results: ExperimentResults,
   workTraits: Partial<ApplicationTraits> = {},
 ): LockFacts => {
   const { application, ...lease } = conclude(results);
@@ -53,13 +55,13 @@ const factsOf = (
     word: firstKey,
     askedTtl,
     ...lease,
-    ...(results.seen && { foundLock: results.seen.lock }),
+    ...(results.seenLock && { foundLock: results.seenLock.lock }),
     ...(contract && { contract }),
     service: { ...results.service, application: { ...application, ...workTraits } },
   };
 };
 
-const checkUsesProxies = async ({ bed, name, settings, say }: Session): Promise<void> => {
+const checkUsesProxies = async ({ bed, name, settings, say }: PreflightSession): Promise<void> => {
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, settings);
 };
@@ -69,7 +71,7 @@ const checkUsesProxies = async ({ bed, name, settings, say }: Session): Promise<
  * reason as `deafness`, so that the scenarios of a deploy are skipped.
  */
 const withIgnoredSigterm = async (
-  { bed: { contenders }, name, say }: Session,
+  { bed: { contenders }, name, say }: PreflightSession,
   facts: LockFacts,
 ): Promise<LockFacts> => {
   const firstProcess = await contenders.firstProcessOf(contenders.alive.at(-1) ?? '');
@@ -86,7 +88,7 @@ const withIgnoredSigterm = async (
 
 /** @throws UsageError if the application does not reach its servers through the test's proxies */
 export const describeFromFacts = async (
-  session: Session,
+  session: PreflightSession,
   facts: LockFacts,
 ): Promise<DescribedApplication> => {
   await checkUsesProxies(session);
@@ -104,8 +106,8 @@ export const describeFromFacts = async (
  * has run out of work
  */
 export const describeFromExperiments = async (
-  session: Session,
-  results: Results,
+  session: PreflightSession,
+  results: ExperimentResults,
 ): Promise<DescribedApplication> => {
   const { bed, name, settings, askedTtl, say } = session;
   if (results.hasStoppedWorking) {
@@ -129,7 +131,10 @@ export const describeFromExperiments = async (
 };
 
 /** Passes on the likely result during a long wait, so that runs can start early. */
-export const forecast = async (session: Session, results: Results): Promise<void> => {
+export const forecast = async (
+  session: PreflightSession,
+  results: ExperimentResults,
+): Promise<void> => {
   const { onForecast } = session.settings;
   if (!onForecast) return;
   try {

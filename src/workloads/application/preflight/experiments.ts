@@ -18,14 +18,14 @@ import {
   WORK_LIMIT,
 } from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { type ServiceTraits, startLimitOf, timeIn } from '../../../model/service.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_INSTANCE } from '../../lock/preflight/preflight-bed.ts';
 import { Readiness } from '../stage/readiness.ts';
 import type { ServiceWitness } from '../witness/witnesses.ts';
-import { conclude, intervalOf, type LongWork, type Results } from './conclusions.ts';
+import { conclude, type ExperimentResults, intervalOf, type LongWork } from './conclusions.ts';
 import { findLock, hasLeftLock } from './find-lock.ts';
 import { backOffIn, type Pace, paceOf } from './pace.ts';
 import type { RowScout } from './row-scout.ts';
@@ -51,12 +51,12 @@ const LEAST_FORECAST_LEASE: Millis = 4_000;
 /** If nobody has taken over by then, and no lease is running out, most likely nobody will. */
 const USUAL_TAKEOVER: Millis = 15_000;
 
-interface Experiment extends ServiceContext {
+interface ExperimentContext extends ServiceContext {
   readonly witness: ServiceWitness;
   readonly scout: RowScout;
   readonly service: ServiceTraits;
   /** Is called with the likely results during a wait that seldom changes them. */
-  readonly onForecast: (results: Results) => Promise<void>;
+  readonly onForecast: (results: ExperimentResults) => Promise<void>;
 }
 
 /** The work is done, and does not come again on these servers. */
@@ -77,19 +77,19 @@ export interface BlockedTakeover {
 
 interface Measurement {
   readonly kind: 'measured';
-  readonly results: Results;
+  readonly results: ExperimentResults;
 }
 
-type Kill = NonNullable<Results['kill']>;
+type Kill = NonNullable<ExperimentResults['kill']>;
 
 const isEnter = (event: HistoryEvent): event is Enter => event.type === 'enter';
 const instanceOf = ({ writer }: HistoryEvent): string => processOf(writer);
 
 export class ApplicationExperiments {
-  readonly #options: Experiment;
+  readonly #options: ExperimentContext;
   readonly #readiness: Readiness;
 
-  constructor(options: Experiment) {
+  constructor(options: ExperimentContext) {
     const { bed, witness } = options;
     this.#options = options;
     this.#readiness = new Readiness({
@@ -106,7 +106,7 @@ export class ApplicationExperiments {
 
   async measureRecurringWork(): Promise<Measurement | OneTimeWork | BlockedTakeover> {
     const { service, contract } = this.#options;
-    const measured = (results: Results): Measurement => ({
+    const measured = (results: ExperimentResults): Measurement => ({
       kind: 'measured',
       results: this.#withRerunsAndSleep(results),
     });
@@ -125,13 +125,13 @@ export class ApplicationExperiments {
       pace: hasPace ? await this.#watchPace() : undefined,
     };
     // The runs will report an overlap without a fault, and no experiment could tell more.
-    if (beforeKill.pace?.overlaps) return measured(await this.#withLock(beforeKill));
+    if (beforeKill.pace?.overlaps) return measured(await this.#withSeenLock(beforeKill));
 
     const victim = await this.#keepNextHolder();
     if (!victim) return measured(await this.#withStoppedWork(beforeKill));
     const heir = await this.#killAndAwaitHeir(victim, beforeKill);
     const kill = { victimAt: victim.at, heirAt: heir?.at };
-    const afterKill = await this.#withLock({ ...beforeKill, kill });
+    const afterKill = await this.#withSeenLock({ ...beforeKill, kill });
     if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
     // The long work needs a lock that can be taken again, and a call that can be left unanswered.
     if (!heir || !service.callsWork) return measured(afterKill);
@@ -141,7 +141,7 @@ export class ApplicationExperiments {
   }
 
   /** Both instances start together. Nobody works after the heir, so it also does the long work. */
-  async measureOneTimeWork(): Promise<Results> {
+  async measureOneTimeWork(): Promise<ExperimentResults> {
     const { bed, witness, service, options } = this.#options;
     const beforeKill = { service, worksOnce: true };
     await bed.startInstance(SECOND_INSTANCE);
@@ -152,7 +152,7 @@ export class ApplicationExperiments {
 
     const heir = await this.#killAndAwaitHeir(victim, beforeKill);
     if (heir) witness.keep(heir);
-    const afterKill = await this.#withLock({
+    const afterKill = await this.#withSeenLock({
       ...beforeKill,
       kill: { victimAt: victim.at, heirAt: heir?.at },
     });
@@ -167,22 +167,22 @@ export class ApplicationExperiments {
    * Runs only the long work, on fresh servers. `kill` is the result from the earlier servers, where
    * the dead holder's lock blocked that experiment.
    */
-  async measureLongWork(kill: Kill): Promise<Results> {
+  async measureLongWork(kill: Kill): Promise<ExperimentResults> {
     const known = { service: this.#options.service, worksOnce: false };
     if (!(await this.#worksAgain())) return this.#withStoppedWork(known);
     await this.#start(SECOND_INSTANCE);
     const paced = { ...known, pace: await this.#watchPace() };
-    if (paced.pace.overlaps) return this.#withRerunsAndSleep(await this.#withLock(paced));
+    if (paced.pace.overlaps) return this.#withRerunsAndSleep(await this.#withSeenLock(paced));
     const timing = { lease: undefined, interval: intervalOf(paced) };
     const holder = await this.#keepNextHolder();
     return this.#withRerunsAndSleep(await this.#watchLongWork({ ...paced, kill }, holder, timing));
   }
 
-  #withStoppedWork(results: Results): Promise<Results> {
-    return this.#withLock({ ...results, hasStoppedWorking: true, hasRerun: this.#hasRerun });
+  #withStoppedWork(results: ExperimentResults): Promise<ExperimentResults> {
+    return this.#withSeenLock({ ...results, hasStoppedWorking: true, hasRerun: this.#hasRerun });
   }
 
-  #withRerunsAndSleep(results: Results): Results {
+  #withRerunsAndSleep(results: ExperimentResults): ExperimentResults {
     const { events, history } = this.#options.bed;
     return {
       ...results,
@@ -208,19 +208,19 @@ export class ApplicationExperiments {
     );
   }
 
-  async #withLock(results: Results): Promise<Results> {
+  async #withSeenLock(results: ExperimentResults): Promise<ExperimentResults> {
     const { bed, options } = this.#options;
     await bed.catchUp();
-    return { ...results, seen: findLock(bed.history.watch.run, { pattern: options.key }) };
+    return { ...results, seenLock: findLock(bed.history.watch.run, { pattern: options.key }) };
   }
 
   async #nextEnter(
-    what: string,
+    progressText: string,
     matches: (event: Enter) => boolean,
     limit: Millis,
   ): Promise<Enter | undefined> {
     const event = await this.#options.bed.next(
-      what,
+      progressText,
       (candidate) => isEnter(candidate) && matches(candidate),
       limit,
     );
@@ -278,7 +278,7 @@ export class ApplicationExperiments {
     return { ...enter, at: leader ? bed.now : enter.at };
   }
 
-  async #killAndAwaitHeir(victim: Enter, before: Results): Promise<Enter | undefined> {
+  async #killAndAwaitHeir(victim: Enter, before: ExperimentResults): Promise<Enter | undefined> {
     const { bed, scout, askedTtl, options, onForecast } = this.#options;
     // The scout looks by itself only at work that is entered a second time. That does not happen
     // with one-time work, or with a leader.
@@ -287,8 +287,8 @@ export class ApplicationExperiments {
     await bed.contenders.kill(instanceOf(victim), 'the preflight killed it');
     const isHeir = (enter: Enter): boolean =>
       enter.key === victim.key && instanceOf(enter) !== instanceOf(victim);
-    const what = 'another instance to take over from a killed holder';
-    const promptHeir = await this.#nextEnter(what, isHeir, USUAL_TAKEOVER);
+    const progressText = 'another instance to take over from a killed holder';
+    const promptHeir = await this.#nextEnter(progressText, isHeir, USUAL_TAKEOVER);
     if (promptHeir) return promptHeir;
 
     // The takeover is late. The wait goes on up to the full limit, but if none of the victim's keys
@@ -303,13 +303,13 @@ export class ApplicationExperiments {
       !expiresInTime && !before.worksOnce && !this.#mayBlockLongWork(victim);
     if (isResultPredictable) {
       const kill = { victimAt: victim.at, heirAt: undefined };
-      await onForecast(this.#withRerunsAndSleep(await this.#withLock({ ...before, kill })));
+      await onForecast(this.#withRerunsAndSleep(await this.#withSeenLock({ ...before, kill })));
     }
-    return this.#nextEnter(what, isHeir, limit - USUAL_TAKEOVER);
+    return this.#nextEnter(progressText, isHeir, limit - USUAL_TAKEOVER);
   }
 
   /** @returns the lease that the kill suggests, which decides how long the long work must last */
-  async #restartAsRival(victim: Enter, afterKill: Results): Promise<LeaseTiming> {
+  async #restartAsRival(victim: Enter, afterKill: ExperimentResults): Promise<LeaseTiming> {
     const { ownTtl, application } = conclude(this.#withRerunsAndSleep(afterKill));
     await this.#start(instanceOf(victim));
     if (application.takesTurns) {
@@ -327,16 +327,16 @@ export class ApplicationExperiments {
    * @param alone how long the holder had worked before the rival started
    */
   async #watchLongWork(
-    before: Results,
+    before: ExperimentResults,
     holder: Enter | undefined,
     timing: LeaseTiming,
     alone = 0,
-  ): Promise<Results> {
+  ): Promise<ExperimentResults> {
     const { bed, onForecast } = this.#options;
     // The lock is searched for again, since what the rival did during the long work may confirm a
     // key, or refute it.
-    const resultsWith = (longWork: LongWork | undefined): Promise<Results> =>
-      this.#withLock({ ...before, longWork });
+    const resultsWith = (longWork: LongWork | undefined): Promise<ExperimentResults> =>
+      this.#withSeenLock({ ...before, longWork });
     if (!holder) return resultsWith(undefined);
     const { traffic, entries } = bed.history.watch.run;
     const keptLock = (): LongWork => ({
@@ -354,13 +354,13 @@ export class ApplicationExperiments {
       isEnter(event)
         ? event.key === holder.key && event.op > holder.op
         : event.type === 'exit' && event.op === holder.op;
-    const what = 'the lock of a working holder to end, unless it is renewed';
+    const progressText = 'the lock of a working holder to end, unless it is renewed';
     const until = bed.now + millisToNanos(longWorkOf(timing));
     const { lease = 0 } = timing;
     if (lease >= LEAST_FORECAST_LEASE) {
       // A holder that has renewed its lease, or has outlasted it, will most likely keep its lock.
       const first = await bed.next(
-        what,
+        progressText,
         (event) => endsLongWork(event) || hasRenewed(),
         lease + nanosToMillis(BUSY_DELAY),
       );
@@ -368,7 +368,11 @@ export class ApplicationExperiments {
         await onForecast(this.#withRerunsAndSleep(await resultsWith(keptLock())));
       }
     }
-    const end = await bed.next(what, endsLongWork, Math.max(0, nanosToMillis(until - bed.now)));
+    const end = await bed.next(
+      progressText,
+      endsLongWork,
+      Math.max(0, nanosToMillis(until - bed.now)),
+    );
     if (!end) return resultsWith(keptLock());
     const after = Math.ceil(nanosToMillis(end.at - holder.at));
     return resultsWith(

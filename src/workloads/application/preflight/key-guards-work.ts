@@ -72,7 +72,7 @@ const lastEntryOf = ({ hold, entry }: Sighting, { entries }: RunState): Entry =>
     .findLast(({ owner }) => owner === undefined || owner === hold.process) ?? entry;
 
 /** What the sightings of one form of key have in common. */
-interface Keys {
+interface CandidateFacts {
   /** The holds that had such a key. */
   readonly holds: ReadonlySet<HeldTurn>;
   /** The shapes of the queries with which holders have taken it. */
@@ -85,30 +85,30 @@ interface Keys {
  * Whether the rival's work has waited for this sighting's key. In the plain case, c2 is refused
  * `lock:report` while c1 has it, and works only after it has got that key itself.
  */
-const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean => {
+const hasRivalWaited = (sighting: Sighting, candidate: CandidateFacts, run: RunState): boolean => {
   const { hold, entry } = sighting;
   const { ended, to: freedAt } = lastEntryOf(sighting, run);
   // A query that blocks may have been sent before the holder got the key.
-  const queries = rivalQueriesFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
+  const futileQueries = rivalQueriesFor(sighting, entry.from - BACKOFF, freedAt, run).filter(
     (query) => (query.reply?.at ?? NEVER) > entry.from && wasTurnedAway(query, entry.key),
   );
-  const wasRefused = queries.some(({ shape }) => keys.acquires.has(shape));
+  const wasRefused = futileQueries.some(({ shape }) => candidate.acquires.has(shape));
   const rivalsHold = run.turns.held.find(
     ({ process, key, from }) =>
-      process !== hold.process && from > hold.from && (keys.isCommon || key === hold.key),
+      process !== hold.process && from > hold.from && (candidate.isCommon || key === hold.key),
   );
   // The rival never did this work. That shows a wait only if it was refused, and the key is still
   // taken.
   if (!rivalsHold) return wasRefused && !ended;
   const hasWorkedOnlyWithKey =
-    keys.holds.has(rivalsHold) && rivalsHold.from > freedAt - RECORDING_LAG;
+    candidate.holds.has(rivalsHold) && rivalsHold.from > freedAt - RECORDING_LAG;
   if (!hasWorkedOnlyWithKey) return false;
   if (wasRefused) return true;
   // A rival that simply writes over the key of unfinished work has not waited for that key. This is
   // how the record of a job passes from a dead worker to the next one.
   const wasFreed = ended !== undefined && ended.by !== rivalsHold.process;
   // The rival may have waited by reading the key, and tried to take it only once it was free.
-  if (queries.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
+  if (futileQueries.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
   // A queue's worker asks for no key in particular. It gets the job of a dead worker only when that
   // worker's key has ended.
   return hold.died !== undefined && wasFreed && freedAt > hold.to - RECORDING_LAG;
@@ -116,13 +116,13 @@ const hasRivalWaited = (sighting: Sighting, keys: Keys, run: RunState): boolean 
 
 /** Whether the work has waited for one of these keys, which have the same form. */
 export const guardsWork = (sightings: readonly Sighting[], run: RunState): boolean => {
-  const countOf = (names: readonly string[]): number => new Set(names).size;
-  const keys: Keys = {
+  const countDistinct = (names: readonly string[]): number => new Set(names).size;
+  const candidate: CandidateFacts = {
     holds: new Set(sightings.map(({ hold }) => hold)),
     acquires: new Set(sightings.flatMap(({ entry }) => entry.created.exchange?.shape ?? [])),
     isCommon:
-      countOf(sightings.map(({ entry }) => entry.key)) === 1 &&
-      countOf(sightings.map(({ hold }) => hold.key)) > 1,
+      countDistinct(sightings.map(({ entry }) => entry.key)) === 1 &&
+      countDistinct(sightings.map(({ hold }) => hold.key)) > 1,
   };
-  return sightings.some((sighting) => hasRivalWaited(sighting, keys, run));
+  return sightings.some((sighting) => hasRivalWaited(sighting, candidate, run));
 };

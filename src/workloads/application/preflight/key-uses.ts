@@ -45,7 +45,7 @@ interface OpenUse {
 }
 
 /** @param last the query that removed the key, or tried to */
-const finishedUse = ({ created, acquire, changes, queries }: OpenUse, last: Query): KeyUse => {
+const finishedUse = ({ created, acquire, changes, queries }: OpenUse, removal: Query): KeyUse => {
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
   );
@@ -56,16 +56,16 @@ const finishedUse = ({ created, acquire, changes, queries }: OpenUse, last: Quer
   // A release may take several queries, such as GET and then DEL. So it includes the queries just
   // before the last one, unless they belong to the grant or look like an acquire or a renewal.
   const isOfRelease = ({ id, at, shape }: Query): boolean =>
-    id === last.id ||
-    (id < last.id &&
-      last.at - at < ONE_OPERATION &&
+    id === removal.id ||
+    (id < removal.id &&
+      removal.at - at < ONE_OPERATION &&
       at - created.at > ONE_OPERATION &&
       !nonReleaseShapes.includes(shape));
   const releases = queries.filter(isOfRelease);
   return {
     key: created.key,
     from: acquire.at,
-    to: last.at,
+    to: removal.at,
     acquire,
     releases,
     lease: [created, ...changes].find(({ ttl }) => ttl !== undefined)?.ttl,
@@ -84,12 +84,15 @@ const withChangesAtQueries = (
   events: readonly HistoryEvent[],
   queries: ReadonlyMap<number, Query>,
 ): HistoryEvent[] => {
-  const latest = new Map<string, Nanos>();
+  const lastChangeAt = new Map<string, Nanos>();
   const positioned = events.map((event) => {
     if (event.type !== 'change') return { event, at: event.at };
-    const place = `${event.node} ${event.key}`;
-    const at = Math.max(queries.get(event.request ?? -1)?.at ?? event.at, latest.get(place) ?? 0);
-    latest.set(place, at);
+    const keyOnNode = `${event.node} ${event.key}`;
+    const at = Math.max(
+      queries.get(event.request ?? -1)?.at ?? event.at,
+      lastChangeAt.get(keyOnNode) ?? 0,
+    );
+    lastChangeAt.set(keyOnNode, at);
     return { event, at };
   });
   return positioned.toSorted((a, b) => a.at - b.at).map(({ event }) => event);
@@ -141,9 +144,9 @@ class UseCollector {
     this.#open.set(created.key, { created, acquire, changes: [], queries: [], hasExpired: false });
   }
 
-  #finish(use: OpenUse, last: Query): void {
+  #finish(use: OpenUse, removal: Query): void {
     this.#open.delete(use.created.key);
-    this.uses.push(finishedUse(use, last));
+    this.uses.push(finishedUse(use, removal));
   }
 }
 
@@ -181,7 +184,7 @@ export const timeHeld = ({ uses }: KeyFamily): Nanos =>
   uses.reduce((sum, { from, to }) => sum + to - from, 0);
 
 /** The first part of the key that is a word, such as `order` in `1:order:7`. */
-const nameIn = (key: string): string | undefined =>
+const firstWordOf = (key: string): string | undefined =>
   partsOf(key).find((part) => /^[a-z]\D*$/i.test(part));
 
 /**
@@ -195,7 +198,7 @@ export const keyFamiliesOf = (uses: readonly KeyUse[]): KeyFamily[] => {
       use.acquire.shape,
       Math.round((use.lease ?? 0) / 500),
       countParts(use.key),
-      nameIn(use.key),
+      firstWordOf(use.key),
     ].join(' ');
     const group = groups.get(name) ?? [];
     group.push(use);

@@ -6,7 +6,7 @@
 
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { upperMedian } from '../../../model/median.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 
@@ -24,22 +24,22 @@ export interface Pace {
 /** Measures the holds that began at or after `since`. */
 export const paceOf = (events: readonly HistoryEvent[], since: Nanos): Pace => {
   // The holds that have not ended, by their `op`.
-  const open = new Map<number, EventOf<'enter'>>();
+  const openHolds = new Map<number, EventOf<'enter'>>();
   const lengths: Nanos[] = [];
   let restingSince: Nanos | undefined;
   let interval = 0;
   let overlaps = false;
   for (const event of events) {
     if (event.type === 'enter' && event.at >= since) {
-      if (open.size === 0 && restingSince !== undefined) {
+      if (openHolds.size === 0 && restingSince !== undefined) {
         interval = Math.max(interval, event.at - restingSince);
       }
-      overlaps ||= [...open.values()].some(({ key }) => key === event.key);
-      open.set(event.op, event);
+      overlaps ||= [...openHolds.values()].some(({ key }) => key === event.key);
+      openHolds.set(event.op, event);
     }
-    const enter = event.type === 'exit' ? open.get(event.op) : undefined;
+    const enter = event.type === 'exit' ? openHolds.get(event.op) : undefined;
     if (!enter) continue;
-    open.delete(enter.op);
+    openHolds.delete(enter.op);
     lengths.push(event.at - enter.at);
     restingSince = event.at;
   }

@@ -28,8 +28,8 @@ import {
   ONE_INSTANCE,
   onFreshServers,
   openWitnessOn,
+  type PreflightSession,
   type PreflightSubject,
-  type Session,
 } from './session.ts';
 import { watchService } from './watch-service.ts';
 
@@ -52,7 +52,7 @@ export const preflightOfApplication = async (
 };
 
 const examineApplication = async (
-  session: Session,
+  session: PreflightSession,
 ): Promise<DescribedApplication | OneTimeWork | BlockedTakeover> => {
   const { bed, name, options, contract, say } = session;
   // Jobs are counted only for a measured application, so this rules out reading the lock.
@@ -89,7 +89,7 @@ const examineApplication = async (
 };
 
 const readLockFromServers = async (
-  session: Session,
+  session: PreflightSession,
   service: ServiceTraits,
   scout: RowScout,
 ): Promise<LockFacts | undefined> => {
@@ -132,7 +132,7 @@ const measureLongWork = (
   });
 
 const experimentsIn = (
-  session: Session,
+  session: PreflightSession,
   service: ServiceTraits,
   scout: RowScout,
 ): ApplicationExperiments =>

@@ -83,7 +83,7 @@ const takeReading = async (
   context: ServiceContext,
   scout: RowScout,
   enter: Enter,
-  tries = MOST_READINGS,
+  triesLeft = MOST_READINGS,
 ): Promise<Reading> => {
   const { bed, on: topology } = context;
   const [keys, data] = await Promise.all([
@@ -96,9 +96,9 @@ const takeReading = async (
   await scout.look(enter);
   const exitAt = await awaitExit(context, enter);
   const mayHaveMissedHold = exitAt <= readAt + millisToNanos(SHORTEST_HOLD);
-  const later = mayHaveMissedHold && tries > 1 && (await awaitHoldAfter(context, bed.now));
+  const later = mayHaveMissedHold && triesLeft > 1 && (await awaitHoldAfter(context, bed.now));
   return later
-    ? takeReading(context, scout, later, tries - 1)
+    ? takeReading(context, scout, later, triesLeft - 1)
     : { enter, exitAt, keys, data: [...(data?.values() ?? [])] };
 };
 
@@ -149,7 +149,7 @@ const leaseIn = async (
 const findLockAfter = async (
   context: ServiceContext,
   since: Nanos,
-  holds = FURTHER_HOLDS,
+  holdsLeft = FURTHER_HOLDS,
 ): Promise<FoundLock | undefined> => {
   const { bed, on: topology, options, contract } = context;
   const next = await awaitHoldAfter(context, since);
@@ -164,8 +164,8 @@ const findLockAfter = async (
   // A key that outlasts all holds (the tenure `term`) may only be the instance's own registration.
   // Without a second instance, it counts only if the user has said that there is a leader.
   if (lock && (lock.tenure !== 'term' || contract?.leader)) return lock;
-  return next && holds > 1
-    ? findLockAfter(context, await awaitExit(context, next), holds - 1)
+  return next && holdsLeft > 1
+    ? findLockAfter(context, await awaitExit(context, next), holdsLeft - 1)
     : undefined;
 };
 
@@ -180,9 +180,11 @@ const isFromQueue = (
   const next = events.find(({ type, at }) => type === 'enter' && at >= exitAt);
   const stored = data.flatMap((ofNode) => [...ofNode]);
   // A member of a list or set is stored under its key, a space, and the member itself.
-  const isMember = (name: string): boolean => stored.some(([place]) => place.endsWith(` ${name}`));
+  const isMember = (name: string): boolean =>
+    stored.some(([entryName]) => entryName.endsWith(` ${name}`));
   const isStored = (name: string): boolean =>
-    isMember(name) || stored.some(([place, value]) => `${place} ${value}`.includes(`"${name}"`));
+    isMember(name) ||
+    stored.some(([entryName, value]) => `${entryName} ${value}`.includes(`"${name}"`));
   // For the holder `c1/job-7`, the names of the job are `job-7` and `7`.
   return (
     namesOfJob(enter).some(isMember) ||
@@ -227,13 +229,13 @@ export const readLock = async (
     leaseIn(context, reading, contract),
     isExclusive && findLockAfter(context, reading.exitAt),
   ]);
-  const queue = isExclusive && isFromQueue(reading, bed.events) && { isQueue: true as const };
+  const queueTrait = isExclusive && isFromQueue(reading, bed.events) && { isQueue: true as const };
   return {
     word: first.key,
     jobDuration,
     ...(!isMutex(contract) && { contract }),
     ...lease,
-    ...queue,
-    ...(foundLock && { foundLock: { ...foundLock, ...queue } }),
+    ...queueTrait,
+    ...(foundLock && { foundLock: { ...foundLock, ...queueTrait } }),
   };
 };

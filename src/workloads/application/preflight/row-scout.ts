@@ -20,11 +20,11 @@ export class RowScout implements Disposable {
   readonly #bed: PreflightBed;
   readonly #witness: ServiceWitness;
   readonly #stopListening: () => void;
-  readonly #watched = new Set<string>();
+  readonly #watchedKeys = new Set<string>();
   /**
    * The names of the work, such as `order-7`, during which the database was or is being looked at.
    */
-  readonly #scouted = new Set<string>();
+  readonly #scoutedWork = new Set<string>();
   #looks = 0;
 
   /**
@@ -50,23 +50,23 @@ export class RowScout implements Disposable {
   async look({ key, op }: EventOf<'enter'>): Promise<void> {
     const { servers, history } = this.#bed;
     // Scouting is needed only on servers where a lock may hide among ordinary rows.
-    if (!servers.hasRecords || this.#scouted.has(key)) return;
+    if (!servers.hasRecords || this.#scoutedWork.has(key)) return;
     this.#looks += 1;
     if (this.#looks > MOST_LOOKS) return;
-    this.#scouted.add(key);
+    this.#scoutedWork.add(key);
     const names = await servers.possibleLocks().catch(() => []);
     // Brings the record of the holds up to date.
     this.#witness.look();
     const hasHoldEnded = !history.workLog.inside.has(op);
     if (hasHoldEnded) {
       // Its lock may have been missed, so a later hold of this work gets another look.
-      this.#scouted.delete(key);
+      this.#scoutedWork.delete(key);
       return;
     }
     const added = names
-      .filter((name) => !this.#watched.has(name))
-      .slice(0, MOST_KEYS - this.#watched.size);
-    for (const name of added) this.#watched.add(name);
+      .filter((name) => !this.#watchedKeys.has(name))
+      .slice(0, MOST_KEYS - this.#watchedKeys.size);
+    for (const name of added) this.#watchedKeys.add(name);
     if (added.length > 0) await this.#bed.watchKeys(added).catch(() => {});
   }
 

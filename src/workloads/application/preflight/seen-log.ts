@@ -52,13 +52,13 @@ export interface SeenLog {
  * Recognises the format from `sample`, and reads the lines that are about a lock. A message's `age`
  * is how long before its reading it was logged, and is undefined if the line has no exact time.
  */
-const readAll = async (
+const readLockMessages = async (
   lines: readonly TimedLine[],
   sample: readonly string[],
   options: ServiceOptions,
 ) => {
-  const reading = await recogniseLog(sample, options);
-  const read = reading && messageReader(reading);
+  const logFormat = await recogniseLog(sample, options);
+  const read = logFormat && messageReader(logFormat);
   const messages = lines.flatMap(({ text, wall, number }, index) => {
     const message = read?.(text, wall);
     return message
@@ -68,7 +68,7 @@ const readAll = async (
   return {
     messages,
     // The wording is recognised by the known libraries (`sources`) whose messages it matches.
-    isOfLeader: reading?.wording.sources.some(({ kind }) => kind === 'leader') === true,
+    isOfLeader: logFormat?.wording.sources.some(({ kind }) => kind === 'leader') === true,
   };
 };
 
@@ -113,12 +113,12 @@ export const seenLogOf = async (
   // The first pass recognises the format from all lines, only to pick the lines that are about a
   // lock.
   const texts = lines.map(({ text }) => text);
-  const sample = (await readAll(lines, texts, options)).messages
+  const sample = (await readLockMessages(lines, texts, options)).messages
     .slice(0, SAMPLE_LINES)
     .map(({ text }) => text);
   if (sample.length === 0) return undefined;
   // A later run has only the sample to recognise the format by, so the second pass does the same.
-  const { messages, isOfLeader } = await readAll(lines, sample, options);
+  const { messages, isOfLeader } = await readLockMessages(lines, sample, options);
   const first = messages.find(({ type }) => saysInside(type));
   if (!first) return undefined;
   const { holds, insideSince, repeatsEntry } = pairMessages(messages, isOfLeader);

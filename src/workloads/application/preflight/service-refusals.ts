@@ -40,10 +40,10 @@ export interface Observation {
 
 /** The latest lines that differ in more than their numbers. */
 const distinctLines = (lines: readonly string[]): string[] => {
-  const byShape = new Map(
+  const byTextWithoutNumbers = new Map(
     lines.filter((line) => line.trim() !== '').map((line) => [line.replaceAll(/\d+/g, ''), line]),
   );
-  return [...byShape.values()]
+  return [...byTextWithoutNumbers.values()]
     .slice(-LINES_SHOWN)
     .map((line) => line.trim().slice(0, LONGEST_LINE));
 };

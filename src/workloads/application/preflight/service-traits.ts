@@ -27,11 +27,11 @@ import {
 import type { SeenLog } from './seen-log.ts';
 
 /** A key that was held this often counts as recurring. */
-const REPEATS = 3;
+const RECURRING_USES = 3;
 /** How long the preflight waits for one of several keys to recur. */
-const REPEAT_LIMIT = millisToNanos(3_000);
+const RECURRENCE_WAIT = millisToNanos(3_000);
 /** The wait if the preflight has seen only one key, or fewer than three uses. */
-const RARE_LIMIT = millisToNanos(10_000);
+const LONG_RECURRENCE_WAIT = millisToNanos(10_000);
 /**
  * A lease is rounded to this, since a server reports only what is left a moment after the grant.
  */
@@ -100,14 +100,14 @@ export const otherLockFamiliesOf = (family: KeyFamily, uses: readonly KeyUse[]):
 export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): boolean => {
   const recent = uses.filter(({ from }) => from >= since);
   const [first] = recent;
-  if (!first) return now - since > RARE_LIMIT;
+  if (!first) return now - since > LONG_RECURRENCE_WAIT;
   // The most used key must lead the next one by this many uses. Among several keys the lead must be
   // greater, so that the key of `--load` stands out from those of the service's own work.
   const isOneKey = recent.every(({ key }) => key === first.key);
-  const neededLead = isOneKey ? REPEATS : REPEATS + 1;
+  const neededLead = isOneKey ? RECURRING_USES : RECURRING_USES + 1;
   if ((busiestOf(recent)?.lead ?? 0) >= neededLead) return true;
   // Otherwise the wait ends after a limit, plus the time for two more uses like the first.
-  const limit = recent.length < REPEATS || isOneKey ? RARE_LIMIT : REPEAT_LIMIT;
+  const limit = recent.length < RECURRING_USES || isOneKey ? LONG_RECURRENCE_WAIT : RECURRENCE_WAIT;
   return now - first.to > limit + 2 * (first.to - first.from);
 };
 
@@ -183,7 +183,8 @@ export const serviceOnRedis = (
   // A queue's script chooses the job, so the query does not name its key.
   const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire, key));
   // The scenarios make the instances compete for this key.
-  const busiestKey = busiest && busiest.count >= REPEATS && !isQueue ? busiest.key : undefined;
+  const busiestKey =
+    busiest && busiest.count >= RECURRING_USES && !isQueue ? busiest.key : undefined;
   return {
     // The name of the lock in reports.
     word: pattern,
@@ -246,15 +247,15 @@ export const locksInWords = (
       : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
   const longest = Math.max(...uses.map(({ from, to }) => nanosToMillis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
-  const others = keyFamiliesOf(
+  const otherPatterns = keyFamiliesOf(
     seen.uses.filter((use) => looksLikeLock(use) && !uses.includes(use)),
   ).map((other) => other.pattern);
   return [
     `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each instance. ${witnessInWords(traits, seen.log)}`,
     ...(traits.ownTtl === undefined ? [LEASE_IS_VARIED] : []),
-    ...(others.length > 0
+    ...(otherPatterns.length > 0
       ? [
-          `It also takes and releases ${list(others)}. If that is the lock, add --key '${others[0]}'.`,
+          `It also takes and releases ${list(otherPatterns)}. If that is the lock, add --key '${otherPatterns[0]}'.`,
         ]
       : []),
     ...(service?.busiestKey === undefined && !isQueue

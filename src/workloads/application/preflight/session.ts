@@ -23,7 +23,7 @@ export interface PreflightSubject {
   readonly writesEvents: boolean;
 }
 
-export interface Session extends PreflightSubject, ServiceContext {
+export interface PreflightSession extends PreflightSubject, ServiceContext {
   readonly witness: ServiceWitness;
 }
 
@@ -64,7 +64,7 @@ export const openWitnessOn = (
 export const onFreshServers = async <Result>(
   subject: PreflightSubject,
   { instances, witnessedAs }: Launch,
-  steps: (session: Session) => Promise<Result>,
+  examine: (session: PreflightSession) => Promise<Result>,
 ): Promise<Result> => {
   const { program, on, settings } = subject;
   const { contract, environment, say, signal, ttl: askedTtl = PREFLIGHT_TTL } = settings;
@@ -79,7 +79,7 @@ export const onFreshServers = async <Result>(
     const workload = { contenders: instances, ttl: askedTtl, ...NO_ADDED_DELAYS };
     await bed.prepare(source, on, workload, beforeFirstInstance);
     if (!witness) throw new Error('the test bed has no witness');
-    return await steps({
+    return await examine({
       ...subject,
       bed,
       witness,

@@ -9,7 +9,7 @@ import { checkHistory } from '../../../judge/check-history.ts';
 import { applicationOf, type CustomLock } from '../../../model/custom-lock.ts';
 import { RedlockChaosError } from '../../../model/errors.ts';
 import type { Begin, Body, HistoryEvent } from '../../../model/event.ts';
-import { incarnationOf } from '../../../model/life.ts';
+import { incarnationOf } from '../../../model/incarnation.ts';
 import type { Scenario } from '../../../model/scenario.ts';
 import { isoDate, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { RunResult } from '../../../model/verdict.ts';
@@ -82,7 +82,7 @@ const eventOfTest = (body: Body, at: Nanos): HistoryEvent => ({
 const historyOf = (
   { foundLock: _, notFound: __, ...begin }: Begin,
   events: readonly HistoryEvent[],
-  last: Body,
+  standstill: Body,
   now: Nanos,
 ): string => {
   // Each process numbers its lines from 1, and the `end` line states how many each has written. The
@@ -92,7 +92,7 @@ const historyOf = (
   const history = [
     eventOfTest(begin, 0),
     ...withoutKeyChanges,
-    eventOfTest(last, now),
+    eventOfTest(standstill, now),
     eventOfTest({ type: 'end', counts: linesByWriter }, now),
   ];
   let text = '';

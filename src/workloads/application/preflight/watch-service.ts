@@ -13,7 +13,7 @@ import { type ServiceOptions, startLimitOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
-import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
+import { lateStartError, showStart } from '../../../testbed/drivers/slow-start.ts';
 import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
 import { FIRST_INSTANCE, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import {
@@ -42,7 +42,7 @@ const LIMITS = { atWork: 12_000, idle: 65_000 } as const satisfies Record<string
 /** A scheduler may notice this late that a job is due. */
 const LATE_JOB: Millis = 3_000;
 /** An instance that uses this share of a processor is still starting. */
-const STARTING_SHARE = 0.1;
+const STARTING_CPU_SHARE = 0.1;
 /** A possible leader that has stayed inside for this long is taken to be one. */
 const SHORTEST_TERM: Millis = 3_000;
 /**
@@ -72,7 +72,7 @@ export interface ServiceContext {
 }
 
 /** What the first instance has shown so far. */
-export interface Sighting {
+export interface InstanceActivity {
   /** The first hold that the work address or the events file has shown. */
   readonly firstEnter: EventOf<'enter'> | undefined;
   /** Each time that it has created and released a key on Redis. */
@@ -116,7 +116,7 @@ class Output implements Disposable {
 /**
  * Whether the user has given the program the work address, so that calls to it are to be expected.
  */
-const namesWork = ({ argumentsAndVariables, options }: ServiceContext): boolean =>
+const namesWorkAddress = ({ argumentsAndVariables, options }: ServiceContext): boolean =>
   options.call !== undefined ||
   argumentsAndVariables.some((text) => /\{work\}|WORK_URL/.test(text));
 
@@ -145,13 +145,13 @@ const rerunsIn = (bed: PreflightBed): number =>
 
 const observationOf = (
   context: ServiceContext,
-  { uses, log }: Sighting,
+  { uses, log }: InstanceActivity,
   output: Output,
 ): Observation => {
   const { bed, on, options } = context;
   return {
     options,
-    namesWork: namesWork(context),
+    namesWork: namesWorkAddress(context),
     variable: on === 'other' ? undefined : clientsOf(on)?.variable,
     hasQueries: bed.usedServers.size > 0,
     lockFamilies: keyFamiliesOf(uses.filter(looksLikeLock)),
@@ -173,13 +173,13 @@ class WatchDeadline {
   readonly #began: Nanos;
   #readyAt: Nanos | undefined;
   /** The instance's total CPU time at the last check. */
-  #last: { readonly at: Nanos; readonly cpu: Millis };
+  #lastCpuSample: { readonly at: Nanos; readonly cpu: Millis };
   #linesWhenReady = 0;
 
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#began = context.bed.now;
-    this.#last = { at: this.#began, cpu: 0 };
+    this.#lastCpuSample = { at: this.#began, cpu: 0 };
   }
 
   get isStarting(): boolean {
@@ -208,17 +208,17 @@ class WatchDeadline {
     say(lateStartError({ instance: name, limit, output: bed.serviceOutput }).sentence);
   }
 
-  isOver(lineCount: number, sighting: Sighting): boolean {
+  isOver(lineCount: number, activity: InstanceActivity): boolean {
     const { bed, options, writesEvents } = this.#context;
     const { now } = bed;
     const isStartLate = nanosToMillis(now - this.#began) > startLimitOf(options);
     // A program that is known to write the events file gets the whole time for a start.
     if (writesEvents) return isStartLate;
-    if (this.#readyAt === undefined && nanosToMillis(now - this.#last.at) > 1_000) {
+    if (this.#readyAt === undefined && nanosToMillis(now - this.#lastCpuSample.at) > 1_000) {
       this.#checkReadiness(now, lineCount);
     }
     if (this.#readyAt === undefined) return isStartLate;
-    return nanosToMillis(now - this.#readyAt) > this.#limit(lineCount, sighting);
+    return nanosToMillis(now - this.#readyAt) > this.#limit(lineCount, activity);
   }
 
   /** The instance has started once it rests, its command has ended, or it has answered its load. */
@@ -226,20 +226,21 @@ class WatchDeadline {
     const { bed, options } = this.#context;
     const cpu = bed.contenders.cpu(FIRST_INSTANCE);
     const isResting =
-      cpu - this.#last.cpu < STARTING_SHARE * nanosToMillis(now - this.#last.at) &&
+      cpu - this.#lastCpuSample.cpu <
+        STARTING_CPU_SHARE * nanosToMillis(now - this.#lastCpuSample.at) &&
       !bed.contenders.isRunnable(FIRST_INSTANCE);
     const hasAnswered = options.load !== undefined && bed.lastLineOf(FIRST_INSTANCE) !== undefined;
     if (rerunsIn(bed) > 0 || isResting || hasAnswered) this.#readyAt = now;
-    this.#last = { at: now, cpu };
+    this.#lastCpuSample = { at: now, cpu };
     this.#linesWhenReady = lineCount;
   }
 
   /** The short limit is for an instance that visibly works, and yet is in no hold. */
-  #limit(lineCount: number, { uses, log }: Sighting): Millis {
+  #limit(lineCount: number, { uses, log }: InstanceActivity): Millis {
     const { bed, options } = this.#context;
     // A hold that has begun and not ended may just be a long one.
     const isInLoggedHold = log !== undefined && log.holds.length === 0 && !log.repeatsEntry;
-    const isInHold = isInLoggedHold || (uses.length === 0 && this.#holdsKey);
+    const isInHold = isInLoggedHold || (uses.length === 0 && this.#mayBeInHoldOfKey);
     const isAtWork =
       options.load !== undefined ||
       rerunsIn(bed) > 1 ||
@@ -251,10 +252,10 @@ class WatchDeadline {
   /**
    * Whether the instance has created a key, and only its queries are expected to show its holds.
    */
-  get #holdsKey(): boolean {
+  get #mayBeInHoldOfKey(): boolean {
     const { bed, options } = this.#context;
     return (
-      !namesWork(this.#context) &&
+      !namesWorkAddress(this.#context) &&
       !options.enter &&
       bed.events.some((event) => event.type === 'change' && event.what === 'created')
     );
@@ -265,8 +266,8 @@ class WatchDeadline {
  * Whether holds are expected from the work address or the events file, so that nothing else will
  * do.
  */
-const awaitsReport = (context: ServiceContext): boolean =>
-  namesWork(context) || context.writesEvents;
+const expectsReportedHold = (context: ServiceContext): boolean =>
+  namesWorkAddress(context) || context.writesEvents;
 
 /**
  * @throws UsageError for a mistake in what the program reports, BlindProxyError if only its queries
@@ -280,7 +281,7 @@ const checkObservable = (context: ServiceContext, hasEntered: boolean): void => 
       `${name} sent WORK_URL a request with a wrong header: ${bed.work.wrongHeader}`,
     );
   }
-  const hasOtherWitness = hasEntered || awaitsReport(context) || options.enter;
+  const hasOtherWitness = hasEntered || expectsReportedHold(context) || options.enter;
   if (hasOtherWitness || !hasAbility(on, 'redis')) return;
   // Such an event says that the proxy cannot follow the instance's queries or their effects.
   const blindness = bed.events.find(isBlindness);
@@ -298,7 +299,7 @@ const showsLeader = ({ bed, contract }: ServiceContext, log: SeenLog | undefined
  */
 const hasEnoughHolds = (
   { bed, options, contract }: ServiceContext,
-  { family, log }: Sighting,
+  { family, log }: InstanceActivity,
   began: Nanos,
   isOver: boolean,
 ): boolean => {
@@ -320,7 +321,7 @@ const hasEnoughHolds = (
  */
 const mayBeHousekeeping = (
   { options }: ServiceContext,
-  { family, uses, log }: Sighting,
+  { family, uses, log }: InstanceActivity,
   deadline: WatchDeadline,
 ): boolean => {
   if (!family || (log?.holds.length ?? 0) > 0) return false;
@@ -347,7 +348,7 @@ const readHolds = async (context: ServiceContext, output: Output) => {
 };
 
 /** @throws UsageError if it shows no hold, or calls an API whose key is not known */
-export const watchService = async (context: ServiceContext): Promise<Sighting> => {
+export const watchService = async (context: ServiceContext): Promise<InstanceActivity> => {
   const { bed, name, options } = context;
   using output = new Output(bed);
   if (options.load !== undefined) await bed.rest(BEFORE_LOAD);
@@ -358,28 +359,28 @@ export const watchService = async (context: ServiceContext): Promise<Sighting> =
   };
   const deadline = new WatchDeadline(context);
   bed.contenders.go();
-  using start = showStart(
+  using startProgress = showStart(
     (text) => bed.doing(text),
     bed.logs,
     () => FIRST_INSTANCE,
   );
   let wait = LOOK_INTERVAL;
   while (true) {
-    if (!deadline.isStarting) start[Symbol.dispose]();
+    if (!deadline.isStarting) startProgress[Symbol.dispose]();
     const firstEnter = await awaitReportedHold(context, wait, deadline.isStarting);
     const { readTime, ...holds } = await readHolds(context, output);
     // Each look reads all lines again, which must not take more than a quarter of the time.
     wait = Math.max(LOOK_INTERVAL, 3 * readTime);
-    const sighting = { firstEnter, ...holds, ...load };
-    if (firstEnter) return sighting;
-    const isOver = deadline.isOver(output.count, sighting);
-    const hasEnough = sighting.isLeader || hasEnoughHolds(context, sighting, began, isOver);
+    const activity = { firstEnter, ...holds, ...load };
+    if (firstEnter) return activity;
+    const isOver = deadline.isOver(output.count, activity);
+    const hasEnough = activity.isLeader || hasEnoughHolds(context, activity, began, isOver);
     const awaitsRealWork =
-      !isOver && !sighting.isLeader && mayBeHousekeeping(context, sighting, deadline);
-    if (hasEnough && !awaitsReport(context) && !awaitsRealWork) return sighting;
+      !isOver && !activity.isLeader && mayBeHousekeeping(context, activity, deadline);
+    if (hasEnough && !expectsReportedHold(context) && !awaitsRealWork) return activity;
     if (isOver) {
       deadline.sayIfStarting();
-      throw noHoldSeen(name, observationOf(context, sighting, output));
+      throw noHoldSeen(name, observationOf(context, activity, output));
     }
   }
 };

@@ -15,7 +15,7 @@ import { exactKeysOf, type FoundLock, hasPhases } from '../../../model/found-loc
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { timeIn } from '../../../model/service.ts';
 import { BUSY_DELAY, OUTPUT_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
-import type { Results } from './conclusions.ts';
+import type { ExperimentResults } from './conclusions.ts';
 import { wordOfLock } from './key-guards-work.ts';
 import type { ServiceContext } from './watch-service.ts';
 
@@ -81,7 +81,7 @@ const workStatementOf = (
   events: readonly HistoryEvent[],
 ): string | undefined => {
   // `errors` lists the errors that the test could answer this query with.
-  const canFail = new Set(
+  const failableShapes = new Set(
     events.flatMap((event) =>
       event.type === 'request' && event.errors?.includes('statement-timeout') ? event.shape : [],
     ),
@@ -90,7 +90,7 @@ const workStatementOf = (
     traffic
       .sentBy(owner, created.earliestAt, ended?.earliestAt ?? to)
       .flatMap(({ shape, changes }) => {
-        if (!canFail.has(shape)) return [];
+        if (!failableShapes.has(shape)) return [];
         const isAboutLock =
           changes.length > 0 || shape.toLowerCase().includes(wordOfLock(key) ?? '');
         return isAboutLock ? [] : shape;
@@ -112,13 +112,13 @@ const waitsOnServer = ({ turns: { held }, entries, traffic }: RunState): boolean
     const previous = held.findLast((hold) => hold.key === key && hold.from < from);
     if (!previous || previous.process === process) return false;
     const waitingAt = previous.to - ROUND_TRIP;
-    const hasPlace = entries
+    const hasPlaceInQueue = entries
       .ofProcess(process, waitingAt)
       .some(({ created, to }) => created.at > previous.from && to > previous.to);
     const isBlocked = traffic
       .lockQueriesOf(process, 0, waitingAt)
       .some(({ reply }) => reply && reply.at > previous.to - OUTPUT_DELAY && reply.at <= from);
-    return hasPlace || isBlocked;
+    return hasPlaceInQueue || isBlocked;
   });
 
 const waiterTraitsOf = (run: RunState): Partial<ApplicationTraits> => ({
@@ -128,7 +128,7 @@ const waiterTraitsOf = (run: RunState): Partial<ApplicationTraits> => ({
 
 /** @throws UsageError if the jobs of `--load` cannot be recognised in its work */
 export const workTraitsOf = (
-  { worksOnce, pace, period, seen }: Results,
+  { worksOnce, pace, period, seenLock }: ExperimentResults,
   { bed, options, contract }: ServiceContext,
 ): Partial<ApplicationTraits> => {
   const { events } = bed;
@@ -158,7 +158,8 @@ export const workTraitsOf = (
     (pace && !contract?.leader && !hasRecurringKeys(run, events));
   // A statement can be tied to the work only if the lock is acquired and released around each piece
   // of work.
-  const workStatement = seen && hasPhases(seen.lock) && workStatementOf(seen.lock, run, events);
+  const workStatement =
+    seenLock && hasPhases(seenLock.lock) && workStatementOf(seenLock.lock, run, events);
   const jobs = { ...(promise && { promise }), ...(deadline && { deadline }) };
   const isPeriodic = !worksOnce && period !== undefined;
   return {

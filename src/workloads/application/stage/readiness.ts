@@ -12,13 +12,13 @@ import { join } from 'node:path';
 import { pause, until } from '../../../model/deadline.ts';
 import { CrashError, TooLateError } from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { lastLineInWords } from '../../../model/long-wait.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
-import { endOfOutput, showStart } from '../../../testbed/drivers/service-start.ts';
+import { endOfOutput, showStart } from '../../../testbed/drivers/slow-start.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';
 
 const LOOK_INTERVAL: Millis = 400;
@@ -34,7 +34,7 @@ const RESTING_SHARE = 0.04;
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
 /** `afterTurns` waits for this many intervals between holds, and at least for this time. */
-const TURNS = 4;
+const INTERVALS_FOR_TURNS = 4;
 const LEAST_TIME_FOR_TURNS = 4_000;
 /** Jobs that have piled up during the start are done within this time. */
 export const BACKLOG_TIME: Millis = 1_000;
@@ -56,11 +56,11 @@ export class Readiness {
   /**
    * The instances that have entered their critical section, or whose command has ended (`rerun`).
    */
-  readonly #working = new Set<string>();
+  readonly #haveWorked = new Set<string>();
   /** When each instance first reached a server. */
   readonly #connectedAt = new Map<string, Nanos>();
   /** The CPU time of the first holder when it entered. */
-  #startCost: Millis | undefined;
+  #cpuTimeOfStart: Millis | undefined;
 
   constructor(options: ReadinessOptions) {
     this.#options = options;
@@ -69,16 +69,16 @@ export class Readiness {
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
     if (event.type === 'enter') {
-      this.#startCost ??= this.#options.contenders.cpu(processOf(event.writer));
+      this.#cpuTimeOfStart ??= this.#options.contenders.cpu(processOf(event.writer));
     }
     if (event.type === 'enter' || event.type === 'rerun') {
-      this.#working.add(processOf(event.writer));
+      this.#haveWorked.add(processOf(event.writer));
     }
     if (event.type === 'connection' && !this.#connectedAt.has(event.by)) {
       this.#connectedAt.set(event.by, event.at);
     }
     if (event.type !== 'death') return;
-    this.#working.delete(event.contender);
+    this.#haveWorked.delete(event.contender);
     this.#connectedAt.delete(event.contender);
   }
 
@@ -94,7 +94,7 @@ export class Readiness {
   ): Promise<void> {
     const { contenders, clock, startLimit: limit, logs, doing } = this.#options;
     const began = clock.now();
-    let starting = instances.filter((instance) => !this.#working.has(instance));
+    let starting = instances.filter((instance) => !this.#haveWorked.has(instance));
     if (starting.length === 0) return;
     using _ = showStart(doing, logs, () => starting[0] ?? '');
     while (starting.length > 0) {
@@ -104,10 +104,10 @@ export class Readiness {
       if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
       // Normally an idle instance counts as ready only after some instance has worked. But `--load`
       // begins only when all are ready, so there is no work to wait for then.
-      const mayBeReady = hasLoad || this.#startCost !== undefined;
+      const mayBeReady = hasLoad || this.#cpuTimeOfStart !== undefined;
       starting = starting.filter(
         (instance, index) =>
-          !this.#working.has(instance) &&
+          !this.#haveWorked.has(instance) &&
           !(mayBeReady && this.#hasStarted(instance, cpuBefore[index] ?? 0)),
       );
       if (starting.length > 0 && nanosToMillis(clock.now() - began) > limit) {
@@ -134,8 +134,8 @@ export class Readiness {
     signal: AbortSignal,
   ): Promise<void> {
     const haveWorked = async (): Promise<true | undefined> =>
-      instances.every((instance) => this.#working.has(instance)) || undefined;
-    const limit = Math.max(LEAST_TIME_FOR_TURNS, TURNS * interval);
+      instances.every((instance) => this.#haveWorked.has(instance)) || undefined;
+    const limit = Math.max(LEAST_TIME_FOR_TURNS, INTERVALS_FOR_TURNS * interval);
     const allHaveWorked = until(
       limit,
       'a hold of each instance',
@@ -159,6 +159,6 @@ export class Readiness {
     // processor.
     const isResting =
       cpu - cpuBefore < RESTING_SHARE * LOOK_INTERVAL && !contenders.isRunnable(instance);
-    return isResting || cpu >= (this.#startCost ?? Number.POSITIVE_INFINITY);
+    return isResting || cpu >= (this.#cpuTimeOfStart ?? Number.POSITIVE_INFINITY);
   }
 }

@@ -15,12 +15,12 @@ import { expiryOf } from '../../../history/entries.ts';
 import { namesKey } from '../../../model/conversation.ts';
 import { pause, until, within } from '../../../model/deadline.ts';
 import type { Begin, Body, EventOf, GateName, HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { matchesPattern, type ServiceTraits, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { ProxyControl, Trap } from '../../../model/trap.ts';
 import type { ContenderControl, GateState } from '../../../testbed/contender-control.ts';
-import { lateStartError, showStart } from '../../../testbed/drivers/service-start.ts';
+import { lateStartError, showStart } from '../../../testbed/drivers/slow-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import { Watch } from '../../../testbed/watch.ts';
 import { isRelease } from '../witness/query-witness.ts';
@@ -78,11 +78,11 @@ export class ServiceGates implements Disposable {
   /** For each instance, the number (`op`) of its open hold that the steps have been shown. */
   readonly #shownHolds = new Map<string, number>();
   /** The operation of each query that the steps have been shown, by the query's ID. */
-  readonly #queries = new Map<number, 'acquire' | 'release'>();
+  readonly #operationByQuery = new Map<number, 'acquire' | 'release'>();
   /** The IDs of the queries whose reply has been delivered. */
   readonly #answered = new Set<number>();
   /** The keys that a server has created, by their queries, until the reply is delivered. */
-  readonly #withheld = new Map<number, EventOf<'change'>>();
+  readonly #withheldGrants = new Map<number, EventOf<'change'>>();
 
   constructor(options: ServiceGatesOptions) {
     this.#options = options;
@@ -196,7 +196,7 @@ export class ServiceGates implements Disposable {
       this.#exitGates.set(instance, atMost);
     } else {
       this.#exitGates.delete(instance);
-      this.#release(instance);
+      this.#endDetention(instance);
     }
   }
 
@@ -220,9 +220,9 @@ export class ServiceGates implements Disposable {
   #followWithheldGrants(event: HistoryEvent): void {
     if (event.type === 'reply' && event.request !== undefined) {
       this.#answered.add(event.request);
-      this.#withheld.delete(event.request);
+      this.#withheldGrants.delete(event.request);
     } else if (event.type === 'change' && event.what === 'created' && event.request !== undefined) {
-      if (!this.#answered.has(event.request)) this.#withheld.set(event.request, event);
+      if (!this.#answered.has(event.request)) this.#withheldGrants.set(event.request, event);
     } else if (
       event.type === 'enter' &&
       this.#exitGates.has(processOf(event.writer)) &&
@@ -230,7 +230,7 @@ export class ServiceGates implements Disposable {
     ) {
       // This instance is to be detained, and no holder has been chosen yet, so the key may still
       // change.
-      const isWithheldFromOther = [...this.#withheld.values()].some(
+      const isWithheldFromOther = [...this.#withheldGrants.values()].some(
         ({ key, by }) => key === event.key && by !== processOf(event.writer),
       );
       if (isWithheldFromOther) this.key = event.key;
@@ -275,12 +275,12 @@ export class ServiceGates implements Disposable {
       // attempts.
       const isFromHolder = f === 'acquire' && this.#shownHolds.has(event.by);
       if (!isAboutKey || isFromHolder) return;
-      this.#queries.set(event.id, f);
+      this.#operationByQuery.set(event.id, f);
       this.#showAs(event.by, { type: 'invoke', op: event.id, f, key });
       return;
     }
     const op = event.request ?? -1;
-    const f = this.#queries.get(op);
+    const f = this.#operationByQuery.get(op);
     if (f === 'release' && !event.error) this.#showAs(event.by, { type: 'ok', op, f, key });
     if (f === 'acquire') this.#showAs(event.by, { type: 'fail', op, f, key, reason: 'answered' });
   }
@@ -319,7 +319,7 @@ export class ServiceGates implements Disposable {
     const limit = Math.min(atMost, this.#timeLeft(instance));
     if (limit <= IN_FLIGHT) return true;
     contenders.stop(instance);
-    const timer = setTimeout(() => this.#release(instance), limit);
+    const timer = setTimeout(() => this.#endDetention(instance), limit);
     this.#detained.set(instance, timer);
     const standsStill = async (): Promise<true | undefined> =>
       contenders.states(instance).every((state) => state === 'T') || undefined;
@@ -329,7 +329,7 @@ export class ServiceGates implements Disposable {
     // date.
     witness.look();
     const isInside = witness.holds.of(instance).includes(hold);
-    if (!isInside) this.#release(instance);
+    if (!isInside) this.#endDetention(instance);
     return isInside;
   }
 
@@ -353,7 +353,7 @@ export class ServiceGates implements Disposable {
     return Number.isFinite(lease) ? left - SPARE_LEASE * lease - timeToFinish : left;
   }
 
-  #release(instance: string): void {
+  #endDetention(instance: string): void {
     clearTimeout(this.#detained.get(instance));
     if (!this.#detained.delete(instance)) return;
     if (this.#shownHolds.has(instance)) {
@@ -365,7 +365,7 @@ export class ServiceGates implements Disposable {
   /** Opens all gates. */
   [Symbol.dispose](): void {
     this.#exitGates.clear();
-    for (const instance of [...this.#detained.keys()]) this.#release(instance);
+    for (const instance of [...this.#detained.keys()]) this.#endDetention(instance);
     // This fails if the proxy has already been closed, and nothing is held back then.
     this.go([]).catch(() => {});
   }

@@ -98,11 +98,11 @@ export const settleWork = async ({
     await pause(LOOK_INTERVAL, signal);
   }
   // There is no need to wait for jobs whose loss would not be reported.
-  const mayLoseJobs = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
+  const isLossTolerated = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
   // But no promise allows all work to stop, as it does behind the stuck lock of a migration. So the
   // run still waits if no job has been done at all.
   const hasWorked = run.work.attempts.some(({ outcome }) => outcome === 'done');
-  if (mayLoseJobs && hasWorked) return;
+  if (isLossTolerated && hasWorked) return;
   // If `--load` submits the jobs, it must stop now. Closing an instance's `acquire` gate does that,
   // even while the instance is being restarted.
   if (run.work.submissions.length > 0) {

@@ -22,7 +22,7 @@ import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
  * This is added to the limits of steps. It covers the start of an instance that the story does not
  * wait for, and the time to prove that a fault has taken effect.
  */
-export const SLACK = 30_000;
+export const STEP_SLACK = 30_000;
 /** If work is due less often than this, stories avoid waiting for it a third time. */
 export const SHORT_PERIOD = 10_000;
 /**
@@ -78,7 +78,7 @@ export const onHolder = (application: Application, name: string, atMost: number)
   ({
     name,
     when: { on: 'event', type: 'enter' },
-    limit: patienceOf(application) + SLACK,
+    limit: patienceOf(application) + STEP_SLACK,
     detain: keepInside(atMost),
   }) as const;
 
@@ -197,7 +197,8 @@ export const faultDuringHold = (
   const holdTime = safeHoldTimeOf(application);
   // If neither its lease nor its client's timeout limits the holder, it also stays while a slow
   // fault takes effect.
-  const atMost = application.renews && !application.hangsUpAfter ? holdTime + 2 * SLACK : holdTime;
+  const atMost =
+    application.renews && !application.hangsUpAfter ? holdTime + 2 * STEP_SLACK : holdTime;
   const { renews, lease = 0 } = application;
   const inside = { ...onHolder(application, fault.name, atMost), ...holder };
   let faults: Step[] = [{ ...inside, ...fault }];
@@ -221,7 +222,12 @@ export const faultDuringHold = (
  */
 export const beforeTimers = ({ interval }: Application): Step[] => [
   { name: 'started', when: after(SHORT_PERIOD), let: [] },
-  { name: 'due', when: { on: 'period', before: BEFORE_TIMERS }, limit: interval + SLACK, let: [] },
+  {
+    name: 'due',
+    when: { on: 'period', before: BEFORE_TIMERS },
+    limit: interval + STEP_SLACK,
+    let: [],
+  },
 ];
 
 /** Makes c2 late by cutting its connections, so that its query waits on the way. */
@@ -256,7 +262,7 @@ export const withLateInstances = (
   const done = {
     when: { on: 'event', type: 'exit', by: 'c1' },
     atLatest: 2 * interval + jobTime,
-    limit: 2 * interval + SLACK,
+    limit: 2 * interval + STEP_SLACK,
   } as const;
   const steps: Step[] = [
     ...(interval > SHORT_PERIOD ? beforeTimers(application) : []),

@@ -36,7 +36,7 @@ import {
   onHolder,
   RIVAL_ENTERS,
   SHORT_PERIOD,
-  SLACK,
+  STEP_SLACK,
   safeHoldTimeOf,
   storyOf,
   watchForRival,
@@ -53,7 +53,7 @@ import { waiterStory } from './waiter-story.ts';
  * @returns the reason if this application cannot be tested that way, and undefined if the story is
  *   for other servers
  */
-type ForApplication = (
+type StoryBuilder = (
   application: Application,
   topology: TopologyKind,
 ) => Story | Objection | undefined;
@@ -68,7 +68,7 @@ const USEFUL_HOLD = 1_500;
  * No fault. A holder stays inside until a rival must have asked, and twice the usual number of
  * further holds must follow.
  */
-const baseline: ForApplication = (application) => {
+const baseline: StoryBuilder = (application) => {
   const { period, interval, backOff = 0 } = application;
   const holdTime =
     period === undefined
@@ -84,7 +84,7 @@ const baseline: ForApplication = (application) => {
 };
 
 /** No fault, but the holder's work outlasts its lease. */
-const longWork: ForApplication = (application) => {
+const longWork: StoryBuilder = (application) => {
   const time = longWorkOf(application);
   const steps = [
     { ...onHolder(application, 'inside', time), let: [] },
@@ -106,7 +106,7 @@ const longWork: ForApplication = (application) => {
 const KILL: FaultSpec = { kind: 'kill-contender', contender: 'the holder' };
 
 const killOfHolder = (application: Application): Step => ({
-  ...onHolder(application, 'kill', SLACK),
+  ...onHolder(application, 'kill', STEP_SLACK),
   inject: KILL,
 });
 
@@ -125,12 +125,12 @@ const hitsBothInstances = ({ period }: Application): boolean =>
 const afterHandover = (fault: string): Step => ({
   name: `${fault}-over`,
   when: { ...RIVAL_ENTERS, count: 2 },
-  atLatest: SLACK,
-  limit: SLACK,
+  atLatest: STEP_SLACK,
+  limit: STEP_SLACK,
   heal: [fault],
 });
 
-const killHolder: ForApplication = (application) => {
+const killHolder: StoryBuilder = (application) => {
   const { takeover, takeoverLimit } = application;
   const kill = killOfHolder(application);
   const expect = holds('the lock of a dead holder ends by itself');
@@ -159,7 +159,7 @@ const killHolder: ForApplication = (application) => {
 };
 
 /** A story in which the fault hinders the holder until a rival has entered, or evidently cannot. */
-const holderIsHeldUp = (
+const hinderedHolderStory = (
   application: Application,
   name: string,
   inject: FaultSpec,
@@ -167,7 +167,7 @@ const holderIsHeldUp = (
 ): Story => {
   // If the holder's lock can end at all, a rival has it within this time.
   const time = patienceOf(application);
-  const first: Step = { ...onHolder(application, name, time + SLACK), inject };
+  const first: Step = { ...onHolder(application, name, time + STEP_SLACK), inject };
   if (!hitsBothInstances(application)) {
     return storyOf(application, {
       steps: [
@@ -183,15 +183,15 @@ const holderIsHeldUp = (
   const steps: Step[] = [
     first,
     afterHandover(name),
-    { name: 'other', when: after(time), limit: time + SLACK, inject },
+    { name: 'other', when: after(time), limit: time + STEP_SLACK, inject },
     afterHandover('other'),
-    { name: 'repeated', when: after(time), limit: time + SLACK, let: [] },
+    { name: 'repeated', when: after(time), limit: time + STEP_SLACK, let: [] },
   ];
   return storyOf(application, { steps, expect, meeting: [name] });
 };
 
-const pauseHolder: ForApplication = (application) =>
-  holderIsHeldUp(
+const pauseHolder: StoryBuilder = (application) =>
+  hinderedHolderStory(
     application,
     'stop',
     { kind: 'stop-contender', contender: 'the holder' },
@@ -206,9 +206,9 @@ const pauseHolder: ForApplication = (application) =>
  * Unlike a stopped holder, this one can notice that its renewals fail, so the overlap is
  * `avoidable`.
  */
-const cutOffHolder: ForApplication = (application) =>
+const cutOffHolder: StoryBuilder = (application) =>
   whyCannotHold(application, patienceOf(application)) ??
-  holderIsHeldUp(application, 'cut', CUT, {
+  hinderedHolderStory(application, 'cut', CUT, {
     ...violates(
       'mutual-exclusion:overrun',
       'a holder that cannot renew its lease must leave by itself',
@@ -243,7 +243,7 @@ const earlierLosses = (application: Application): Step[] => {
   ]);
 };
 
-const lostConnection: ForApplication = (application) =>
+const lostConnection: StoryBuilder = (application) =>
   whyCannotHold(application, USEFUL_HOLD) ??
   faultDuringHold(
     application,
@@ -256,7 +256,7 @@ const lostConnection: ForApplication = (application) =>
     },
   );
 
-const latency: ForApplication = (application) => {
+const latency: StoryBuilder = (application) => {
   if (application.period !== undefined) {
     return withLateInstances(
       application,
@@ -302,7 +302,7 @@ const latency: ForApplication = (application) => {
  * The holder finishes in time while it is cut off, so its release arrives only when a rival has the
  * lock. A third instance shows whether that frees the rival's lock.
  */
-const delayedRelease: ForApplication = (application) => {
+const delayedRelease: StoryBuilder = (application) => {
   const { lease, isLeader, worksOnce, period } = application;
   if (isLeader) {
     return {
@@ -403,14 +403,14 @@ const faultOnServers = (
 
 const hasFailover = (topology: TopologyKind): boolean => hasAbility(topology, 'succession');
 
-const crashRestart: ForApplication = (application, topology) => {
+const crashRestart: StoryBuilder = (application, topology) => {
   const nodes = hasFailover(topology) ? 'primary' : 'all';
   // A lock in a row survives a restart. A lock that ends with its holder's connection does not.
   const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
   const expect = keepsRows
     ? holds('PostgreSQL keeps its rows')
     : afterLossOfServer(topology, 'the server restarted without the lock');
-  const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: SLACK }];
+  const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: STEP_SLACK }];
   // Redis comes back empty unless a replica takes over. On a busy machine its restart takes most of
   // a lease, so a head start within the lease would be too short.
   const losesLock = hasAbility(topology, 'redis') && nodes === 'all' && !application.isLeader;
@@ -424,7 +424,7 @@ const crashRestart: ForApplication = (application, topology) => {
   );
 };
 
-const failover: ForApplication = (application, topology) => {
+const failover: StoryBuilder = (application, topology) => {
   const isRedlock = topology === 'independent';
   if (!hasFailover(topology) && !isRedlock) return undefined;
   const replicates = hasAbility(topology, 'replication');
@@ -433,7 +433,7 @@ const failover: ForApplication = (application, topology) => {
   const cut: Step = {
     name: 'cut',
     when: isEndless ? { on: 'event', type: 'exit' } : NOW,
-    limit: SLACK,
+    limit: STEP_SLACK,
     inject: { kind: 'cut-replication' },
   };
   // The test promotes a replica at once, as an operator would. The servers' own failover might take
@@ -442,9 +442,9 @@ const failover: ForApplication = (application, topology) => {
     name: 'takeover',
     when: NOW,
     inject: { kind: 'planned-failover' },
-    limit: SLACK,
+    limit: STEP_SLACK,
   };
-  const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: SLACK };
+  const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: STEP_SLACK };
   const replacement = replicates ? [takeover, promotion] : [promotion];
   const sequel = isRedlock ? [] : replacement;
   const expect = isRedlock
@@ -486,7 +486,7 @@ const failover: ForApplication = (application, topology) => {
  * Kills each of the user's servers in turn, since nothing shows which is the primary. Each stays
  * down until the work has gone on without it, or could have.
  */
-const eachInTurn: ForApplication = (application, topology) => {
+const eachInTurn: StoryBuilder = (application, topology) => {
   // `other` stands for the user's own servers. Each server needs a new hold, so the work must keep
   // coming.
   if (topology !== 'other' || application.worksOnce || application.period !== undefined) {
@@ -506,7 +506,7 @@ const eachInTurn: ForApplication = (application, topology) => {
       name: 'back',
       when: { on: 'previous', plus: application.interval + 2_000 },
       heal: ['crash'],
-      limit: SLACK,
+      limit: STEP_SLACK,
     },
   ];
   const expect = afterLossOfServer(topology, 'the other servers may lack the lock', mayViolate);
@@ -519,10 +519,10 @@ const eachInTurn: ForApplication = (application, topology) => {
 };
 
 /** Moves the servers' clocks ahead, far beyond the end of the holder's lease. */
-const clockJump: ForApplication = (application, topology) => {
+const clockJump: StoryBuilder = (application, topology) => {
   if (!hasAbility(topology, 'protocol') || topology === 'kubernetes') return undefined;
-  const withoutPrimary = topology === 'independent' ? 'majority' : 'all';
-  const nodes = hasFailover(topology) ? 'primary' : withoutPrimary;
+  const nodesIfNoPrimary = topology === 'independent' ? 'majority' : 'all';
+  const nodes = hasFailover(topology) ? 'primary' : nodesIfNoPrimary;
   // The lock of a period is not measured, and may last far longer than the period: Laravel keeps
   // that of a minute for an hour.
   const by = Math.max(
@@ -549,7 +549,7 @@ const clockJump: ForApplication = (application, topology) => {
  * Moves the clocks of the holder's rivals ahead. They are not set back during the story, since a
  * scheduler stands still after its clock has gone back.
  */
-const clockSkew: ForApplication = (application) => {
+const clockSkew: StoryBuilder = (application) => {
   if (application.period !== undefined) {
     return {
       why: 'would move an instance into another period',
@@ -584,7 +584,7 @@ const clockSkew: ForApplication = (application) => {
 };
 
 /** The stories by the name of their scenario. */
-export const APPLICATION_STORIES: Readonly<Record<string, ForApplication>> = {
+export const APPLICATION_STORIES: Readonly<Record<string, StoryBuilder>> = {
   baseline,
   'long-work': longWork,
   'kill-holder': killHolder,

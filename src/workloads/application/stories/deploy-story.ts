@@ -13,7 +13,7 @@ import type { Millis } from '../../../model/time.ts';
 import {
   NOW,
   onHolder,
-  SLACK,
+  STEP_SLACK,
   safeHoldTimeOf,
   storyOf,
   watchForRival,
@@ -62,20 +62,23 @@ export const deployStory = (
   // If its lease or its client's timeout (`hangsUpAfter`) limits the work, SIGKILL must come before
   // that.
   const untilKill = renews && !hangsUpAfter ? grace : Math.min(grace, Math.round(holdTime / 2));
-  const isInTime = end === 'within-grace';
+  const endsWithinGrace = end === 'within-grace';
   const inject = {
     kind: 'terminate-contender',
     contender: 'the holder',
-    exitWithin: isInTime ? EXIT_LIMIT : untilKill,
+    exitWithin: endsWithinGrace ? EXIT_LIMIT : untilKill,
   } as const;
   const steps: Step[] = [
     // The next holder gets SIGTERM. Its work lasts for `holdTime` if it is to end within the grace
     // period, and otherwise until after SIGKILL.
-    { ...onHolder(application, 'sigterm', isInTime ? holdTime : untilKill + SLACK), inject },
+    {
+      ...onHolder(application, 'sigterm', endsWithinGrace ? holdTime : untilKill + STEP_SLACK),
+      inject,
+    },
     // c3 is the new instance. It must not get the lock while the old holder still works.
     { name: 'new-copy', when: NOW, let: ['c3'] },
-    ...(isInTime ? [watchForRival(holdTime)] : []),
-    { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + SLACK },
+    ...(endsWithinGrace ? [watchForRival(holdTime)] : []),
+    { name: 'gone', when: NOW, heal: ['sigterm'], limit: untilKill + STEP_SLACK },
   ];
   const base = storyOf(application, {
     steps,

@@ -11,7 +11,7 @@ import { holds } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { onHolder, RIVAL_ENTERS, SLACK, storyOf } from './application-steps.ts';
+import { onHolder, RIVAL_ENTERS, STEP_SLACK, storyOf } from './application-steps.ts';
 
 /** The work keeps failing for this long, so that retries fail too. */
 const FAILING_TIME: Millis = 10_000;
@@ -21,7 +21,7 @@ export const failingWorkStory = (application: Application): Story | Objection =>
   if (!callsWork) return needsWorkAddress('needs work that the test can make fail');
   // A step that waits for the next holder, and makes its calls fail.
   const failWork = (how: 'reset' | 'status'): Step => ({
-    ...onHolder(application, how, SLACK),
+    ...onHolder(application, how, STEP_SLACK),
     inject: { kind: 'fail-work', contender: 'the holder', how, atMost: FAILING_TIME },
   });
   // The instance that has failed may be able to re-enter its own lock. So if instances normally

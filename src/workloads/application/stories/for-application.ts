@@ -61,7 +61,7 @@ const ownStoryOf = (
 /**
  * Whether the lock is an application, and the scenario has a story for applications on its servers.
  */
-export const asksApplication = (scenario: Scenario, lock: LockDefinition): boolean =>
+export const hasApplicationStory = (scenario: Scenario, lock: LockDefinition): boolean =>
   ownStoryOf(scenario, lock) !== undefined;
 
 /**

@@ -9,7 +9,7 @@ import { holds } from '../../../model/expectation.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
-import { after, onHolder, SLACK, safeHoldTimeOf, storyOf } from './application-steps.ts';
+import { after, onHolder, STEP_SLACK, safeHoldTimeOf, storyOf } from './application-steps.ts';
 
 /** ioredis gives up a query after 10.5 s, and most other clients sooner. */
 const OUTAGE_TIME: Millis = 13_000;
@@ -35,10 +35,10 @@ export const outageStory = (
     {
       name: 'restart',
       when: after(holdTime + 500),
-      limit: holdTime + SLACK,
+      limit: holdTime + STEP_SLACK,
       inject: { kind: 'kill', nodes: 'all' },
     },
-    { name: 'back', when: after(OUTAGE_TIME), limit: OUTAGE_TIME + SLACK, heal: ['restart'] },
+    { name: 'back', when: after(OUTAGE_TIME), limit: OUTAGE_TIME + STEP_SLACK, heal: ['restart'] },
   ];
   return {
     ...storyOf(application, { steps, expect: holds('its workers connect again') }),

@@ -11,7 +11,14 @@ import { type Application, startsWithStory, USUAL_WORK } from '../../../model/ap
 import { holds } from '../../../model/expectation.ts';
 import type { Scenario, Step, Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { after, beforeTimers, LET_OVERLAP_SHOW, NOW, SLACK, storyOf } from './application-steps.ts';
+import {
+  after,
+  beforeTimers,
+  LET_OVERLAP_SHOW,
+  NOW,
+  STEP_SLACK,
+  storyOf,
+} from './application-steps.ts';
 
 const SCENARIO_NAME = /^slow-copy-(\d+)$/;
 /**
@@ -45,14 +52,19 @@ const inOnePeriod = (slow: Step, application: Application): Step[] => {
     when: after(Math.min(3_000, Math.round(interval / 3))),
     heal: [slow.name],
   };
-  const rest = [late, { ...LET_OVERLAP_SHOW, when: after(2_000) }];
+  const closingSteps = [late, { ...LET_OVERLAP_SHOW, when: after(2_000) }];
   // With a long period, the query is held back from just before the timers fire.
   const isPeriodLong = startsWithStory(application);
-  if (isPeriodLong) return [...beforeTimers(application), slow, ...rest];
+  if (isPeriodLong) return [...beforeTimers(application), slow, ...closingSteps];
   // With a short period, the query is held back after the end of a job, and so in the following
   // period.
-  const done: Step = { name: 'done', when: { on: 'event', type: 'exit' }, limit: SLACK, let: [] };
-  return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...rest];
+  const done: Step = {
+    name: 'done',
+    when: { on: 'event', type: 'exit' },
+    limit: STEP_SLACK,
+    let: [],
+  };
+  return [done, { ...slow, when: after(USUAL_WORK), limit: 4 * interval }, ...closingSteps];
 };
 
 /**
@@ -69,7 +81,7 @@ export const slowInstanceStory = (
   const slow: Step = {
     name: 'slow',
     when: NOW,
-    limit: SLACK,
+    limit: STEP_SLACK,
     inject: { kind: 'hold-request', contender: 'c2', ...query },
   };
   const outline = {

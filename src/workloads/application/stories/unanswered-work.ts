@@ -10,7 +10,7 @@
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { Scenario, Step, Story } from '../../../model/scenario.ts';
-import { NOW, onHolder, SLACK, storyOf } from './application-steps.ts';
+import { NOW, onHolder, STEP_SLACK, storyOf } from './application-steps.ts';
 
 const KILL_AFTER_WORK = 'kill-after-work';
 const LOST_ANSWER = 'lost-answer';
@@ -44,7 +44,7 @@ export const unansweredWorkScenarios = (application: Application | undefined): S
 };
 
 const stepsOf = (scenario: string, application: Application): Step[] | undefined => {
-  const onCall = onHolder(application, 'unanswered', SLACK);
+  const onCall = onHolder(application, 'unanswered', STEP_SLACK);
   if (scenario === LOST_ANSWER) {
     return [
       { ...onCall, inject: { kind: 'fail-work', contender: 'the holder', how: 'lost-answer' } },
@@ -54,7 +54,7 @@ const stepsOf = (scenario: string, application: Application): Step[] | undefined
   // The instance starts again at once, since some queues look for abandoned jobs only at a start.
   return [
     { ...onCall, inject: { kind: 'kill-contender', contender: 'the holder', afterWork: true } },
-    { name: 'back', when: NOW, limit: SLACK, heal: [onCall.name] },
+    { name: 'back', when: NOW, limit: STEP_SLACK, heal: [onCall.name] },
   ];
 };
 

@@ -29,7 +29,7 @@ import {
   LET_OVERLAP_SHOW,
   onHolder,
   RIVAL_ENTERS,
-  SLACK,
+  STEP_SLACK,
   storyOf,
   watchForRival,
   whyCannotHold,
@@ -100,7 +100,7 @@ const takeoverSteps = (application: Application): Step[] => {
     name: 'next',
     when: RIVAL_ENTERS,
     atLatest: takeoverLimit,
-    limit: takeoverLimit + SLACK,
+    limit: takeoverLimit + STEP_SLACK,
     let: [],
     ...(callsWork && !isLeader && { detain: keepInside(2 * watchTime) }),
   };
@@ -115,9 +115,9 @@ export const waiterStory = (
   const { inject, length } = lossOfSessions(application);
   const holdTime = interval + length + 2 * REACTION;
   const steps: Step[] = [
-    { ...onHolder(application, 'inside', holdTime + SLACK), let: [] },
-    { name: 'waiters', when: after(interval + REACTION), limit: interval + SLACK, inject },
-    { name: 'back', when: after(length), limit: length + SLACK, heal: ['waiters'] },
+    { ...onHolder(application, 'inside', holdTime + STEP_SLACK), let: [] },
+    { name: 'waiters', when: after(interval + REACTION), limit: interval + STEP_SLACK, inject },
+    { name: 'back', when: after(length), limit: length + STEP_SLACK, heal: ['waiters'] },
     {
       name: 'kill',
       when: after(REACTION),

@@ -12,7 +12,7 @@
 import { NEVER } from '../../../history/time-span.ts';
 import { pause } from '../../../model/deadline.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Millis } from '../../../model/time.ts';
 import { renewalInterval } from '../../../model/tolerances.ts';
 import { type Trial, VICTIM } from '../../../model/trial.ts';
@@ -47,7 +47,7 @@ export class ApplicationMoves implements Moves {
   /** The victims of all trials so far. */
   readonly #victims = new Set<string>();
   /** The hold that the trial keeps open. It is named after its instance, as in `c1/1`. */
-  #hold = '';
+  #keptHold = '';
 
   constructor(stage: ApplicationTrialStage) {
     const { lock } = stage.watch.run;
@@ -68,12 +68,12 @@ export class ApplicationMoves implements Moves {
 
   /** Keeps the next holder inside, and chooses the victim. */
   async prepare(trial: Trial): Promise<void> {
-    this.#hold = await this.#instances.keepNext();
+    this.#keptHold = await this.#instances.keepNext();
     const waiter = victimWaits(trial) ? this.#mostActiveWaiter() : undefined;
-    this.#victim = waiter ?? processOf(this.#hold);
+    this.#victim = waiter ?? processOf(this.#keptHold);
     this.#victims.add(this.#victim);
     // The victim must find the lock free, so the holder is let go while the rivals are held back.
-    if (trial.phase === 'acquiring') await this.#instances.freeFor(this.#victim, this.#hold);
+    if (trial.phase === 'acquiring') await this.#instances.freeFor(this.#victim, this.#keptHold);
   }
 
   /**
@@ -82,7 +82,7 @@ export class ApplicationMoves implements Moves {
    */
   #mostActiveWaiter(): string | undefined {
     const { cast, names } = this.#stage;
-    const waiters = names.filter((name) => name !== processOf(this.#hold));
+    const waiters = names.filter((name) => name !== processOf(this.#keptHold));
     return waiters.toSorted((a, b) => cast.lastQueryOf(b) - cast.lastQueryOf(a))[0];
   }
 
@@ -107,7 +107,7 @@ export class ApplicationMoves implements Moves {
     // The holder is let go, unless `prepare` has done that. A victim that releases then needs one
     // more hold. Any other gets two: a waiter that blocks has sent its queries already, and repeats
     // them only after its next hold.
-    if (phase !== 'acquiring') await detainer.release(this.#hold);
+    if (phase !== 'acquiring') await detainer.release(this.#keptHold);
     await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
   }
 
@@ -132,7 +132,7 @@ export class ApplicationMoves implements Moves {
         );
       }
     }
-    await detainer.release(this.#hold);
+    await detainer.release(this.#keptHold);
     if (!victimWaits(trial)) await this.#awaitHoldsOfVictim(2);
   }
 
@@ -173,9 +173,9 @@ export class ApplicationMoves implements Moves {
     if (phase === 'working') return;
     cast.endWaits();
     // A waiter needs a holder to wait for. If `play` has let the first one go, the latest is kept.
-    if (phase === 'waiting' && !cast.is(this.#hold, 'inside')) {
-      this.#hold = cast.lastHold ?? this.#hold;
-      await this.#instances.keep(this.#hold);
+    if (phase === 'waiting' && !cast.is(this.#keptHold, 'inside')) {
+      this.#keptHold = cast.lastHold ?? this.#keptHold;
+      await this.#instances.keep(this.#keptHold);
     }
   }
 
@@ -185,11 +185,11 @@ export class ApplicationMoves implements Moves {
     const instances = this.#instances;
     // A holder whose renewal is held up for long must stay inside, even beyond its lease.
     if (phase === 'holding' && lasts !== 'moment')
-      await instances.keep(this.#hold, instances.patience);
+      await instances.keep(this.#keptHold, instances.patience);
     // In a race, the holder's release is to overtake its renewal. For a waiting victim, `gone`
     // means that the holder has left by the end of the fault.
     const holderLeaves = race || (phase === 'waiting' && rival === 'gone');
-    if (holderLeaves) await this.#stage.detainer.release(this.#hold);
+    if (holderLeaves) await this.#stage.detainer.release(this.#keptHold);
     if (lasts === 'moment') await this.#duringBriefFault(trial);
     else await this.#duringLongFault(trial);
   }
@@ -198,7 +198,9 @@ export class ApplicationMoves implements Moves {
     const { cast, ttl, signal } = this.#stage;
     // A rival can enter only if the holder has left, and the servers store nothing of the victim's.
     const mayBeFree =
-      trial.phase !== 'working' && !cast.is(this.#hold, 'inside') && !cast.hasEntry(this.#victim);
+      trial.phase !== 'working' &&
+      !cast.is(this.#keptHold, 'inside') &&
+      !cast.hasEntry(this.#victim);
     await Promise.all([
       pause(MOMENT, signal),
       mayBeFree &&
@@ -210,7 +212,7 @@ export class ApplicationMoves implements Moves {
     const { cast, aftermath, watch, ttl, signal } = this.#stage;
     const { phase, lasts } = trial;
     await pause(typeof lasts === 'number' ? lasts : ttl, signal);
-    if (phase === 'waiting' && cast.is(this.#hold, 'inside') && watch.run.lock.renews) {
+    if (phase === 'waiting' && cast.is(this.#keptHold, 'inside') && watch.run.lock.renews) {
       // The holder keeps its lock. The fault lasts until the servers have dropped the waiting
       // victim's entry, such as its place in a queue.
       await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
@@ -237,20 +239,20 @@ export class ApplicationMoves implements Moves {
     const instances = this.#instances;
     const isRenewing = phase === 'holding' && this.#renewsLease && !race;
     // A fault that is named by a string has hit one query. Others, such as a kill, are objects.
-    const hitOneRequest = typeof fault === 'string';
+    const hitOneQuery = typeof fault === 'string';
     if (isRenewing && lasts !== 'moment') {
       // The holder has lost its lease, and gets two more renewals to notice that.
-      await awaitTwoRenewals(this.#stage, this.#hold);
-    } else if (isRenewing && hitOneRequest && cast.hasEntry(this.#victim)) {
+      await awaitTwoRenewals(this.#stage, this.#keptHold);
+    } else if (isRenewing && hitOneQuery && cast.hasEntry(this.#victim)) {
       // The victim still has its lock, and should renew it again. If it does not, a rival takes
       // over and is kept inside, which shows how often a holder normally renews. `endWaits` cancels
       // the wait for that rival.
       instances.keepEntering(aftermath.patience).catch(() => {});
-      await awaitNextRenewal(this.#stage, this.#hold);
+      await awaitNextRenewal(this.#stage, this.#keptHold);
       cast.endWaits();
     }
     // The victim's release must come while the rival is still inside.
-    if (phase === 'holding') await detainer.release(this.#hold);
+    if (phase === 'holding') await detainer.release(this.#keptHold);
     await instances.letWork(phase === 'working' ? instances.attemptInterval : MOMENT);
     await instances.admitRivals();
   }

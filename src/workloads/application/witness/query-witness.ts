@@ -51,11 +51,11 @@ export class QueryWitness {
    * The queries that may acquire a key. A write of another kind, such as that of a cache, begins no
    * hold.
    */
-  readonly #acquires = new Set<number>();
+  readonly #acquireIds = new Set<number>();
   /** When the reply to each query was delivered. */
-  readonly #replies = new Map<number, Nanos>();
+  readonly #repliedAt = new Map<number, Nanos>();
   /** Votes whose reply has not been delivered, by query. */
-  readonly #unanswered = new Map<number, Vote>();
+  readonly #undeliveredVotes = new Map<number, Vote>();
   /**
    * For each key, the votes that were delivered and still stand. It is only used on independent
    * servers.
@@ -67,7 +67,7 @@ export class QueryWitness {
    * Holds during which a connection of their instance closed, so that their release may have failed
    * unseen.
    */
-  readonly #interrupted = new WeakSet<ServiceHold>();
+  readonly #interruptedHolds = new WeakSet<ServiceHold>();
   /** For each interrupted hold, when its instance last asked for the key again. */
   readonly #askedAgainAt = new WeakMap<ServiceHold, Nanos>();
   /** This lock was seen to send a release after failed attempts too. */
@@ -89,10 +89,10 @@ export class QueryWitness {
     } else if (event.type === 'request') {
       this.#asked(event);
     } else if (event.type === 'connection' && event.state === 'closed') {
-      for (const hold of this.#holds.of(event.by)) this.#interrupted.add(hold);
+      for (const hold of this.#holds.of(event.by)) this.#interruptedHolds.add(hold);
     } else if (event.type === 'reply' && event.request !== undefined && !event.error) {
-      this.#replies.set(event.request, event.at);
-      const vote = this.#unanswered.get(event.request);
+      this.#repliedAt.set(event.request, event.at);
+      const vote = this.#undeliveredVotes.get(event.request);
       if (vote) this.#delivered(vote, event.at);
     }
   }
@@ -116,18 +116,18 @@ export class QueryWitness {
       this.#forgetVotes(key, (vote) => vote.node === node);
     }
     if (by === undefined || queryId === undefined || replicated) return;
-    if (!this.#acquires.has(queryId) || !isLockKey(this.#locks, key)) return;
+    if (!this.#acquireIds.has(queryId) || !isLockKey(this.#locks, key)) return;
     // Overwriting a key that the instance does not hold takes it from its previous owner.
     const isTakeover =
       what === 'overwritten' && !this.#holds.of(by).some((hold) => hold.key === key);
-    const vote = this.#unanswered.get(queryId);
+    const vote = this.#undeliveredVotes.get(queryId);
     const expiresAt = ttl === undefined ? Number.POSITIVE_INFINITY : at + millisToNanos(ttl);
     // A script may create the key, and then give it a lease.
-    if (what === 'renewed' && vote) this.#unanswered.set(queryId, { ...vote, expiresAt });
+    if (what === 'renewed' && vote) this.#undeliveredVotes.set(queryId, { ...vote, expiresAt });
     if (what !== 'created' && !isTakeover) return;
-    const answeredAt = this.#replies.get(queryId);
+    const answeredAt = this.#repliedAt.get(queryId);
     if (answeredAt === undefined) {
-      this.#unanswered.set(queryId, { instance: by, key, node, value, queryId, expiresAt });
+      this.#undeliveredVotes.set(queryId, { instance: by, key, node, value, queryId, expiresAt });
     } else {
       this.#delivered({ instance: by, key, node, value, queryId, expiresAt }, answeredAt);
     }
@@ -136,7 +136,7 @@ export class QueryWitness {
   /** The instance has received the reply that grants it the key. */
   #delivered(vote: Vote, at: Nanos): void {
     const { instance, key, queryId, expiresAt } = vote;
-    this.#unanswered.delete(queryId);
+    this.#undeliveredVotes.delete(queryId);
     // A grant that comes after its lease begins no hold. A careful lock rejects it, and the queries
     // do not show whether this lock does.
     if (at >= expiresAt || !this.#completesQuorum(vote, at)) return;
@@ -167,12 +167,14 @@ export class QueryWitness {
       release.id > queryId &&
       namesKey(release, key);
     if (this.#earlyReleases.some(isReleased)) return false;
-    const others = (this.#votes.get(key) ?? []).filter(
+    const votesOfOtherNodes = (this.#votes.get(key) ?? []).filter(
       (other) => other.node !== node && other.expiresAt > at,
     );
-    this.#votes.set(key, [...others, vote]);
+    this.#votes.set(key, [...votesOfOtherNodes, vote]);
     return (
-      others.filter((other) => other.instance === instance && other.value === value).length + 1 ===
+      votesOfOtherNodes.filter((other) => other.instance === instance && other.value === value)
+        .length +
+        1 ===
       this.#quorum
     );
   }
@@ -190,9 +192,9 @@ export class QueryWitness {
   /** Handles every query that is no release. */
   #asked(query: EventOf<'request'>): void {
     const { id, by, shape, at } = query;
-    if (mayAcquire(this.#locks, shape)) this.#acquires.add(id);
+    if (mayAcquire(this.#locks, shape)) this.#acquireIds.add(id);
     for (const hold of this.#holds.of(by)) {
-      if (this.#interrupted.has(hold) && namesKey(query, hold.key)) {
+      if (this.#interruptedHolds.has(hold) && namesKey(query, hold.key)) {
         this.#askedAgainAt.set(hold, at);
       }
     }

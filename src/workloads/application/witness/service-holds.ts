@@ -9,7 +9,7 @@
 import type { WorkLog } from '../../../history/work-log.ts';
 import type { Safeguards } from '../../../model/delivery.ts';
 import type { Exit } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 
 /**

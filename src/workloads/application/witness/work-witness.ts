@@ -11,7 +11,7 @@ import { USUAL_WORK } from '../../../model/application.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
 import { safeguardsOf } from '../../../testbed/work-address/call-headers.ts';
-import { type KeyOfCall, routeOf } from '../../../testbed/work-address/call-route.ts';
+import { type KeyOfCall, keyReaderOf } from '../../../testbed/work-address/call-route.ts';
 import type { Call, WorkAddresses } from '../../../testbed/work-address/work-addresses.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
@@ -53,7 +53,7 @@ export class WorkWitness implements Disposable {
 
   constructor(options: WorkWitnessOptions) {
     this.#options = options;
-    this.#keyOf = routeOf(options.options);
+    this.#keyOf = keyReaderOf(options.options);
     this.#answer = options.options.callAnswer ?? '{}';
     options.addresses.onCall = (call) => this.#called(call);
   }

@@ -11,7 +11,7 @@ import { duration } from '../../../model/phrases.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import type { Trap } from '../../../model/trap.ts';
 import { WEB_INSTANCES } from '../../../model/workers.ts';
-import { lateStartError } from '../../../testbed/drivers/service-start.ts';
+import { lateStartError } from '../../../testbed/drivers/slow-start.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import {
   Clients,
@@ -129,17 +129,17 @@ interface LoopStop {
  */
 export const loopCaller = async (
   bed: DataBed,
-  first: CallQuery,
+  firstQuery: CallQuery,
   limit = startLimitOf(bed.options),
 ): Promise<Caller> => {
   const stops = new Map<string, LoopStop>();
   /** Sets the trap for the next round, and returns the previous trap. */
   const setStop = async (instance: string): Promise<Trap | undefined> => {
-    const earlier = stops.get(instance)?.trap;
-    const stop: LoopStop = { trap: await bed.setTrap(instance, first) };
+    const previousTrap = stops.get(instance)?.trap;
+    const stop: LoopStop = { trap: await bed.setTrap(instance, firstQuery) };
     stops.set(instance, stop);
     void stop.trap.sprung.then((query) => Object.assign(stop, { queryId: query?.id }));
-    return earlier;
+    return previousTrap;
   };
   const restsAt = (instance: string): number | undefined => stops.get(instance)?.queryId;
   await Promise.all(WEB_INSTANCES.map(setStop));
@@ -154,8 +154,8 @@ export const loopCaller = async (
     prepare: async () => ({ 1: UNPREPARED, 2: UNPREPARED }),
     assign() {},
     async call(instance, { signal }) {
-      const earlier = await setStop(instance);
-      await earlier?.lift();
+      const previousTrap = await setStop(instance);
+      await previousTrap?.lift();
       await bed.until(
         () => restsAt(instance) !== undefined || signal.aborted,
         Number.POSITIVE_INFINITY,
@@ -164,10 +164,10 @@ export const loopCaller = async (
     },
     restsAt,
     async forget(instance) {
-      const earlier = await setStop(instance);
+      const previousTrap = await setStop(instance);
       // Closing drops the dead instance's query, which lifting alone would pass on to the server.
-      await earlier?.close();
-      await earlier?.lift();
+      await previousTrap?.close();
+      await previousTrap?.lift();
     },
     async [Symbol.asyncDispose]() {
       await Promise.all([...stops.values()].map(({ trap }) => trap.lift()));

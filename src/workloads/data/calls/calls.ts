@@ -5,7 +5,7 @@
  * reply at once, while a worker does the job a second later.
  */
 
-import { backgroundBeside, withoutBackground } from '../../../history/background.ts';
+import { unsharedBackground, withoutBackground } from '../../../history/background.ts';
 import { signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { ONLY_PAIR, type Pair, type Side } from '../../../model/app-request.ts';
@@ -291,10 +291,12 @@ export class Calls implements Disposable {
       });
     const sent = (): Exchange[] => {
       const candidates = rhythm().isAsyncInWorkers ? bed.workers : bed.instances;
-      const helpers = rhythm().isAsync ? candidates.filter((other) => other !== ignored) : [];
+      const helpingInstances = rhythm().isAsync
+        ? candidates.filter((other) => other !== ignored)
+        : [];
       // The query at which a self-driven instance now waits belongs to the next round of its loop.
       return bed
-        .queriesOf([...new Set([instance, ...helpers])], heldQuery?.at ?? from)
+        .queriesOf([...new Set([instance, ...helpingInstances])], heldQuery?.at ?? from)
         .filter(({ id, at }) => id !== caller.restsAt(instance) && at <= (round.endedAt ?? at));
     };
     const queries = (): Exchange[] => withoutBackground(sent(), rhythm());
@@ -311,7 +313,7 @@ export class Calls implements Disposable {
       returned: () => returned,
       sent,
       queries,
-      possibleQueries: () => withoutBackground(sent(), backgroundBeside(rhythm())),
+      possibleQueries: () => withoutBackground(sent(), unsharedBackground(rhythm())),
       signatures: () => queries().map(signatureOf),
       isOver: () => returned !== undefined && (isAtRest(returned.at) || isOverdue(returned.at)),
       isRestless: () => returned !== undefined && isOverdue(returned.at) && !isAtRest(returned.at),
@@ -339,8 +341,11 @@ export class Calls implements Disposable {
     const silence = bed.since(Math.max(returnedAt, this.#resumedAt, ...replies));
     if (silence <= QUIET_AFTER_JOB) return false;
     const { requests: places = [] } = rhythm;
-    const ofRound = withoutBackground(bed.queriesOf(bed.instances, this.#round.from), rhythm);
-    if (rhythm.isAsyncInWorkers && jobStateIn(ofRound, places) === 'done') return true;
+    const queriesOfRound = withoutBackground(
+      bed.queriesOf(bed.instances, this.#round.from),
+      rhythm,
+    );
+    if (rhythm.isAsyncInWorkers && jobStateIn(queriesOfRound, places) === 'done') return true;
     // A worker that is slow, as on a busy machine, gets all the time of `--settle`.
     const isAwaited = jobStateIn(queries, places) === 'awaited';
     return silence > (isAwaited ? Math.max(quiet, bed.invariants.settle) : quiet);

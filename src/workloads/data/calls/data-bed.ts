@@ -24,7 +24,7 @@ import type { Trap, TrapSpec } from '../../../model/trap.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import { instanceInWords, type RoleNames, workerOf } from '../../../model/workers.ts';
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
-import { showStart } from '../../../testbed/drivers/service-start.ts';
+import { showStart } from '../../../testbed/drivers/slow-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { Stores } from '../../../testbed/stores.ts';

@@ -38,9 +38,9 @@ export type InvariantAnswer = Omit<VerifyLine, 'type' | 'step' | 'after'>;
  * shown.
  */
 export const readRows = (rows: Rows): InvariantReading => {
-  const [row, ...more] = rows;
+  const [row, ...furtherRows] = rows;
   if (!row) return { result: 'broken', output: 'no row' };
-  if (more.length > 0) {
+  if (furtherRows.length > 0) {
     return { result: 'error', output: `it returns ${rows.length} rows, and must return one` };
   }
   // A row is a list of `[column name, value]` pairs. NULL counts as false.
@@ -147,8 +147,8 @@ export class Invariants {
    * failed. With a `patience` of 0, it checks once.
    */
   async settled(patience = this.settle): Promise<InvariantAnswer[]> {
-    const late = abortedAfter(patience);
-    for (let isLast = patience === 0; ; isLast = late.aborted) {
+    const deadline = abortedAfter(patience);
+    for (let isLast = patience === 0; ; isLast = deadline.aborted) {
       const answers = await this.ask();
       if (isLast || !failureAmong(answers)) return answers;
       await pause(RETRY_INTERVAL, this.#options.signal);

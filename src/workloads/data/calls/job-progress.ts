@@ -20,20 +20,21 @@ export const usualWritesOf = (
   worker: string | undefined,
 ): CallQuery[] =>
   places.filter(
-    (at) => at.worker === worker && at.writes && at.role !== 'commit' && !at.isFirstOnly,
+    (place) =>
+      place.worker === worker && place.writes && place.role !== 'commit' && !place.isFirstOnly,
   );
 
 /** The last of a role's usual writes, once for each time that the role has got that far. */
-const endsOf = (
+const finalWritesOf = (
   worker: string | undefined,
   sent: readonly Exchange[],
   places: readonly CallQuery[],
 ): Exchange[] => {
   const shapes = usualWritesOf(places, worker).map(({ shape, followedBy = shape }) => followedBy);
-  const last = shapes.at(-1);
-  const perCall = shapes.filter((shape) => shape === last).length;
+  const lastShape = shapes.at(-1);
+  const perCall = shapes.filter((shape) => shape === lastShape).length;
   return lastingWrites(sent)
-    .filter((write) => write.shape === last && isByWeb(write) === (worker === undefined))
+    .filter((write) => write.shape === lastShape && isByWeb(write) === (worker === undefined))
     .toSorted((one, other) => one.line - other.line)
     .filter((_, index) => (index + 1) % perCall === 0);
 };
@@ -51,21 +52,23 @@ export type JobState = 'done' | 'awaited' | 'unknown';
 
 export const jobStateIn = (sent: readonly Exchange[], places: readonly CallQuery[]): JobState => {
   const workers = workersIn(places);
-  const enqueued = endsOf(undefined, sent, places);
+  const enqueued = finalWritesOf(undefined, sent, places);
   const lastEnqueued = enqueued.at(-1);
   if (!lastEnqueued || workers.length === 0) return 'unknown';
 
   // A worker may also find work that nobody has enqueued, so the last job must have ended after it
   // was enqueued.
   const hasDoneAll = (worker: string): boolean => {
-    const ends = endsOf(worker, sent, places);
-    return ends.length === enqueued.length && (ends.at(-1)?.line ?? 0) > lastEnqueued.line;
+    const finalWrites = finalWritesOf(worker, sent, places);
+    return (
+      finalWrites.length === enqueued.length && (finalWrites.at(-1)?.line ?? 0) > lastEnqueued.line
+    );
   };
   if (workers.every(hasDoneAll)) return 'done';
 
   // A job may leave out any of its own writes, but its last command to the queue comes in any case.
   const owesAcknowledgement = (worker: string): boolean =>
     usualWritesOf(places, worker).at(-1)?.isQueue === true &&
-    endsOf(worker, sent, places).length < enqueued.length;
+    finalWritesOf(worker, sent, places).length < enqueued.length;
   return sent.every(isByWeb) || workers.some(owesAcknowledgement) ? 'awaited' : 'unknown';
 };

@@ -21,9 +21,9 @@ const IDLE_SHARE = 0.1;
 const LOADING_SHARE = 0.3;
 const MIGRATION = /^(?:CREATE|ALTER|DROP)\b/;
 /** The traffic of a start has ended when no new kind of query has come for this long. */
-const END_OF_START: Millis = 200;
+const QUIET_AFTER_START: Millis = 200;
 /** A worker's start is over when no new kind of query has come for this long, and it is idle. */
-const END_OF_WORKER_START: Millis = 300;
+const QUIET_AFTER_WORKER_START: Millis = 300;
 /**
  * After this time, a worker that polls without a pause counts as started although it is never idle.
  * So does an idle one that has yet to ask for a job, since it may never talk to a server.
@@ -59,20 +59,20 @@ const knock = async (host: string, port: number): Promise<'closed' | 'open' | 's
 const processorShareOf = async (
   { testbed: { contenders }, signal }: DataBed,
   instance: string,
-  moment: Millis,
+  period: Millis,
 ): Promise<number> => {
   const before = contenders.cpu(instance);
-  await pause(moment, signal);
-  return (contenders.cpu(instance) - before) / moment;
+  await pause(period, signal);
+  return (contenders.cpu(instance) - before) / period;
 };
 
 /** Whether the instance uses almost no processor during `period`, and is not waiting for one. */
 export const isIdle = async (
   bed: DataBed,
   instance: string,
-  moment = IDLE_TIME,
+  period = IDLE_TIME,
 ): Promise<boolean> =>
-  (await processorShareOf(bed, instance, moment)) < IDLE_SHARE &&
+  (await processorShareOf(bed, instance, period)) < IDLE_SHARE &&
   !bed.testbed.contenders.isRunnable(instance);
 
 /** @param port 0 if the instance has none */
@@ -99,7 +99,7 @@ export const endOfStart = async (bed: DataBed, instance: string, limit: Millis):
     const lastNew = sent.findLast((query) => MIGRATION.test(query.shape) || firsts.includes(query));
     if (!lastNew) return true;
     const isMigrating = MIGRATION.test(lastNew.shape) && !lastNew.reply;
-    return !isMigrating && bed.since(doneAt(lastNew)) > END_OF_START;
+    return !isMigrating && bed.since(doneAt(lastNew)) > QUIET_AFTER_START;
   }, limit);
 };
 
@@ -118,9 +118,10 @@ export const endOfWorkerStart = (bed: DataBed, instance: string): (() => Promise
     const lastNew = firstOfEachShape(sent).at(-1);
     if (!lastNew) return bed.since(busyAt) > LONGEST_PAUSE_IN_START;
     const calmFor = bed.since(doneAt(lastNew));
-    const repeats = sent.filter(({ line }) => line > lastNew.line).length;
-    const asksForJobs = sent.at(-1)?.listens === true || repeats > 1;
-    if (isResting) return calmFor > (asksForJobs ? END_OF_WORKER_START : LONGEST_PAUSE_IN_START);
+    const repeatedQueries = sent.filter(({ line }) => line > lastNew.line).length;
+    const asksForJobs = sent.at(-1)?.listens === true || repeatedQueries > 1;
+    if (isResting)
+      return calmFor > (asksForJobs ? QUIET_AFTER_WORKER_START : LONGEST_PAUSE_IN_START);
     return asksForJobs && calmFor > LONGEST_PAUSE_IN_START;
   };
 };

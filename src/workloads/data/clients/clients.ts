@@ -44,11 +44,11 @@ interface ClientsOptions {
   readonly signal: AbortSignal;
 }
 
-type ReadRequest = Pick<AppRequest, 'name' | 'prepare' | 'refusedIf'> &
+type LoadedRequest = Pick<AppRequest, 'name' | 'prepare' | 'refusedIf'> &
   ({ readonly http: HttpMessage } | { readonly command: string });
 
 interface Client {
-  readonly request: ReadRequest;
+  readonly request: LoadedRequest;
   readonly prepared: Prepared;
 }
 
@@ -70,7 +70,7 @@ export const redirected = (shell: Shell, port: number): Record<string, string> =
 export class Clients {
   readonly #options: ClientsOptions;
   /** Files are read once, so that an edit during the run cannot look like a race. */
-  readonly #requests: readonly ReadRequest[];
+  readonly #requests: readonly LoadedRequest[];
   readonly #clients = new Map<Side, Client>();
 
   /** @throws UsageError if the file of a body cannot be read */
@@ -102,7 +102,7 @@ export class Clients {
     };
     const shared = await run('--prepare', options.prepare, 1, UNPREPARED);
     const runOwn = (side: Side) => {
-      const { name, prepare } = this.#requests[pair[side - 1] as number] as ReadRequest;
+      const { name, prepare } = this.#requests[pair[side - 1] as number] as LoadedRequest;
       return run(`the preparation of "${name}"`, prepare, side, shared);
     };
     const sessions = { 1: await runOwn(1), 2: await runOwn(2) };
@@ -112,7 +112,7 @@ export class Clients {
 
   assign(pair: Pair, sessions: Sessions): void {
     for (const side of SIDES) {
-      const request = this.#requests[pair[side - 1] as number] as ReadRequest;
+      const request = this.#requests[pair[side - 1] as number] as LoadedRequest;
       this.#clients.set(side, { request, prepared: sessions[side] });
     }
   }

@@ -77,14 +77,16 @@ export const filledRequest = (
   { variables, fillPlaceholders }: RequestContext,
 ): HttpMessage => {
   const cookies = Object.entries(cookiesIn(prepared.cookies));
-  const own = new Map([
+  const preparedValues = new Map([
     ...cookies.map(([cookie, value]) => [cookie, decoded(value)] as const),
     ...Object.entries(prepared.values),
   ]);
   const valueOfName = (key: string): string => {
-    const value = own.get(key) ?? (Object.hasOwn(variables, key) ? variables[key] : undefined);
+    const value =
+      preparedValues.get(key) ?? (Object.hasOwn(variables, key) ? variables[key] : undefined);
     if (value !== undefined) return value;
-    const knownNames = own.size > 0 ? ` It has ${list([...own.keys()])}.` : '';
+    const knownNames =
+      preparedValues.size > 0 ? ` It has ${list([...preparedValues.keys()])}.` : '';
     throw new PreparationError(`the request "${name}" uses \${${key}}, which has no value`, {
       hint: `Let its preparation print a line such as ${key}=abc, or set that variable.${knownNames}`,
     });

@@ -79,17 +79,17 @@ export class HttpForwarder implements Disposable {
 
   #accept(client: Socket): void {
     const { silenceLimit } = this.#options;
-    const route = (start?: Buffer): void => {
-      clearTimeout(silence);
+    const route = (firstBytes?: Buffer): void => {
+      clearTimeout(silenceTimer);
       client.off('data', route).pause();
-      if (start) client.unshift(start);
-      if (HTTP_1.test(start?.toString('latin1') ?? '')) this.#parse(client);
+      if (firstBytes) client.unshift(firstBytes);
+      if (HTTP_1.test(firstBytes?.toString('latin1') ?? '')) this.#parse(client);
       else void this.#passUnread(client);
     };
-    const silence = silenceLimit && setTimeout(route, silenceLimit);
+    const silenceTimer = silenceLimit && setTimeout(route, silenceLimit);
     this.#track(client)
       .on('data', route)
-      .on('close', () => clearTimeout(silence));
+      .on('close', () => clearTimeout(silenceTimer));
   }
 
   #parse(client: Socket): void {

@@ -11,7 +11,7 @@ import { framedBodyOf, headOf, withoutFields, withPort } from './raw-request.ts'
 import type { HttpStep } from './reply.ts';
 import { ASKS_FOR_UNREADABLE } from './send-http.ts';
 
-const SILENT_CLIENT: Millis = 2_000;
+const SILENCE_LIMIT: Millis = 2_000;
 
 /** Waits for the turn of the next HTTP request. That turn ends when the result is disposed of. */
 export type TakeTurn = () => Promise<Disposable>;
@@ -35,7 +35,10 @@ export const openWitness = async ({
   takeTurn,
 }: WitnessOptions): Promise<HttpWitness> => {
   const steps: Promise<HttpStep>[] = [];
-  const step = async (incoming: IncomingMessage, response: ServerResponse): Promise<HttpStep> => {
+  const forwardInTurn = async (
+    incoming: IncomingMessage,
+    response: ServerResponse,
+  ): Promise<HttpStep> => {
     using _ = await takeTurn?.();
     const from = now();
     // The instance sees the headers that it would get without the witness.
@@ -49,8 +52,8 @@ export const openWitness = async ({
   };
   const forwarder = await HttpForwarder.open({
     instancePort: port,
-    silenceLimit: SILENT_CLIENT,
-    onRequest: (incoming, response) => steps.push(step(incoming, response)),
+    silenceLimit: SILENCE_LIMIT,
+    onRequest: (incoming, response) => steps.push(forwardInTurn(incoming, response)),
   });
   return {
     port: forwarder.port,

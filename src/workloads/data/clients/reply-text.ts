@@ -13,19 +13,21 @@ export const KEPT_BODY = 1_000_000;
 const START_OF_PAGE = 1_024;
 
 /** Only the start of a long body is kept, so a missing end is no error. */
-const CUT_OFF = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
+const ALLOW_MISSING_END = { finishFlush: zlib.constants.Z_SYNC_FLUSH };
 
 /** Node has zstd since version 22.15. */
 const { createZstdDecompress } = zlib as { readonly createZstdDecompress?: () => Transform };
 
 const DECOMPRESSORS = new Map<string, (bytes: Buffer) => Transform | undefined>([
-  ['gzip', () => zlib.createGunzip(CUT_OFF)],
-  ['x-gzip', () => zlib.createGunzip(CUT_OFF)],
+  ['gzip', () => zlib.createGunzip(ALLOW_MISSING_END)],
+  ['x-gzip', () => zlib.createGunzip(ALLOW_MISSING_END)],
   // Some servers leave out zlib's header, whose first byte has 8 in its lower four bits.
   [
     'deflate',
     ([first = 0]) =>
-      (first & 0x0f) === 8 ? zlib.createInflate(CUT_OFF) : zlib.createInflateRaw(CUT_OFF),
+      (first & 0x0f) === 8
+        ? zlib.createInflate(ALLOW_MISSING_END)
+        : zlib.createInflateRaw(ALLOW_MISSING_END),
   ],
   ['br', () => zlib.createBrotliDecompress({ finishFlush: zlib.constants.BROTLI_OPERATION_FLUSH })],
   ['zstd', () => createZstdDecompress?.()],
@@ -61,8 +63,8 @@ const textOf = (bytes: Buffer, contentType = ''): string => {
   // valid UTF-8, so the bytes count for more than the header.
   const isPlainlyUtf8 = isUtf8(bytes) && !isAscii(bytes);
   // The name `utf-16` leaves the order of the bytes to the byte order mark.
-  const isMarked = bytes[0] === 0xfe && bytes[1] === 0xff;
-  if (charset === undefined || isPlainlyUtf8 || isMarked) return decodeText(bytes);
+  const hasBigEndianMark = bytes[0] === 0xfe && bytes[1] === 0xff;
+  if (charset === undefined || isPlainlyUtf8 || hasBigEndianMark) return decodeText(bytes);
   try {
     return new TextDecoder(charset).decode(bytes);
   } catch {

@@ -57,8 +57,8 @@ export interface CallReply {
   readonly steps: readonly (Omit<HttpStep, 'answer'> & { readonly outcome: RequestOutcome })[];
 }
 
-const QUOTED_BODY = 200;
-const READ_OF_PAGE = 20_000;
+const LONGEST_QUOTE = 200;
+const LONGEST_PAGE_START = 20_000;
 
 /** A form often refuses by a redirect, so the pattern is tried on its target too. */
 const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestOutcome => {
@@ -75,7 +75,7 @@ const outcomeOf = (answer: HttpAnswer | undefined, refusedIf?: string): RequestO
 const isMarkup = (body: string): boolean => /^\s*</.test(body);
 
 /** The visible text of a body. An error page begins with markup and styles, which say nothing. */
-const textOf = (body: string, length = READ_OF_PAGE): string =>
+const textOf = (body: string, length = LONGEST_PAGE_START): string =>
   (isMarkup(body)
     ? body.slice(0, length).replaceAll(/<(style|script)\b.*?(?:<\/\1>|$)|<[^<>]*>/gis, ' ')
     : body.slice(0, length)
@@ -85,7 +85,7 @@ const textOf = (body: string, length = READ_OF_PAGE): string =>
 
 const quotedBodyOf = ({ body, unreadCoding }: HttpAnswer): string =>
   unreadCoding === undefined
-    ? textOf(body).slice(0, QUOTED_BODY)
+    ? textOf(body).slice(0, LONGEST_QUOTE)
     : `the test cannot read this body, which is compressed with ${unreadCoding}`;
 
 const isJson = (body: string): boolean => {

@@ -26,19 +26,21 @@ const controlFor = (
   marked: CallQuery,
   { requests: places }: CallProfile,
 ): CallQuery | undefined => {
-  const isApart = ({ touches = [] }: CallQuery): boolean =>
+  const touchesOtherData = ({ touches = [] }: CallQuery): boolean =>
     touches.length > 0 && !touches.some((name) => marked.touches?.includes(name));
   // The control must be a query that every call sends from its own code. That rules out commits,
   // and the queries of background work, of a queue and of a cold instance.
-  const others = places
+  const candidates = places
     .filter(({ node, worker }) => node === marked.node && worker === marked.worker)
     .filter(
       ({ role, isShared, isQueue, isFirstOnly }) =>
         role !== 'commit' && !isShared && !isQueue && !isFirstOnly,
     )
-    .filter((other) => other.shape !== marked.shape || isApart(other));
-  const apart = others.filter(isApart);
-  return apart.find(({ writes }) => writes === marked.writes) ?? apart[0] ?? others[0];
+    .filter((other) => other.shape !== marked.shape || touchesOtherData(other));
+  const onOtherData = candidates.filter(touchesOtherData);
+  return (
+    onOtherData.find(({ writes }) => writes === marked.writes) ?? onOtherData[0] ?? candidates[0]
+  );
 };
 
 /**

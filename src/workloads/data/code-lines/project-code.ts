@@ -60,11 +60,11 @@ export class ProjectCode {
     // and not to the query.
     if (stack[0]?.runtime && MAKES_ERROR.test(this.#sourceOf(stack[0])?.text ?? '')) return [];
     return stack.flatMap((frame): CodeFrame[] => {
-      const place = { line: frame.line, ...(frame.function && { function: frame.function }) };
+      const location = { line: frame.line, ...(frame.function && { function: frame.function }) };
       const source = this.#sourceOf(frame);
-      if (source) return [{ file: source.file, ...place }];
+      if (source) return [{ file: source.file, ...location }];
       if (isOfRuntime(frame) || isOfLibrary(frame)) return [];
-      return [{ file: pathInPackage(frame) ?? frame.path, ...place, isOutside: true }];
+      return [{ file: pathInPackage(frame) ?? frame.path, ...location, isOutside: true }];
     });
   }
 }

@@ -120,31 +120,34 @@ export class QueryFailer {
       const printed = await text(createReadStream(output, { start, end: start + MOST_LOG_BYTES }));
       const { json = '', errorBody, outcome } = call.returned()?.reply ?? {};
       const errors = bed.sentBy(instance, call.from).filter(({ reply }) => reply?.error);
-      const company = errors.length === 1 ? 'alone' : 'with-others';
+      const howFailed = errors.length === 1 ? 'alone' : 'with-others';
       return {
         marker,
         texts: [printed, errorBody?.() ?? json],
         comments: trapped.comments ?? [],
-        failed: errors.some(({ id }) => id === trapped.id) ? company : 'not',
+        failed: errors.some(({ id }) => id === trapped.id) ? howFailed : 'not',
         isSwallowed: outcome === 'accepted' && instance === call.instance && !bed.isSelfDriven,
       };
     };
   }
 
   /** A trace may be printed in parts, so it counts once the output has stopped growing. */
-  async #awaitLocation(instance: string, react: () => Promise<Reaction>): Promise<CodeLocation> {
+  async #awaitLocation(
+    instance: string,
+    readReaction: () => Promise<Reaction>,
+  ): Promise<CodeLocation> {
     const bed = this.#bed;
     const files = bed.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
     const code = new ProjectCode(files, process.cwd());
     let earlier: Reaction | undefined;
     const isComplete = async (): Promise<boolean> => {
-      const reaction = await react();
+      const reaction = await readReaction();
       const isAtRest = reaction.texts[0] === earlier?.texts[0];
       earlier = reaction;
       return isAtRest && locationIn(reaction, code).frames.length > 0;
     };
     await bed.until(isComplete, LATE_LOG, LOG_INTERVAL);
-    return locationIn(await react(), code);
+    return locationIn(await readReaction(), code);
   }
 
   /** Only another call can show that no lock in the instance's memory has stayed taken. */
@@ -166,17 +169,17 @@ export class QueryFailer {
   async fail(query: QueryToFail): Promise<FailedQuery> {
     const bed = this.#bed;
     const { at, profile } = query;
-    const unknown = { frames: [], hint: NOT_FAILED };
+    const noLocation = { frames: [], hint: NOT_FAILED };
     const { call, caught } = await this.#catch(query);
-    if (!caught) return { location: unknown, hasRecovered: call.isOver() };
-    const react = await this.#reject(caught, call);
+    if (!caught) return { location: noLocation, hasRecovered: call.isOver() };
+    const readReaction = await this.#reject(caught, call);
     await bed.until(call.isOver, replyLimitOf(profile));
     // Background jobs send this query too. If the call has still done its work, the trap has caught
     // a job's query, which comes from another line.
     if (at.isShared && doesWorkOf(profile.first, call.signatures())) {
-      return { location: unknown, hasRecovered: false };
+      return { location: noLocation, hasRecovered: false };
     }
-    const location = await this.#awaitLocation(caught.instance, react);
+    const location = await this.#awaitLocation(caught.instance, readReaction);
     const failed = bed.run.traffic.exchange(caught.trapped.id);
     const hasRecovered =
       failed !== undefined && (await this.#hasRecovered(query, call, failed).catch(() => false));

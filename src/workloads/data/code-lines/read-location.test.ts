@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { filesInFolder } from '../../../testbed/project-files.ts';
-import { ownAmong } from './choose-frames.ts';
+import { projectFramesAmong } from './choose-frames.ts';
 import { ProjectCode } from './project-code.ts';
 import { locationIn, type Reaction } from './read-location.ts';
 
@@ -42,7 +42,7 @@ const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCE
 };
 
 const lineIn = (...given: Parameters<typeof locate>): string | undefined =>
-  ownAmong(locate(...given).frames).map(({ file, line }) => `${file}:${line}`)[0];
+  projectFramesAmong(locate(...given).frames).map(({ file, line }) => `${file}:${line}`)[0];
 
 it.each([
   ['django', 'shop/urls.py:7'],

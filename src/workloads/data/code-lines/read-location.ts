@@ -1,7 +1,7 @@
 /** Works out where a failed query was sent, from what the application has said about it. */
 
 import type { CodeLocation } from '../../../model/duty.ts';
-import { ownAmong } from './choose-frames.ts';
+import { projectFramesAmong } from './choose-frames.ts';
 import { frameInComment } from './frames.ts';
 import { hintFor, NOT_FAILED } from './hints.ts';
 import type { ProjectCode } from './project-code.ts';
@@ -28,10 +28,11 @@ export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation 
   const candidates = [
     ...stacks.map((stack) => code.framesOf(stack)),
     // A value in the query may look like a comment, so only a file of the project counts.
-    ownAmong(code.framesOf(comments.flatMap((comment) => frameInComment(comment) ?? []))),
+    projectFramesAmong(code.framesOf(comments.flatMap((comment) => frameInComment(comment) ?? []))),
   ];
   const frames =
-    candidates.find((one) => ownAmong(one).length > 0) ?? candidates.find((one) => one.length > 0);
+    candidates.find((candidate) => projectFramesAmong(candidate).length > 0) ??
+    candidates.find((candidate) => candidate.length > 0);
   if (frames) return { frames };
   const hasMessage = texts.some((text) => text.includes(marker));
   return {

@@ -69,8 +69,8 @@ const digestOfRow = (row: TableRow): string => {
 };
 
 const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
-  const described = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
-  const rowFactsOf = (row: Row) => described.get(row) as ReturnType<typeof factsOfRow>;
+  const factsByRow = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
+  const rowFactsOf = (row: Row) => factsByRow.get(row) as ReturnType<typeof factsOfRow>;
   const originOf = (field: Field) => rules.ruleOf(field).origin;
   const ofKind = (wanted: Row['kind']): Row[] => rows.filter(({ kind }) => kind === wanted);
   // A row that was replaced by one with another id or time has not changed. A new token is a
@@ -104,11 +104,11 @@ export const agreementOf = (groups: readonly (readonly Effects[])[], period: Per
   const rules = placeRulesOf(repeats, period);
   const facts = repeats.map((group) => group.map((repeat) => factsIn(repeat, rules, period)));
   const disputed = disputedAmong(facts.map((group) => group.map(({ relations }) => relations)));
-  const known = new Map(groups.flat().map((effects, at) => [effects, facts.flat()[at]]));
+  const factsOfRepeats = new Map(groups.flat().map((effects, at) => [effects, facts.flat()[at]]));
   return {
     factsOf(effects, now) {
       const { changes, relations } =
-        known.get(effects) ?? factsIn(repeatOf(effects, vocabulary), rules, now);
+        factsOfRepeats.get(effects) ?? factsIn(repeatOf(effects, vocabulary), rules, now);
       return { changes, relations: relations.filter(({ name }) => !disputed.has(name)) };
     },
     varying: rules.varying.map(({ row, column }) => ({

@@ -110,19 +110,19 @@ const rowOf = (change: RowChange, kind: Row['kind'], vocabulary: Vocabulary): Ro
     const place = `${part} ${table} ${column}`;
     row.fields.push({ place, part, column, leaves, row, ...(old && { old }) });
   };
-  const earlier = leavesByColumn(
+  const oldLeaves = leavesByColumn(
     kind === 'prepared' ? { ...before, ...values } : before,
     vocabulary,
   );
-  for (const [column, leaves] of earlier) add('before', column, leaves);
+  for (const [column, leaves] of oldLeaves) add('before', column, leaves);
   if (kind === 'prepared') return row;
   for (const [column, leaves] of leavesByColumn(id, vocabulary)) add('id', column, leaves);
-  const later = leavesByColumn(values, vocabulary);
+  const newLeaves = leavesByColumn(values, vocabulary);
   // A document that was written anew may have lost some leaves, which is a change too.
-  const rewritten = [...earlier.keys()].filter((column) => splitColumn(column).root in values);
-  for (const column of new Set([...later.keys(), ...rewritten])) {
-    const leaves = later.get(column) ?? [];
-    const old = kind === 'changed' ? (earlier.get(column) ?? []) : undefined;
+  const rewritten = [...oldLeaves.keys()].filter((column) => splitColumn(column).root in values);
+  for (const column of new Set([...newLeaves.keys(), ...rewritten])) {
+    const leaves = newLeaves.get(column) ?? [];
+    const old = kind === 'changed' ? (oldLeaves.get(column) ?? []) : undefined;
     if (!old || textOfLeaves(old) !== textOfLeaves(leaves)) add('values', column, leaves, old);
   }
   return row;

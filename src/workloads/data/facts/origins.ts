@@ -8,7 +8,7 @@ import { ID } from './row-changes.ts';
 import { hasTime, type Period } from './times.ts';
 
 /** Some numbers of a sequence lie this close together, even if instances take them in blocks. */
-const NEIGHBOURS = 100;
+const NEIGHBOUR_DISTANCE = 100;
 /**
  * A place counts as generated if it has this many distinct values per repeat. It is below 1 because
  * runs count their ids alike, so a few repeats may share a generated value.
@@ -36,7 +36,7 @@ export const mayBeReference = (field: Field): boolean => {
 };
 
 /** Whether the values differ only in their digits, and are small numbers or lie close together. */
-const isCounted = (values: readonly string[]): boolean => {
+const looksCounted = (values: readonly string[]): boolean => {
   const distinct = [...new Set(values)];
   const forms = new Set(distinct.map((value) => value.replaceAll(/\d+/g, '')));
   const numbers = distinct
@@ -45,7 +45,7 @@ const isCounted = (values: readonly string[]): boolean => {
   return (
     forms.size === 1 &&
     (distinct.every((value) => /^\d{1,4}$/.test(value)) ||
-      numbers.some((number, at) => number - (numbers[at - 1] ?? Number.NaN) <= NEIGHBOURS))
+      numbers.some((number, at) => number - (numbers[at - 1] ?? Number.NaN) <= NEIGHBOUR_DISTANCE))
   );
 };
 
@@ -64,13 +64,15 @@ export const originOf = (
   const values = valuesIn(fields);
   if (values.some((value) => hasTime(value, now))) return undefined;
   const valuesOf = (repeat: Repeat): string[] => valuesIn(repeat.fields.get(field.place));
-  const having = groups.filter((group) => group.some((repeat) => valuesOf(repeat).length > 0));
-  const mostRepeats = Math.max(2, ...having.map(({ length }) => length));
+  const groupsWithValues = groups.filter((group) =>
+    group.some((repeat) => valuesOf(repeat).length > 0),
+  );
+  const mostRepeats = Math.max(2, ...groupsWithValues.map(({ length }) => length));
   const isGeneratedIn = (group: readonly Repeat[]): boolean =>
     new Set(group.flatMap(valuesOf)).size >= SHARE_OF_NEW_VALUES * mostRepeats ||
     group.every((repeat) => valuesOf(repeat).some((value) => preparedIn(repeat).has(value)));
-  if (targetTableOf(field) === undefined && !having.some(isGeneratedIn)) return undefined;
-  return isCounted(values) ? 'counter' : 'token';
+  if (targetTableOf(field) === undefined && !groupsWithValues.some(isGeneratedIn)) return undefined;
+  return looksCounted(values) ? 'counter' : 'token';
 };
 
 /**
@@ -85,7 +87,7 @@ export const mayFollowNewIds = (
 ): boolean => {
   if (field.part !== 'values' || !mayBeReference(field)) return false;
   const table = targetTableOf(field);
-  const findings = groups
+  const matches = groups
     .flat()
     .flatMap((repeat) =>
       (repeat.fields.get(field.place) ?? [])
@@ -99,5 +101,5 @@ export const mayFollowNewIds = (
         ),
     );
   // One match is enough for a declared foreign key. Otherwise every value must match a new id.
-  return findings.includes(true) && (table !== undefined || findings.every(Boolean));
+  return matches.includes(true) && (table !== undefined || matches.every(Boolean));
 };

@@ -25,42 +25,52 @@ export interface PlaceRules {
 const EXACT: Rule = { reading: 'exact' };
 const COUNTED: Rule = { reading: 'changed', origin: 'counter' };
 
-const forEachRepeat = <T>(groups: Groups, derive: (fields: Field[]) => T) => {
+const precomputedByRepeat = <T>(groups: Groups, derive: (fields: Field[]) => T) => {
   const results = new Map(
     groups.flat().map((repeat) => [repeat, derive(repeat.rows.flatMap(({ fields }) => fields))]),
   );
   return (repeat: Repeat): T => results.get(repeat) as T;
 };
 
-const wereLongAgo = (fields: readonly Field[], now: Period): boolean =>
+const hadNoRecentTime = (fields: readonly Field[], now: Period): boolean =>
   fields.every(({ old = [] }) =>
     old.every(({ value }) => !isClockReading(value, now) && !isRefreshed(value, value, now)),
   );
 
 export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
   const places = [...placesIn(groups)];
-  const readings = new Map(places.map(([place, all]) => [place, readingOf(all, groups, now)]));
+  const readings = new Map(
+    places.map(([place, placeFields]) => [place, readingOf(placeFields, groups, now)]),
+  );
   const varies = ({ place }: Field): boolean =>
     !['exact', 'unordered', undefined].includes(readings.get(place));
-  const preparedIn = forEachRepeat(
+  const preparedIn = precomputedByRepeat(
     groups,
-    (fields) => new Set(valuesIn(fields.filter((one) => one.part === 'before' && varies(one)))),
+    (fields) =>
+      new Set(
+        valuesIn(fields.filter((candidate) => candidate.part === 'before' && varies(candidate))),
+      ),
   );
-  const newIdsIn = forEachRepeat(groups, (fields) =>
+  const newIdsIn = precomputedByRepeat(groups, (fields) =>
     grouped(
-      fields.filter((one) => one.row.kind === 'new' && isCountedId(one)),
-      (one) => valuesIn([one]).join(),
+      fields.filter((candidate) => candidate.row.kind === 'new' && isCountedId(candidate)),
+      (candidate) => valuesIn([candidate]).join(),
     ),
   );
   const rules = new Map(
-    places.map(([place, all]): [string, Rule] => {
+    places.map(([place, placeFields]): [string, Rule] => {
       const reading = readings.get(place) as Reading;
-      if (varies(all[0]))
-        return [place, { reading, origin: originOf(all, groups, preparedIn, now) }];
+      if (varies(placeFields[0]))
+        return [place, { reading, origin: originOf(placeFields, groups, preparedIn, now) }];
       // The repeats may agree on the ids of a sequence, but two requests at once draw them in any
       // order.
-      const isCounted = all.some((one) => one.row.kind === 'new' && isCountedId(one));
-      return [place, isCounted || mayFollowNewIds(all, groups, newIdsIn) ? COUNTED : { reading }];
+      const isCounted = placeFields.some(
+        (candidate) => candidate.row.kind === 'new' && isCountedId(candidate),
+      );
+      return [
+        place,
+        isCounted || mayFollowNewIds(placeFields, groups, newIdsIn) ? COUNTED : { reading },
+      ];
     }),
   );
   const written = places.filter(([, [{ part }]]) => part !== 'before');
@@ -74,15 +84,20 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
   const isSteady = (field: Field): boolean =>
     field.old !== undefined &&
     steadyRows.get(field.place)?.(field) === true &&
-    !field.row.fields.some((one) => one.part === 'id' && varies(one));
+    !field.row.fields.some((candidate) => candidate.part === 'id' && varies(candidate));
   const hasClock = (field: Field): boolean =>
     isRenewal(field, now) || valuesIn([field]).some((value) => isClockReading(value, now));
   const withSureRenewals = new Map(
-    written.filter(([, all]) => valuesIn(all).some(isPrecise) || wereLongAgo(all, now)),
+    written.filter(
+      ([, placeFields]) =>
+        valuesIn(placeFields).some(isPrecise) || hadNoRecentTime(placeFields, now),
+    ),
   );
   return {
     ruleOf: (field) => (isSteady(field) ? EXACT : (rules.get(field.place) ?? EXACT)),
     showsEveryRenewal: ({ place }) => withSureRenewals.has(place),
-    varying: written.flatMap(([, all]) => (varies(all[0]) || all.some(hasClock) ? all[0] : [])),
+    varying: written.flatMap(([, placeFields]) =>
+      varies(placeFields[0]) || placeFields.some(hasClock) ? placeFields[0] : [],
+    ),
   };
 };

@@ -75,9 +75,9 @@ export const read = (field: Field, reading: Reading, now: Period): string | null
       ? read(field, 'changed', now)
       : `${DESCRIBED}moved by ${stepOf(field)}`;
   const text = textOfLeaves(field.leaves, reading, now);
-  const isKept =
+  const isUnchanged =
     field.old && reading !== 'changed' && text === textOfLeaves(field.old, reading, now);
-  return isKept ? undefined : text;
+  return isUnchanged ? undefined : text;
 };
 
 /** How many of these texts differ from the most frequent one. */
@@ -100,8 +100,12 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
   );
   const oddOnes = oddOnesAmong(lists.map((texts) => texts.sort().join()));
   if (oddOnes === 0) return true;
-  const lacksAny = (one: string[], other: string[]) => without(one, other, String).length > 0;
-  if (lists.some((one) => lists.some((other) => lacksAny(one, other) && lacksAny(other, one)))) {
+  const hasExtraValue = (one: string[], other: string[]) => without(one, other, String).length > 0;
+  if (
+    lists.some((one) =>
+      lists.some((other) => hasExtraValue(one, other) && hasExtraValue(other, one)),
+    )
+  ) {
     return false;
   }
   // Some repeats only have more values than others. That is tolerated if a single repeat differs in

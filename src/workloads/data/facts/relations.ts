@@ -47,11 +47,11 @@ const entriesOf = (fields: readonly Field[]) =>
   fields.flatMap((field) => valuesIn([field]).map((value) => ({ field, value })));
 
 const twinsAmong = (generated: readonly Field[]): RelationItem[] => {
-  const counted = generated.filter(
+  const compared = generated.filter(
     (field) => !isCountedId(field) && (isWritten(field) || field.row.kind === 'prepared'),
   );
   const equals = grouped(
-    entriesOf(counted),
+    entriesOf(compared),
     ({ field, value }) => `${field.row.table} ${field.column} ${value}`,
   );
   return [...equals.values()].flatMap((twins) =>
@@ -86,8 +86,8 @@ const linksAmong = (equals: readonly Field[], knowledge: Knowledge): RelationIte
     if (sources.length === 0) return [];
     // Thousands of rows may share a token, so an item has their digest instead of listing them all.
     const rows = new Set(targets.map((one) => descriptionOf(one, knowledge)));
-    const all = [...rows].sort().join();
-    const digest = rows.size > 1 ? createHash('sha1').update(all).digest('base64') : all;
+    const rowsText = [...rows].sort().join();
+    const digest = rows.size > 1 ? createHash('sha1').update(rowsText).digest('base64') : rowsText;
     return sources.map((field) => ({
       kind: knowledge.originOf(field) === 'token' ? 'copy' : 'reference',
       field,

@@ -23,13 +23,13 @@ const READING_METHODS = ['GET', 'HEAD'];
  * A refused request has not got to the work that the user wants to test. If the user has given an
  * invariant, only the data counts, and not the reply.
  */
-const isRefusedInVain = ({ options }: DataBed, { first }: Attempt): boolean =>
+const failsWithoutInvariant = ({ options }: DataBed, { first }: Attempt): boolean =>
   first.reply.outcome !== 'accepted' && !hasInvariant(options);
 
 const hasEffect = (bed: DataBed, attempt: Attempt): boolean =>
   attempt.first.sent.length > 0 &&
   attempt.hasChangedData !== false &&
-  !isRefusedInVain(bed, attempt);
+  !failsWithoutInvariant(bed, attempt);
 
 const LOGIN_HINT =
   "The request seems to need a login. To send a token from your environment, add --header 'Authorization: Bearer ${TOKEN}', and the test fills in the variable TOKEN. For a login with a cookie or a CSRF token, see docs/recipes.md.";
@@ -48,12 +48,12 @@ const HINTS_BY_STATUS: Readonly<Record<string, string>> = {
 const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
   const { index, first } = attempt;
   const { inShort, inFull } = first.reply;
-  const what =
+  const symptom =
     first.sent.length === 0 ? "sent no request to the test's servers" : 'changed no data';
   const isLoadWithInvariant = !bed.options.requests && !bed.options.verifySerial;
   if (isLoadWithInvariant) {
     return new UsageError(
-      `the first request ${what}, so no invariant could fail (--load: ${inFull})`,
+      `the first request ${symptom}, so no invariant could fail (--load: ${inFull})`,
       {
         hint: 'Check the route of --load, the rows that --setup leaves for it, and that the application uses the addresses of the test. If it answers with errors while it starts, let --load retry, as with curl -sf --retry 10.',
       },
@@ -68,8 +68,9 @@ const noEffectError = (bed: DataBed, attempt: Attempt): UsageError => {
       },
     );
   }
-  const idle = first.sent.length === 0 ? "sent no query to the test's servers" : what;
-  return new UsageError(`"${name}" ${idle}, so it cannot race (${inFull})`, {
+  const symptomOfRequest =
+    first.sent.length === 0 ? "sent no query to the test's servers" : symptom;
+  return new UsageError(`"${name}" ${symptomOfRequest}, so it cannot race (${inFull})`, {
     hint: 'Check its path, since the test follows no redirect. Also check that its reply is no refusal or login page, that --setup leaves the rows that it needs, and that the application uses the addresses of the test, such as DATABASE_URL. If it does not, it may have changed another database, such as your own or a SQLite file.',
   });
 };
@@ -91,7 +92,7 @@ const onlyReads = ({ options }: DataBed, { index, first }: Attempt): boolean => 
  * Tries a request without an effect again, after each request that has one.
  * @returns the request with the queries that it then sends, or undefined if it still does nothing
  */
-const afterAnother = async (
+const tryAfterOtherRequests = async (
   { bed, calls, changes, step }: Learning,
   request: LearnedRequest,
   all: readonly LearnedRequest[],
@@ -126,17 +127,17 @@ export const checkEffects = async (
 ): Promise<LearnedRequest[]> => {
   const { bed } = learning;
   // Without a restore, this run has learned only one request, and any of the others may write.
-  const hasWriter = !saved || requests.some((request) => hasEffect(bed, request));
+  const mayHaveWriter = !saved || requests.some((request) => hasEffect(bed, request));
   const checked: LearnedRequest[] = [];
   for (const request of requests) {
-    const usable = hasEffect(bed, request)
+    const effective = hasEffect(bed, request)
       ? request
-      : saved && (await afterAnother(learning, request, requests, saved));
-    const canRace = usable || (hasWriter && onlyReads(bed, request));
+      : saved && (await tryAfterOtherRequests(learning, request, requests, saved));
+    const canRace = effective || (mayHaveWriter && onlyReads(bed, request));
     if (!canRace) throw noEffectError(bed, request);
     const { name } = appRequestsOf(bed.options)[request.index] as AppRequest;
-    if (!usable) bed.warn(`"${name}" changes no data, so the test compared only its reply.`);
-    checked.push(usable ?? { ...request, isIdle: true });
+    if (!effective) bed.warn(`"${name}" changes no data, so the test compared only its reply.`);
+    checked.push(effective ?? { ...request, isIdle: true });
   }
   return checked;
 };

@@ -27,16 +27,16 @@ const writtenBy = (write: Exchange): readonly string[] => {
   return use === 'write' && writes && !hasUnknownEffects ? writes : namesIn(write);
 };
 
-const readsAnyKey = (query: Exchange): boolean =>
+const isKeyValueRead = (query: Exchange): boolean =>
   useOf(query) === 'read' && !isSqlWork(query) && query.node !== WORK_NODE;
 
 /**
  * Whether the query may use tables or keys that it does not name. Besides a query with unknown
  * effects, that is a script or a SCAN without a key, or a query in an unknown protocol.
  */
-const hidesItsTables = (query: Exchange): boolean =>
+const mayUseUnnamedData = (query: Exchange): boolean =>
   query.traits.hasUnknownEffects ??
-  (namesIn(query).length === 0 && (useOf(query) === 'unknown' || readsAnyKey(query)));
+  (namesIn(query).length === 0 && (useOf(query) === 'unknown' || isKeyValueRead(query)));
 
 /** @param indirectNames the views, and the tables whose changes cause further changes */
 export const accessOf = (
@@ -46,7 +46,8 @@ export const accessOf = (
   const names = [...new Set(queries.flatMap(namesIn))];
   const writes = [...new Set(queries.filter(mayWrite).flatMap(writtenBy))];
   // An open access may reach further tables or keys than those that it lists.
-  const isOpen = queries.some(hidesItsTables) || names.some((name) => indirectNames.includes(name));
+  const isOpen =
+    queries.some(mayUseUnnamedData) || names.some((name) => indirectNames.includes(name));
   return {
     reads: names.filter((name) => !writes.includes(name)),
     writes,

@@ -9,7 +9,7 @@ import { INSTANCES_PER_ROLE } from '../../../model/roles.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 
-const RECORDING_LIMIT: Millis = 5_000;
+const HISTORY_LAG_LIMIT: Millis = 5_000;
 
 /**
  * Call it when the instances are ready, and so have installed their signal handlers. With `mayEnd`,
@@ -26,7 +26,7 @@ export const learnDeafRoles = async (
     const why = await firstProcess?.whyDeaf(options);
     // The history learns of an end a moment later, and the next trial must know of it.
     if (await firstProcess?.hasExited()) {
-      await bed.until(() => bed.lifeOf(instance) !== life, RECORDING_LIMIT);
+      await bed.until(() => bed.lifeOf(instance) !== life, HISTORY_LAG_LIMIT);
     }
     return firstProcess && why !== undefined ? [{ role, why, remedy: firstProcess.remedy }] : [];
   };

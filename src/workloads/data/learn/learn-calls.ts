@@ -119,11 +119,16 @@ const learnFurtherRequests = async (
   first: LearnedRequest,
 ): Promise<LearnedRequest[] | undefined> => {
   const { bed } = learning;
-  const learnAll = async (isWatched: boolean): Promise<LearnedRequest[] | undefined> => {
+  const learnAll = async (awaitsLateWork: boolean): Promise<LearnedRequest[] | undefined> => {
     const learned = [first];
     for (let index = 1; index < appRequestsOf(bed.options).length; index += 1) {
       const remembered = learned.flatMap(({ profile }) => profile.remembered ?? []);
-      const request = await learnFurtherRequest(learning, { index, saved, remembered, isWatched });
+      const request = await learnFurtherRequest(learning, {
+        index,
+        saved,
+        remembered,
+        awaitsLateWork,
+      });
       if (!request) return undefined;
       learned.push(request);
     }

@@ -52,11 +52,11 @@ const NO_LOOP: CallProfile = {
  */
 const candidatesIn = (sent: readonly Exchange[]): CallQuery[] => {
   // Chatter only sets up or tests a connection, and a burst is traffic that the proxy cannot read.
-  const kinds = grouped(
+  const queriesByShape = grouped(
     sent.filter((query) => useOf(query) !== 'chatter' && query.topic !== 'burst'),
     ({ node, shape }) => `${node} ${shape}`,
   );
-  return [...kinds.values()]
+  return [...queriesByShape.values()]
     .flatMap(([{ node, shape }, repetition]) => (repetition ? { node, shape, count: 1 } : []))
     .slice(0, MAX_CANDIDATES);
 };

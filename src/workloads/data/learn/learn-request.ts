@@ -35,7 +35,7 @@ interface FirstCall {
   readonly hasChangedData: () => Promise<boolean | undefined>;
   readonly saved: SavedData | StoreError;
   readonly remembered: readonly string[];
-  readonly isWatched: boolean;
+  readonly awaitsLateWork: boolean;
 }
 
 /** How long a call takes, and the longest time in it without a query. */
@@ -58,15 +58,15 @@ export const profileOfWarmCalls = (
   const usual = profileOfCall(queries, rhythm, roles);
   // The work after the reply is determined again from the warm calls. What followed the very first
   // reply may have been only the end of an instance's start.
-  const later = withoutBackground(queries, rhythm).filter(
+  const lateWork = withoutBackground(queries, rhythm).filter(
     (query) => query.at > latest.returnedAt || query.by !== VICTIM || isPollWithWork(query, rhythm),
   );
-  const isAsync = later.length > 0;
+  const isAsync = lateWork.length > 0;
   const warmRhythm = { ...rhythm, isAsync, gap: isAsync ? rhythm.gap : 0 };
   return {
     ...warmRhythm,
     ...(isAsync &&
-      later.every(({ by }) => workerOf(roles, by)) && { isAsyncInWorkers: true as const }),
+      lateWork.every(({ by }) => workerOf(roles, by)) && { isAsyncInWorkers: true as const }),
     ...usual,
     ...timesOf(latest, warmRhythm),
     ...(earlier.begin && beginOf(latest, rhythm)),
@@ -107,13 +107,15 @@ const whyNoRestoreIn = (error: unknown): string => {
  * Makes the calls that follow the first, and derives the profile.
  * @returns undefined if an invariant fails although the calls were made one after the other
  */
-const learnAfter = async (
+const learnFromFirstCall = async (
   learning: Learning,
-  { index, call, saved, remembered, isWatched, ...firstCall }: FirstCall,
+  { index, call, saved, remembered, awaitsLateWork, ...firstCall }: FirstCall,
 ): Promise<LearnedRequest | undefined> => {
   const { bed, calls, changes, step } = learning;
   const { invariants } = bed;
-  const rhythm = isWatched ? await learnRhythm(bed, calls, call) : (calls.rhythms[0] as Rhythm);
+  const rhythm = awaitsLateWork
+    ? await learnRhythm(bed, calls, call)
+    : (calls.rhythms[0] as Rhythm);
   calls.rhythms[index] = rhythm;
   const first = await calls.summaryOf(call);
   const hasChangedData = await firstCall.hasChangedData();
@@ -180,21 +182,28 @@ export const learnFirstRequest = async (
     saved: await bed.stores.save().catch(asStoreError),
     ...(await makeFirstCall(learning, index)),
   });
-  const early = await attempt().catch(async (error: unknown) => {
+  const firstAttempt = await attempt().catch(async (error: unknown) => {
     if (!(error instanceof PreparationError && (await endOfLoadingAll(bed)))) throw error;
     return attempt();
   });
-  const hasWritten = lastingWrites(early.call.sent()).length > 0;
-  const start = !hasWritten && (await endOfLoadingAll(bed)) ? await attempt() : early;
-  const first = await learnAfter(learning, { ...start, remembered: [], isWatched: true });
-  return { first, saved: start.saved };
+  const hasWritten = lastingWrites(firstAttempt.call.sent()).length > 0;
+  const finalAttempt = !hasWritten && (await endOfLoadingAll(bed)) ? await attempt() : firstAttempt;
+  const first = await learnFromFirstCall(learning, {
+    ...finalAttempt,
+    remembered: [],
+    awaitsLateWork: true,
+  });
+  return { first, saved: finalAttempt.saved };
 };
 
 /** @throws UsageError, StoreError */
 export const learnFurtherRequest = async (
   learning: Learning,
-  known: Pick<FirstCall, 'index' | 'remembered' | 'isWatched'> & { readonly saved: SavedData },
+  known: Pick<FirstCall, 'index' | 'remembered' | 'awaitsLateWork'> & { readonly saved: SavedData },
 ): Promise<LearnedRequest | undefined> => {
   await restoreData(learning.bed, known.saved, known.remembered);
-  return learnAfter(learning, { ...known, ...(await makeFirstCall(learning, known.index)) });
+  return learnFromFirstCall(learning, {
+    ...known,
+    ...(await makeFirstCall(learning, known.index)),
+  });
 };

@@ -105,9 +105,9 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
   // An instance may reserve a block of ids in a table, and keep it in memory. If a restore set that
   // table back, the other instance would get the same block, and one of two racing calls would fail
   // with a duplicate key. That would hide the race.
-  const repeated = earlier.sent.map(signatureOf);
+  const warmSignatures = earlier.sent.map(signatureOf);
   const firstOnly = lastingWrites(fresh[0].queries).filter(
-    (write) => missingFrom(repeated, [signatureOf(write)]).length > 0,
+    (write) => missingFrom(warmSignatures, [signatureOf(write)]).length > 0,
   );
   const usualTargets = lastingWrites(earlier.sent).map(targetOf);
   const remembered = [...new Set(firstOnly.flatMap((write) => targetOf(write) ?? []))].filter(
@@ -156,17 +156,19 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
     return { ...(await warmCallsOf(test, afterWarmUp)), needsPreparing: true };
   }
   const state = states.get(commands) ?? (await makeState(test, [index, index]));
-  const replayed = await warmCallsOf({ ...test, state }, afterWarmUp).catch((error: unknown) => {
-    if (!(error instanceof NoRestoreError || error instanceof StoreError)) throw error;
-  });
-  if (replayed && areAsPrepared(replayed, fresh)) {
+  const onRestoredState = await warmCallsOf({ ...test, state }, afterWarmUp).catch(
+    (error: unknown) => {
+      if (!(error instanceof NoRestoreError || error instanceof StoreError)) throw error;
+    },
+  );
+  if (onRestoredState && areAsPrepared(onRestoredState, fresh)) {
     states.set(commands, state);
-    return replayed;
+    return onRestoredState;
   }
   states.delete(commands);
   const prepared = await warmCallsOf(test, afterWarmUp);
   // The very first call may have differed only by writes that an instance makes once. So compare
   // again, with a warm call after a real preparation.
-  const isReplayable = replayed && areAsPrepared(replayed, prepared.first);
-  return isReplayable ? prepared : { ...prepared, needsPreparing: true };
+  const canReuseState = onRestoredState && areAsPrepared(onRestoredState, prepared.first);
+  return canReuseState ? prepared : { ...prepared, needsPreparing: true };
 };

@@ -30,7 +30,7 @@ const IDLE_WATCH: Millis = 5_500;
  * A query that comes this soon after the reply is taken for the call's work, without a watch for
  * its repetition. If that is wrong, later calls wait only a little longer.
  */
-const PROMPT: Millis = 500;
+const PROMPT_WORK_LIMIT: Millis = 500;
 /** A frequent poll shows within this time, even if `--settle` is shorter. */
 const SHORTEST_WATCH: Millis = 1_200;
 
@@ -80,15 +80,21 @@ const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
     .filter((query) => useOf(query) === 'unknown' && !isSqlWork(query));
 
 /** Call it right after `firstCall` has returned. Its work may begin until `--settle` is over. */
-export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): Promise<Rhythm> => {
+export const learnRhythm = async (
+  bed: DataBed,
+  calls: Calls,
+  firstCall: AppCall,
+): Promise<Rhythm> => {
   // The background that an earlier `--request` has shown.
   const known = calls.rhythms[0] as Rhythm;
-  const returnedAt = first.returned()?.at ?? 0;
+  const returnedAt = firstCall.returned()?.at ?? 0;
   await pause(bed.invariants.settle, bed.signal);
-  const times = { from: first.from, returnedAt, settledAt: bed.now };
+  const times = { from: firstCall.from, returnedAt, settledAt: bed.now };
   // Earlier calls, and their work after the reply, say nothing about the background.
   const idleQueries = (): Exchange[] =>
-    bed.queriesOf(bed.instances, 0).filter(({ at }) => at >= first.from || at < calls.busySince);
+    bed
+      .queriesOf(bed.instances, 0)
+      .filter(({ at }) => at >= firstCall.from || at < calls.busySince);
   const scripts = pollingScriptsOf(bed, calls);
   const backgroundSoFar = (): Background => {
     const { background, idleKeys = [] } = backgroundOf(idleQueries(), times);
@@ -103,26 +109,29 @@ export const learnRhythm = async (bed: DataBed, calls: Calls, first: AppCall): P
   // the other instance, or from a worker that happened to be quicker than the reply.
   const unexplained = (): Exchange[] => {
     const background = backgroundSoFar();
-    return withoutBackground(bed.queriesOf(bed.instances, first.from), background).filter(
+    return withoutBackground(bed.queriesOf(bed.instances, firstCall.from), background).filter(
       (query) =>
-        query.at > returnedAt || query.by !== first.instance || isPollWithWork(query, background),
+        query.at > returnedAt ||
+        query.by !== firstCall.instance ||
+        isPollWithWork(query, background),
     );
   };
-  const isPrompt = ({ at }: Exchange): boolean => nanosToMillis(at - returnedAt) < PROMPT;
+  const isPrompt = ({ at }: Exchange): boolean =>
+    nanosToMillis(at - returnedAt) < PROMPT_WORK_LIMIT;
   await bed.until(
     () => bed.since(returnedAt) > SHORTEST_WATCH && unexplained().every(isPrompt),
     IDLE_WATCH,
   );
 
-  const later = unexplained().filter(({ at }) => at <= times.settledAt);
+  const lateWork = unexplained().filter(({ at }) => at <= times.settledAt);
   // The first query of the late work may be a poll that found the work. This time it may have come
   // soon, but next time it may take a whole period of polling, so the gap must cover that period.
   const polls = bed
-    .queriesOf([later[0]?.by ?? first.instance], returnedAt)
-    .filter(({ shape }) => shape === later[0]?.shape);
-  const moments = [returnedAt, ...later.map(({ at }) => at).filter((at) => at > returnedAt)];
+    .queriesOf([lateWork[0]?.by ?? firstCall.instance], returnedAt)
+    .filter(({ shape }) => shape === lateWork[0]?.shape);
+  const moments = [returnedAt, ...lateWork.map(({ at }) => at).filter((at) => at > returnedAt)];
   const gap = Math.max(longestGap(moments), longestSleep(polls));
   const background = backgroundSoFar();
   const writing = writingRhythmOf(bed, returnedAt, background);
-  return { ...background, ...writing, isAsync: later.length > 0, gap };
+  return { ...background, ...writing, isAsync: lateWork.length > 0, gap };
 };

@@ -52,9 +52,9 @@ const tableQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence, profile: 
   const work = sent.filter(isWork);
   const ofCalls = withoutBackground(work, profile).filter(({ at }) => at >= busySince);
   const written = lastingWrites(ofCalls).filter(isSqlWork).flatMap(namesIn);
-  const isOfCall = new Set(ofCalls);
+  const callQueries = new Set(ofCalls);
   return work
-    .filter((query) => !isOfCall.has(query) && (isByWorker(query) || query.at >= busySince))
+    .filter((query) => !callQueries.has(query) && (isByWorker(query) || query.at >= busySince))
     .filter(isSqlWork)
     .flatMap(namesIn)
     .filter((table) => written.includes(table));
@@ -78,16 +78,19 @@ export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallP
   const ofJobs = withoutBackground(ofWorkers.filter(isWork), profile);
   const isAboutQueue = (query: Exchange): boolean =>
     namesIn(query).some((name) => queues.includes(name));
-  const hasOtherData = lastingWrites(ofJobs).some(
+  const writesOtherTables = lastingWrites(ofJobs).some(
     (write) => write.at >= evidence.busySince && isSqlWork(write) && !isAboutQueue(write),
   );
   // The `shape` of a commit's place is that of a statement in its transaction.
   const managesQueue = ({ worker, shape, touches }: CallQuery): boolean => {
     const query = ofJobs.findLast(
-      (one) => one.shape === shape && (!touches || namesIn(one).join() === touches.join()),
+      (candidate) =>
+        candidate.shape === shape && (!touches || namesIn(candidate).join() === touches.join()),
     );
     if (!worker || !query || !isAboutQueue(query)) return false;
-    return !isSqlWork(query) || (hasOtherData && writesWith(query, ofWorkers).every(isAboutQueue));
+    return (
+      !isSqlWork(query) || (writesOtherTables && writesWith(query, ofWorkers).every(isAboutQueue))
+    );
   };
   const places = profile.requests.map((place) =>
     managesQueue(place) ? { ...place, isQueue: true as const } : place,

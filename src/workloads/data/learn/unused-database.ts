@@ -1,7 +1,7 @@
 /**
  * Notices that the application does not use the test's SQL server, and so may be using another. The
- * database guard stops most such applications earlier, but it does not run everywhere, and it cannot
- * know every SQLite file.
+ * database guard stops most such applications earlier, but it does not run everywhere, and it
+ * cannot know every SQLite file.
  */
 
 import { BypassError, CrashError, UsageError } from '../../../model/errors.ts';
@@ -72,10 +72,10 @@ export const warnOfOtherDatabases = (bed: DataBed): void => {
 export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<never> => {
   // A crashed instance may not have got as far as its database. So the hint fits a crash only if
   // there is a setup, which should have made tables.
-  const isTelling =
+  const mayNeedHint =
     (error instanceof UsageError && !(error instanceof BypassError)) ||
     (error instanceof CrashError && bed.hasSetup);
-  if (!isTelling || !(await isUntouched(bed))) throw error;
+  if (!mayNeedHint || !(await isUntouched(bed))) throw error;
   const note = `Neither the setup nor an instance has reached the test's SQL database. ${OTHER_DATABASE} ${adviceIn(bed)}`;
   throw error.withHint(error.hint === undefined ? note : `${error.hint} ${note}`);
 };

@@ -118,10 +118,10 @@ export const ON_FRESH_SERVERS: DataCase = {
 };
 
 /** The same fault between two calls, which shows whether it destroys data by itself. */
-export const faultControlOf = ({ name, trial, ...servers }: DataCase): DataCase => {
+export const faultControlOf = ({ name, trial, ...serverNeeds }: DataCase): DataCase => {
   const { fault, pair } = trial.data;
   return {
-    ...servers,
+    ...serverNeeds,
     name: `${name}-control`,
     trial: { ...trial, data: { fault, ...(pair && { pair }) } },
   };

@@ -170,15 +170,15 @@ const usefulPlacesAmong = (
 
 const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { profile, service, worker, job, areRacesCutShort } = planning;
-  const inOrder = placesToInterrupt(fault, ofRole(profile, worker));
-  const places = ownWorkFirst(inOrder);
+  const placesInCallOrder = placesToInterrupt(fault, ofRole(profile, worker));
+  const places = ownWorkFirst(placesInCallOrder);
   const useful = usefulPlacesAmong(places, fault, job);
   const aims: Aim[] = useful.map((at) => ({ at }));
   // A kill at the next write also covers a death just after a call to the work address. If that
   // call is the last write, the instance is killed while its answer is held back instead.
-  const last = inOrder.at(-1);
-  if (fault === 'kill' && last?.node === WORK_NODE && useful.includes(last)) {
-    aims.push({ at: last, beforeReply: true });
+  const lastPlace = placesInCallOrder.at(-1);
+  if (fault === 'kill' && lastPlace?.node === WORK_NODE && useful.includes(lastPlace)) {
+    aims.push({ at: lastPlace, beforeReply: true });
   }
   if (worker) return aims.map((aim) => ({ ...aim, jobDeadline: jobDeadlineOf(service) }));
   // If races are missing, a lock or a claim may have gone unnoticed and untimed. The client's retry

@@ -26,7 +26,7 @@ export const plainRaces = (
   profile: CallProfile,
   rival: CallProfile,
   options: ServiceOptions,
-  isSelf: boolean,
+  isPairedWithItself: boolean,
 ): DataCase[] => {
   // The serial check needs the data of `--setup` for each round. It must also try each order of the
   // two commands' HTTP requests (`steps`), which works only for a few.
@@ -34,14 +34,14 @@ export const plainRaces = (
     profile.restores && rival.restores && (profile.steps ?? 1) * (rival.steps ?? 1) <= 4;
   if (options.verifySerial && !fitsSerialCheck) return [];
   const callTime = (profile.duration ?? 0) + (profile.isAsync ? quietTimeOf(profile) : 0);
-  const fitting = Math.round(PLAIN_TIME / (callTime + ROUND_OVERHEAD));
+  const roundsThatFit = Math.round(PLAIN_TIME / (callTime + ROUND_OVERHEAD));
   const rounds =
     appRequestsOf(options).length > 1
       ? PLAIN_ROUNDS_OF_PAIR
-      : Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, fitting));
+      : Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, roundsThatFit));
   const twoInstances = caseOf({ fault: 'race', rounds }, profile);
   // An instance that works in a loop makes one call at a time.
-  return profile.loop || !isSelf
+  return profile.loop || !isPairedWithItself
     ? [twoInstances]
     : [twoInstances, caseOf({ fault: 'race', rounds, oneInstance: true }, profile)];
 };
@@ -60,11 +60,16 @@ const placesInOneInstance = (places: readonly CallQuery[], { begin }: CallProfil
   );
 };
 
-export const racesInOneInstance = (profile: CallProfile, isSelf: boolean): DataCase[] => {
+export const racesInOneInstance = (
+  profile: CallProfile,
+  isPairedWithItself: boolean,
+): DataCase[] => {
   if (profile.loop) return [];
   // The test chooses the instance that gets a request, but not the one that gets a job.
   const usual = ofRole(profile, undefined).requests.filter(({ isFirstOnly }) => !isFirstOnly);
-  const places = isSelf ? placesInOneInstance(usual, profile) : effectsIn(usual).slice(-1);
+  const places = isPairedWithItself
+    ? placesInOneInstance(usual, profile)
+    : effectsIn(usual).slice(-1);
   return places.map((at) => caseOf({ fault: 'race', at, oneInstance: true }, profile));
 };
 

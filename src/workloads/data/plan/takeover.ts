@@ -44,8 +44,8 @@ const placesToTime = (
     .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
   // These places are preferred, since a kill is tried there anyway.
   const killPlaces = killPlacesIn(profile);
-  const placeOf = (fitting: readonly SafePlace[]) =>
-    (fitting.find(({ at }) => killPlaces.includes(at)) ?? fitting[0])?.at;
+  const placeOf = (candidates: readonly SafePlace[]) =>
+    (candidates.find(({ at }) => killPlaces.includes(at)) ?? candidates[0])?.at;
   return {
     // A rival that was kept out, and did not find the work done, faces a lock. That needs timing
     // only if no server shows its lease.
@@ -69,7 +69,7 @@ const laterOf = (ofLock: Takeover, ofClaim: Takeover, claimPatience: Millis): Ta
   // A claim may rightly stay for good. Then only the lock decides how long a fault must last.
   if (ofClaim.kind === 'never') return { ...ofLock, claimKeptFor: claimPatience };
   if (ofLock.kind !== 'after') return ofLock;
-  return ofClaim.kind === 'after' ? after(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
+  return ofClaim.kind === 'after' ? takeoverAfter(Math.max(ofLock.delay, ofClaim.delay)) : ofClaim;
 };
 
 /** The trials that time a takeover are ordinary kills, in which the rival keeps trying for long. */
@@ -81,7 +81,10 @@ export const planTakeover = (
   const { lease } = profile;
   if (isLeaseTooLong(profile, service)) {
     const hasKeptOut = safePlaces.some(({ keptOut }) => keptOut !== undefined);
-    return { cases: [], takeoverFrom: () => (hasKeptOut ? { kind: 'never' } : after(WORK_LIMIT)) };
+    return {
+      cases: [],
+      takeoverFrom: () => (hasKeptOut ? { kind: 'never' } : takeoverAfter(WORK_LIMIT)),
+    };
   }
 
   const patience = Math.max(longestTakeoverOf(service), 1.25 * (lease ?? 0));
@@ -97,22 +100,24 @@ export const planTakeover = (
     cases: [ofLock, ofClaim].flatMap((dataCase) => dataCase ?? []),
     takeoverFrom: (outcomeOf) =>
       laterOf(
-        ofLock ? takeoverIn(outcomeOf(ofLock)) : after(lease ?? 0),
-        ofClaim ? takeoverIn(outcomeOf(ofClaim)) : after(0),
+        ofLock ? takeoverIn(outcomeOf(ofLock)) : takeoverAfter(lease ?? 0),
+        ofClaim ? takeoverIn(outcomeOf(ofClaim)) : takeoverAfter(0),
         claimPatience,
       ),
   };
 };
 
-const after = (delay: Millis): Takeover => ({ kind: 'after', delay });
+const takeoverAfter = (delay: Millis): Takeover => ({ kind: 'after', delay });
 
 const takeoverIn = (outcome: TimingOutcome): Takeover => {
   if (outcome.kind === 'failed') return { kind: 'unmeasured', cause: outcome.cause };
   const { keptOut, enteredAfter } = outcome.race;
   // The lock has ended with its holder, so nothing kept the rival out.
-  if (keptOut === undefined) return after(0);
+  if (keptOut === undefined) return takeoverAfter(0);
   // The margin is half of the time that a rival gets to notice a free lock.
-  return enteredAfter === undefined ? { kind: 'never' } : after(enteredAfter + RIVAL_DELAY / 2);
+  return enteredAfter === undefined
+    ? { kind: 'never' }
+    : takeoverAfter(enteredAfter + RIVAL_DELAY / 2);
 };
 
 /** The takeover of a lock that a worker takes in its job, as far as a server shows its lease. */
@@ -122,6 +127,6 @@ export const takeoverInWorker = (
   service: DataService,
 ): Takeover => {
   const hasLock = profile.requests.some((at) => at.worker === worker && at.isLocked && !at.isQueue);
-  if (!hasLock) return after(0);
-  return isLeaseTooLong(profile, service) ? { kind: 'never' } : after(profile.lease ?? 0);
+  if (!hasLock) return takeoverAfter(0);
+  return isLeaseTooLong(profile, service) ? { kind: 'never' } : takeoverAfter(profile.lease ?? 0);
 };

@@ -66,17 +66,20 @@ const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): numb
     const usual = harmless.queries.get(position);
     return usual !== undefined && signatureOf(usual) === signatureOf(query);
   };
-  const isOfRead = ({ query }: Placed): boolean => targetOf(query) === targetOf(read);
-  const hasEffect = ({ query }: Placed): boolean =>
+  const writesWhatWasRead = ({ query }: Placed): boolean => targetOf(query) === targetOf(read);
+  const changesDependentData = ({ query }: Placed): boolean =>
     hasSucceeded(query) && isNamedIn(dependentData, query);
   const concernsRival = ({ query }: Placed): boolean =>
     harmful.meanwhile.some(
       (other) => other.traits.verb !== 'INSERT' && touches(other, targetOf(query)),
     );
   const write =
-    writes.find((one) => isOfRead(one) && hasEffect(one)) ??
-    writes.find((one) => isOfRead(one) && !isSentAnyway(one)) ??
-    writes.find((one) => hasEffect(one) && (isSentAnyway(one) || concernsRival(one)));
+    writes.find((candidate) => writesWhatWasRead(candidate) && changesDependentData(candidate)) ??
+    writes.find((candidate) => writesWhatWasRead(candidate) && !isSentAnyway(candidate)) ??
+    writes.find(
+      (candidate) =>
+        changesDependentData(candidate) && (isSentAnyway(candidate) || concernsRival(candidate)),
+    );
   return (writes.length === 1 ? writes[0] : write)?.position;
 };
 
@@ -92,10 +95,10 @@ const dependentWriteOf = (
   // The harm also ends at a write that merely locks the rival out, such as the update of a counter.
   // So an earlier write to the table that was read is preferred.
   if (closing.place.role === 'write' && targetOf(query) !== targetOf(read)) {
-    const within = writeWithin(query, read, evidence) ?? closing.position;
-    const write = evidence.harmful.queries.get(within) ?? query;
+    const writePosition = writeWithin(query, read, evidence) ?? closing.position;
+    const write = evidence.harmful.queries.get(writePosition) ?? query;
     return write.line < query.line && targetOf(write) === targetOf(read)
-      ? within
+      ? writePosition
       : closing.position;
   }
   const hasCommitted = closing.place.role === 'commit' && hasSucceeded(query);

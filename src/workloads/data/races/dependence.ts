@@ -26,13 +26,13 @@ const ADVISORY_LOCKS = 'advisory locks';
  * WATCH counts as a lock: its answer never changes, but a later write to its key fails the
  * transaction.
  */
-const locks = ({ traits }: Exchange): boolean =>
+const concernsLock = ({ traits }: Exchange): boolean =>
   Boolean(traits.rowLock ?? traits.takesLock ?? traits.releasesLock) || traits.verb === 'WATCH';
 
 export const isPlainRead = (query: Exchange): boolean =>
-  useOf(query) === 'read' && !mayWrite(query) && !locks(query);
+  useOf(query) === 'read' && !mayWrite(query) && !concernsLock(query);
 
-const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || locks(query);
+const writesOrLocks = (query: Exchange): boolean => mayWrite(query) || concernsLock(query);
 
 /** The tables, keys and locks that the query uses. Undefined if it may use any. */
 const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[] | undefined => {
@@ -85,7 +85,8 @@ const endsSharedTransaction = (query: Exchange, trace: RaceTrace): boolean => {
   if (waiting.some(({ node }) => node === query.node)) return true;
   // Redis carries out all commands of a transaction at its end, including the reads.
   const lasting = transaction.filter(
-    (member) => locks(member) || member.reply?.deferred || (query.commits && mayWrite(member)),
+    (member) =>
+      concernsLock(member) || member.reply?.deferred || (query.commits && mayWrite(member)),
   );
   return lasting.some((member) => meets(member, meanwhile, trace));
 };
@@ -115,9 +116,9 @@ export const dependenceAt = (
 ): Dependence => {
   // Jobs go to the workers by chance, so counting may miss a worker's place. Any query of the same
   // shape then stands for it.
-  const alike = ({ shape }: Exchange): boolean =>
+  const hasShapeOfPlace = ({ shape }: Exchange): boolean =>
     place.worker !== undefined && !place.followedBy && shape === place.shape;
-  const query = trace.queries.get(position) ?? trace.own.find(alike);
+  const query = trace.queries.get(position) ?? trace.own.find(hasShapeOfPlace);
   if (!query || endsSharedTransaction(query, trace)) return 'conflict';
   const usual = undisturbed?.queries.get(position);
   if (usual && signatureOf(usual) !== signatureOf(query)) return 'conflict';

@@ -45,24 +45,25 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   if (!cause) return [];
   // The clearest proof holds the call at the dependent write. That stop may have had no race, so
   // the last race up to it must show that the rival still gets through, and does the same harm.
-  const last = Math.max(
+  const writeStop = Math.max(
     inside,
     stops.findIndex(({ position }) => position === (cause.write ?? cause.closesWith)),
   );
-  const standIn = stops.findLastIndex((_, stop) => stop <= last && walk.outcomeAt(stop));
+  const standIn = stops.findLastIndex((_, stop) => stop <= writeStop && walk.outcomeAt(stop));
   const writesAt = (stop: number) => lastingWrites(walk.outcomeAt(stop)?.trace?.meanwhile ?? []);
-  const isAlike = showsHarm(standIn) && writesAt(standIn).length === writesAt(inside).length;
-  const written = harmful.queries.get(cause.write ?? -1);
+  const failsAtWriteToo =
+    showsHarm(standIn) && writesAt(standIn).length === writesAt(inside).length;
+  const dependentWrite = harmful.queries.get(cause.write ?? -1);
   const clarity = [
     cause.kind !== 'exposure',
-    written !== undefined,
-    written !== undefined && isNamedIn(harm, written),
+    dependentWrite !== undefined,
+    dependentWrite !== undefined && isNamedIn(harm, dependentWrite),
   ].filter(Boolean).length;
   const raceAt = (stop: number): DataCase => (stops[stop] as Stop).race;
   return [
     {
       walk,
-      race: raceAt(isAlike ? last : inside),
+      race: raceAt(failsAtWriteToo ? writeStop : inside),
       control: raceAt(opensWith),
       cause,
       harm,

@@ -157,7 +157,10 @@ export class PairRaces {
     return this.#walks
       .filter(({ side }) => side === heldSide)
       .flatMap(({ walk }) =>
-        walk.covered.map((one) => ({ ...one, outcome: withoutFalseRefusal(one.outcome, walk) })),
+        walk.covered.map((covered) => ({
+          ...covered,
+          outcome: withoutFalseRefusal(covered.outcome, walk),
+        })),
       );
   }
 }

@@ -13,9 +13,11 @@ export const placesToWalk = (
   isSelf: boolean,
 ): CallQuery[] => {
   // A queue handles all jobs alike, so its own races show in the first job of a single request.
-  const repeatsQueue = ({ isQueue, count }: CallQuery) => isQueue && (!isSelf || count > 1);
+  const isRedundantQueueQuery = ({ isQueue, count }: CallQuery) =>
+    isQueue && (!isSelf || count > 1);
   const places = ofRole(profile, worker).requests.filter(
-    (place) => !place.isFirstOnly && !repeatsQueue(place) && !place.shape.endsWith('UNSUBSCRIBE'),
+    (place) =>
+      !place.isFirstOnly && !isRedundantQueueQuery(place) && !place.shape.endsWith('UNSUBSCRIBE'),
   );
   // Each worker counts its own queries, so two jobs of a call may have the same place.
   return places.filter(

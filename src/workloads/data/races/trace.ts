@@ -77,7 +77,7 @@ export const traceOf = (
       isAnswered(query),
   );
   const asksForJob = ({ by, listens }: Exchange) => listens && workerOf(roles, by) !== undefined;
-  const others = (profile.isAsync ? bothCalls(calls) : calls.rival).filter(
+  const ofRivalAndJobs = (profile.isAsync ? bothCalls(calls) : calls.rival).filter(
     (query) =>
       query.connection !== held.connection && doneAt(query) > held.at && query.at < releasedAt,
   );
@@ -86,8 +86,8 @@ export const traceOf = (
     own,
     queries: new Map(queries),
     overtaking: overtaking.map(([position]) => position),
-    meanwhile: others.filter(isAnswered),
-    waiting: others.filter((query) => !isAnswered(query) && !asksForJob(query)),
+    meanwhile: ofRivalAndJobs.filter(isAnswered),
+    waiting: ofRivalAndJobs.filter((query) => !isAnswered(query) && !asksForJob(query)),
   };
 };
 

@@ -34,7 +34,7 @@ export const harmIn = (outcome: TrialOutcome | undefined): readonly string[] | u
 };
 
 /** The call did not send the query of that stop, or went on to write while that read was held. */
-const isPassed = (walk: Played, stop: number): boolean => {
+const failedToHold = (walk: Played, stop: number): boolean => {
   const { result, trace } = walk.outcomeAt(stop) ?? {};
   const nextWrite = walk.stops.slice(stop + 1).find(({ place }) => place.writes);
   const isRead = !walk.stops[stop]?.place.writes;
@@ -45,10 +45,10 @@ const isPassed = (walk: Played, stop: number): boolean => {
 };
 
 /** Each two neighbours among the races with an answer. */
-const stepsOf = (walk: Played): { before: HarmAtStop; after: HarmAtStop }[] => {
+const neighboursOf = (walk: Played): { before: HarmAtStop; after: HarmAtStop }[] => {
   const harms = walk.stops.flatMap((_, stop) => {
     const harm = harmIn(walk.outcomeAt(stop));
-    return harm && !isPassed(walk, stop) ? { stop, harm } : [];
+    return harm && !failedToHold(walk, stop) ? { stop, harm } : [];
   });
   // A rival that comes after the last query makes a serial order.
   const serialOrder = { stop: walk.stops.length, harm: [] };
@@ -60,7 +60,9 @@ const missingIn = (harm: readonly string[], other: readonly string[]): string[] 
 
 /** The stops between two races, without the stops at which a race failed to hold the call. */
 const stopsBetween = (walk: Played, before: HarmAtStop, after: HarmAtStop): number[] =>
-  [...walk.stops.keys()].slice(before.stop + 1, after.stop).filter((stop) => !isPassed(walk, stop));
+  [...walk.stops.keys()]
+    .slice(before.stop + 1, after.stop)
+    .filter((stop) => !failedToHold(walk, stop));
 
 /**
  * The next race that narrows a change of the harm down to a single query. Between two races with
@@ -74,10 +76,10 @@ export const narrowingRaceOf = (
   walk: Played,
   chosen: readonly DataCase[],
 ): DataCase | undefined => {
-  for (const { before, after } of stepsOf(walk)) {
-    const isAlike = isDeepStrictEqual(before.harm.toSorted(), after.harm.toSorted());
+  for (const { before, after } of neighboursOf(walk)) {
+    const hasSameHarm = isDeepStrictEqual(before.harm.toSorted(), after.harm.toSorted());
     const untried = stopsBetween(walk, before, after).filter((stop) => !walk.outcomeAt(stop));
-    if (isAlike || untried.length === 0) continue;
+    if (hasSameHarm || untried.length === 0) continue;
     const later = walk.stops[after.stop]?.race;
     if (!later) return walk.stops[untried[0] as number]?.race;
     const stop = untried.at(chosen.includes(later) ? -1 : Math.floor(untried.length / 2));
@@ -92,10 +94,10 @@ export const narrowingRaceOf = (
  */
 const closingOf = (walk: Played, opensWith: number, harm: readonly string[]) => {
   let followed = harm;
-  for (const { before, after } of stepsOf(walk)) {
+  for (const { before, after } of neighboursOf(walk)) {
     if (before.stop <= opensWith || missingIn(followed, after.harm).length === 0) continue;
-    const others = missingIn(before.harm, followed);
-    followed = missingIn(after.harm, others);
+    const otherHarm = missingIn(before.harm, followed);
+    followed = missingIn(after.harm, otherHarm);
     if (followed.length > 0 && !walk.stops[before.stop]?.place.writes) continue;
     return stopsBetween(walk, before, after).length === 0 ? before.stop : undefined;
   }
@@ -103,7 +105,7 @@ const closingOf = (walk: Played, opensWith: number, harm: readonly string[]) => 
 };
 
 export const windowsOf = (walk: Played): HarmWindow[] =>
-  stepsOf(walk).flatMap(({ before, after }) => {
+  neighboursOf(walk).flatMap(({ before, after }) => {
     const harm = missingIn(after.harm, before.harm);
     const hasGrown = harm.length > 0 && missingIn(before.harm, after.harm).length === 0;
     if (!hasGrown || stopsBetween(walk, before, after).length > 0) return [];

@@ -99,13 +99,13 @@ const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): 
 /**
  * A higher score means a likelier race. A shared table counts for more if few requests write it.
  */
-const promiseOf = (one: Variant, other: Variant, all: readonly Variant[]): number => {
+const scoreOf = (one: Variant, other: Variant, variants: readonly Variant[]): number => {
   const weightOf = (writer: Variant, { profile: { access } }: Variant): number =>
     writer.profile.recorded.writes
       .filter((name) => access?.writes.includes(name) || access?.reads.includes(name))
       .reduce(
         (sum, name) =>
-          sum + 1 / all.filter(({ profile }) => profile.recorded.writes.includes(name)).length,
+          sum + 1 / variants.filter(({ profile }) => profile.recorded.writes.includes(name)).length,
         0,
       );
   return weightOf(one, other) + weightOf(other, one);
@@ -163,8 +163,8 @@ export const candidatesAmong = (
   const choices = pairs
     .filter(areRelated)
     .flatMap(([one, other]) => {
-      const promise = promiseOf(one.variant, other.variant, variants);
-      return choicesFor(one, other).map((candidates) => ({ candidates, promise }));
+      const score = scoreOf(one.variant, other.variant, variants);
+      return choicesFor(one, other).map((candidates) => ({ candidates, promise: score }));
     })
     .filter(({ candidates }) => candidates.length > 0)
     .sort((one, other) => other.promise - one.promise)

@@ -14,7 +14,7 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { RIVAL } from '../../../model/trial.ts';
 import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
-import { areEqual } from './race-plan.ts';
+import { haveSameItems } from './race-plan.ts';
 import { distinctShapesOf, type RecordedRequest, type Recording } from './recording.ts';
 import * as words from './recording-words.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
@@ -104,11 +104,11 @@ export class ReplayCheck {
       : !hasUsualAnswer(replay.reply, request);
     const ofOthers = isTurnedAway ? [] : this.#writesOfOthers(request);
     const writes = lastingWrites(request.sent);
-    const certain = writes.filter(({ shape }) => !ofOthers.includes(shape));
+    const surelyOwnWrites = writes.filter(({ shape }) => !ofOthers.includes(shape));
     const isOwn = (name: string): boolean =>
-      certain.length === writes.length ||
+      surelyOwnWrites.length === writes.length ||
       replayed.includes(name) ||
-      namesOfWrites(certain).includes(name);
+      namesOfWrites(surelyOwnWrites).includes(name);
     const own = writtenIn(request, this.#replayer.background).filter(isOwn);
     return {
       status: request.status,
@@ -147,16 +147,21 @@ export class ReplayCheck {
     const usual = this.#expectationOf(attempt);
     const written = replayer.writtenBy(attempt, attempt.replay);
     const missing = usual.writes.filter((name) => !written.includes(name));
-    const rest = { ...usual, writes: usual.writes.filter((name) => written.includes(name)) };
-    const isUsual = this.#recording.requests.some(
+    const withoutMissing = {
+      ...usual,
+      writes: usual.writes.filter((name) => written.includes(name)),
+    };
+    const wasRecordedWithoutMissing = this.#recording.requests.some(
       ({ route, status, tables }) =>
-        route === group[0].route && status === usual.status && areEqual(tables, rest.writes),
+        route === group[0].route &&
+        status === usual.status &&
+        haveSameItems(tables, withoutMissing.writes),
     );
     if (
       missing.length === 0 ||
-      rest.writes.length === 0 ||
-      !isUsual ||
-      this.#whyBroken(attempt, rest)
+      withoutMissing.writes.length === 0 ||
+      !wasRecordedWithoutMissing ||
+      this.#whyBroken(attempt, withoutMissing)
     )
       return usual;
     // If a restore set such a table back, both instances would get the same block.
@@ -169,7 +174,7 @@ export class ReplayCheck {
       return usual;
     }
     replayer.bed.warn(words.writesOnce(group[0].route, missing));
-    return rest;
+    return withoutMissing;
   }
 
   async #learn(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {

@@ -24,18 +24,18 @@ export const groupsOf = (
   // a state goes to the end of its group, since the first one is replayed.
   const rankOf = (request: RecordedRequest): number =>
     Number(waiting.some((other) => overlap(request, other) && other.from < request.from));
-  const all = [...grouped(requests, ({ kind }) => kind).values()].map((group) =>
+  const allGroups = [...grouped(requests, ({ kind }) => kind).values()].map((group) =>
     group.sort((one, other) => rankOf(one) - rankOf(other)),
   );
-  const ofAccepted = new Set(
-    all.flatMap(([first]) => (first.status < 400 ? writeShapesOf(first) : [])),
+  const acceptedWriteShapes = new Set(
+    allGroups.flatMap(([first]) => (first.status < 400 ? writeShapesOf(first) : [])),
   );
   // A refusal is worth a race only if it has a write of its own, as when it counts failed logins.
   const isPlainRefusal = ([first]: Group): boolean =>
-    first.status >= 400 && writeShapesOf(first).every((shape) => ofAccepted.has(shape));
+    first.status >= 400 && writeShapesOf(first).every((shape) => acceptedWriteShapes.has(shape));
   const refused: RouteLeftOut[] = [];
   const overLimit: RouteLeftOut[] = [];
-  const chosen = [...grouped(all, ([first]) => first.route)].flatMap(([route, ofRoute]) => {
+  const chosen = [...grouped(allGroups, ([first]) => first.route)].flatMap(([route, ofRoute]) => {
     const useful = ofRoute.filter((group) => !isPlainRefusal(group));
     if (useful.length === 0)
       refused.push({ route, why: words.failedWhenRecorded(ofRoute[0][0].status) });
@@ -44,5 +44,5 @@ export const groupsOf = (
       .toSorted(([one], [other]) => other.tables.length - one.tables.length)
       .slice(0, MOST_GROUPS_OF_ROUTE);
   });
-  return { groups: all.filter((group) => chosen.includes(group)), refused, overLimit };
+  return { groups: allGroups.filter((group) => chosen.includes(group)), refused, overLimit };
 };

@@ -46,15 +46,15 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
   const locked = writer.queries.filter(locksRows).flatMap(namesIn);
   const isAffected = (query: Exchange, position: number): boolean => {
     const names = namesIn(query);
-    const isShared = names.some((name) => written.includes(name));
-    if (isShared && !isSqlWork(query)) return true;
+    const usesWrittenData = names.some((name) => written.includes(name));
+    if (usesWrittenData && !isSqlWork(query)) return true;
     if (names.some((name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name))))
       return true;
     const answer = query.reply?.answer;
-    const isSame = answer !== undefined && answer === after.queries[position]?.reply?.answer;
+    const hasSameAnswer = answer !== undefined && answer === after.queries[position]?.reply?.answer;
     const mayUseAnything =
       query.traits.hasUnknownEffects || names.some((name) => views.includes(name));
-    return !isSame && (isShared || mayUseAnything === true);
+    return !hasSameAnswer && (usesWrittenData || mayUseAnything === true);
   };
   return (
     hasCommonRow ||

@@ -54,10 +54,10 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
     ...checked.replayed.map(({ variant }) => variant.request.route),
     ...checked.leftOut.flatMap(({ route, isBroken }) => (isBroken ? route : [])),
   ];
-  const idle = recording.requests.filter(({ route }) => !writingRoutes.includes(route));
+  const withoutWrites = recording.requests.filter(({ route }) => !writingRoutes.includes(route));
   const replayed = [
     ...checked.replayed,
-    ...(await tryOnEarlierData(idle, checked.replayed, replayer)),
+    ...(await tryOnEarlierData(withoutWrites, checked.replayed, replayer)),
   ];
   const variants = replayed.map(({ variant }) => variant);
   const plan = new RacePlan(variants);

@@ -10,7 +10,7 @@ import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Candidate, Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
-import { areEqual, type RacePlan } from './race-plan.ts';
+import { haveSameItems, type RacePlan } from './race-plan.ts';
 import { locatorOf } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
@@ -71,7 +71,7 @@ export class PairFinder {
       .variantsOf(request)
       .find(
         ({ profile: { first, recorded } }) =>
-          areEqual(first, replay.queries.map(signatureOf)) &&
+          haveSameItems(first, replay.queries.map(signatureOf)) &&
           hasUsualAnswer(replay.reply, recorded) &&
           missingFrom(writes, recorded.writes).length === 0,
       );
@@ -91,7 +91,7 @@ export class PairFinder {
    */
   async addRepeat(variant: Variant): Promise<void> {
     const { request, profile } = variant;
-    if (!profile.repeats || areEqual(profile.first, profile.second)) return;
+    if (!profile.repeats || haveSameItems(profile.first, profile.second)) return;
     const working = await this.#tryOn({ moment: 'after', request }, { request, variant });
     if (working) await this.#variantOf(working);
   }
@@ -116,7 +116,10 @@ export class PairFinder {
       )
         continue;
       const learned = await this.#replayer.learn(working, working.replay, recorded);
-      if (typeof learned !== 'string' && !areEqual(learned.profile.second, variant.profile.second))
+      if (
+        typeof learned !== 'string' &&
+        !haveSameItems(learned.profile.second, variant.profile.second)
+      )
         this.#plan.addWithItself(learned);
       return;
     }
@@ -165,7 +168,8 @@ export class PairFinder {
     ] as const) {
       const working = await this.#tryOn({ moment: 'before', request: host.request }, guest);
       if (!working) continue;
-      if (areEqual(working.writes, guest.variant.profile.recorded.writes)) yield [host, working];
+      if (haveSameItems(working.writes, guest.variant.profile.recorded.writes))
+        yield [host, working];
       else unusual.push([host, working]);
     }
     yield* unusual;

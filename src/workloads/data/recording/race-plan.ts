@@ -7,7 +7,7 @@ import { isPageView, routineWritesOf } from './candidate-pairs.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { Variant } from './replayer.ts';
 
-export const areEqual = (one: readonly string[], other: readonly string[]): boolean =>
+export const haveSameItems = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && missingFrom(one, other).length === 0;
 
 export class RacePlan {
@@ -26,7 +26,7 @@ export class RacePlan {
     ];
     for (const variant of recorded) {
       const isKnown = this.variantsOf(variant.request).some((known) =>
-        areEqual(queriesOf(known), queriesOf(variant)),
+        haveSameItems(queriesOf(known), queriesOf(variant)),
       );
       if (!isKnown) this.addWithItself(variant);
     }

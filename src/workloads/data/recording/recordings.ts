@@ -1,7 +1,7 @@
 /**
  * Shares a recording among the runs of one command. A further run restores the recorded data on its
- * own servers, so the client runs only once. It runs again if a replay breaks, for example because a
- * token has expired.
+ * own servers, so the client runs only once. It runs again if a replay breaks, for example because
+ * a token has expired.
  */
 
 import { UsageError } from '../../../model/errors.ts';

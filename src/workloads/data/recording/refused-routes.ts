@@ -17,8 +17,8 @@ const variantOn = async (
   replayer: Replayer,
 ): Promise<Variant | undefined> => {
   const { reply, queries } = await replayer.replay(sending);
-  const ofRefusal = distinctShapesOf(lastingWrites(sending.request.sent));
-  const hasNewWrite = lastingWrites(queries).some(({ shape }) => !ofRefusal.includes(shape));
+  const writesOfRefusal = distinctShapesOf(lastingWrites(sending.request.sent));
+  const hasNewWrite = lastingWrites(queries).some(({ shape }) => !writesOfRefusal.includes(shape));
   if (!reply.looks || reply.outcome !== 'accepted' || !hasNewWrite) return undefined;
   const { status, location } = reply.looks;
   const { replay, rhythm } = await replayer.watch(sending);
@@ -34,12 +34,15 @@ const variantOn = async (
  * @throws StoreError
  */
 export const tryOnEarlierData = async (
-  idle: readonly RecordedRequest[],
+  withoutWrites: readonly RecordedRequest[],
   replayed: readonly ReplayedGroup[],
   replayer: Replayer,
 ): Promise<ReplayedGroup[]> => {
   const found: ReplayedGroup[] = [];
-  for (const [request] of grouped(idle, ({ route, status }) => `${route} ${status}`).values()) {
+  for (const [request] of grouped(
+    withoutWrites,
+    ({ route, status }) => `${route} ${status}`,
+  ).values()) {
     if (isSafeMethod(request.message.head.method) || request.hasWaited) continue;
     for (const obstacle of obstaclesOf(request, replayed)) {
       const variant = await variantOn(

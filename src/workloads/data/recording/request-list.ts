@@ -1,4 +1,6 @@
-/** Decides which requests a recording keeps, within its limits, and says why others are left out. */
+/**
+ * Decides which requests a recording keeps, within its limits, and says why others are left out.
+ */
 
 import { UsageError } from '../../../model/errors.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
@@ -30,7 +32,7 @@ const checkLimit = (count: number, limit: number, unit: string): void => {
 };
 
 /** Adds one, and returns the number before that. */
-const countIn = (counts: Map<string, number>, name: string): number => {
+const postIncrement = (counts: Map<string, number>, name: string): number => {
   const count = counts.get(name) ?? 0;
   counts.set(name, count + 1);
   return count;
@@ -82,8 +84,9 @@ export class RequestList {
 
   /** @throws UsageError past a limit */
   add(request: Omit<RecordedRequest, 'position'>): void {
-    this.requests.push({ ...request, position: countIn(this.#ofRoute, request.route) });
-    this.#repeats = countIn(this.#ofKind, request.kind) < FIRST_OF_KIND ? 0 : this.#repeats + 1;
+    this.requests.push({ ...request, position: postIncrement(this.#ofRoute, request.route) });
+    this.#repeats =
+      postIncrement(this.#ofKind, request.kind) < FIRST_OF_KIND ? 0 : this.#repeats + 1;
     // Of a long stretch of repeats, only the first and the last `NEIGHBOURS` stay.
     const [dropped] =
       this.#repeats > 2 * NEIGHBOURS ? this.requests.splice(-NEIGHBOURS - 1, 1) : [];

@@ -26,7 +26,7 @@ const OPERATIONS = [
   /"(query)": ?"(?:\s|\\[nt])*(?:query\b|\{)/,
   /"jsonrpc"[^{]*"method": ?"([\w./]{1,60})"/,
 ];
-const READ_OF_BODY = 2_000;
+const BODY_BYTES_SEARCHED = 2_000;
 
 export const pathOf = (url: string): string =>
   url.replace(/^(?:\w+:)?\/\/[^/?#]*/, '').replace(/[?#;].*/s, '') || '/';
@@ -35,7 +35,7 @@ const stemsOf = (path: string): string[] =>
   path.split('/').map((segment) => segment.replace(EXTENSION, ''));
 
 const operationIn = (body: Buffer): string | undefined => {
-  const text = body.toString('utf8', 0, READ_OF_BODY);
+  const text = body.toString('utf8', 0, BODY_BYTES_SEARCHED);
   return OPERATIONS.map((pattern) => pattern.exec(text)?.[1]).find(Boolean);
 };
 
@@ -104,7 +104,9 @@ export class RouteNamer {
   }
 }
 
-/** Whether a redirect has this pattern. A part with a digit or a capital may be a generated code. */
+/**
+ * Whether a redirect has this pattern. A part with a digit or a capital may be a generated code.
+ */
 export const leadsTo = (location: string | undefined, pattern: string | undefined): boolean => {
   if (location === undefined || pattern === undefined) return location === pattern;
   const actual = pathOf(location).split('/');

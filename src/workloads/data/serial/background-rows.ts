@@ -33,12 +33,12 @@ const keepsChanging = (habit: Habit, valueIn: (change: RowChange) => unknown): b
 /** A new or removed row is a job's if it has the job's values, wherever those stay the same. */
 const withoutRowsOf = (habit: Habit) => {
   const seen = habit.flat();
-  const marks = Object.keys(seen[0]?.values ?? {})
+  const steadyColumns = Object.keys(seen[0]?.values ?? {})
     .filter((column) => column !== seen[0]?.idColumn)
     .filter((column) => !keepsChanging(habit, ({ values }) => values[column]))
     .map((column) => ({ column, known: new Set(seen.map(({ values }) => values[column])) }));
   return (change: RowChange): RowChange[] =>
-    marks.every(({ column, known }) => known.has(change.values[column])) ? [] : [change];
+    steadyColumns.every(({ column, known }) => known.has(change.values[column])) ? [] : [change];
 };
 
 /**
@@ -48,11 +48,11 @@ const withoutRowsOf = (habit: Habit) => {
 const withoutUpdatesOf = (habit: Habit, ofRequests: ReadonlySet<string>) => {
   const seen = new Set(cellsOf(habit.flat()));
   const moving = keepsChanging(habit, rowNameOf) ? habit.flat() : [];
-  const anywhere = new Set(moving.flatMap(({ values }) => Object.keys(values)));
+  const columnsInAnyRow = new Set(moving.flatMap(({ values }) => Object.keys(values)));
   return (change: RowChange): RowChange[] => {
     const isKept = (column: string): boolean => {
       const cell = `${rowNameOf(change)} ${column}`;
-      return !seen.has(cell) && (!anywhere.has(column) || ofRequests.has(cell));
+      return !seen.has(cell) && (!columnsInAnyRow.has(column) || ofRequests.has(cell));
     };
     return [{ ...change, values: columnsOf(change.values, isKept) }];
   };

@@ -119,9 +119,9 @@ export class ComparedData {
    */
   get areKeysData(): boolean {
     const { options, stores } = this.#options;
-    const hasChosen =
+    const ignoresPartOfState =
       options.state !== undefined && options.ignoredData?.some((name) => !isKeyName(name));
-    return !stores.sql && stores.unreadableServers.length === 0 && !hasChosen;
+    return !stores.sql && stores.unreadableServers.length === 0 && !ignoresPartOfState;
   }
 
   /** If the user has a check of their own, that says what a fault must not do to Redis. */

@@ -40,9 +40,11 @@ const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean 
       calls.filter(
         (call) => clientOf(call) === client && call.outcome === (outcome ?? call.outcome),
       ).length;
-    const unexplained = count(sample, 'accepted') - count(trial, 'accepted');
+    const extraAccepted = count(sample, 'accepted') - count(trial, 'accepted');
     return (
-      count(sample) <= count(trial) && unexplained >= 0 && unexplained <= count(trial, 'unknown')
+      count(sample) <= count(trial) &&
+      extraAccepted >= 0 &&
+      extraAccepted <= count(trial, 'unknown')
     );
   });
 
@@ -57,7 +59,7 @@ export const fittingSamples = (
 ): Result[] => [NOTHING, ...samples].filter((sample) => repliesFit(trial, sample, clientOf));
 
 /** How many of its calls were accepted, or have written in spite of their failure. */
-const effectsOf = ({ calls }: Result): number =>
+const effectCountOf = ({ calls }: Result): number =>
   calls.filter(({ outcome, writes }) => outcome === 'accepted' || writes.length > 0).length;
 
 /** How many of the trial's calls have made other writes in the sample, and so took another path. */
@@ -73,14 +75,14 @@ export const mismatchOf = (
   samples: readonly Result[],
   clientOf: ClientOf,
 ): Mismatch | undefined => {
-  const all = [NOTHING, ...samples];
+  const allSamples = [NOTHING, ...samples];
   const fitting = fittingSamples(trial, samples, clientOf);
-  const complete = all.filter(({ calls }) => calls.length === trial.calls.length);
-  const candidates = ([fitting, complete].find(({ length }) => length > 0) ?? all).map(
+  const complete = allSamples.filter(({ calls }) => calls.length === trial.calls.length);
+  const candidates = ([fitting, complete].find(({ length }) => length > 0) ?? allSamples).map(
     (sample) => ({
       sample,
       differing: listOfFacts(differingFacts(sample, trial)),
-      missingEffects: Math.abs(effectsOf(trial) - effectsOf(sample)),
+      missingEffects: Math.abs(effectCountOf(trial) - effectCountOf(sample)),
       otherPaths: otherPathsIn(sample, trial),
     }),
   );

@@ -57,10 +57,12 @@ const valuesInWords = (values: readonly (string | null | undefined)[], path: str
     (value) => (value ?? 'null').replaceAll(DESCRIBED, '').replaceAll(/\s+/g, ' ') || "''",
   );
   const [one = '', other = ''] = texts;
-  const parting = `${one}\n`.split('').findIndex((letter, at) => letter !== other[at]);
+  const firstDifference = `${one}\n`.split('').findIndex((letter, at) => letter !== other[at]);
   return texts.map((whole) => {
     const text =
-      parting < LONGEST_VALUE - 1 ? whole : `…${whole.slice(parting - LONGEST_VALUE / 2)}`;
+      firstDifference < LONGEST_VALUE - 1
+        ? whole
+        : `…${whole.slice(firstDifference - LONGEST_VALUE / 2)}`;
     const shown = text.length > LONGEST_VALUE ? `${text.slice(0, LONGEST_VALUE - 1)}…` : text;
     return path ? `${path}: ${shown}` : shown;
   });
@@ -95,8 +97,8 @@ const columnLines = (
 };
 
 const twinsInWords = ({ items }: Pick<Relation, 'items'>): string => {
-  const most = items.reduce((largest, count) => Math.max(largest, Number(count)), 1);
-  return most === 1 ? ALL_DIFFERENT : `${most} are equal`;
+  const mostEqual = items.reduce((largest, count) => Math.max(largest, Number(count)), 1);
+  return mostEqual === 1 ? ALL_DIFFERENT : `${mostEqual} are equal`;
 };
 
 const relationLine = (relation: Relation, trial: Result): Line => {
@@ -167,16 +169,18 @@ const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
 
 /** A reply that a client has got many times in a row is listed once, as in `5 times 409`. */
 export const repliesInWords = (calls: readonly ObservedCall[]): string => {
-  const runs: ObservedCall[][] = [];
+  const streaks: ObservedCall[][] = [];
   for (const call of calls) {
-    const [previous] = runs.at(-1) ?? [];
+    const [previous] = streaks.at(-1) ?? [];
     const isRepeat = previous?.side === call.side && previous.inShort === call.inShort;
-    if (isRepeat) runs.at(-1)?.push(call);
-    else runs.push([call]);
+    if (isRepeat) streaks.at(-1)?.push(call);
+    else streaks.push([call]);
   }
-  return runs
-    .flatMap((run) =>
-      run.length > 2 ? `${run.length} times ${run[0]?.inShort}` : run.map(({ inShort }) => inShort),
+  return streaks
+    .flatMap((streak) =>
+      streak.length > 2
+        ? `${streak.length} times ${streak[0]?.inShort}`
+        : streak.map(({ inShort }) => inShort),
     )
     .join(', ');
 };

@@ -129,16 +129,16 @@ export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): Drawn
     ),
   }));
   const found = [...(results[0]?.newCells.keys() ?? [])].flatMap((name) => {
-    const having = results.filter(({ newCells }) => newCells.has(name));
-    const texts = having
+    const resultsWithColumn = results.filter(({ newCells }) => newCells.has(name));
+    const texts = resultsWithColumn
       .flatMap(({ newCells }) => newCells.get(name) ?? [])
       .map(({ value }) => value);
     const numberIn = numberReaderOf(texts);
     // A mere 1 shows no counter unless it is padded with zeros. Too many things are 1 in a small
     // test, such as a quantity and the id of the only user.
-    const isOnlyOne = (text: string): boolean => numberIn?.(text) === 1 && !/001/.test(text);
-    if (!numberIn || texts.every(isOnlyOne)) return [];
-    const draws = having.map(({ newCells, counters }): Draw => {
+    const isPlainOne = (text: string): boolean => numberIn?.(text) === 1 && !/001/.test(text);
+    if (!numberIn || texts.every(isPlainOne)) return [];
+    const draws = resultsWithColumn.map(({ newCells, counters }): Draw => {
       const cells = newCells.get(name) ?? [];
       const numbers = [...new Set(cells.map(({ value }) => numberIn(value)))].sort((a, b) => a - b);
       return { cells, numbers, counters: counters.filter((one) => hasGiven(one, numbers)) };
@@ -151,8 +151,8 @@ export const drawnNumbersIn = (trial: Result, samples: readonly Result[]): Drawn
       draws.every(({ cells }) =>
         cells.every(({ row, value }) => row.countedId === numberIn(value)),
       );
-    const isNew = Number(atOnce.numbers[0]) >= Number(inTurn[0]?.numbers[0]);
-    return isCounted && isNew && areConsecutive(inTurn)
+    const beginsNoLower = Number(atOnce.numbers[0]) >= Number(inTurn[0]?.numbers[0]);
+    return isCounted && beginsNoLower && areConsecutive(inTurn)
       ? { name, sources, numbers: atOnce.numbers }
       : [];
   });

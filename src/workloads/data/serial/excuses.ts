@@ -37,14 +37,14 @@ const blurred = (changes: readonly RowChange[], { columns, pools }: Blur): RowCh
       .map(([column, value]) => ({ column, text: `${nameOfColumn(table, column)} ${value}` }));
   const equals = grouped(changes.flatMap(cellsOf), ({ text }) => text);
   return changes.map((change) => {
-    const isTaken = pools.includes(change.table);
-    if (change.kind === 'removed') return isTaken ? { ...change, values: {} } : change;
+    const isInPool = pools.includes(change.table);
+    if (change.kind === 'removed') return isInPool ? { ...change, values: {} } : change;
     const counts = cellsOf(change).map(({ column, text }) => [
       column,
       `${equals.get(text)?.length}`,
     ]);
     const values = { ...change.values, ...Object.fromEntries(counts) };
-    return { ...change, values, id: isTaken ? {} : change.id };
+    return { ...change, values, id: isInPool ? {} : change.id };
   });
 };
 
@@ -117,7 +117,7 @@ const isMarkOfWorker = (
   );
 };
 
-const excuseBeside = (
+const excuseAgainst = (
   sample: Result,
   trial: Result,
   drawn: DrawnNumbers,
@@ -130,14 +130,15 @@ const excuseBeside = (
     (pools.includes(table) ||
       pools.includes(target) ||
       columns.includes(nameOfColumn(table, column)));
-  const others = broken.filter((relation) => !isOfTakenRow(relation));
-  if (!others.every((relation) => isMarkOfWorker(relation, trial, samples))) return undefined;
+  const unexcusedRelations = broken.filter((relation) => !isOfTakenRow(relation));
+  if (!unexcusedRelations.every((relation) => isMarkOfWorker(relation, trial, samples)))
+    return undefined;
   const numbers = [...drawn.columns, ...drawn.counters];
   // Each blur hides more than the one before. The first that makes the results fit names the
   // excuse.
   const blurs = [
     {
-      kind: others.length > 0 ? 'other-batches' : 'other-rows',
+      kind: unexcusedRelations.length > 0 ? 'other-batches' : 'other-rows',
       columns: new Set<string>(),
       pools: [],
     },
@@ -153,12 +154,12 @@ const excuseBeside = (
   return undefined;
 };
 
-export const excuseFor = (whole: Result, reference: Reference): Excuse | undefined => {
+export const excuseFor = (wholeTrial: Result, reference: Reference): Excuse | undefined => {
   const { serial, interleaved, isData, clientOf } = reference;
-  const drawn = drawnNumbersIn(whole, serial);
-  const trial = within(whole, isData);
+  const drawn = drawnNumbersIn(wholeTrial, serial);
+  const trial = within(wholeTrial, isData);
   for (const sample of fittingSamples(trial, [...serial, ...interleaved], clientOf)) {
-    const excuse = excuseBeside(within(sample, isData), trial, drawn, serial);
+    const excuse = excuseAgainst(within(sample, isData), trial, drawn, serial);
     if (excuse) return excuse;
   }
   return undefined;

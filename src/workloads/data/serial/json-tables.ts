@@ -23,7 +23,7 @@ const KEYS = [ONLY_ROW, ...ID_COLUMNS];
 
 export type JsonTables = ReadonlyMap<string, readonly TableRow[]>;
 
-interface Found {
+interface RowOfTable {
   readonly table: string;
   readonly row: TableRow;
 }
@@ -41,24 +41,28 @@ const leavesOf = (value: unknown, path: readonly string[]): [string, unknown][] 
   return Array.isArray(value) && value.length === 0 ? [] : [[path.join('.') || 'value', value]];
 };
 
-const isList = (value: unknown): value is unknown[] =>
+const isListOfObjects = (value: unknown): value is unknown[] =>
   Array.isArray(value) && value.some((item) => typeof item === 'object' && item !== null);
 
-const rowsIn = (table: string, value: unknown, more: TableRow): Found[] => {
+const rowsIn = (table: string, value: unknown, extraColumns: TableRow): RowOfTable[] => {
   const leaves = leavesOf(value, []);
-  const columns = leaves.flatMap(([name, leaf]) => (isList(leaf) ? [] : [[name, textOf(leaf)]]));
-  const row: TableRow = { ...Object.fromEntries(columns), ...more };
+  const columns = leaves.flatMap(([name, leaf]) =>
+    isListOfObjects(leaf) ? [] : [[name, textOf(leaf)]],
+  );
+  const row: TableRow = { ...Object.fromEntries(columns), ...extraColumns };
   const parent = ID_COLUMNS.map((key) => row[key]).find(Boolean);
   const nested = leaves.flatMap(([name, leaf]) => {
     const nestedTable = table === ROOT ? name : `${table}.${name}`;
     const reference = parent ? { [PARENT]: parent } : {};
-    return isList(leaf) ? leaf.flatMap((item) => rowsIn(nestedTable, item, reference)) : [];
+    return isListOfObjects(leaf)
+      ? leaf.flatMap((item) => rowsIn(nestedTable, item, reference))
+      : [];
   });
   return [{ table: table.toLowerCase(), row }, ...nested];
 };
 
 export const jsonTablesOf = (state: unknown): JsonTables => {
-  const found = rowsIn(ROOT, isList(state) ? { rows: state } : state, { [ONLY_ROW]: '1' });
+  const found = rowsIn(ROOT, isListOfObjects(state) ? { rows: state } : state, { [ONLY_ROW]: '1' });
   return new Map(
     [...grouped(found, ({ table }) => table)].map(([table, rows]) => [
       table,

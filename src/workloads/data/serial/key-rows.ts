@@ -18,12 +18,12 @@ const KEYS_OF_LIBRARY = 3;
  */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
   // A worker within the web process has no queues in the profile, but its blocking reads name them.
-  const awaited = sent.filter((one) => one.listens && !isSqlWork(one)).flatMap(namesIn);
+  const awaited = sent.filter((query) => query.listens && !isSqlWork(query)).flatMap(namesIn);
   const isOnlyRead = (pattern: string): boolean => {
-    const idle = sent.filter(
-      (one) => keyFamilyOf(one) === pattern && profile.background.includes(signatureOf(one)),
+    const idleQueries = sent.filter(
+      (query) => keyFamilyOf(query) === pattern && profile.background.includes(signatureOf(query)),
     );
-    return idle.length > 0 && !idle.some(mayWrite);
+    return idleQueries.length > 0 && !idleQueries.some(mayWrite);
   };
   const learned = profilesIn(profile).flatMap(({ queues = [], idleKeys = [] }) => [
     ...queues,
@@ -40,10 +40,11 @@ export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]
 
 /** A `*` in these patterns stands for an id, and a final `**` for anything. */
 export const patternAmong = (patterns: readonly string[], key: string): string | undefined => {
-  const own = keyFamilyOf({ keys: [key] });
+  const patternOfKey = keyFamilyOf({ keys: [key] });
   return patterns.find(
     (pattern) =>
-      pattern === own || (pattern.endsWith(':**') && own.startsWith(pattern.slice(0, -2))),
+      pattern === patternOfKey ||
+      (pattern.endsWith(':**') && patternOfKey.startsWith(pattern.slice(0, -2))),
   );
 };
 

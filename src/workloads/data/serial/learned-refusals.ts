@@ -3,8 +3,8 @@
  * redirect, whose status says nothing. But the request that comes first in an order does its work,
  * so its reply shows what a success looks like.
  *
- * A reply counts as a refusal only if its request has left out a write, and it also looks different.
- * A second "like" that changes nothing and gets the same page as the first is accepted.
+ * A reply counts as a refusal only if its request has left out a write, and it also looks
+ * different. A second "like" that changes nothing and gets the same page as the first is accepted.
  */
 
 import type { Observation, ObservedCall } from './observation.ts';
@@ -14,11 +14,13 @@ const LEAST_REPLIES = 2;
 
 type Part = 'head' | 'words' | 'cookies';
 
-/** Compares one part of a reply with the replies to the calls that did, and did not, do their work. */
+/**
+ * Compares one part of a reply with the replies to the calls that did, and did not, do their work.
+ */
 const comparerOf = (
   part: Part,
   successes: readonly ObservedCall[],
-  others: readonly ObservedCall[],
+  failures: readonly ObservedCall[],
 ) => {
   const featuresOf = ({ looks }: ObservedCall): string[] => [...(looks?.[part] ?? [])];
   const has = ({ looks }: ObservedCall, feature: string): boolean =>
@@ -31,20 +33,20 @@ const comparerOf = (
         );
   const ofAnySuccess = new Set(successes.flatMap(featuresOf));
   const ofEverySuccess = commonTo(successes);
-  const ofOthersOnly = commonTo(others).filter((feature) => !ofAnySuccess.has(feature));
-  const isRandom = [...ofAnySuccess].some(
+  const ofFailuresOnly = commonTo(failures).filter((feature) => !ofAnySuccess.has(feature));
+  const hasRandomFeatures = [...ofAnySuccess].some(
     (feature) => successes.filter((call) => has(call, feature)).length === 1,
   );
   const lacksAnything = (call: ObservedCall): boolean =>
     ofEverySuccess.some((feature) => !has(call, feature));
   const isLikeFailures = (call: ObservedCall): boolean =>
-    ofOthersOnly.some((feature) => has(call, feature));
-  const hasNews = (call: ObservedCall): boolean =>
-    !isRandom && featuresOf(call).some((feature) => !ofAnySuccess.has(feature));
+    ofFailuresOnly.some((feature) => has(call, feature));
+  const hasUnseenFeature = (call: ObservedCall): boolean =>
+    !hasRandomFeatures && featuresOf(call).some((feature) => !ofAnySuccess.has(feature));
   return {
     isLikeFailures,
     differs: (call: ObservedCall): boolean =>
-      lacksAnything(call) || isLikeFailures(call) || hasNews(call),
+      lacksAnything(call) || isLikeFailures(call) || hasUnseenFeature(call),
   };
 };
 
@@ -55,30 +57,32 @@ const targetsOf = ({ writes }: ObservedCall): string[] =>
  * What the serial orders show about the replies to one request.
  * @param firstCalls the calls that came first in their order, and so did their work
  */
-const lessonFrom = (firsts: readonly ObservedCall[], all: readonly ObservedCall[]) => {
-  const usualTargets = [...new Set(firsts.flatMap(targetsOf))].filter((target) =>
-    firsts.every((call) => targetsOf(call).includes(target)),
+const lessonFrom = (firstCalls: readonly ObservedCall[], allCalls: readonly ObservedCall[]) => {
+  const usualTargets = [...new Set(firstCalls.flatMap(targetsOf))].filter((target) =>
+    firstCalls.every((call) => targetsOf(call).includes(target)),
   );
-  const writesOf = (call: ObservedCall): number =>
+  const usualWriteCountOf = (call: ObservedCall): number =>
     usualTargets.filter((target) => targetsOf(call).includes(target)).length;
-  const hasWorked = (call: ObservedCall): boolean => writesOf(call) === usualTargets.length;
+  const hasWorked = (call: ObservedCall): boolean =>
+    usualWriteCountOf(call) === usualTargets.length;
   const compare = (part: Part) =>
     comparerOf(
       part,
-      all.filter(hasWorked),
-      all.filter((call) => !hasWorked(call)),
+      allCalls.filter(hasWorked),
+      allCalls.filter((call) => !hasWorked(call)),
     );
   const parts = { head: compare('head'), words: compare('words'), cookies: compare('cookies') };
   return {
     hasWorked,
     hasVainWrite: ({ vainWrites = [] }: ObservedCall): boolean =>
-      firsts.some(({ writes }) => writes.some(({ shape }) => vainWrites.includes(shape))),
-    refusesVisibly: all.some((call) => !hasWorked(call) && parts.head.differs(call)),
+      firstCalls.some(({ writes }) => writes.some(({ shape }) => vainWrites.includes(shape))),
+    refusesVisibly: allCalls.some((call) => !hasWorked(call) && parts.head.differs(call)),
     // The words of a page count only if the call has made none of its usual writes. They also
     // differ after a success, as when a cart then says "items".
     isRefusal: (call: ObservedCall): boolean =>
       !hasWorked(call) &&
-      (parts.head.differs(call) || (writesOf(call) === 0 && parts.words.isLikeFailures(call))),
+      (parts.head.differs(call) ||
+        (usualWriteCountOf(call) === 0 && parts.words.isLikeFailures(call))),
     isUnlikeSuccess: (call: ObservedCall): boolean =>
       Object.values(parts).some(({ differs }) => differs(call)),
   };

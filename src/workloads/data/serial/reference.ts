@@ -162,12 +162,12 @@ const dataTestOf = (samples: readonly Sample[], { areData }: KeyRules): Referenc
 
 const isSerial = ({ order }: JudgedSample): boolean => !order.turns && !order.lateJob;
 
-export const referenceFrom = (taken: readonly Sample[], setting: Setting): Reference => {
+export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): Reference => {
   const refusals = refusalsLearnedFrom(
-    taken.map(({ observation }) => observation),
+    rawSamples.map(({ observation }) => observation),
     setting.pair[0] === setting.pair[1],
   );
-  const samples = taken.map(({ observation, ...sample }) => ({
+  const samples = rawSamples.map(({ observation, ...sample }) => ({
     ...sample,
     observation: { ...observation, calls: observation.calls.map(refusals.inTurn) },
   }));
@@ -180,21 +180,21 @@ export const referenceFrom = (taken: readonly Sample[], setting: Setting): Refer
   );
   const agreement = agreementOf(repeats, setting.period());
   const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());
-  const all = repeats.flat().map((repeat): JudgedSample => {
+  const results = repeats.flat().map((repeat): JudgedSample => {
     const { order, kind, observation } = repeat;
     return { order, kind, calls: observation.calls, ...factsOf(repeat) };
   });
   const isData = dataTestOf(samples, setting.keys);
-  const irregularities = [...grouped(all.filter(isSerial), ({ kind }) => kind).values()].flatMap(
-    irregularitiesIn,
-  );
+  const irregularities = [
+    ...grouped(results.filter(isSerial), ({ kind }) => kind).values(),
+  ].flatMap(irregularitiesIn);
   // Irregular keys and reply bodies are not compared. Keys come and go for many reasons, and must
   // not keep the rest of the data from being judged.
   const leftOut = irregularities
     .filter(({ what, oddSamples }) => !isData(what) || (isKeyName(what) && oddSamples > 1))
     .map(({ what }) => what);
   const isCompared = (table: string): boolean => !leftOut.includes(table);
-  const compared = all.map((sample) => within(sample, isCompared));
+  const compared = results.map((sample) => within(sample, isCompared));
   const serial = compared.filter(isSerial);
   const varying = agreement.varying
     .filter(({ table }) => !isReplyTable(table) && isCompared(table))

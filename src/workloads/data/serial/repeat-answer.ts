@@ -108,9 +108,9 @@ export const withRepeat = (
     forbidsRepeat(options.delivery) || (trial.fault === 'race' && options.verifySerial);
   if (isForbidden && !repeat.precaution) return bugOf(evidence);
   const warning = warningOf(evidence);
-  const hasMoreToSay = serial && (haveRowsDiffered || serial.result === 'error');
+  const keepsSerialAnswer = serial && (haveRowsDiffered || serial.result === 'error');
   return {
-    ...(hasMoreToSay ? serial : { result: 'holds', output: warning }),
+    ...(keepsSerialAnswer ? serial : { result: 'holds', output: warning }),
     repeatWarning: warningFrom(
       { kind: 'repeated-call', text: warning },
       [repeat.effects[0].route],

@@ -157,9 +157,11 @@ export class Sampler {
   *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Promise<void>> {
     const { now } = this.#options;
     for (const deadline = now() + LONGEST_SAMPLING; now() < deadline; ) {
-      const [rarest] = orders.toSorted((one, other) => this.#countOf(one) - this.#countOf(other));
-      if (!rarest || this.#countOf(rarest) * orders.length >= total) return;
-      yield this.#playAgain(rarest);
+      const [leastPlayed] = orders.toSorted(
+        (one, other) => this.#countOf(one) - this.#countOf(other),
+      );
+      if (!leastPlayed || this.#countOf(leastPlayed) * orders.length >= total) return;
+      yield this.#playAgain(leastPlayed);
     }
   }
 

@@ -107,7 +107,7 @@ const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => ({
   ...(evidence.fault !== 'race' && { hasFault: true }),
 });
 
-const described = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
+const withDifference = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
   warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));
 
 /** The answer if the serial orders are too irregular to judge by. Undefined if they are not. */
@@ -125,14 +125,14 @@ const answerIfUnjudged = (
 /** The trial passes, with a warning if only interleaved HTTP requests or a late job explain it. */
 const answerIfExplained = (evidence: Evidence): SerialAnswer => {
   const passed = { result: 'holds', output: words.AS_IN_TURN } as const;
-  const withWholeCalls = mismatchInData(evidence, evidence.reference.serial);
-  if (!withWholeCalls) return passed;
-  const what = differenceInWords(withWholeCalls);
+  const mismatchWithWholeCalls = mismatchInData(evidence, evidence.reference.serial);
+  if (!mismatchWithWholeCalls) return passed;
+  const what = differenceInWords(mismatchWithWholeCalls);
   const hasSeveralSteps = evidence.trial.calls.some(({ steps }) => steps.length > 1);
   const inWords = hasSeveralSteps ? words.interleaves : words.overtakesJob;
   return {
     ...passed,
-    warning: described(inWords(namesOf(evidence), what), evidence, withWholeCalls),
+    warning: withDifference(inWords(namesOf(evidence), what), evidence, mismatchWithWholeCalls),
   };
 };
 
@@ -188,7 +188,9 @@ const warningOnData = (
   const refused = hiddenRefusalIn(evidence.trial, evidence.reference);
   if (refused) return words.mayBeRefused(nameOf(evidence, refused.side), what);
   // HTTP promises only that a repeated DELETE has no further effect, and not how it is answered.
-  const areDeletions = requests.every((one) => 'http' in one && one.http.method === 'DELETE');
+  const areDeletions = requests.every(
+    (request) => 'http' in request && request.http.method === 'DELETE',
+  );
   return areDeletions && mismatch.tables.length === 0 ? words.deletedTwice(names) : undefined;
 };
 
@@ -226,7 +228,7 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
     return {
       result: 'holds',
       output: warning.text,
-      warning: described(warning, evidence, mismatch),
+      warning: withDifference(warning, evidence, mismatch),
       tables,
     };
   const what = differenceInWords(mismatch);

@@ -203,11 +203,11 @@ export class SerialCheck {
       mismatch.tables.toSorted(),
       mismatch.hasOtherReplies,
     ].join(';');
-    const earlier = this.#unexplained.get(kind);
+    const earlierSighting = this.#unexplained.get(kind);
     let last = first;
     // Wait for late work, unless a reply differs, which cannot change any more, or the same
     // mismatch has outlasted `--settle` before.
-    if (!earlier && !mismatch.tables.some(isReplyTable)) {
+    if (!earlierSighting && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
         last = await trial.observe();
         return isExplained(last);
@@ -223,7 +223,7 @@ export class SerialCheck {
       ? effortForWarning(fault)
       : this.#effortFor(kind, trial, lasted, sighting);
     const sampler = this.#samplerOf(pair, profile, play);
-    const isKnownWarning = isWarning && earlier !== undefined;
+    const isKnownWarning = isWarning && earlierSighting !== undefined;
     if (!isKnownWarning)
       await sampler.experiment(
         remaining,
@@ -232,7 +232,7 @@ export class SerialCheck {
       );
     await sampler.examineIrregularities();
     const explained = [first, last].find(isExplained);
-    if (!explained) this.#unexplained.set(kind, earlier ?? sighting);
+    if (!explained) this.#unexplained.set(kind, earlierSighting ?? sighting);
     return answerOn(evidenceOf(explained ?? last));
   }
 
@@ -243,16 +243,21 @@ export class SerialCheck {
     lasted: Millis,
     latest: Sighting,
   ): Effort {
-    const earlier = this.#examined.has(kind) ? undefined : this.#unexplained.get(kind);
-    if (earlier) this.#examined.add(kind);
-    const samples = earlier ? SAMPLES_PER_ROUND * (latest.round - earlier.round) : 0;
+    const earlierSighting = this.#examined.has(kind) ? undefined : this.#unexplained.get(kind);
+    if (earlierSighting) this.#examined.add(kind);
+    const samples = earlierSighting
+      ? SAMPLES_PER_ROUND * (latest.round - earlierSighting.round)
+      : 0;
     if (lasted < SHORT_TRIAL) return { repeats: SAMPLES_OF_FACT, samples };
     return {
       repeats: SAMPLES_OF_FACT,
       samples,
       // Whole seconds let similar trials share their samples.
       pauseFor: fault === 'race' ? 0 : Math.min(1_000 * Math.ceil(lasted / 1_000), LONGEST_WATCH),
-      period: earlier && !hasOnlyUsualWrites ? Math.min(latest.at - earlier.at, LONGEST_WATCH) : 0,
+      period:
+        earlierSighting && !hasOnlyUsualWrites
+          ? Math.min(latest.at - earlierSighting.at, LONGEST_WATCH)
+          : 0,
     };
   }
 

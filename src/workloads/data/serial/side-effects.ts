@@ -51,7 +51,8 @@ export const mismatchBesideData = (trial: Result, reference: Reference): Mismatc
   const wrongKeys = names
     .filter(isKeyName)
     .filter(
-      (name) => !samples.some((one) => hasOnlyLostKeys(partOf(one, [name]), partOf(trial, [name]))),
+      (name) =>
+        !samples.some((sample) => hasOnlyLostKeys(partOf(sample, [name]), partOf(trial, [name]))),
     );
   if (wrongKeys.length > 0) return mismatchAmong(wrongKeys);
   const hasAllReplies = trial.calls.every(({ outcome }) => outcome !== 'unknown');

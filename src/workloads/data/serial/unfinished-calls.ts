@@ -29,12 +29,12 @@ export const isUnfinished = (call: ObservedCall, samples: readonly Result[]): bo
     side === call.side && outcome === 'accepted';
   const successful = samples.flatMap(({ calls }) => calls).filter(isSuccess);
   // A call that comes second may rightly write less, as when it finds nothing left to change.
-  const whole = samples.flatMap(({ calls }) => calls.slice(0, 1)).filter(isSuccess);
+  const firstSuccesses = samples.flatMap(({ calls }) => calls.slice(0, 1)).filter(isSuccess);
   const hasFailed =
     call.outcome !== 'accepted' ||
     failedStepsOf(call) > Math.max(0, ...successful.map(failedStepsOf));
   const isComplete =
-    call.outcome !== 'refused' && whole.some((usual) => hasFullEffect(call, usual));
+    call.outcome !== 'refused' && firstSuccesses.some((usual) => hasFullEffect(call, usual));
   return hasFailed && !isComplete;
 };
 
@@ -52,17 +52,18 @@ const haveRacedBeside = (
   samples: readonly Result[],
   clientOf: ClientOf,
 ): boolean => {
-  const others = trial.calls.filter((call) => !isUnfinished(call, samples));
-  const hasMisledThem = others.some(({ reads }) =>
+  const finishedCalls = trial.calls.filter((call) => !isUnfinished(call, samples));
+  const hasMisledThem = finishedCalls.some(({ reads }) =>
     reads.some((name) => writesTo(unfinished, name)),
   );
   const inTheirTables = (result: Result): Result =>
     within(
       result,
-      (table) => !writesTo(unfinished, table) && others.some((call) => writesTo(call, table)),
+      (table) =>
+        !writesTo(unfinished, table) && finishedCalls.some((call) => writesTo(call, table)),
     );
   return (
-    others.length > 1 &&
+    finishedCalls.length > 1 &&
     !hasMisledThem &&
     mismatchOf(inTheirTables(trial), samples.map(inTheirTables), clientOf) !== undefined
   );

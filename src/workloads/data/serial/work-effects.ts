@@ -50,14 +50,14 @@ export const surplusIn = (
       const usual = samples.map((sample) =>
         effectsAmong(sample).filter((effect) => effect.route === route),
       );
-      const most = (groups: readonly (readonly WorkCall[])[]): number =>
+      const largestCount = (groups: readonly (readonly WorkCall[])[]): number =>
         Math.max(0, ...groups.map(({ length }) => length));
       // A route that no sample has, such as a refund after an error, repeats nothing of theirs.
-      if (most(usual) === 0) return [];
-      const inTurn = most(usual.flatMap(bySubject));
+      if (largestCount(usual) === 0) return [];
+      const inTurn = largestCount(usual.flatMap(bySubject));
       return [
         ...bySubject(effects).map((alike) => ({ effects: alike, inTurn })),
-        { effects, inTurn: most(usual) },
+        { effects, inTurn: largestCount(usual) },
       ];
     },
   );

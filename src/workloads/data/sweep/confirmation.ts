@@ -131,7 +131,7 @@ export class Confirmation {
    */
   async #wasChance(dataCase: DataCase): Promise<boolean> {
     const { record, sightings, signal } = this.#options;
-    for (let made = 0; made < REPEATS && !signal.aborted; made += 1) {
+    for (let attempt = 0; attempt < REPEATS && !signal.aborted; attempt += 1) {
       const repeat = await this.#batch.playAgain(dataCase);
       if (repeat.result !== 'holds') continue;
       record(dataCase, repeat);
@@ -147,7 +147,7 @@ export class Confirmation {
     const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
     let whyNoAnswer: string | undefined;
     let hasPassed = false;
-    for (let made = 0; made < repeats && !this.#options.signal.aborted; made += 1) {
+    for (let attempt = 0; attempt < repeats && !this.#options.signal.aborted; attempt += 1) {
       const repeat = await this.#batch.playAgain(dataCase);
       if (repeat.result === 'broken') return repeat;
       if (repeat.result === 'holds') hasPassed = true;

@@ -129,9 +129,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   /** Harm that goes beyond an accepted bug is a suspicion of its own. */
   #suspicionOf(bug: string, blamed: DataCase, failure: Failure): DataSuspicion {
-    const usual = { bug, subject: subjectOfBug(bug, blamed), blamed, failure };
-    const harm = this.isAccepted(usual) ? this.#prover.occurrences.newHarmIn(failure) : [];
-    return harm.length > 0 ? { ...usual, subject: `${usual.subject} in ${harm}` } : usual;
+    const suspicion = { bug, subject: subjectOfBug(bug, blamed), blamed, failure };
+    const harm = this.isAccepted(suspicion) ? this.#prover.occurrences.newHarmIn(failure) : [];
+    return harm.length > 0
+      ? { ...suspicion, subject: `${suspicion.subject} in ${harm}` }
+      : suspicion;
   }
 
   followUpsOf({ outcomes, undecidedProbes }: PlayedBatch): DataCase[] {

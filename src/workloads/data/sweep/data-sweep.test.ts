@@ -588,9 +588,7 @@ describe('several requests', () => {
   it('are divided by --shard, whose parts add up to the whole test', async () => {
     const play = racingIn('1-with-2', '3-with-3');
     const whole = await sweepWith(play, { profile });
-    const parts = await Promise.all(
-      PARTS.map((shard) => sweepWith(play, { profile, shard })),
-    );
+    const parts = await Promise.all(PARTS.map((shard) => sweepWith(play, { profile, shard })));
     expect(parts.filter(({ played }) => played.length > 0).length).toBeGreaterThan(1);
     expect(parts.flatMap(({ played }) => namesOf(played)).sort()).toEqual(
       namesOf(whole.played).sort(),

@@ -188,12 +188,12 @@ export class DataSweep {
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
       this.#options.profile.recordedPairs
         ? pairs
-        : pairs.toSorted((one, other) => sizeOf(one) - sizeOf(other)),
+        : pairs.toSorted((dataCase, other) => sizeOf(dataCase) - sizeOf(other)),
     );
     // The search's queue keeps trials in order only if they can share a run. Otherwise the second
     // group must wait until the first is done.
-    const areInOrder = profilesIn(this.#options.profile).every(({ restores }) => restores);
-    for (const pairs of areInOrder ? [groups.flat()] : groups) await this.#racePairs(pairs);
+    const canShareRuns = profilesIn(this.#options.profile).every(({ restores }) => restores);
+    for (const pairs of canShareRuns ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
   /** Races the pairs by which the profile of a recording has been extended. */
@@ -293,7 +293,7 @@ export class DataSweep {
         ...planTakeover(pair.safePlaces(), pair.profile, service),
       }));
     const trials = timings.flatMap(({ pair, cases }) => [
-      ...cases.map((one) => pair.aimed(one)),
+      ...cases.map((dataCase) => pair.aimed(dataCase)),
       ...workersAmong(this.#pairs).flatMap((worker) => pair.timingOf(worker) ?? []),
     ]);
     await this.#tryAll(trials);

@@ -40,14 +40,15 @@ const proofOf = async <Played extends TrialOutcome>(
   const harmShownBy = (played: Played): string[] =>
     harm.filter((name) => harmIn(played)?.includes(name));
   if (signal.aborted) return [];
-  const first = await play(race);
-  if (harmShownBy(first).length === 0) return [];
-  if (isAccepted?.(first, harmShownBy(first)))
-    return [{ race, played: first, harm: harmShownBy(first) }];
-  const before = await play(probeOf(control));
-  if (signal.aborted || !harmIn(before) || harmShownBy(before).length > 0) return [];
-  const isConfirmed = harmShownBy(first).some((name) => confirmedHarm.includes(name));
-  const played = isConfirmed ? first : await play(race);
+  const firstOutcome = await play(race);
+  if (harmShownBy(firstOutcome).length === 0) return [];
+  if (isAccepted?.(firstOutcome, harmShownBy(firstOutcome)))
+    return [{ race, played: firstOutcome, harm: harmShownBy(firstOutcome) }];
+  const controlOutcome = await play(probeOf(control));
+  if (signal.aborted || !harmIn(controlOutcome) || harmShownBy(controlOutcome).length > 0)
+    return [];
+  const isConfirmed = harmShownBy(firstOutcome).some((name) => confirmedHarm.includes(name));
+  const played = isConfirmed ? firstOutcome : await play(race);
   return harmShownBy(played).length > 0 ? [{ race, played, harm: harmShownBy(played) }] : [];
 };
 

@@ -24,7 +24,11 @@ interface LiveRunsOptions {
   /** Waits for a slot of the command's scheduler. */
   readonly admit: Admit;
   /** Starts a run for this trial. `number` counts the runs. */
-  readonly start: (dataCase: DataCase, number: number, extended?: CallProfile) => Promise<LiveRun>;
+  readonly start: (
+    dataCase: DataCase,
+    number: number,
+    extendedProfile?: CallProfile,
+  ) => Promise<LiveRun>;
 }
 
 export class LiveRuns implements AsyncDisposable {

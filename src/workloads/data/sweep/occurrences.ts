@@ -71,9 +71,9 @@ export class Occurrences {
     if (!known || acceptsAll) return found;
     const isOfPair = entriesOfPair([known], found.pair).length > 0;
     const what = isOfPair ? list(unknownColumns(known.columns, found.columns)) : 'these requests';
-    const [first = '', ...more] = found.notes;
-    const note = `${first} The baseline has this finding, but not for ${what}.`.trim();
-    return { ...found, notes: [note, ...more] };
+    const [firstNote = '', ...laterNotes] = found.notes;
+    const note = `${firstNote} The baseline has this finding, but not for ${what}.`.trim();
+    return { ...found, notes: [note, ...laterNotes] };
   }
 
   /**
@@ -97,12 +97,12 @@ export class Occurrences {
     const entries = this.#entriesAbout(failure);
     const acceptedColumns = entries.flatMap(({ columns }) => columns);
     if (unknownColumns(acceptedColumns, harm).length > 0) return undefined;
-    const unmarked = idByRoutes(RACE, false, race);
+    const idOfRoutes = idByRoutes(RACE, false, race);
     return (
       entries.find(({ finding }) => finding === id) ??
       entries.find(
         ({ finding, columns }) =>
-          [finding, id].includes(unmarked) && unknownColumns(columns, harm).length < harm.length,
+          [finding, id].includes(idOfRoutes) && unknownColumns(columns, harm).length < harm.length,
       )
     );
   }
@@ -148,9 +148,9 @@ export class Occurrences {
 
   /** Adds further forms of its harm to the bug that this run proves. */
   widen({ folder }: RunResult, harm: readonly string[]): void {
-    const at = this.#bugs.findIndex((one) => one.folder === basename(folder));
-    const bug = this.#bugs[at];
-    if (bug) this.#bugs[at] = { ...bug, columns: [...new Set([...bug.columns, ...harm])] };
+    const index = this.#bugs.findIndex((candidate) => candidate.folder === basename(folder));
+    const bug = this.#bugs[index];
+    if (bug) this.#bugs[index] = { ...bug, columns: [...new Set([...bug.columns, ...harm])] };
   }
 
   /** @param save saves the evidence. Only the first trial with a warning needs that. */

@@ -68,18 +68,20 @@ export class Prover {
 
   async prove(suspicion: DataSuspicion, confirmed: Confirmed, batch: PlayedBatch): Promise<void> {
     const { failure } = suspicion;
-    const broken = await this.#reportCauses(suspicion, confirmed, batch);
+    const failedRaces = await this.#reportCauses(suspicion, confirmed, batch);
     const newHarmIn = (outcome: SeenHarm): string[] => this.occurrences.newHarmIn(outcome);
-    const openProof = () => this.proofsOf(suspicion).find(({ isAccepted }) => !isAccepted);
+    const findUnacceptedProof = () =>
+      this.proofsOf(suspicion).find(({ isAccepted }) => !isAccepted);
     const isUnexplained =
-      this.proofsOf(suspicion).length === 0 || (!openProof() && newHarmIn(failure).length > 0);
+      this.proofsOf(suspicion).length === 0 ||
+      (!findUnacceptedProof() && newHarmIn(failure).length > 0);
     if (isUnexplained) await this.#report(suspicion, confirmed, failure);
     // A mistake can do other harm when the call is held elsewhere. That harm is added to a bug that
     // fails the test anyway. If the baseline accepts all known bugs, it may be a new race instead,
     // and needs a full trial.
-    const owner = openProof();
-    for (const { race, outcome } of broken) {
-      if (owner) this.occurrences.widen(owner.run, newHarmIn(outcome));
+    const unacceptedProof = findUnacceptedProof();
+    for (const { race, outcome } of failedRaces) {
+      if (unacceptedProof) this.occurrences.widen(unacceptedProof.run, newHarmIn(outcome));
       else if (newHarmIn(outcome).length > 0) batch.undecidedProbes.push(race);
     }
   }
@@ -92,9 +94,9 @@ export class Prover {
     const { bug, blamed, failure } = suspicion;
     const { fault, at } = blamed.trial.data;
     const races = this.#options.racesOf(blamed);
-    const broken = [{ race: blamed, outcome: failure }];
-    const isWalked = bug === 'data:race' && fault === 'race' && !at?.isFirstOnly;
-    if (!isWalked || this.#explained.has(races)) return broken;
+    const failedRaces = [{ race: blamed, outcome: failure }];
+    const canFindCauses = bug === 'data:race' && fault === 'race' && !at?.isFirstOnly;
+    if (!canFindCauses || this.#explained.has(races)) return failedRaces;
     this.#explained.add(races);
     const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
       this.occurrences.entryFor({ ...played, bug, harm }) !== undefined;
@@ -103,7 +105,7 @@ export class Prover {
       record: (race, outcome) => {
         this.#options.record(race, outcome);
         if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
-        else if (outcome.result === 'broken') broken.push({ race, outcome });
+        else if (outcome.result === 'broken') failedRaces.push({ race, outcome });
       },
       isAccepted,
       signal: this.#options.signal,
@@ -117,7 +119,7 @@ export class Prover {
         details,
       );
     }
-    return broken;
+    return failedRaces;
   }
 
   async #report(

@@ -27,8 +27,12 @@ const notesOnRecording = ({ recordedPairs }: CallProfile, { trial }: DataCase): 
   const isOneRequest = isDeepStrictEqual(first, second);
   if (isOneRequest && isDeepStrictEqual(state, { moment: 'before', request: first })) return [];
   const { route, position } = state.request;
-  const data = `The race began on the data from just ${state.moment} your client sent ${route}${position > 0 ? ` (number ${position + 1} of that route)` : ''}.`;
-  return [first.route === second.route && !isOneRequest ? `${TWO_OF_ONE_ROUTE} ${data}` : data];
+  const noteOnData = `The race began on the data from just ${state.moment} your client sent ${route}${position > 0 ? ` (number ${position + 1} of that route)` : ''}.`;
+  return [
+    first.route === second.route && !isOneRequest
+      ? `${TWO_OF_ONE_ROUTE} ${noteOnData}`
+      : noteOnData,
+  ];
 };
 
 export interface RaceDetails {
@@ -36,9 +40,9 @@ export interface RaceDetails {
   readonly notes?: readonly string[];
 }
 
-const inOneInstance = ({ name, trial, ...servers }: DataCase): DataCase =>
+const inOneInstance = ({ name, trial, ...serverNeeds }: DataCase): DataCase =>
   probeOf({
-    ...servers,
+    ...serverNeeds,
     name: `${name}-within-one`,
     trial: { ...trial, data: { ...trial.data, oneInstance: true } },
   });
@@ -80,11 +84,11 @@ export class DetailFinder {
     if (!cause) return { notes };
     // The test cannot choose which instance gets a job, and a loop makes only one call at a time.
     const mayShareInstance = !at?.worker && !currentProfile().loop && !signal.aborted;
-    const passes =
+    const passesInOneInstance =
       mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
     return {
       code: await this.codeOf(race, { side, position: cause.read ?? cause.opensWith }, batch),
-      notes: passes ? [ONLY_ACROSS_INSTANCES, ...notes] : notes,
+      notes: passesInOneInstance ? [ONLY_ACROSS_INSTANCES, ...notes] : notes,
     };
   }
 }

@@ -41,11 +41,11 @@ export const progressOfSweep = (sweep: SweepState): DataWork[] => {
   const { pairs, faults, search, areDeploysPlanned, timeOf } = sweep;
   const queued = search.progress.filter(({ trial }) => trial.trial.data.fault !== 'race');
   const queuedNames = new Set(queued.map(({ trial }) => trial.name));
-  const ofLaterRounds = faults
+  const notYetQueued = faults
     .flatMap((fault) => talliesOf(pairs).flatMap((tally) => tally.casesToRun(fault)))
     .filter((trial) => !queuedNames.has(trial.name) && !search.isNeedless(trial))
     .map((trial) => ({ trial, usual: timeOf(trial), state: 'waiting' as const }));
-  const work = [...progressOfRaces(sweep), ...queued, ...ofLaterRounds].map(
+  const work = [...progressOfRaces(sweep), ...queued, ...notYetQueued].map(
     ({ trial: { trial }, usual, state }) => ({
       usual,
       state,

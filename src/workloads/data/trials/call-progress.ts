@@ -103,7 +103,9 @@ const askDatabase = async (
 };
 
 const areIdle = async (bed: DataBed, instances: readonly string[]): Promise<boolean> =>
-  (await Promise.all(instances.map((one) => isIdle(bed, one, IDLE_SAMPLE)))).every(Boolean);
+  (await Promise.all(instances.map((instance) => isIdle(bed, instance, IDLE_SAMPLE)))).every(
+    Boolean,
+  );
 
 /** What keeps a call out that is not over yet. Undefined if it is getting on. */
 export const obstacleOf = async (
@@ -111,8 +113,8 @@ export const obstacleOf = async (
   call: AppCall,
   profile: CallProfile,
 ): Promise<Obstacle | undefined> => {
-  const answer = await askDatabase(bed, call);
-  if (typeof answer === 'object') return answer;
+  const databaseAnswer = await askDatabase(bed, call);
+  if (typeof databaseAnswer === 'object') return databaseAnswer;
 
   const { last, repeats, isUnusual } = lastProgressIn(call.queries(), profile);
   const stalledFor = bed.since(last ? doneAt(last) : call.from);
@@ -120,11 +122,11 @@ export const obstacleOf = async (
   const isWaiting = repeats.length >= 2 || (isUnusual && last?.listens);
   if (isWaiting && stalledFor > 2 * profile.gap + POLLING_MARGIN) return { how: 'refused', node };
 
-  const silence = 3 * profile.gap + SILENCE_MARGIN;
-  if (stalledFor < silence) return undefined;
+  const silenceLimit = 3 * profile.gap + SILENCE_MARGIN;
+  if (stalledFor < silenceLimit) return undefined;
   const isStuck =
-    stalledFor > silence + BUSY_LIMIT ||
-    (answer !== 'running' && (await areIdle(bed, [call.instance, ...bed.workers])));
+    stalledFor > silenceLimit + BUSY_LIMIT ||
+    (databaseAnswer !== 'running' && (await areIdle(bed, [call.instance, ...bed.workers])));
   const hasMovedOn = call.isOver() || lastProgressIn(call.queries(), profile).last !== last;
   if (!isStuck || hasMovedOn) return undefined;
   return { how: isUnusual || repeats.length > 0 ? 'refused' : 'silent', node };

@@ -20,7 +20,7 @@ import { usualWritesOf } from '../calls/job-progress.ts';
 
 /** Each look reads all stored data. */
 const LOOK_INTERVAL: Millis = 250;
-const PLACES_NAMED = 3;
+const MOST_QUEUES_NAMED = 3;
 
 /** The job is still stored after the wait, and the user has not said how long it may take. */
 export class UnfinishedJobError extends Error {
@@ -71,11 +71,11 @@ export const acknowledgementIn = (
   unanswered?: Exchange,
 ): Exchange | undefined => {
   const writes = usualWritesOf(places, worker);
-  const last =
+  const usualAcknowledgement =
     writes.findLast(({ touches = [] }) => touches.some((name) => queues.includes(name))) ??
     writes.at(-1);
   const isAlike = ({ node, shape }: Pick<Exchange, 'node' | 'shape'>): boolean =>
-    node === last?.node && shape === last.shape;
+    node === usualAcknowledgement?.node && shape === usualAcknowledgement.shape;
   return lastingWrites(sent, unanswered).filter(isAlike)[writes.filter(isAlike).length - 1];
 };
 
@@ -101,7 +101,7 @@ export const watchJob = async (bed: DataBed, job: WatchedJob, limit: Millis): Pr
     const sent = call.queries().filter(({ by }) => bed.workerOf(by) === worker);
     const acknowledgement = acknowledgementIn(sent, profile, worker, unanswered);
     if (!acknowledgement) {
-      fate = traces.length > 0 ? { storedIn: traces.slice(0, PLACES_NAMED) } : {};
+      fate = traces.length > 0 ? { storedIn: traces.slice(0, MOST_QUEUES_NAMED) } : {};
       return traces.length === 0;
     }
     // Some workers acknowledge a job before they do it.

@@ -18,18 +18,19 @@ export const awaitLateCalls = async (
   { isAsync, requests: places }: CallProfile,
 ): Promise<void> => {
   const { race, made } = round;
-  const held = bed.run.traffic.exchange(race?.request);
+  const heldQuery = bed.run.traffic.exchange(race?.request);
   const hasHitWorker = Boolean(race?.home);
-  if (!race || !held || !isAsync || hasHitWorker || !interruptsCall(race.fault)) return;
+  if (!race || !heldQuery || !isAsync || hasHitWorker || !interruptsCall(race.fault)) return;
   const effectCalls = () => round.workCalls.filter(({ isEffect }) => isEffect);
-  const hasHeldAnswer = held.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
+  const hasHeldAnswer = heldQuery.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
   // A retry can repeat an effect only if the job had one before the fault.
-  if (!hasHeldAnswer && effectCalls().every(({ at }) => at > held.at)) return;
+  if (!hasHeldAnswer && effectCalls().every(({ at }) => at > heldQuery.at)) return;
 
   const usualCount = places.filter(({ node, writes }) => node === WORK_NODE && writes).length;
-  const most = Math.min(effectCalls().length, made.length * usualCount);
+  const countWithoutRetry = Math.min(effectCalls().length, made.length * usualCount);
   const hasComeAgain = (): boolean =>
-    effectCalls().length > most || effectsAmong(effectCalls()).length < effectCalls().length;
+    effectCalls().length > countWithoutRetry ||
+    effectsAmong(effectCalls()).length < effectCalls().length;
   const limit = timeIn('--job-deadline', bed.options.jobDeadline) ?? bed.invariants.settle;
   if (await bed.until(hasComeAgain, limit)) await round.finish();
 };

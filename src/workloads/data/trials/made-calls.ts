@@ -33,10 +33,10 @@ const ownQueriesOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   const queries = call.possibleQueries();
   const mayHaveJob = lastingWrites(queries.filter(({ by }) => by === call.instance)).length > 0;
   return queries.filter(({ by, at }) => {
-    const begun = laterCalls.filter(({ from }) => from <= at);
+    const begunByThen = laterCalls.filter(({ from }) => from <= at);
     return WEB_INSTANCES.includes(by)
-      ? !begun.some(({ instance }) => instance === by)
-      : mayHaveJob && begun.length === 0;
+      ? !begunByThen.some(({ instance }) => instance === by)
+      : mayHaveJob && begunByThen.length === 0;
   });
 };
 
@@ -135,12 +135,12 @@ export const whyVacuous = (
   const [first, second] = made;
   if (!hasWritten(made, unanswered)) return 'no request has written any data';
   // One instance may refuse a second call by itself, without asking any server.
-  const isLost =
+  const hasRivalSentNothing =
     needsRival &&
     second &&
     second.instance !== first?.instance &&
     second.possibleQueries().length === 0;
-  return isLost
+  return hasRivalSentNothing
     ? `the request to ${second.instance} sent no query (${second.returned()?.reply.inShort})`
     : undefined;
 };

@@ -88,7 +88,7 @@ export class Preparations {
     const changes = await this.#changesOfCall(step, index);
     const isAsFresh = (): boolean =>
       changes !== undefined && lifetime.isAsFresh(changes, restoring.bed.wallClock());
-    for (let made = 0; changes && made < FRESH_SAMPLES && !isAsFresh(); made += 1) {
+    for (let samples = 0; changes && samples < FRESH_SAMPLES && !isAsFresh(); samples += 1) {
       await prepareAnew(restoring, [index, index]);
       lifetime.fresh.push((await this.#changesOfCall(step, index)) ?? []);
     }

@@ -105,7 +105,9 @@ export class RecordedRounds {
     // A warm-up pairs a request with itself, and that pair may not be planned. It then uses the
     // request and the data with which the profile was learned.
     const { recorded } = this.#profileAt(pair[0]);
-    const planned = profile.recordedPairs?.find((one) => one.pair.join() === pair.join());
+    const planned = profile.recordedPairs?.find(
+      (candidate) => candidate.pair.join() === pair.join(),
+    );
     const [first = recorded.request, second = first] = planned?.requests ?? [];
     const { request, moment } = (planned ?? recorded).state;
     const requests = { 1: this.#find(first), 2: this.#find(second) };

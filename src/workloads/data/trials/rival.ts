@@ -101,8 +101,8 @@ export class Rival {
    * Whether the call is still kept out after `leaseEnd`. A rival may sleep through that moment, so
    * its last query must have been answered later, or still be waiting inside a server.
    */
-  async #hasHadItsChance(call: AppCall, since: Nanos): Promise<boolean> {
-    const hasAskedSince = (call.queries().at(-1)?.reply?.at ?? since) >= since;
+  async #hasHadItsChance(call: AppCall, leaseEnd: Nanos): Promise<boolean> {
+    const hasAskedSince = (call.queries().at(-1)?.reply?.at ?? leaseEnd) >= leaseEnd;
     return hasAskedSince && (await obstacleOf(this.#bed, call, this.#profile)) !== undefined;
   }
 
@@ -117,18 +117,21 @@ export class Rival {
   ): Promise<void> {
     const bed = this.#bed;
     const began = bed.now;
-    const left = (): Millis => patience - bed.since(began);
+    const timeLeft = (): Millis => patience - bed.since(began);
     const leaseEnd = began + millisToNanos(patience - LAST_CHANCE);
     for (let call = firstTry; this.facts.keptOut !== undefined; call = await callAgain()) {
-      await bed.until(call.isOver, left());
+      await bed.until(call.isOver, timeLeft());
       await bed.until(
         async () => call.isOver() || (await this.#hasHadItsChance(call, leaseEnd)),
         BACK_OFF_LIMIT,
         LOOK_INTERVAL,
       );
       // The first usual query beyond those of the first try shows that the rival has got in.
-      const entry = compareWithUsual(call.queries(), this.#profile).usual[this.#progressOfFirstTry];
-      const enteredAt = entry?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
+      const queryPastBarrier = compareWithUsual(call.queries(), this.#profile).usual[
+        this.#progressOfFirstTry
+      ];
+      const enteredAt =
+        queryPastBarrier?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
         // The spread comes last, so that the time of an earlier entry stays.
         this.facts = {
@@ -138,10 +141,10 @@ export class Rival {
       }
       // A rival that has got in may find the work done, and write nothing. It needs another call
       // only if a query of this one gave an error.
-      const hasGotThrough = entry && call.queries().every(({ reply }) => !reply?.error);
-      if (this.#hasDoneWork(call) || hasGotThrough || left() <= 0) return;
+      const hasGotThrough = queryPastBarrier && call.queries().every(({ reply }) => !reply?.error);
+      if (this.#hasDoneWork(call) || hasGotThrough || timeLeft() <= 0) return;
       await pause(
-        Math.min(left(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),
+        Math.min(timeLeft(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),
         bed.signal,
       );
     }

@@ -106,7 +106,10 @@ export class RoundStarter {
 
   /** Changes whenever this web instance or any worker has ended. Only jobs can warm a worker. */
   #lifeOf(instance: string): number {
-    return [instance, ...this.#bed.workers].reduce((sum, one) => sum + this.#bed.lifeOf(one), 0);
+    return [instance, ...this.#bed.workers].reduce(
+      (sum, member) => sum + this.#bed.lifeOf(member),
+      0,
+    );
   }
 
   async #ready(): Promise<void> {
@@ -163,7 +166,7 @@ export class RoundStarter {
       return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
     };
     // The first call after a restart of a server may meet a dead connection.
-    if (!(await isWarm().catch(asUnprepared))) {
+    if (!(await isWarm().catch(falseIfUnprepared))) {
       this.renew();
       await isWarm();
     }
@@ -252,7 +255,7 @@ export class RoundStarter {
 }
 
 /** For `catch`: a preparation that has failed gives false, and any other error is thrown on. */
-const asUnprepared = (error: unknown): false => {
+const falseIfUnprepared = (error: unknown): false => {
   if (error instanceof PreparationError) return false;
   throw error;
 };

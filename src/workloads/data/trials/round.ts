@@ -139,8 +139,8 @@ export class Round implements Actions {
     const { bed, profile } = this.#context;
     // If work goes on after the reply, as with a queue, either instance may send the query.
     const { worker } = hold.at;
-    const isOnlyHome = !worker && (!profile.isAsync || profile.isAsyncInWorkers);
-    const senders = isOnlyHome
+    const hasOneSender = !worker && (!profile.isAsync || profile.isAsyncInWorkers);
+    const senders = hasOneSender
       ? [this.#context.calls.instanceFor(call.instance)]
       : bed.instances.filter((instance) => bed.workerOf(instance) === worker);
     const traps = await Promise.all(
@@ -150,8 +150,8 @@ export class Round implements Actions {
       })),
     );
     const sprung: HeldQuery[] = [];
-    for (const one of traps) {
-      void one.trap.sprung.then((query) => query && sprung.push({ ...one, query, hold }));
+    for (const armed of traps) {
+      void armed.trap.sprung.then((query) => query && sprung.push({ ...armed, query, hold }));
     }
     await this.start(call);
     await bed.until(() => sprung.length > 0 || this.#latest.isOver(), CALL_LIMIT);
@@ -430,8 +430,8 @@ export class Round implements Actions {
 
   /** The query whose reply the test has dropped, after the server had carried it out. */
   get #unanswered(): Exchange | undefined {
-    const lostReply = this.#held?.hold.holds === 'reply' ? this.#held.query.id : undefined;
-    return this.#context.bed.run.traffic.exchange(lostReply);
+    const queryId = this.#held?.hold.holds === 'reply' ? this.#held.query.id : undefined;
+    return this.#context.bed.run.traffic.exchange(queryId);
   }
 
   /** Why correct data would prove nothing after this round. */
@@ -439,11 +439,12 @@ export class Round implements Actions {
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
     // A released commit may take effect after its instance has ended, and only the retry shows
     // that.
-    const carriedOut =
+    const carriedOutQueryId =
       this.#rival?.facts.foundDone && this.#trial.fault === 'deploy'
         ? this.#held?.query.id
         : undefined;
-    const unanswered = this.#unanswered ?? this.#context.bed.run.traffic.exchange(carriedOut);
+    const unanswered =
+      this.#unanswered ?? this.#context.bed.run.traffic.exchange(carriedOutQueryId);
     return whyVacuous(this.made, unanswered, needsRival);
   }
 }

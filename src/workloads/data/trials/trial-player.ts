@@ -49,7 +49,7 @@ import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.t
 /**
  * After this many wasted rounds, as when the trap catches background work, the trial is given up.
  */
-const MOST_BACKGROUND_CATCHES = 8;
+const MOST_WASTED_ROUNDS = 8;
 /** How often a round is played whose call sends the statement to hold in another form. */
 const TRIES_OF_VARIANT = 6;
 /** How often the rows are read while the serial check waits for `--settle`. */
@@ -237,7 +237,7 @@ export class TrialPlayer {
    */
   async #playUsefulRound(playing: Playing): Promise<TrialOutcome> {
     let whyWasted = '';
-    for (let catches = 0; catches < MOST_BACKGROUND_CATCHES; catches += 1) {
+    for (let wastedRounds = 0; wastedRounds < MOST_WASTED_ROUNDS; wastedRounds += 1) {
       const ended = await this.#playWithoutStrays(playing);
       if (!ended) return outcomeWithout(playing.data.at);
       const outcome = {
@@ -262,10 +262,11 @@ export class TrialPlayer {
     let ended = await this.#playRound(playing);
     if (playing.data.isProbe) return ended;
     // A trial with a `cause` repeats a race that has failed already, so it needs no second round.
-    const stray = playing.data.cause ? undefined : ended?.serial;
-    if (stray?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
+    const unconfirmedAnswer = playing.data.cause ? undefined : ended?.serial;
+    if (unconfirmedAnswer?.mayBeStray && !ended?.round.failure && !this.#starter.isCold) {
       ended = await this.#playRound(playing);
-      if (ended?.serial?.result !== 'broken') this.#bed.warn(strayWrite(stray.tables ?? []));
+      if (ended?.serial?.result !== 'broken')
+        this.#bed.warn(strayWrite(unconfirmedAnswer.tables ?? []));
     }
     if (ended) this.#recordSerialAnswer(playing, ended);
     return ended;
@@ -396,8 +397,8 @@ export class TrialPlayer {
         calls,
       }) as const;
     if (failure?.result === 'broken') {
-      const words = failure.invariant.toLowerCase().split(/\W+/);
-      return broken(this.#bed.invariants.inWords(failure), words);
+      const possibleTables = failure.invariant.toLowerCase().split(/\W+/);
+      return broken(this.#bed.invariants.inWords(failure), possibleTables);
     }
     if (serial?.result === 'broken') {
       return {

@@ -91,26 +91,27 @@ export const failuresIn = (
   profile: CallProfile,
   failsInTurn: (side: Side) => boolean | undefined,
 ): (Warning & Pick<TrialWarning, 'failed'>)[] =>
-  made.slice(0, 2).flatMap((call, at) => {
-    const name = race?.names?.[at];
-    const other = race?.names?.[1 - at];
-    const own = profilesIn(profile)[call.requestIndex] ?? profile;
-    const failure = failureInRace(call, name, own, failsInTurn(call.side));
+  made.slice(0, 2).flatMap((call, index) => {
+    const name = race?.names?.[index];
+    const otherName = race?.names?.[1 - index];
+    const ownProfile = profilesIn(profile)[call.requestIndex] ?? profile;
+    const failure = failureInRace(call, name, ownProfile, failsInTurn(call.side));
     if (!failure) return [];
     const { query } = failure;
-    const replies = made.map((one) => one.returned()?.reply.inShort);
-    const how = query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[at]} beside`;
+    const replies = made.map((madeCall) => madeCall.returned()?.reply.inShort);
+    const how =
+      query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[index]} beside`;
     const row = { what: REPLIES, inTurn: 'no such failure', atOnce: replies.join(', ') };
     const alike = call.possibleQueries().filter(({ shape }) => shape === query?.shape);
     const count = query && alike.indexOf(query) + 1;
-    const position = own.requests.findIndex(
+    const position = ownProfile.requests.findIndex(
       (place) => place.shape === query?.shape && place.count === count,
     );
     return {
       ...failure,
       kind: 'failure',
       needsFault: false,
-      title: `${name ?? 'A request'} ${how} ${name === other ? 'itself' : other}`,
+      title: `${name ?? 'A request'} ${how} ${name === otherName ? 'itself' : otherName}`,
       harm: [],
       difference: { rows: [row], order: [], ignorable: [] },
       ...(position !== -1 && { failed: { side: call.side, position } }),

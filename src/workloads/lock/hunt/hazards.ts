@@ -41,15 +41,21 @@ const always = (): boolean => true;
 const hasProtocol = ({ topology }: HuntProfile): boolean => hasAbility(topology, 'protocol');
 
 const minorityOf = (voters: readonly string[]): number => Math.floor((voters.length - 1) / 2);
-const someOf = (voters: readonly string[], count: number, random: Random): string[] =>
+const drawVoters = (voters: readonly string[], count: number, random: Random): string[] =>
   shuffled(random, voters).slice(0, count).sort();
 
 /** All servers, or so many voters that a quorum is just lost or just kept. */
 const drawNodes = ({ voters }: HuntProfile, random: Random): NodeSelector => {
-  const spare = minorityOf(voters);
+  const minority = minorityOf(voters);
   // With five voters, that is 5, 3 or 2 of them. Repeated entries are drawn more often.
-  const count = drawOne(random, [voters.length, voters.length, spare + 1, spare + 1, spare]);
-  return count < 1 || count === voters.length ? 'all' : someOf(voters, count, random);
+  const count = drawOne(random, [
+    voters.length,
+    voters.length,
+    minority + 1,
+    minority + 1,
+    minority,
+  ]);
+  return count < 1 || count === voters.length ? 'all' : drawVoters(voters, count, random);
 };
 
 /** A network fault between the victim and some or all servers. */
@@ -69,7 +75,7 @@ const onMinority = (kind: 'kill' | 'pause'): Hazard => ({
     kind,
     nodes:
       voters.length > 0
-        ? someOf(voters, minorityOf(voters), random)
+        ? drawVoters(voters, minorityOf(voters), random)
         : drawOne(random, ['primary', 'a replica']),
   }),
 });

@@ -199,11 +199,11 @@ class RandomSearch {
     const nearest =
       result.verdict === 'holds' ? await nearestCallIn(join(result.folder, 'history.jsonl')) : {};
     const tally = withRun(this.#tally, schedule, result, nearest);
-    const isOther = (number: number): boolean => number !== index;
+    const isAnotherSchedule = (number: number): boolean => number !== index;
     this.#update({
       ...tally,
-      unfinished: tally.unfinished.filter(isOther),
-      undecided: tally.undecided.filter(isOther),
+      unfinished: tally.unfinished.filter(isAnotherSchedule),
+      undecided: tally.undecided.filter(isAnotherSchedule),
     });
     const cause = huntCauseOf(result, scope);
     if (cause && !isAmong(cause, this.#ignored) && !isReported(cause, this.#reported)) {

@@ -69,7 +69,7 @@ const REPEATS = 3;
  * The smallest story is run this many times, and is reliable if it fails in `RELIABLE` of those
  * runs.
  */
-const COUNTED = 10;
+const COUNTED_RUNS = 10;
 export const RELIABLE = 9;
 /**
  * A smaller story may wait for an event that no longer comes. Its run is ended when it takes twice
@@ -110,14 +110,14 @@ export const investigate = async (
     return reference && result?.asExpected ? { survivor: reference.name } : {};
   };
   doing(`${cause.name}: running it again`);
-  const start = await repeatableStoryOf(failure.story, repeats, options);
-  if (!start) {
+  const startingStory = await repeatableStoryOf(failure.story, repeats, options);
+  if (!startingStory) {
     const find = findOf(failure.story);
     // If every run so far has failed, the story was rejected only because the time ran out.
     return { ...find, isCutShort: find.count === find.runs };
   }
-  if ((await controlOf(start)) === 'fails') return 'shared';
-  const smaller = await shrink(start, {
+  if ((await controlOf(startingStory)) === 'fails') return 'shared';
+  const smallerStories = await shrink(startingStory, {
     jobs,
     signal,
     fails: async (story, runs) => runner.canRun(story) && (await repeats.fails(story, runs)),
@@ -128,7 +128,7 @@ export const investigate = async (
   });
   // A story that failed three times while shrinking may have done so by luck. So we go from the
   // smallest story back to the start, and take the first that fails reliably.
-  for (const story of [...smaller.toReversed(), start]) {
+  for (const story of [...smallerStories.toReversed(), startingStory]) {
     const uncounted = { ...findOf(story), isCutShort: true };
     if (signal.aborted) return uncounted;
     doing(
@@ -136,8 +136,8 @@ export const investigate = async (
     );
     repeats.reset(story);
     // The starting story is the last resort, and is accepted at any rate of failure.
-    const minFailures = story === start ? 0 : RELIABLE;
-    const isAccepted = await repeats.fails(story, COUNTED, minFailures);
+    const minFailures = story === startingStory ? 0 : RELIABLE;
+    const isAccepted = await repeats.fails(story, COUNTED_RUNS, minFailures);
     if (signal.aborted) return uncounted;
     if (!isAccepted) continue;
     const control = await controlOf(story);
@@ -155,13 +155,14 @@ const repeatableStoryOf = async (
   repeats: Repeats,
   { runner, jobs }: InvestigationOptions,
 ): Promise<Story | undefined> => {
-  const race = contentionAlone(story);
+  const faultlessStory = contentionAlone(story);
   // A single run screens the story without faults. It gets its other runs only if that one fails.
-  const racing = story.steps.length > 0 && runner.canRun(race) && repeats.fails(race, 1);
+  const screening =
+    story.steps.length > 0 && runner.canRun(faultlessStory) && repeats.fails(faultlessStory, 1);
   // The screening runs beside the repeats only if `--jobs` allows one more run.
-  if (jobs <= REPEATS) await racing;
-  const [mayBeRace, failsEachTime] = await Promise.all([racing, repeats.fails(story, REPEATS)]);
-  if (mayBeRace && (await repeats.fails(race, REPEATS - 1))) return race;
+  if (jobs <= REPEATS) await screening;
+  const [mayBeRace, failsEachTime] = await Promise.all([screening, repeats.fails(story, REPEATS)]);
+  if (mayBeRace && (await repeats.fails(faultlessStory, REPEATS - 1))) return faultlessStory;
   return failsEachTime ? story : undefined;
 };
 

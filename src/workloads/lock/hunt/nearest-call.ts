@@ -30,12 +30,12 @@ export const nearerOf = (first: NearestCall, second: NearestCall): NearestCall =
 });
 
 /** The confirmation of an orderly release may be recorded this long after the next `enter`. */
-const CONFIRMATION: Millis = 100;
+const CONFIRMATION_DELAY: Millis = 100;
 
 /** Undefined for an orderly handover, in which the first holder's release was confirmed in time. */
 const timeApart = ([first, second]: readonly [Hold, Hold]): Millis | undefined =>
   // `releaseConfirmedAt` is Infinity if no release succeeded.
-  first.grant && nanosToMillis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION
+  first.grant && nanosToMillis(first.grant.releaseConfirmedAt - second.enterAt) > CONFIRMATION_DELAY
     ? nanosToMillis(second.enterAt - first.endAt)
     : undefined;
 
@@ -66,9 +66,9 @@ export const nearestCallIn = async (history: HistorySource): Promise<NearestCall
     if (event.type === 'begin') run = new RunState(event);
     const { opened, closed = [] } = run.observe(event, line) ?? {};
     for (const hold of closed) lastHolds.set(hold.key, hold);
-    const last = opened && lastHolds.get(opened.key);
-    if (opened && last?.end === 'exit' && last.contender !== opened.contender) {
-      handovers.push([last, opened]);
+    const previousHold = opened && lastHolds.get(opened.key);
+    if (opened && previousHold?.end === 'exit' && previousHold.contender !== opened.contender) {
+      handovers.push([previousHold, opened]);
     }
     if (event.type === 'observed') {
       for (const hold of run.holds.open(event.key)) {

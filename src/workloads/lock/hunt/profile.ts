@@ -65,10 +65,10 @@ export interface HuntProfile {
 export const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === undefined;
 
 /** Short enough for many runs, and long enough for a busy machine. */
-const REDIS_TTL: Millis = 1_000;
+const DEFAULT_REDIS_TTL: Millis = 1_000;
 /** Other servers count in seconds. */
-const OTHER_TTL: Millis = 3_000;
-const VOTERS = 5;
+const DEFAULT_OTHER_TTL: Millis = 3_000;
+const DEFAULT_VOTER_COUNT = 5;
 
 const proxyTopologyOf = (lock: LockDefinition, topology: TopologyKind): TopologyKind => {
   // A built-in lock keeps its usual servers, unless those are a cluster that elects a leader, such
@@ -89,7 +89,10 @@ const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
  * @param requested the lease of `--ttl`
  * @throws UsageError if the contenders cannot have network links of their own
  */
-export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefined): HuntProfile => {
+export const huntProfileOf = (
+  lock: LockDefinition,
+  requestedTtl: Millis | undefined,
+): HuntProfile => {
   // All three are undefined for a built-in lock.
   const { on, source, traits } = lock.customLock ?? {};
   if (traits?.sharesLinks) {
@@ -100,15 +103,15 @@ export const huntProfileOf = (lock: LockDefinition, requested: Millis | undefine
   }
   const topology = on ?? (lock.topologies[0] as TopologyKind);
   const { grants, needs } = ARRANGEMENTS[topology];
-  const servers = traits?.servers ?? VOTERS;
-  const fixedTtl = ownTtlOf(lock) ?? requested;
+  const servers = traits?.servers ?? DEFAULT_VOTER_COUNT;
+  const fixedTtl = ownTtlOf(lock) ?? requestedTtl;
   const isKnownKindOfServer = hasAbility(topology, 'protocol');
   const hasFailover = hasAbility(topology, 'succession');
   const canPauseAll = isKnownKindOfServer && !hasFailover;
   return {
     topology,
     proxyTopology: proxyTopologyOf(lock, topology),
-    ttl: fixedTtl ?? (hasAbility(topology, 'redis') ? REDIS_TTL : OTHER_TTL),
+    ttl: fixedTtl ?? (hasAbility(topology, 'redis') ? DEFAULT_REDIS_TTL : DEFAULT_OTHER_TTL),
     mayChangeTtl: fixedTtl === undefined,
     voters:
       grants === 'majority'

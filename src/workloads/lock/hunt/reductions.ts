@@ -122,15 +122,15 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
  */
 const withWaiting = (story: Story): Story => {
   const { waiting: _, ...workload } = story.workload;
-  const gated = (step: Step): readonly string[] => {
+  const contendersGatedBy = (step: Step): readonly string[] => {
     if ('let' in step) return step.let;
     return 'keep' in step ? step.keep : [];
   };
   const waits = (name: string): boolean => {
-    const firstStep = story.steps.find((step) => gated(step).includes(name));
+    const firstStep = story.steps.find((step) => contendersGatedBy(step).includes(name));
     return firstStep !== undefined && 'let' in firstStep;
   };
-  const waiting = [...new Set(story.steps.flatMap(gated))].filter(waits).sort();
+  const waiting = [...new Set(story.steps.flatMap(contendersGatedBy))].filter(waits).sort();
   return { ...story, workload: { ...workload, ...(waiting.length > 0 && { waiting }) } };
 };
 
@@ -147,9 +147,12 @@ const withoutUnusedDisk = (story: Story, before: Story): Story => {
 };
 
 /** Replaces all behaviours of the story. Empty behaviours are left out. */
-const withBehaviours = (story: Story, all: Readonly<Record<string, Behaviour>>): Story => {
+const withBehaviours = (
+  story: Story,
+  newBehaviours: Readonly<Record<string, Behaviour>>,
+): Story => {
   const { roles: _, ...workload } = story.workload;
-  const behaviours = Object.entries(all).filter(
+  const behaviours = Object.entries(newBehaviours).filter(
     ([, behaviour]) => Object.keys(behaviour).length > 0,
   );
   return {
@@ -167,23 +170,23 @@ function* fewerContenders(story: Story): Generator<Reduction> {
     if (contenders < 2 || contenders >= workload.contenders) continue;
     // Contenders are named c1, c2, …, and those with the highest numbers go.
     const remains = (name: string): boolean => Number(name.slice(1)) <= contenders;
-    const needless = story.steps.filter(
+    const stepsOfRemovedContenders = story.steps.filter(
       (step) => 'let' in step && step.let.length > 0 && !step.let.some(remains),
     );
     const steps = story.steps.map((step): Step => {
       if ('let' in step) return { ...step, let: step.let.filter(remains) };
       return 'keep' in step ? { ...step, keep: step.keep.filter(remains) } : step;
     });
-    const fewer = withoutSteps(
+    const smallerStory = withoutSteps(
       { ...story, steps, workload: { ...workload, contenders } },
-      needless,
+      stepsOfRemovedContenders,
     );
     const behaviours = Object.entries(workload.roles ?? {}).filter(([name]) => remains(name));
     // The shrinker never retries a name that it has rejected. But a contender may become needless
     // once a step has gone, so the name includes the number of steps.
     yield {
       name: `${contenders} instances for ${steps.length} steps`,
-      story: withBehaviours(fewer, Object.fromEntries(behaviours)),
+      story: withBehaviours(smallerStory, Object.fromEntries(behaviours)),
     };
   }
 }

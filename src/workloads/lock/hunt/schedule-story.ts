@@ -68,7 +68,10 @@ const serversOf = ({ faults }: DrawnSchedule, { voters, canRestartAll }: HuntPro
 });
 
 /** The overlaps that any lock may have when its holder is held up beyond its lease. */
-const HELD_UP = ['mutual-exclusion:overrun', 'mutual-exclusion:undetermined'] as const;
+const OVERLAPS_OF_HELD_UP_HOLDER = [
+  'mutual-exclusion:overrun',
+  'mutual-exclusion:undetermined',
+] as const;
 
 /**
  * The failures to tolerate, since the built-in lock on these servers has them too. Only Redlock
@@ -80,7 +83,7 @@ const expectationOf = (
 ): Expectation => {
   if (voters.length === 0) {
     return mayViolate(
-      [...HELD_UP, 'mutual-exclusion:expired-grant', 'grant'],
+      [...OVERLAPS_OF_HELD_UP_HOLDER, 'mutual-exclusion:expired-grant', 'grant'],
       'a holder that is held up may outlast its lease',
     );
   }
@@ -88,11 +91,11 @@ const expectationOf = (
   // looks like an overrun: a holder inside after its lease. So an overrun is a bug if nothing but a
   // late grant can explain it: the victim's work is brief, and no fault can hold up a correct
   // holder.
-  const mayBeLate = ({ hazard, duration }: DrawnFault): boolean =>
+  const mayHoldUpHolder = ({ hazard, duration }: DrawnFault): boolean =>
     hazard === STOP || hazard.target === 'servers' || duration === 'lease';
-  return moment === 'acquiring' && worksBriefly && !faults.some(mayBeLate)
+  return moment === 'acquiring' && worksBriefly && !faults.some(mayHoldUpHolder)
     ? holds('a grant that comes after its lease is refused')
-    : mayViolate(HELD_UP, 'a holder that is held up may outlast its lease');
+    : mayViolate(OVERLAPS_OF_HELD_UP_HOLDER, 'a holder that is held up may outlast its lease');
 };
 
 const exactly = (time: Millis): Range => [Math.round(time), Math.round(time)];
@@ -186,7 +189,7 @@ const openingOf = (
     (name) => name !== VICTIM && !(moment === 'waiting' && name === FIRST_HOLDER),
   );
   const othersAsk: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
-  const ask: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
+  const victimAsks: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
   // Before the faults, a warm schedule lets two holds pass, and then halts all contenders. The next
   // holder and those in `keep` stay halted.
   const warmUp = (keep: readonly string[]): Step[] =>
@@ -205,31 +208,31 @@ const openingOf = (
       // The others follow when the victim's first attempt has ended, with any outcome (`done`).
       return [
         ...injections,
-        ask,
+        victimAsks,
         { ...othersAsk, when: { on: 'event', type: 'done', by: VICTIM }, atLatest: CONNECT_TIME },
       ];
     case 'acquiring': {
       // Faults of the network and the servers come before the victim asks. Those of its process and
       // its clock come after: it must run in order to ask, and must read its clock before that
       // jumps. The schedule lists its faults in this order.
-      const early = faults.filter(
+      const earlyFaultCount = faults.filter(
         ({ hazard }) => hazard.target === 'links' || hazard.target === 'servers',
       ).length;
       return [
         ...warmUp([VICTIM]),
-        ...injections.slice(0, early),
-        ask,
-        ...startingAt(ONCE_SENT, [...injections.slice(early), othersAsk]),
+        ...injections.slice(0, earlyFaultCount),
+        victimAsks,
+        ...startingAt(ONCE_SENT, [...injections.slice(earlyFaultCount), othersAsk]),
       ];
     }
     case 'waiting': {
-      const taken: Step[] = isWarm
+      const firstHolderAsks: Step[] = isWarm
         ? [{ name: 'holder-asks', ...AT_ONCE, let: [FIRST_HOLDER] }]
         : [];
       return [
         ...warmUp([VICTIM]),
-        ...taken,
-        { ...ask, ...onEnter(FIRST_HOLDER) },
+        ...firstHolderAsks,
+        { ...victimAsks, ...onEnter(FIRST_HOLDER) },
         ...startingAt(ONCE_SENT, injections),
         othersAsk,
       ];
@@ -258,14 +261,14 @@ const openingOf = (
 /** Heals the faults that last until an event of the next holder. */
 const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile): Step[] => {
   // Faults with a `length` heal by themselves.
-  const lasting = faults.filter(({ length }) => length === undefined);
-  if (lasting.length === 0) return [];
+  const openEndedFaults = faults.filter(({ length }) => length === undefined);
+  if (openEndedFaults.length === 0) return [];
   // The next holder is kept inside during the healing, so that the victim's delayed queries meet
   // it. A killed victim has no such queries, and takes too long to restart.
-  const entered = lasting.some(({ hazard }) => hazard === CRASH)
+  const entered = openEndedFaults.some(({ hazard }) => hazard === CRASH)
     ? onEnter(NEXT_HOLDER)
     : whileInside(NEXT_HOLDER, ttl);
-  const cue: Cue = lasting.some(({ duration }) => duration === 'next-exit')
+  const cue: Cue = openEndedFaults.some(({ duration }) => duration === 'next-exit')
     ? { when: { on: 'event', type: 'exit', by: NEXT_HOLDER } }
     : entered;
   // The faults are healed after this time even if the next holder never comes. The victim's session
@@ -273,14 +276,14 @@ const endingOf = ({ faults }: DrawnSchedule, { ttl, ownWork = 0 }: HuntProfile):
   const atLatest =
     Math.round(2.5 * ttl) +
     2 * ownWork +
-    (lasting.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
-  const hazards = lasting.map(({ hazard }) => hazard);
-  const clock = hazards.filter(({ target }) => target === 'clock').map(({ name }) => name);
+    (openEndedFaults.some(({ hazard }) => hazard.target === 'servers') ? STANDSTILL : 0);
+  const hazards = openEndedFaults.map(({ hazard }) => hazard);
+  const clockFaults = hazards.filter(({ target }) => target === 'clock').map(({ name }) => name);
   const otherFaults = hazards.filter(({ target }) => target !== 'clock').map(({ name }) => name);
   // The clock stays wrong until the victim has read its late answers.
   const steps: Step[] = [
     ...(otherFaults.length > 0 ? [{ name: 'heal', ...AT_ONCE, heal: otherFaults }] : []),
-    ...(clock.length > 0 ? [{ name: 'clock-right', ...ONCE_SENT, heal: clock }] : []),
+    ...(clockFaults.length > 0 ? [{ name: 'clock-right', ...ONCE_SENT, heal: clockFaults }] : []),
   ];
   return startingAt({ ...cue, atLatest }, steps);
 };

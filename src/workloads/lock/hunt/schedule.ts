@@ -114,37 +114,39 @@ export const combinationsOn = (profile: HuntProfile): ReadonlySet<string> =>
 export const combinationsIn = ({ moment, faults }: DrawnSchedule): string[] =>
   faults.map(({ hazard, duration }) => combination(moment, hazard, duration));
 
-const FURTHER_FAULT = 0.15;
+const FURTHER_FAULT_CHANCE = 0.15;
 
 /** The hazard from the deck, and perhaps further ones on other targets. */
 const drawHazards = (
   moment: FaultMoment,
-  dealt: Hazard,
+  hazardFromDeck: Hazard,
   profile: HuntProfile,
   random: () => number,
 ): Hazard[] =>
   TARGETS.flatMap((target) => {
-    if (target === dealt.target) return [dealt];
+    if (target === hazardFromDeck.target) return [hazardFromDeck];
     // An acquire or a release takes less than a millisecond. A fault of the victim's process or
     // clock can hit it only while its answer is held back, so a network fault is always added.
-    const isInOperation =
-      (moment === 'acquiring' || moment === 'releasing') && dealt.target !== 'servers';
-    if (target === 'links' && isInOperation) {
+    const needsDelayedReply =
+      (moment === 'acquiring' || moment === 'releasing') && hazardFromDeck.target !== 'servers';
+    if (target === 'links' && needsDelayedReply) {
       return [LATE_REPLIES.fits(profile) ? LATE_REPLIES : PARTITION];
     }
     const possible = hazardsAt(moment, profile).filter((hazard) => hazard.target === target);
-    return possible.length > 0 && random() < FURTHER_FAULT ? [drawOne(random, possible)] : [];
+    return possible.length > 0 && random() < FURTHER_FAULT_CHANCE
+      ? [drawOne(random, possible)]
+      : [];
   });
 
 /** Schedule number `index` of the hunt with this seed. */
 export const drawSchedule = (profile: HuntProfile, seed: string, index: number): DrawnSchedule => {
   const pairs = pairsOn(profile);
   const deck = shuffled(randomFrom(seed, 'deck', Math.floor(index / pairs.length)), pairs);
-  const [moment, dealt] = deck[index % deck.length] as (typeof deck)[number];
+  const [moment, hazardFromDeck] = deck[index % deck.length] as (typeof deck)[number];
   const random = randomFrom(seed, 'schedule', index);
   // All faults of a schedule get the same kind of duration, as far as they can.
-  const commonDuration = drawOne(random, durationsOf(moment, dealt));
-  const faults = drawHazards(moment, dealt, profile, random).map((hazard): DrawnFault => {
+  const commonDuration = drawOne(random, durationsOf(moment, hazardFromDeck));
+  const faults = drawHazards(moment, hazardFromDeck, profile, random).map((hazard): DrawnFault => {
     const possible = durationsOf(moment, hazard);
     const duration = possible.includes(commonDuration) ? commonDuration : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';

@@ -15,7 +15,7 @@ import {
   type TopologyKind,
   topologyInWords,
 } from '../../../model/topology.ts';
-import { supportedByServers } from '../../../run/planning/abilities.ts';
+import { objectionOfServers } from '../../../run/planning/abilities.ts';
 
 interface ChosenStory {
   readonly topology: TopologyKind;
@@ -50,15 +50,17 @@ const hintFor = (
   lock: LockDefinition,
   nearest: TopologyKind | undefined,
 ): string => {
-  const fitting = SOUND_LOCKS.filter(({ topologies }) => topologies.some((kind) => stories[kind]));
+  const fittingLocks = SOUND_LOCKS.filter(({ topologies }) =>
+    topologies.some((kind) => stories[kind]),
+  );
   // A scenario that fits no built-in lock is meant for the user's own servers.
-  if (fitting.length === 0) return OWN_SERVERS_HINT;
+  if (fittingLocks.length === 0) return OWN_SERVERS_HINT;
   const topology = lock.customLock?.on;
   if (!topology) {
-    return `Locks that fit ${name}: ${fitting.map((builtIn) => builtIn.name).join(', ')}.`;
+    return `Locks that fit ${name}: ${fittingLocks.map((builtIn) => builtIn.name).join(', ')}.`;
   }
   const [objection] = Object.values(stories).flatMap(
-    (story) => supportedByServers({ story, topology }) ?? [],
+    (story) => objectionOfServers({ story, topology }) ?? [],
   );
   if (nearest) return `${objection ? `${name} ${objection.why}. ` : ''}Use --on ${nearest}.`;
   return objection
@@ -95,19 +97,21 @@ const onExternalServers = (
   lock: LockDefinition,
   servers: number,
 ): ChosenStory => {
-  const isOther = lock.customLock?.on === 'other';
-  const topology = isOther ? 'other' : externalTopology(servers);
+  const hasUnknownProtocol = lock.customLock?.on === 'other';
+  const topology = hasUnknownProtocol ? 'other' : externalTopology(servers);
   const story = scenario.stories[topology];
-  const named = `${isOther ? '--server' : '--own-redis'} names ${plural(servers, 'server')}`;
+  const serversInWords = `${hasUnknownProtocol ? '--server' : '--own-redis'} names ${plural(servers, 'server')}`;
   if (!story) {
     throw new UsageError(
-      `scenario "${scenario.name}" needs ${anyOf(Object.keys(scenario.stories))}, and ${named}`,
+      `scenario "${scenario.name}" needs ${anyOf(Object.keys(scenario.stories))}, and ${serversInWords}`,
     );
   }
   if (!lock.topologies.includes(topology)) {
-    throw new UsageError(`lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${named}`);
+    throw new UsageError(
+      `lock "${lock.name}" needs ${anyOf(lock.topologies)}, and ${serversInWords}`,
+    );
   }
-  if (lock.customLock && !isOther && !lock.customLock.traits.confined) {
+  if (lock.customLock && !hasUnknownProtocol && !lock.customLock.traits.confined) {
     throw new UsageError(
       `${lock.name} may write other keys than its own, and your servers may hold other data`,
       {

@@ -49,10 +49,10 @@ const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
   if (!lock.contract?.oncePer || expectation.kind !== 'violations') return expectation;
   const overlaps = [...expectation.required, ...expectation.allowed];
   if (overlaps.length === 0) return expectation;
-  const repeat = { check: 'once-per' } as const;
+  const repeatedWork = { check: 'once-per' } as const;
   return expectation.required.length > 0 && losesLockInFailover(story)
-    ? { ...expectation, required: [repeat], allowed: overlaps }
-    : { ...expectation, required: [], allowed: [...overlaps, repeat] };
+    ? { ...expectation, required: [repeatedWork], allowed: overlaps }
+    : { ...expectation, required: [], allowed: [...overlaps, repeatedWork] };
 };
 
 /**
@@ -90,7 +90,7 @@ export const referenceOf = (
     locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
   const expectation = withRepeatedWork(story, lock);
   // A lock may belong to its connection even on servers whose built-in lock has a lease.
-  const losesLock =
+  const losesLockWithConnection =
     lock.customLock?.traits.endsWithConnection &&
     faultsOf(story).some(({ kind }) => effectsOf(kind).closesConnections);
   // A story may expect a violation that a holder with a lease can avoid by leaving in time. A
@@ -100,6 +100,6 @@ export const referenceOf = (
   const isKnownLimit = allowsViolation(expectation) && !isAvoidable;
   return {
     lock: name,
-    expectation: losesLock && !isKnownLimit ? ENDS_WITH_CONNECTION : expectation,
+    expectation: losesLockWithConnection && !isKnownLimit ? ENDS_WITH_CONNECTION : expectation,
   };
 };

@@ -62,9 +62,9 @@ export const withDeathAtEntry = (
   { permits, oncePer }: Contract,
   { customLock }: LockDefinition,
 ): Story => {
-  const kill = story.steps.at(-1);
-  if (!customLock || !(permits || oncePer) || !kill) return story;
-  const killsRenewingHolder = injects(kill, 'killsContender') && isExtended(story);
+  const lastStep = story.steps.at(-1);
+  if (!customLock || !(permits || oncePer) || !lastStep) return story;
+  const killsRenewingHolder = injects(lastStep, 'killsContender') && isExtended(story);
   if (!killsRenewingHolder) return story;
   const { steering, renewal } = profileOf(customLock);
   const canPlayOriginal =
@@ -73,7 +73,7 @@ export const withDeathAtEntry = (
   const rivals = ['c2', 'c3'];
   const { workload } = withoutExtensions(story);
   const steps: Step[] = [
-    { ...kill, when: { on: 'event', type: 'enter', by: 'c1' } },
+    { ...lastStep, when: { on: 'event', type: 'enter', by: 'c1' } },
     { name: 'rivals', when: { on: 'previous' }, let: rivals },
   ];
   return {
@@ -134,9 +134,9 @@ const withBehaviours = (
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
   const { contenders, waiting = [], roles: behaviours } = story.workload;
-  const all = contenderNames(contenders + permits - 1);
-  const companions = all.slice(contenders);
-  const workload = { ...story.workload, contenders: all.length };
+  const allContenders = contenderNames(contenders + permits - 1);
+  const companions = allContenders.slice(contenders);
+  const workload = { ...story.workload, contenders: allContenders.length };
   const firstEntry = story.steps.find((step) => waitsFor(step, 'enter'));
   const accompanied = {
     ...story,
@@ -160,12 +160,12 @@ const withCompanions = (story: Story, permits: number, takesOrders: boolean): St
  * with all others, so only c1 reads. If a story names no contender, every second one reads.
  */
 const withReaders = (story: Story): Story => {
-  const everyOther = contenderNames(story.workload.contenders).filter(
+  const everySecondContender = contenderNames(story.workload.contenders).filter(
     (_, index) => index % 2 === 0,
   );
   return withBehaviours(
     story,
-    namesContenders(story) || hasTrials(story) ? ['c1'] : everyOther,
+    namesContenders(story) || hasTrials(story) ? ['c1'] : everySecondContender,
     () => ({
       shared: true,
     }),
@@ -232,13 +232,13 @@ const withTimers = (story: Story, period: Period): Story => {
   const names = contenderNames(story.workload.contenders);
   const skew = Math.min(TIMER_SKEW, Math.floor((0.8 * length) / names.length));
   // The next job may use a new key for its own period, so steps wait for an entry on any key.
-  const anyKey = mapSteps(story, (step) =>
+  const storyOnAnyKey = mapSteps(story, (step) =>
     awaitsTakeover(step) ? { ...step, when: { on: 'event', type: 'enter' } } : step,
   );
   const lateIndex = losesLockInFailover(story) ? names.length - 1 : undefined;
   // With an offset of 1, the timers fire at 0, 0, skew, 2 * skew, and so on.
   const twinOffset = Number(names.length > 2 && !namesContenders(story));
-  const timed = withBehaviours(anyKey, names, (index) => ({
+  const timed = withBehaviours(storyOnAnyKey, names, (index) => ({
     timer: index === lateIndex ? lateTimerOf(period) : Math.max(0, index - twinOffset) * skew,
   }));
   if (length > LONGEST_AWAITED_PERIOD) {

@@ -168,10 +168,10 @@ const forRenewal = (
   // If the servers do not show the lease, it was measured by the time that a takeover took. That
   // includes the wait for the waiter's next attempt, so the real lease may be half as long. Every
   // share is then replaced by one just below a half.
-  const shareOfLease = (part: number): Millis =>
-    Math.round((isObserved ? part : 0.45) * story.workload.ttl);
-  const withShortDetentions = (unlimited: Story): Story =>
-    mapDetentions(unlimited, (atMost) => Math.min(shareOfLease(0.9), atMost));
+  const shareOfLease = (share: number): Millis =>
+    Math.round((isObserved ? share : 0.45) * story.workload.ttl);
+  const withShortDetentions = (storyToShorten: Story): Story =>
+    mapDetentions(storyToShorten, (atMost) => Math.min(shareOfLease(0.9), atMost));
   const storyExtendsLeases = isExtended(story);
   if (!storyExtendsLeases) return isUnrenewed ? withShortDetentions(story) : story;
   if (renewal === 'on-demand') return story;
@@ -204,7 +204,7 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
   // key, and why the run is skipped if no key comes.
   const atMost = story.workload.ttl + TAKEOVER_LIMIT;
   const limit = DEFAULT_LIMIT + EARLIER_QUERIES * atMost;
-  const leftOut = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
+  const skipReason = `${scenario} delays all replies, and the lock wrote no key within ${duration(limit)}. It probably sends several requests before that`;
   return mapSteps(story, ({ landsWithin, losesKey, ...step }, index): Step => {
     const { when } = step;
     const follows = (earlierIndex: number): boolean => earlierIndex >= 0 && index > earlierIndex;
@@ -216,7 +216,7 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
         'inject' in step && { inject: { ...step.inject, atMost } }),
       ...(follows(withholdsRepliesAt) &&
         when.on === 'key' &&
-        when.state === 'present' && { limit, leftOut }),
+        when.state === 'present' && { limit, leftOut: skipReason }),
       // A story that is also meant for locks without a lease waits until a contender has been
       // refused several times. But a program may ask seldom, and need not report refusals. If its
       // lock has a lease, the step waits for that contender's exit instead.

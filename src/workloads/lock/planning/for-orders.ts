@@ -12,7 +12,7 @@ export const forOrders = (story: Story, lock: LockProfile): Story =>
   lock.hasLease ? story : withRepeatedLoss(story);
 
 /** The numbers in the names of the repeated steps. */
-const REPETITIONS = [2, 3];
+const REPETITION_NUMBERS = [2, 3];
 /**
  * How long a repeated step waits for its holder. That is enough to finish a hold, or to start a
  * program again. If the lock stays taken, the story goes on, and the judge's liveness check reports
@@ -28,25 +28,26 @@ const REPETITION_LIMIT: Millis = 15_000;
  */
 const withRepeatedLoss = (story: Story): Story => {
   const { steps, workload } = story;
-  const [loss, last] = steps.slice(-2);
-  if (!loss || !last || !('inject' in loss)) return story;
-  const isBriefLoss = loss.for !== undefined && injects(loss, 'closesConnections');
+  const [lossStep, lastStep] = steps.slice(-2);
+  if (!lossStep || !lastStep || !('inject' in lossStep)) return story;
+  const isBriefLoss = lossStep.for !== undefined && injects(lossStep, 'closesConnections');
   if (!isBriefLoss) return story;
-  const holder = last.when.on === 'event' && onlyAwaitsExit(last) ? last.when.by : undefined;
+  const holder =
+    lastStep.when.on === 'event' && onlyAwaitsExit(lastStep) ? lastStep.when.by : undefined;
   // The connection that is closed must belong to the holder that the story waits for.
-  if (holder === undefined || loss.inject['from'] !== holder) return story;
+  if (holder === undefined || lossStep.inject['from'] !== holder) return story;
   // The holder must enter several times, so its limit on attempts is removed.
   const { attempts: _, ...behaviour } = workload.roles?.[holder] ?? {};
-  const repetitions = REPETITIONS.map(
+  const repetitions = REPETITION_NUMBERS.map(
     (number): Step => ({
-      ...loss,
-      name: `${loss.name}-${number}`,
+      ...lossStep,
+      name: `${lossStep.name}-${number}`,
       when: { on: 'event', type: 'enter', by: holder },
       atLatest: REPETITION_LIMIT,
     }),
   );
-  const end: Step = {
-    name: last.name,
+  const newLastStep: Step = {
+    name: lastStep.name,
     when: { on: 'event', type: 'exit' },
     atLatest: REPETITION_LIMIT,
     let: [],
@@ -54,8 +55,8 @@ const withRepeatedLoss = (story: Story): Story => {
   return {
     ...story,
     workload: { ...workload, roles: { ...workload.roles, [holder]: behaviour } },
-    steps: [...steps.slice(0, -1), ...repetitions, end],
+    steps: [...steps.slice(0, -1), ...repetitions, newLastStep],
     // Only the first loss has to hit a held lock for the run to count.
-    coverage: { ...story.coverage, faultsMeetLiveLock: [loss.name] },
+    coverage: { ...story.coverage, faultsMeetLiveLock: [lossStep.name] },
   };
 };

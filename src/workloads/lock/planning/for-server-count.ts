@@ -18,7 +18,7 @@ const SERVER_OF_THREE: Readonly<Record<string, string>> = {
   'redis-5': 'redis-3',
 };
 
-const ofThree = (nodes: NodeSelector): NodeSelector => {
+const nodesOnThreeServers = (nodes: NodeSelector): NodeSelector => {
   // A selector is one name or a list. Words such as `all` stay as they are.
   const [first = '', ...more] = new Set(
     [nodes].flat().map((name) => SERVER_OF_THREE[name] ?? name),
@@ -26,23 +26,23 @@ const ofThree = (nodes: NodeSelector): NodeSelector => {
   return more.length === 0 ? first : [first, ...more];
 };
 
-const faultOfThree = (fault: FaultSpec): FaultSpec =>
+const faultOnThreeServers = (fault: FaultSpec): FaultSpec =>
   fault['nodes'] === undefined
     ? fault
-    : { ...fault, nodes: ofThree(fault['nodes'] as NodeSelector) };
+    : { ...fault, nodes: nodesOnThreeServers(fault['nodes'] as NodeSelector) };
 
-const triggerOfThree = (when: Trigger): Trigger =>
-  when.on === 'key' ? { ...when, nodes: ofThree(when.nodes) } : when;
+const triggerOnThreeServers = (when: Trigger): Trigger =>
+  when.on === 'key' ? { ...when, nodes: nodesOnThreeServers(when.nodes) } : when;
 
-const stepOfThree = (step: Step): Step => {
-  const when = triggerOfThree(step.when);
+const stepOnThreeServers = (step: Step): Step => {
+  const when = triggerOnThreeServers(step.when);
   return 'inject' in step
-    ? { ...step, when, inject: faultOfThree(step.inject) }
+    ? { ...step, when, inject: faultOnThreeServers(step.inject) }
     : { ...step, when };
 };
 
 export const forServerCount = (story: Story, servers: number): Story => {
   if (story.servers?.independent === servers) return story;
-  const steps = servers === 3 ? story.steps.map(stepOfThree) : story.steps;
+  const steps = servers === 3 ? story.steps.map(stepOnThreeServers) : story.steps;
   return { ...story, servers: { ...story.servers, independent: servers }, steps };
 };

@@ -38,13 +38,13 @@ export const scaleBehaviourToLease = (
   ttl: Millis,
 ): Behaviour => {
   const ratio = ttl / originalTtl;
-  const longer = (time: Millis): Millis =>
+  const scaleHold = (time: Millis): Millis =>
     time > originalTtl
       ? Math.round(Math.max(time, Math.min(time * ratio, ttl + LONGEST_PAST_LEASE)))
       : time;
   return {
     ...behaviour,
-    ...(hold && { hold: [longer(hold[0]), longer(hold[1])] }),
+    ...(hold && { hold: [scaleHold(hold[0]), scaleHold(hold[1])] }),
     ...(extend && { extend: { ...extend, every: Math.round(extend.every * Math.min(1, ratio)) } }),
   };
 };
@@ -64,9 +64,9 @@ export const withTtl = (story: Story, ttl: Millis): Story => {
  * Makes each holder work for the time of `--work`. If the lock renews on demand, its holders extend
  * their leases meanwhile.
  */
-export const withHoldTime = (story: Story, holdTime: Millis, renewable: boolean): Story => {
+export const withHoldTime = (story: Story, holdTime: Millis, renewsOnDemand: boolean): Story => {
   const { steps, workload, recovery } = story;
-  const renewal: Extension | undefined = renewable
+  const renewal: Extension | undefined = renewsOnDemand
     ? { every: Math.round(workload.ttl / 3), onRefusal: 'stay' }
     : undefined;
   const behaviours = askerNames(workload).map((name): [string, Behaviour] => {

@@ -13,7 +13,7 @@ import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import { hasFault, leasesAwaited } from '../../../run/planning/story-steps.ts';
 
 const WAIT_WORTH_MENTIONING: Millis = 60_000;
-const MOSTLY_IDLE: Millis = 20_000;
+const WAIT_OF_MOSTLY_IDLE_RUN: Millis = 20_000;
 
 /** The longest time that this run may spend waiting for leases to end. */
 const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): Millis => {
@@ -49,35 +49,35 @@ export const fixedLeaseTime = (plan: RunPlan): Millis =>
 export const waitsForLongLease = (plan: RunPlan): boolean =>
   (applicationOf(plan.workload.lock?.customLock?.traits)
     ? timeWaitingForLease(plan)
-    : fixedLeaseTime(plan)) >= MOSTLY_IDLE;
+    : fixedLeaseTime(plan)) >= WAIT_OF_MOSTLY_IDLE_RUN;
 
 /**
  * Says that `--ttl` has no effect on a lock with a fixed lease. Undefined if that does not apply.
  */
 export const fixedLeaseInWords = (
   [plan]: readonly RunPlan[],
-  requested: Millis | undefined,
+  requestedTtl: Millis | undefined,
 ): string | undefined => {
-  if (!plan || requested === undefined) return undefined;
+  if (!plan || requestedTtl === undefined) return undefined;
   const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
   // `askedTtl` is set if the test could only measure the lease, and is the LOCK_TTL_MS of that
   // measurement. Such a lease may well follow from `--ttl`.
-  if (typeof ownTtl !== 'number' || askedTtl !== undefined || ownTtl === requested) {
+  if (typeof ownTtl !== 'number' || askedTtl !== undefined || ownTtl === requestedTtl) {
     return undefined;
   }
-  return `--ttl ${requested} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
+  return `--ttl ${requestedTtl} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
 };
 
 /** Says which lease `--work` is compared with, if the user has not chosen one. */
 export const comparedLeaseInWords = (
   plans: readonly RunPlan[],
   holdTime: Millis | undefined,
-  requested: Millis | undefined,
+  requestedTtl: Millis | undefined,
 ): string | undefined => {
   const plan = plans.find(
     ({ workload: { lock }, story }) => lock?.customLock && lock.lease && isLongWork(story),
   );
-  if (!plan || holdTime === undefined || requested !== undefined) return undefined;
+  if (!plan || holdTime === undefined || requestedTtl !== undefined) return undefined;
   const usesAskedLease = plan.workload.program?.traits.ownTtl === undefined;
   if (!usesAskedLease) return undefined;
   const { workload, story } = plan;
@@ -90,14 +90,14 @@ export const comparedLeaseInWords = (
  * are none.
  */
 export const longLeaseInWords = (plans: readonly RunPlan[]): string | undefined => {
-  const long = plans
+  const longWaits = plans
     .map((plan) => ({ plan, time: fixedLeaseTime(plan) }))
     .filter(({ time }) => time >= WAIT_WORTH_MENTIONING);
-  const [first] = long;
+  const [first] = longWaits;
   if (!first) return undefined;
   const { workload, story } = first.plan;
   const names = list(
-    long.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`),
+    longWaits.map(({ plan, time }) => `${plan.scenario.name} (up to ${duration(time)})`),
   );
   const lease = duration(story.workload.ttl);
   const { askedTtl = 0 } = workload.program?.traits ?? {};

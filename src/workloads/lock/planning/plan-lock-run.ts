@@ -61,16 +61,16 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
   const definition = extraTopology
     ? { ...namedLock, topologies: [...namedLock.topologies, extraTopology] }
     : namedLock;
-  const { topology, story: chosen } = chooseStory(scenario, definition, externalServers);
-  if (testsData(chosen)) {
+  const { topology, story: chosenStory } = chooseStory(scenario, definition, externalServers);
+  if (testsData(chosenStory)) {
     throw new UsageError(
       `${scenario.name} has a trial of the data, which only \`test\` and --replay can run`,
     );
   }
-  const contract = contractOf(definition, overrides.contract, chosen.workload.contract);
+  const contract = contractOf(definition, overrides.contract, chosenStory.workload.contract);
 
   // These two adapters come first, because they decide whether the story fits.
-  let original = chosen;
+  let original = chosenStory;
   if (!isReplay(overrides)) {
     original = withDeathAtEntry(original, contract, definition);
     original = forKeptLock(original, scenario.name, definition, overrides.chosen);

@@ -42,10 +42,10 @@ export const checkBytesWereSent = (
   { environment }: PreflightOptions,
 ): void => {
   if (usedServers.size > 0) return;
-  const closed =
+  const closedLinksInWords =
     blocked.size === 0 ? '' : ` while its routes to ${list([...blocked])} were closed, and`;
   throw new BypassError(
-    `${name} got its lock${closed} without sending a byte to the test's servers, so no fault would reach it`,
+    `${name} got its lock${closedLinksInWords} without sending a byte to the test's servers, so no fault would reach it`,
     {
       hint: `Does it read ${list(Object.keys(environment)) || 'its addresses'}? Check the spelling, and that it falls back to no default address.`,
     },

@@ -75,7 +75,7 @@ export const inspectFirstHold = async (
   on: TopologyKind,
   keysBefore: Keys,
   enter: EventOf<'enter'>,
-  { contract: stated, say, ttl }: PreflightOptions,
+  { contract: statedContract, say, ttl }: PreflightOptions,
 ): Promise<FirstHold> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
@@ -84,7 +84,7 @@ export const inspectFirstHold = async (
   const keyEventsAtEntry = await servers.keyEvents();
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
-  let reported = await reportedTraits(contenders, name, stated);
+  let reported = await reportedTraits(contenders, name, statedContract);
   const { word: printedName } = reported;
   const heldKeys = await findCandidates(bed, name, reported, keysBefore, keysAtEntry);
   const { held, candidates } = heldKeys;
@@ -110,7 +110,7 @@ export const inspectFirstHold = async (
     // If the second instance got the lock although the keys have stayed, they are other data, such
     // as a counter. In a database, the real lock may always be some other row.
     if (servers.hasRecords || (!hasElections && hasReleased(bed))) throw new UnseenLock();
-    if (!hasElections) throw keyStays(name, candidates[0]);
+    if (!hasElections) throw keyStaysError(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
     released = candidates;
@@ -144,13 +144,14 @@ const whyNoKey = async (
   { printedName, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
 ): Promise<Error> => {
   const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
-  const isElsewhere = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
-  const keyGone = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
+  const usesOtherServers = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
+  const keyGoneError = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
   // A key was removed before the entry. It was the lock only if a second instance can now get in.
-  const wasLockLost = keyGone && (await admitsSecondInstance(bed, name, printedName, acquireTime));
+  const wasLockLost =
+    keyGoneError && (await admitsSecondInstance(bed, name, printedName, acquireTime));
   await endHold(bed, name, printedName);
-  if (wasLockLost) return keyGone;
-  return isElsewhere ? noKeyFound(name, on) : new UnseenLock();
+  if (wasLockLost) return keyGoneError;
+  return usesOtherServers ? noKeyFound(name, on) : new UnseenLock();
 };
 
 /** Starts the second instance, and tells whether it enters while the first one is inside. */
@@ -162,7 +163,7 @@ const admitsSecondInstance = async (
 ): Promise<boolean> => {
   bed.startSecondInstance();
   await checkSecondInstanceAsks(bed, name, printedName);
-  const limit = FREE_GRANT + 2 * acquireTime;
+  const limit = FREE_LOCK_GRANT_TIME + 2 * acquireTime;
   return (
     (await awaitEntry(bed, 'a second instance to be kept out', SECOND_INSTANCE, limit)) !==
     undefined
@@ -179,10 +180,10 @@ const leaseOfSecondInstance = (
   { held, candidates }: HeldKeys,
   requested: Millis | undefined,
 ): Millis | undefined => {
-  const readsTtl =
+  const canUseShortLease =
     observedLeaseOf([held], keyOfLock(printedName, held, candidates)).ownTtl === undefined &&
     !clientsOf(on)?.sessions;
-  return readsTtl ? shortLeaseOn(on, requested) : undefined;
+  return canUseShortLease ? shortLeaseOn(on, requested) : undefined;
 };
 
 /** A leader, and a lock for periodic work, are allowed to leave their key in place. */
@@ -247,7 +248,7 @@ const awaitRelease = async (
   return removed;
 };
 
-const keyStays = (name: string, key: string | undefined): UsageError =>
+const keyStaysError = (name: string, key: string | undefined): UsageError =>
   new UsageError(`${name} still had its key ${key} ${RELEASE_LIMIT / 1_000} s after the hold`, {
     hint: 'Does it release the lock, and over the connection that took it? If it is meant to keep it, add --leader or --once-per.',
   });
@@ -275,7 +276,7 @@ const hasReleased = ({ events }: PreflightBed): boolean =>
   events.some((event) => event.type === 'ok' && event.f === 'release');
 
 /** An instance gets a free lock within this time. */
-const FREE_GRANT: Millis = 1_000;
+const FREE_LOCK_GRANT_TIME: Millis = 1_000;
 
 /**
  * Whether the first instance has finished its release, and the second one stays out until the key
@@ -288,7 +289,7 @@ const blocksSecondInstance = async (
 ): Promise<boolean> => {
   if (!hasReleased(bed)) return false;
   await checkSecondInstanceAsks(bed, name, printedName);
-  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, FREE_GRANT);
+  const secondEnteredAt = await handTo(bed, SECOND_INSTANCE, FREE_LOCK_GRANT_TIME);
   return secondEnteredAt === undefined || hasExpired(printedName, await bed.servers.keyEvents());
 };
 

@@ -128,29 +128,33 @@ const noGrantError = (
       },
     );
   }
-  const change = bed.events.findLast((event) => event.type === 'change');
+  const lastKeyChange = bed.events.findLast((event) => event.type === 'change');
   const hasAskedForLock = bed.events.some(({ type }) => type === 'invoke');
-  if (hasAskedForLock && change?.type === 'change' && change.what === 'deleted') {
+  if (hasAskedForLock && lastKeyChange?.type === 'change' && lastKeyChange.what === 'deleted') {
     return new AbandonedAttemptError(
-      `${name} set ${change.key}, deleted it again, and did not report that it has the lock`,
+      `${name} set ${lastKeyChange.key}, deleted it again, and did not report that it has the lock`,
       {
         hint: 'Print `enter KEY` after each grant. If it does, its lock gave up the attempt and hangs: a short time limit may have run out on a busy machine.',
       },
     );
   }
   const lastLine = bed.lastLineOf(FIRST_INSTANCE);
-  const output = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
-  const printed = lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`;
+  const outputHint = lastLine === undefined ? '' : ` Its output is in ${bed.keepLogs()}.`;
+  const lastLineInWords =
+    lastLine === undefined ? 'It printed nothing' : `Its last line: ${lastLine}`;
   if (hasAskedForLock || !mayBeApplication) {
-    return new InfrastructureError(`${name} did not report that it has the lock. ${printed}`, {
-      hint: `Print \`enter KEY\` after each grant, and flush the output.${output}`,
-    });
+    return new InfrastructureError(
+      `${name} did not report that it has the lock. ${lastLineInWords}`,
+      {
+        hint: `Print \`enter KEY\` after each grant, and flush the output.${outputHint}`,
+      },
+    );
   }
   // Nothing has shown a lock, so this is most likely a service or a worker that waits for work.
   return new InfrastructureError(
     `${name} started, but showed no work that the test could follow, so nothing was tested`,
     {
-      hint: `${printed}.${output} What the test needs depends on your program:`,
+      hint: `${lastLineInWords}.${outputHint} What the test needs depends on your program:`,
       choices: WAYS_TO_SHOW_WORK,
     },
   );

@@ -148,12 +148,12 @@ interface Experiment {
  * refused, so the lease was still running then.
  */
 const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
-  const refused = events.findLast(
+  const lastRefusedQuery = events.findLast(
     (event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME,
   );
   return {
     by: 'lease',
-    minLease: nanosToMillis(Math.max(0, (refused?.at ?? from) - from)),
+    minLease: nanosToMillis(Math.max(0, (lastRefusedQuery?.at ?? from) - from)),
     maxLease: nanosToMillis(to - from),
   } as const;
 };
@@ -217,7 +217,7 @@ export const measureEnd = async (
   // First experiment: kill the holder.
   const killedAt = bed.now;
   await contenders.kill(FIRST_INSTANCE, 'the preflight killed it');
-  const hasOutlived = isKeyVisible && (await outlivesHolder(bed, key));
+  const keyOutlivedHolder = isKeyVisible && (await outlivesHolder(bed, key));
   const takenAt = await awaitEntry(
     bed,
     'the lock of a killed holder to end',
@@ -228,7 +228,7 @@ export const measureEnd = async (
   const timedLease = leaseBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   // If the key has outlived its holder, the lease is taken to be at least half of the time until
   // the rival entered (`leastRemaining`), even if no refusal shows that.
-  const leaseAfterKill = hasOutlived
+  const leaseAfterKill = keyOutlivedHolder
     ? {
         ...timedLease,
         minLease: Math.max(timedLease.minLease, leastRemaining(timedLease.maxLease)),
@@ -251,7 +251,7 @@ export const measureEnd = async (
   );
   const workedFrom = await freshHold(SECOND_INSTANCE);
   // The lease, the time for the rival to enter, and a margin for a server that ends leases late.
-  const longWork =
+  const workTime =
     leaseAfterKill.maxLease +
     intrusionLimit +
     Math.max(0.3 * leaseAfterKill.maxLease, Math.min(leaseAfterKill.maxLease, LATE_EXPIRY));
@@ -259,7 +259,7 @@ export const measureEnd = async (
     bed,
     'the lock of a working holder to end, unless it is renewed',
     FIRST_INSTANCE,
-    longWork,
+    workTime,
   );
   if (lostAt !== undefined) {
     return {
@@ -334,10 +334,10 @@ export const isLeaseRenewed = async (
     (keys.get(key) ?? []).map(({ pttl = FOR_EVER }) => pttl).filter((pttl) => pttl >= 0);
   // Independent servers get a key at different times, so a renewal must move the end beyond
   // the latest one, and on a quorum of them.
-  const left = inValue ?? Math.max(...timesLeft(keysAtStart));
+  const longestTimeLeft = inValue ?? Math.max(...timesLeft(keysAtStart));
   // No server has the key with a time to live.
-  if (!Number.isFinite(left)) return false;
-  const end = bed.now + millisToNanos(left + step) + CLOCK_ERROR;
+  if (!Number.isFinite(longestTimeLeft)) return false;
+  const end = bed.now + millisToNanos(longestTimeLeft + step) + CLOCK_ERROR;
   for (const limit = Math.min(end, bed.now + millisToNanos(LONGEST_LEASE)); bed.now < limit; ) {
     await bed.rest(LOOK_INTERVAL, 'its holder to renew its lease');
     const at = bed.now;

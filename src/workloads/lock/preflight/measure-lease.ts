@@ -10,7 +10,7 @@ import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.
 import { sourceInWords } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
@@ -100,13 +100,13 @@ const awaitReadiness = async (
   say: (line: string) => void,
 ): Promise<void> => {
   // An application prints no `enter`. It shows its hold by calling WORK_URL.
-  const isEntered = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
-  if (await bed.next(FIRST_GRANT, isEntered, SILENT_WAIT)) return;
+  const showsHold = (event: HistoryEvent): boolean => isEnter(event) || bed.hasCalls;
+  if (await bed.next(FIRST_GRANT, showsHold, SILENT_WAIT)) return;
   const lastLine = bed.lastLineOf(FIRST_INSTANCE);
   say(
     `${name} has not got its lock yet. Its servers get ${duration(READINESS_LIMIT)} to become ready.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
   );
-  await bed.next(FIRST_GRANT, isEntered, READINESS_LIMIT - SILENT_WAIT);
+  await bed.next(FIRST_GRANT, showsHold, READINESS_LIMIT - SILENT_WAIT);
 };
 
 /**
@@ -283,15 +283,20 @@ const measureLease = async (
       );
     case 'lease': {
       const ownTtl = roundedUp(end.maxLease);
-      const renewal = end.renews
+      const renewalInWords = end.renews
         ? ' without a sign of its holder, which renews it'
         : ', and its holder does not renew it';
-      const closing = end.endsWithConnection ? " It also ends with its holder's connection." : '';
-      return announce(`The lock of ${name} ends within ${duration(ownTtl)}${renewal}.${closing}`, {
-        ownTtl,
-        ...(end.endsWithConnection && { endsWithConnection: true }),
-        ...(end.renews && { renews: true }),
-      });
+      const connectionInWords = end.endsWithConnection
+        ? " It also ends with its holder's connection."
+        : '';
+      return announce(
+        `The lock of ${name} ends within ${duration(ownTtl)}${renewalInWords}.${connectionInWords}`,
+        {
+          ownTtl,
+          ...(end.endsWithConnection && { endsWithConnection: true }),
+          ...(end.renews && { renews: true }),
+        },
+      );
     }
   }
 };

@@ -14,7 +14,7 @@ import {
 } from '../../../model/custom-lock.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';

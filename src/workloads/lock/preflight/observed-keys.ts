@@ -77,8 +77,8 @@ const REMOVAL_WORDS: Readonly<Record<string, string>> = { del: 'been deleted', e
 
 /** The latest removal of a key that contains the printed name, or else of any key. */
 const lastRemovalIn = (printedName: string, events: EventsByNode) => {
-  const removals = [...events].flatMap(([node, all]) =>
-    all.flatMap(({ key, what }) =>
+  const removals = [...events].flatMap(([node, eventsOfNode]) =>
+    eventsOfNode.flatMap(({ key, what }) =>
       REMOVAL_WORDS[what] ? [{ node, key, how: REMOVAL_WORDS[what] }] : [],
     ),
   );
@@ -142,11 +142,11 @@ export const releasedBeforeEnter = (
 const awaitKeys = async (
   bed: PreflightBed,
   keys: readonly string[],
-  condition: (now: Keys, key: string) => boolean,
+  condition: (reading: Keys, key: string) => boolean,
 ): Promise<readonly string[]> => {
   for (const end = bed.now + millisToNanos(RELEASE_LIMIT); bed.now < end; ) {
-    const now = await bed.servers.keys();
-    const matching = keys.filter((key) => condition(now, key));
+    const reading = await bed.servers.keys();
+    const matching = keys.filter((key) => condition(reading, key));
     if (matching.length > 0) return matching;
     await pause(KEY_POLL_INTERVAL);
   }
@@ -159,13 +159,13 @@ export const releasedKeys = (
   held: Keys,
   keys: readonly string[],
 ): Promise<readonly string[]> =>
-  awaitKeys(bed, keys, (now, key) => contentIn(now, key) !== contentIn(held, key));
+  awaitKeys(bed, keys, (reading, key) => contentIn(reading, key) !== contentIn(held, key));
 
 /** Waits until one or more of these keys are gone. */
 export const removedKeys = (
   bed: PreflightBed,
   keys: readonly string[],
-): Promise<readonly string[]> => awaitKeys(bed, keys, (now, key) => !now.has(key));
+): Promise<readonly string[]> => awaitKeys(bed, keys, (reading, key) => !reading.has(key));
 
 /**
  * Derives the lease from the longest time to live that was seen, which is negative for a key that
@@ -202,7 +202,7 @@ export const observedLeaseOf = (
 /** A holder that renews its session does so before this share of the session's time is over. */
 const RENEWAL_SHARE = 0.75;
 const RENEWAL_LIMIT: Millis = 60_000;
-const RENEWAL_INTERVAL: Millis = 250;
+const SESSION_POLL_INTERVAL: Millis = 250;
 
 /**
  * The lease of a lock that belongs to a session. If the servers count renewals, this waits to see
@@ -218,8 +218,8 @@ export const leaseOfSession = async (
   const isKeptAliveByConnection = renewals === undefined;
   let renews = isKeptAliveByConnection;
   const limit = Math.min(RENEWAL_LIMIT, RENEWAL_SHARE * ttl);
-  for (let waited = 0; !renews && waited < limit; waited += RENEWAL_INTERVAL) {
-    await bed.rest(RENEWAL_INTERVAL, 'its holder to renew its session');
+  for (let waited = 0; !renews && waited < limit; waited += SESSION_POLL_INTERVAL) {
+    await bed.rest(SESSION_POLL_INTERVAL, 'its holder to renew its session');
     const session = await bed.servers.session(key);
     if (!session) break;
     renews = (session.renewals ?? 0) > (renewals ?? 0);

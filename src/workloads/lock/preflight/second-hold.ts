@@ -32,7 +32,7 @@ import type { Keys, ServerInspector } from './server-inspector.ts';
  * Scenarios keep contenders waiting in a queue this long, so the preflight checks whether a waiter
  * gives up sooner.
  */
-const QUEUE_PATIENCE: Millis = 2_500;
+const QUEUE_WATCH_TIME: Millis = 2_500;
 
 /**
  * @returns all traits of the lock
@@ -73,14 +73,18 @@ export const inspectSecondHold = async (
     acquireTime,
     key,
     handOver: repeatsValue || isConfined,
-    minWatchTime: patienceOn(on),
+    minWatchTime: minWatchTimeOn(on),
     contract,
     say,
   };
-  const { value: secondValue, ...waiterTraits } = await competeForLock(bed, name, competition);
+  const { value: valueOfSecondInstance, ...waiterTraits } = await competeForLock(
+    bed,
+    name,
+    competition,
+  );
   // The first instance wrote the same value twice, and the second was not seen to write this row.
   // So the row belongs to one instance, and is not the lock.
-  if (isRow && repeatsValue && secondValue === undefined && !contract.leader) {
+  if (isRow && repeatsValue && valueOfSecondInstance === undefined && !contract.leader) {
     throw new UnseenLock();
   }
   // A time in the key's value is a lease only if waiters read that value.
@@ -108,7 +112,8 @@ export const inspectSecondHold = async (
     key,
     ...measuredLease,
     ...(isPermanent(keysWhenFree, key) && { staysWhenFree: true }),
-    sameValue: repeatsValue && (secondValue === undefined || secondValue === value),
+    sameValue:
+      repeatsValue && (valueOfSecondInstance === undefined || valueOfSecondInstance === value),
     ...waiterTraits,
     ...durability,
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
@@ -147,7 +152,8 @@ const leaseStoredIn = (
  * How long a waiter is watched at least, to see whether it gives up. That matters only on servers
  * where locks commonly have a queue.
  */
-const patienceOn = (on: TopologyKind): Millis => (hasAbility(on, 'queues') ? QUEUE_PATIENCE : 0);
+const minWatchTimeOn = (on: TopologyKind): Millis =>
+  hasAbility(on, 'queues') ? QUEUE_WATCH_TIME : 0;
 
 const isPermanent = (keys: Keys, key: string): boolean => keys.has(key) && !expires(keys, key);
 

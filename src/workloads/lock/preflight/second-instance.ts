@@ -73,7 +73,7 @@ type EntriesByNode = ReadonlyMap<string, LockEntries>;
  * @param first the entries on the servers while only the first instance held it
  * @throws UsageError if the servers knew of both holders, as for a semaphore
  */
-const checkOneHolder = async (
+const checkIsNoSemaphore = async (
   bed: PreflightBed,
   name: string,
   first: EntriesByNode,
@@ -88,20 +88,20 @@ const checkOneHolder = async (
     // A semaphore's server knows of both holders: one entry counts 1, 2, 1 and 0 in these four
     // readings, or each holder has an entry of its own. A mutex that has failed shows neither, and
     // its bug is left for the runs to prove.
-    const shared = entriesOfHolders({
+    const holderEntries = entriesOfHolders({
       first: entriesIn(first),
       both: entries,
       second: entriesIn(second),
       nobody: entriesIn(nobody),
     });
-    if (shared.length === 0) continue;
-    const isCount = shared.length === 1;
+    if (holderEntries.length === 0) continue;
+    const isCount = holderEntries.length === 1;
     const otherCause = isCount
       ? ''
       : " Or do the instances give their lock different names, as Python's hash() does in each process?";
     throw new UsageError(
       `${name} let two instances hold the lock at once, and ${node} ${isCount ? 'counts them' : 'has an entry for each'} ` +
-        `(${list(shared.map(shorten))}), as for a semaphore or a read lock`,
+        `(${list(holderEntries.map(shorten))}), as for a semaphore or a read lock`,
       { hint: `${SEMAPHORE_QUESTION}${otherCause}` },
     );
   }
@@ -135,8 +135,8 @@ const joinsQueue = async (
   signal: AbortSignal,
 ): Promise<boolean> => {
   while (!signal.aborted) {
-    const now = await bed.servers.entries();
-    const hasNewEntry = [...now].some(([node, entries]) =>
+    const reading = await bed.servers.entries();
+    const hasNewEntry = [...reading].some(([node, entries]) =>
       [...entries.keys()].some((entry) => !before.get(node)?.has(entry)),
     );
     if (hasNewEntry) return true;
@@ -171,7 +171,7 @@ export const competeForLock = async (
     // Two holders are fine for a semaphore or a read lock. In a mutex they are a bug for the runs
     // to prove.
     if (!hasOneHolder(contract)) return {};
-    await checkOneHolder(bed, name, entriesOfFirstHolder);
+    await checkIsNoSemaphore(bed, name, entriesOfFirstHolder);
     say(`${name} let two instances in at once without a fault. ${SEMAPHORE_QUESTION}`);
     return {};
   }

@@ -107,11 +107,11 @@ export const completeLease = async (
   const { holderKey, otherKeys } = isExclusive
     ? { holderKey: key, otherKeys: [] }
     : await otherKeysOf(bed, lock);
-  const known = { ...shownLease, ...(otherKeys.length > 0 && { otherKeys }) };
-  if (hasSession) return known;
+  const knownTraits = { ...shownLease, ...(otherKeys.length > 0 && { otherKeys }) };
+  if (hasSession) return knownTraits;
   // The key never expires, or too late to wait for. Any real lease is then a hidden one.
   if (ownTtl === null || ownTtl > LONGEST_LEASE) {
-    return { ...known, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
+    return { ...knownTraits, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
   }
   const renews = await isLeaseRenewed(bed, {
     key: holderKey,
@@ -128,9 +128,13 @@ export const completeLease = async (
     ownTtl > limit &&
     hasAbility(on, 'redis') &&
     mayReadValue(bed.events, SECOND_INSTANCE);
-  const hidden = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
+  const hiddenLease = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.
-  return { ...known, ...(renews && { renews }), ...(hidden.ownTtl === PREFLIGHT_TTL && hidden) };
+  return {
+    ...knownTraits,
+    ...(renews && { renews }),
+    ...(hiddenLease.ownTtl === PREFLIGHT_TTL && hiddenLease),
+  };
 };
 
 /** How many servers must have the key for the lock to be held. */

@@ -62,6 +62,6 @@ export const entriesOfHolders = (readings: EntryReadings): readonly string[] => 
     return [firstHoldersEntry, secondHoldersEntry];
   // Otherwise one entry may count the holders. The other readings are searched too, since a count
   // of free permits may be zero, and its key missing, while both hold the lock.
-  const all = new Set([...entries, ...first.keys(), ...nobody.keys()]);
-  return [...all].filter((entry) => countsHolders(entry, readings)).slice(0, 1);
+  const possibleCounters = new Set([...entries, ...first.keys(), ...nobody.keys()]);
+  return [...possibleCounters].filter((entry) => countsHolders(entry, readings)).slice(0, 1);
 };

@@ -59,41 +59,46 @@ export const outcomeOfBatch = async (
   result: RunResult,
   trials: readonly PlannedTrial[],
 ): Promise<LockBatchOutcome> => {
-  const firstLines = new Map<string, number>();
-  const ends = new Map<string, Milestone['what']>();
+  const firstLineByTrial = new Map<string, number>();
+  const lastMilestoneByTrial = new Map<string, Milestone['what']>();
   /**
    * How often each trial began its phase. It begins again, at an earlier query, if its own does not
    * come.
    */
-  const starts = new Map<string, number>();
+  const phaseStartsByTrial = new Map<string, number>();
   /** The trials that ran a probe, which may enter no phase. */
   const probed = new Set<string>();
   const faultLines: number[] = [];
   await new HistoryReader(join(result.folder, 'history.jsonl')).read((event, line) => {
     if (event.type === 'fault' && event.phase === 'inject') faultLines.push(line);
     if (event.type !== 'milestone') return;
-    if (event.what === 'triggered') firstLines.set(event.step, line);
-    if (event.what === 'entered-phase') starts.set(event.step, (starts.get(event.step) ?? 0) + 1);
+    if (event.what === 'triggered') firstLineByTrial.set(event.step, line);
+    if (event.what === 'entered-phase')
+      phaseStartsByTrial.set(event.step, (phaseStartsByTrial.get(event.step) ?? 0) + 1);
     if (event.what === 'probing') probed.add(event.step);
-    ends.set(event.step, event.what);
+    lastMilestoneByTrial.set(event.step, event.what);
   });
-  const reached = trials.filter(({ name }) => firstLines.has(name));
-  const suspicions = causesIn(result, trials, [...ends.values()].includes('stuck')).map((cause) => {
+  const reached = trials.filter(({ name }) => firstLineByTrial.has(name));
+  const suspicions = causesIn(
+    result,
+    trials,
+    [...lastMilestoneByTrial.values()].includes('stuck'),
+  ).map((cause) => {
     // The numbers of the lines that prove the bug.
-    const proof = firstFindingOf(cause, result)?.lines ?? [];
-    const lastLine = Math.max(0, ...proof);
+    const proofLines = firstFindingOf(cause, result)?.lines ?? [];
+    const lastLine = Math.max(0, ...proofLines);
     // A bug may show only when the next trial has begun. It still belongs to the latest fault, if
     // that is in its proof.
-    const latestFault = faultLines.findLast((line) => line <= lastLine);
+    const latestFaultLine = faultLines.findLast((line) => line <= lastLine);
     // A hung instance is the exception. It shows only in the roll call at the end of the run, so
     // the first fault in its proof is blamed.
     const isToBlame = (line: number): boolean =>
       cause.breach && ROLL_CALL_BREACHES.includes(cause.breach)
         ? faultLines.includes(line)
-        : line === latestFault;
-    const blamedLine = proof.find(isToBlame) ?? lastLine;
+        : line === latestFaultLine;
+    const blamedLine = proofLines.find(isToBlame) ?? lastLine;
     const begunBy = (line: number): PlannedTrial[] =>
-      reached.filter(({ name }) => (firstLines.get(name) ?? 0) <= line);
+      reached.filter(({ name }) => (firstLineByTrial.get(name) ?? 0) <= line);
     return {
       bug: idOf(cause),
       cause,
@@ -102,16 +107,20 @@ export const outcomeOfBatch = async (
     };
   });
   const endedAs = (what: Milestone['what']): PlannedTrial[] =>
-    reached.filter(({ name }) => ends.get(name) === what);
+    reached.filter(({ name }) => lastMilestoneByTrial.get(name) === what);
   // A stuck trial has an answer only if a suspected or a known bug accounts for it.
   const stuck = suspicions.length > 0 ? endedAs('stuck') : [];
   // A run is ended early, in its last trial, if another run has already proved its stall.
   const stalledByKnownBug = hasRepeatedStall(result) ? reached.slice(-1) : [];
   const ended = [...new Set([...endedAs('settled'), ...stuck, ...stalledByKnownBug])];
   // A trial does not apply if its query never came, even if it then went on with an earlier one.
-  const absent = [...endedAs('missed'), ...ended.filter(({ name }) => (starts.get(name) ?? 0) > 1)];
+  const absent = [
+    ...endedAs('missed'),
+    ...ended.filter(({ name }) => (phaseStartsByTrial.get(name) ?? 0) > 1),
+  ];
   const judged = ended.filter(
-    (trial) => !absent.includes(trial) && (starts.has(trial.name) || probed.has(trial.name)),
+    (trial) =>
+      !absent.includes(trial) && (phaseStartsByTrial.has(trial.name) || probed.has(trial.name)),
   );
   // The first trial without an answer counts as a failed try. But a run with a bug is ended on
   // purpose, so then a trial that never began has not failed.

@@ -22,7 +22,7 @@ export type Variant = Pick<Trial, 'fault' | 'lasts' | 'rival' | 'sibling' | 'nex
 export const STOP: FaultSpec = { kind: 'stop-contender', contender: VICTIM };
 export const KILL: FaultSpec = { kind: 'kill-contender', contender: VICTIM };
 /** The phases that consist of one operation of the lock. */
-const CALLS = ['acquiring', 'releasing'] as const;
+const OPERATION_PHASES = ['acquiring', 'releasing'] as const;
 const NOT_WAITING = ['acquiring', 'waking', 'holding', 'releasing', 'working'] as const;
 
 /** These find most bugs, and most often at a query that changes the lock. */
@@ -49,7 +49,7 @@ export const OTHER_FAULTS: readonly Variant[] = [
   { fault: KILL, phases: NOT_WAITING },
   { fault: 'late-reply', lasts: 'lease' },
   { fault: 'close-before' },
-  { fault: 'close-before', lasts: 'timeouts', phases: CALLS },
+  { fault: 'close-before', lasts: 'timeouts', phases: OPERATION_PHASES },
   { fault: 'close-before', lasts: 'lease', phases: ['waiting', 'waking', 'holding', 'working'] },
   { fault: STOP, lasts: 'lease' },
   { fault: 'late-request', rival: 'gone', phases: ['waiting'] },
@@ -96,9 +96,9 @@ export const CANCEL_BETWEEN_QUERIES: readonly Trial[] = [
 
 /** Only the `hunt` command tries these. `next` adds a second fault at the following query. */
 export const FURTHER_FAULTS: readonly Variant[] = [
-  { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: CALLS },
-  { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: CALLS },
-  { fault: 'close-after', lasts: 'timeouts', rival: 'gone', phases: CALLS },
+  { fault: 'late-reply', lasts: 'timeouts', rival: 'gone', phases: OPERATION_PHASES },
+  { fault: 'late-request', lasts: 'timeouts', rival: 'gone', phases: OPERATION_PHASES },
+  { fault: 'close-after', lasts: 'timeouts', rival: 'gone', phases: OPERATION_PHASES },
   { fault: 'late-reply', lasts: 'lease', rival: 'gone' },
   { fault: 'close-before', lasts: 'lease', rival: 'gone', phases: ['waiting', 'holding'] },
   { fault: 'late-reply', sibling: true, rival: 'gone' },

@@ -95,15 +95,15 @@ const restOfTransactions = (
     events.flatMap((event) => (event.type === 'reply' && event.deferred ? [event.request] : [])),
   );
   const isQueued = (query?: Query): boolean => query !== undefined && deferred.has(query.id);
-  const isStart = ({ shape }: Query): boolean => shape === 'MULTI';
+  const isMulti = ({ shape }: Query): boolean => shape === 'MULTI';
   // Only connections that send Redis's MULTI count. A statement in a transaction of PostgreSQL is
   // deferred too, but it reads and locks at once, and so deserves its own faults.
   const connections = [
     ...grouped(sent, ({ node, connection }) => `${node} ${connection}`).values(),
-  ].filter((all) => all.some(isStart));
+  ].filter((all) => all.some(isMulti));
   return new Set(
     connections.flatMap((all) =>
-      all.filter((query, at) => isStart(query) || (isQueued(query) && isQueued(all[at - 1]))),
+      all.filter((query, index) => isMulti(query) || (isQueued(query) && isQueued(all[index - 1]))),
     ),
   );
 };
@@ -116,19 +116,25 @@ const scriptLoads = (
   events: readonly HistoryEvent[],
   sent: readonly Query[],
 ): ReadonlySet<Query> => {
-  const failed = new Set(
+  const unknownScriptIds = new Set(
     events.flatMap((event) =>
       event.type === 'reply' && event.errorKind === 'unknown-script' ? event.request : [],
     ),
   );
   const byContender = [...grouped(sent, ({ by }) => by).values()];
   return new Set(
-    byContender.flatMap((all) => all.filter((_, at) => failed.has(all[at - 1]?.id ?? -1))),
+    byContender.flatMap((all) =>
+      all.filter((_, index) => unknownScriptIds.has(all[index - 1]?.id ?? -1)),
+    ),
   );
 };
 
 /** The index of the event at which the step reached this milestone, or -1. */
-const lineOf = (events: readonly HistoryEvent[], step: string, what: Milestone['what']): number =>
+const indexOfMilestone = (
+  events: readonly HistoryEvent[],
+  step: string,
+  what: Milestone['what'],
+): number =>
   events.findIndex(
     (event) => event.type === 'milestone' && event.step === step && event.what === what,
   );
@@ -141,8 +147,8 @@ const queriesIn = (
 ): Query[] => {
   const { phase } = trial;
   const topics = [...sweptTopics(begin, phase), 'heartbeat'];
-  const from = lineOf(events, name, 'entered-phase');
-  const to = lineOf(events, name, 'left-phase');
+  const from = indexOfMilestone(events, name, 'entered-phase');
+  const to = indexOfMilestone(events, name, 'left-phase');
   const sent = events
     .slice(from, Math.max(from, to))
     .filter(
@@ -184,7 +190,7 @@ interface NumberedQuery {
  * shape that came before is one, which leaves A B. Bursts all look alike, so each of the first few
  * is kept.
  */
-const distinct = (queries: readonly Query[], phase: LockPhase): NumberedQuery[] => {
+const withoutRepetitions = (queries: readonly Query[], phase: LockPhase): NumberedQuery[] => {
   const seen = new Set<string>();
   const numbered = queries.map((query, index) => ({ query, number: index + 1 }));
   const isNew = ({ query: { shape, topic }, number }: NumberedQuery): boolean => {
@@ -233,17 +239,19 @@ const learnVictim = (
     ),
   );
   const victim = steps[0]?.trial.victim;
-  const played = new Map(steps.map((step) => [step.trial.phase, queriesIn(events, step, begin)]));
+  const queriesByPlayedPhase = new Map(
+    steps.map((step) => [step.trial.phase, queriesIn(events, step, begin)]),
+  );
   // An application is only watched while `working`. If it acquires and releases its lock for each
   // piece of work (`hasPhases`), its queries can be sorted into those phases afterwards.
   const sent =
     begin && isApplication(begin) && hasPhases(begin.foundLock)
-      ? byPhase(played.get('working') ?? [], events, begin)
-      : played;
+      ? byPhase(queriesByPlayedPhase.get('working') ?? [], events, begin)
+      : queriesByPlayedPhase;
   const name = steps[0]?.name ?? '';
   const eventsOfFirstStep = events.slice(
-    lineOf(events, name, 'triggered'),
-    lineOf(events, name, 'left-phase'),
+    indexOfMilestone(events, name, 'triggered'),
+    indexOfMilestone(events, name, 'left-phase'),
   );
   const isLockKnown = begin?.foundLock !== undefined;
   const senders = isApplication(begin)
@@ -267,16 +275,16 @@ const learnVictim = (
       : distinctQueries;
   let leftOut = 0;
   const queries = [...sent].flatMap(([phase, all]) => {
-    const isLong = phase === 'waiting' || phase === 'holding';
+    const isLongPhase = phase === 'waiting' || phase === 'holding';
     // The long phases get one heartbeat. A waiter with a long session may have sent none while it
     // was watched, so a holder's stands in.
-    const heartbeat = isLong
+    const heartbeat = isLongPhase
       ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat')
       : undefined;
-    const others = all.filter(({ topic }) => topic !== 'heartbeat');
+    const nonHeartbeats = all.filter(({ topic }) => topic !== 'heartbeat');
     // Each shape of a self-driven program counts only once in a phase.
     const isSelfDriven = begin?.work;
-    const distinctQueries = distinct(others, isSelfDriven ? 'working' : phase);
+    const distinctQueries = withoutRepetitions(nonHeartbeats, isSelfDriven ? 'working' : phase);
     // A starting process sends the lock's own queries last, so there the last ones are kept.
     const chosenQueries =
       phase === 'starting'
@@ -314,7 +322,7 @@ const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined):
 /** How long the step took, or 0 if it did not finish. */
 const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
   const [from, to] = (['triggered', 'settled'] as const).map(
-    (what) => events[lineOf(events, step, what)]?.at,
+    (what) => events[indexOfMilestone(events, step, what)]?.at,
   );
   return from === undefined || to === undefined ? 0 : nanosToMillis(to - from);
 };
@@ -343,9 +351,9 @@ export const learnFrom = async (
 ): Promise<LearnedLock> => {
   const events = await readEvents(history);
   const begin = events.find((event) => event.type === 'begin');
-  const warm = steps.filter(({ isCold }) => !isCold);
-  const victims = [...grouped(warm, ({ trial }) => victimOf(trial)).values()].map((victimsSteps) =>
-    learnVictim(events, victimsSteps, begin),
+  const warmSteps = steps.filter(({ isCold }) => !isCold);
+  const victims = [...grouped(warmSteps, ({ trial }) => victimOf(trial)).values()].map(
+    (victimsSteps) => learnVictim(events, victimsSteps, begin),
   );
   const queries = victims.flatMap((victim) => victim.queries);
   const firstAcquire = steps
@@ -369,7 +377,7 @@ export const learnFrom = async (
     listens: victims.some(({ listens }) => listens),
     ttl: lease ?? ttl,
     startTime: startTimeIn(events, begin),
-    warmUp: lengthOf(events, warm[0]?.name),
+    warmUp: lengthOf(events, warmSteps[0]?.name),
     usesOneRedis: usesOneRedis(events, begin),
   };
 };

@@ -45,8 +45,8 @@ import { atEachQuery, LISTENERS_TTL } from './trials-at-queries.ts';
  * A trial that must be the first of its run. Only trials of the same `series` may precede a trial
  * in a run, so it gets a series of its own.
  */
-const firstInRun = (trial: Trial, more: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
-  planned(trial, { ...more, series: nameOf(trial, 0) });
+const firstInRun = (trial: Trial, runSettings: Pick<PlannedTrial, 'ttl'> = {}): PlannedTrial =>
+  planned(trial, { ...runSettings, series: nameOf(trial, 0) });
 
 /**
  * A delay on the victim's links that is far shorter than the time between two renewals. It still
@@ -68,13 +68,13 @@ const LONGEST_HOLD: Millis = 70_000;
 const longHold = (
   lock: LearnedLock,
   profile: HuntProfile,
-  links: Pick<Trial, 'fault'> = {},
+  linkFault: Pick<Trial, 'fault'> = {},
 ): PlannedTrial[] =>
   takesOrders(profile) && lock.renews
     ? [
         firstInRun({
           phase: 'holding',
-          ...links,
+          ...linkFault,
           lasts: Math.min(LEASES_OF_LONG_HOLD * lock.ttl, LONGEST_HOLD),
         }),
       ]
@@ -85,11 +85,11 @@ const longWait = (
   lasts: Millis,
   lock: LearnedLock,
   profile: HuntProfile,
-  links: Pick<Trial, 'fault'> = {},
+  linkFault: Pick<Trial, 'fault'> = {},
 ): PlannedTrial[] => {
   // Without phases, the test cannot make a chosen contender wait.
   if (!profile.hasPhases) return [];
-  const trial: Trial = { phase: 'waiting', ...links, lasts };
+  const trial: Trial = { phase: 'waiting', ...linkFault, lasts };
   const canHoldThatLong = lock.renews || lock.ttl > 1.2 * lasts;
   if (canHoldThatLong) return [firstInRun(trial)];
   const canLengthenLease = profile.mayChangeTtl && takesOrders(profile);
@@ -115,7 +115,7 @@ const NAMES_TTL: Millis = 5_000;
  * changed. So probes without a fault share a series, and a probe with a fault has its own. A probe
  * that gives a third contender a special behaviour, such as another lock name, runs alone.
  */
-const companyOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
+const runSharingOf = (trial: Trial): Pick<PlannedTrial, 'series' | 'isAlone'> =>
   thirdBehaviourOf(trial)
     ? { isAlone: true }
     : { series: trial.fault ? nameOf(trial, 0) : `probes of ${victimOf(trial)}` };
@@ -134,7 +134,10 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   // A lock for work that is due once in each period changes hands only with its period.
   if (!takesOrders(profile) || contract?.oncePer) return [];
   const plan = (trial: Trial, minTtl = lock.renews ? RENEWAL_TTL : 0): PlannedTrial =>
-    planned(trial, { ...companyOf(trial), ...(mayChangeTtl && minTtl > ttl && { ttl: minTtl }) });
+    planned(trial, {
+      ...runSharingOf(trial),
+      ...(mayChangeTtl && minTtl > ttl && { ttl: minTtl }),
+    });
   const holderProbes: Trial[] = [
     { phase: 'holding', probe: 'takeover' },
     { phase: 'holding', fault: STOP, lasts: 'lease', probe: 'takeover' },
@@ -259,7 +262,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     atEachQuery(LIKELIEST_FAULTS, { ...lock, queries: lock.queries.filter(isWanted) }, profile);
   // The holder is paused beyond its lease. When it resumes, the rival has the lock or has released
   // it again.
-  const stops = (['inside', 'gone'] as const).map((rival) =>
+  const pausedHolderTrials = (['inside', 'gone'] as const).map((rival) =>
     planned({ phase: 'holding', fault: STOP, lasts: 'lease', rival }),
   );
   return withUniqueNames([
@@ -268,7 +271,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...earlyExpiry(lock, profile),
     ...probes(lock, profile),
     ...(profile.waitsForReplicas ? unreplicated(profile) : []),
-    ...(profile.hasPhases ? stops : []),
+    ...(profile.hasPhases ? pausedHolderTrials : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     // Queries that change the lock's key come first.
     ...likeliestAt(({ effects }) => effects.size > 0),
@@ -307,7 +310,7 @@ const withOtherSenders = (lock: LearnedLock): LearnedLock => ({
 /** The second part of a hunt: pairs of faults, longer waits, and faults of the servers. */
 export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
   const phases = takesOrders(profile) ? (['waking', 'holding'] as const) : (['working'] as const);
-  const onServers = serverFaults(profile).flatMap((fault, index) =>
+  const serverFaultTrials = serverFaults(profile).flatMap((fault, index) =>
     phases.map((phase) => planned({ phase, fault }, { isAlone: true }, index)),
   );
   return withUniqueNames([
@@ -316,7 +319,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...longHold(lock, profile),
     // A lock that waits for replicas has had this trial among its single faults.
     ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
-    ...onServers,
+    ...serverFaultTrials,
     ...firstUse(lock, 'close-after'),
     ...atEachQuery(FURTHER_FAULTS, lock, profile),
     ...atEachQuery(

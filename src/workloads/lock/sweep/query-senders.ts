@@ -9,7 +9,7 @@
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 
 type Query = EventOf<'request'>;
 
@@ -26,7 +26,7 @@ export type Sender = (typeof SENDERS)[number];
  */
 const shapesOfJob = (events: readonly HistoryEvent[], queries: readonly Query[]): string[] =>
   (['enter', 'exit'] as const).flatMap((type) => {
-    const neighbours = events
+    const adjacentShapes = events
       .filter((event) => event.type === type)
       .flatMap(({ writer, at }) => {
         const ownQueries = queries.filter(({ by }) => by === processOf(writer));
@@ -37,8 +37,9 @@ const shapesOfJob = (events: readonly HistoryEvent[], queries: readonly Query[])
         return neighbour?.shape ?? [];
       });
     // A shape is listed once for each piece of work that it adjoins.
-    return neighbours.filter(
-      (shape) => 2 * neighbours.filter((other) => other === shape).length >= neighbours.length,
+    return adjacentShapes.filter(
+      (shape) =>
+        2 * adjacentShapes.filter((other) => other === shape).length >= adjacentShapes.length,
     );
   });
 
@@ -50,11 +51,11 @@ const queriesOfWaiters = (events: readonly HistoryEvent[], queries: readonly Que
     const end =
       events.find((event) => event.type === 'exit' && event.op === kept.op)?.at ?? kept.at;
     const isMeanwhile = ({ at }: HistoryEvent): boolean => at >= kept.at && at < end;
-    const working = [
+    const workingInstances = [
       kept,
       ...events.filter((event) => event.type === 'enter' && isMeanwhile(event)),
     ].map(({ writer }) => processOf(writer));
-    return queries.filter((query) => isMeanwhile(query) && !working.includes(query.by));
+    return queries.filter((query) => isMeanwhile(query) && !workingInstances.includes(query.by));
   });
 
 /**

@@ -20,7 +20,7 @@ const reachesWrite = ({ shape, phase }: LearnedQuery): boolean =>
  * The test cannot read what a script does, so it goes by a query's `effects`: the changes of the
  * lock's key that it was seen to make.
  */
-const ON_REDIS: Readonly<Record<RedisError, (query: LearnedQuery) => boolean>> = {
+const IS_POSSIBLE_ON_REDIS: Readonly<Record<RedisError, (query: LearnedQuery) => boolean>> = {
   NOSCRIPT: ({ shape }) => shape.startsWith('script'),
   READONLY: (query) => query.effects.size > 0 && reachesWrite(query),
   OOM: (query) => query.effects.has('created') && reachesWrite(query),
@@ -36,6 +36,6 @@ export const canFail = (
   error: ServerError,
   { topology }: HuntProfile,
 ): boolean =>
-  error in ON_REDIS
-    ? hasAbility(topology, 'redis') && ON_REDIS[error as RedisError](query)
+  error in IS_POSSIBLE_ON_REDIS
+    ? hasAbility(topology, 'redis') && IS_POSSIBLE_ON_REDIS[error as RedisError](query)
     : query.errors?.includes(error) === true;

@@ -231,9 +231,9 @@ export class Sweep {
     lock: LearnedLock,
   ): Promise<void> {
     const { clock, onProgress } = this.#options;
-    const open = trials.filter((trial) => !this.#isDone(trial));
+    const remainingTrials = trials.filter((trial) => !this.#isDone(trial));
     const began = clock.now();
-    await this.#search.tryAll(open, {
+    await this.#search.tryAll(remainingTrials, {
       timeOf: (trial) => timeOf(trial, lock),
       startTime: lock.startTime,
       warmUp: lock.warmUp,
@@ -297,11 +297,11 @@ export class Sweep {
    * of all trials up to the one in which it showed.
    * @returns whether it was reported
    */
-  async #confirm({ cause, trials, blamed }: LockSuspicion, first: RunResult): Promise<boolean> {
+  async #confirm({ cause, trials, blamed }: LockSuspicion, firstRun: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
     const name = nameOfFind(cause, seed);
     const tries = triesPerRepeat(profile);
-    const alone = trials
+    const triesOfBlamedTrial = trials
       .filter((trial) => trial === blamed)
       .flatMap((trial) =>
         Array.from({ length: tries }, (_, index) => ({
@@ -309,11 +309,11 @@ export class Sweep {
           name: index === 0 ? trial.name : `${trial.name}-again-${index}`,
         })),
       );
-    const aloneStory = this.#storyOf(alone);
+    const aloneStory = this.#storyOf(triesOfBlamedTrial);
     const batchStory = this.#storyOf(trials);
     const trialsOf = (story: Story): readonly PlannedTrial[] =>
-      story === aloneStory ? alone : trials;
-    const repeats = new Repeats(first, [aloneStory, batchStory], {
+      story === aloneStory ? triesOfBlamedTrial : trials;
+    const repeats = new Repeats(firstRun, [aloneStory, batchStory], {
       runner,
       signal,
       jobs: 1,
@@ -321,7 +321,7 @@ export class Sweep {
         this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
       shows: async (result, story) =>
         (await outcomeOfBatch(result, trialsOf(story))).suspicions.some(
-          (again) => again.cause === cause,
+          (suspicion) => suspicion.cause === cause,
         ),
     });
     // One failed repeat is both needed and enough. The find then counts as shrunk, since its story
@@ -356,7 +356,7 @@ export class Sweep {
 
   #run(
     trials: readonly PlannedTrial[],
-    more: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
+    runOptions: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(
@@ -367,7 +367,7 @@ export class Sweep {
     return runner.run({
       name: 'sweep',
       signal,
-      ...more,
+      ...runOptions,
       topology,
       story: this.#storyOf(trials),
       seed: `${seed}-s${this.#runs}`,

@@ -12,7 +12,7 @@ import type { PlannedTrial } from '../../../search/planned-trial.ts';
 export const nameOf = (
   {
     phase,
-    request: query,
+    request: queryNumber,
     heartbeat,
     shape,
     nodes,
@@ -26,13 +26,13 @@ export const nameOf = (
     race,
     probe,
   }: Trial,
-  repeat: number,
+  duplicateIndex: number,
 ): string =>
   [
     victim,
     phase,
     heartbeat && 'heartbeat',
-    shape ?? query,
+    shape ?? queryNumber,
     typeof fault === 'object' ? fault.kind : fault,
     lasts,
     sibling && 'sibling',
@@ -42,7 +42,7 @@ export const nameOf = (
     against,
     probe,
     nodes && `on-${nodes.length}`,
-    repeat > 0 && repeat + 1,
+    duplicateIndex > 0 && duplicateIndex + 1,
   ]
     .filter(Boolean)
     .join('-')
@@ -52,10 +52,10 @@ export const nameOf = (
 /** Gives a trial its name. `runSettings` says which other trials may share its run. */
 export const planned = (
   trial: Trial,
-  more: Omit<PlannedTrial, 'name' | 'trial'> = {},
-  repeat = 0,
+  runSettings: Omit<PlannedTrial, 'name' | 'trial'> = {},
+  duplicateIndex = 0,
 ): PlannedTrial => ({
-  name: nameOf(trial, repeat),
+  name: nameOf(trial, duplicateIndex),
   trial,
-  ...more,
+  ...runSettings,
 });

@@ -26,7 +26,7 @@ import { RELEASE_TRIAL } from '../planning/kept-lock.ts';
  * holders at once because the first has worked on (`overrun`) or for an unknown reason, and a grant
  * whose lease is already over.
  */
-const HELD_UP = [
+const VIOLATIONS_OF_HELD_UP_HOLDER = [
   'mutual-exclusion:overrun',
   'mutual-exclusion:undetermined',
   'mutual-exclusion:expired-grant',
@@ -102,10 +102,12 @@ const withWarmUp = (
     name: 'warm-up',
     trial: { phase: takesOrders(profile) ? lockPhase : 'working' },
   };
-  const beginsAlike = isDeepStrictEqual(trials[0]?.trial, warmUp.trial);
+  const firstTrialIsWarmUp = isDeepStrictEqual(trials[0]?.trial, warmUp.trial);
   // A lock that stays taken after its release would be blocked by a warm-up, and a cold trial needs
   // unused servers.
-  return profile.keepsLock || trials[0]?.isCold || beginsAlike ? trials : [warmUp, ...trials];
+  return profile.keepsLock || trials[0]?.isCold || firstTrialIsWarmUp
+    ? trials
+    : [warmUp, ...trials];
 };
 
 /**
@@ -148,7 +150,9 @@ export const storyOfTrials = (
     coverage: { faultsMeetLiveLock: false },
     // A fault on the servers may also lose a lease that is still running (`split-brain`).
     expect: mayViolate(
-      trials.some(hitsServers) ? [...HELD_UP, 'mutual-exclusion:split-brain'] : HELD_UP,
+      trials.some(hitsServers)
+        ? [...VIOLATIONS_OF_HELD_UP_HOLDER, 'mutual-exclusion:split-brain']
+        : VIOLATIONS_OF_HELD_UP_HOLDER,
       'a fault may take the lock from its holder, and no rule may be violated',
     ),
   };

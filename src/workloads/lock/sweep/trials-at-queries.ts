@@ -44,11 +44,11 @@ const nodeChoices = (
   if (voters.length === 0) return [{}];
   // A fault that is no string, such as a kill of the victim, does not act on the query itself, so
   // it needs no trials on fewer servers.
-  const counts =
+  const serverCounts =
     typeof fault !== 'string'
       ? [voters.length]
       : [voters.length, 1, ...(lasts === 'lease' ? [Math.ceil(voters.length / 2)] : [])];
-  return [...new Set(counts)].map((count) => ({ nodes: voters.slice(0, count) }));
+  return [...new Set(serverCounts)].map((count) => ({ nodes: voters.slice(0, count) }));
 };
 
 /**
@@ -57,7 +57,7 @@ const nodeChoices = (
  */
 export const LISTENERS_TTL: Millis = 4_000;
 /** The test cannot choose which job of a self-driven program comes next, so it tries more often. */
-const SELF_DRIVEN_REPEATS = 4;
+const SELF_DRIVEN_TRIES = 4;
 
 /** How a trial finds its query again: by its shape, or by its number in the phase. */
 const locatorOf = (
@@ -119,8 +119,8 @@ const trialsAt = (
     !profile.isApplication &&
     profile.mayChangeTtl &&
     hasAbility(profile.topology, 'redis');
-  const repeats = isBriefDelay && phase === 'working' ? SELF_DRIVEN_REPEATS : 1;
-  const aims = nodeChoices(variant, profile).flatMap((nodes) =>
+  const tries = isBriefDelay && phase === 'working' ? SELF_DRIVEN_TRIES : 1;
+  const targets = nodeChoices(variant, profile).flatMap((nodes) =>
     pairChoices(variant, query).map((pair) => ({ ...nodes, ...pair })),
   );
   // Trials in which a third contender queues behind the victim form a series, so that they share
@@ -130,9 +130,9 @@ const trialsAt = (
     ...(profile.queues &&
       hasSecondWaiter({ phase, ...faultFields }) && { series: 'second waiter' }),
   };
-  return aims.flatMap((aim) =>
-    Array.from({ length: repeats }, (_, repeat) =>
-      planned({ phase, ...locator, ...aim, ...faultFields }, runSettings, repeat),
+  return targets.flatMap((target) =>
+    Array.from({ length: tries }, (_, tryIndex) =>
+      planned({ phase, ...locator, ...target, ...faultFields }, runSettings, tryIndex),
     ),
   );
 };

@@ -115,11 +115,11 @@ export class Aftermath {
    * let in meanwhile, since its release could wake a waiter that would otherwise sleep for ever.
    * @throws StuckError
    */
-  async #awaitGrant(hasCome: () => boolean, waiters: () => string): Promise<void> {
+  async #awaitGrant(isGranted: () => boolean, waiters: () => string): Promise<void> {
     let waited: Millis = 0;
     const comesWithin = (limit: Millis): Promise<boolean> => {
       waited += limit;
-      return this.#cast.until(hasCome, limit);
+      return this.#cast.until(isGranted, limit);
     };
     if ((await comesWithin(this.patience)) || (await this.overtime.extend(comesWithin))) return;
     throw new StuckError(`${waiters()} did not get the lock within ${duration(waited)}`);
@@ -162,11 +162,11 @@ export class Aftermath {
       this.#names.filter((name) => cast.wantsLock(name) || cast.is(name, 'inside'));
     // The limit applies to each contender in turn, since they get the lock one after the other.
     while (active().length > 0) {
-      const before = active().length;
+      const activeCountBefore = active().length;
       // A program that has ended must start again, before it can ask.
       await cast.until(() => !active().some((name) => cast.is(name, 'busy')), START_LIMIT);
       await this.#awaitGrant(
-        () => active().length < before,
+        () => active().length < activeCountBefore,
         () => list(active()),
       );
     }
@@ -184,8 +184,8 @@ export class Aftermath {
     await this.drain();
     await this.#fillOtherPermits();
     // Meanwhile the victim is alive and idle, so whatever it has left behind is still there.
-    for (const other of new Set([rival, rivalOf(trial)])) {
-      await this.take(other);
+    for (const competitor of new Set([rival, rivalOf(trial)])) {
+      await this.take(competitor);
       await this.drain();
     }
     await this.take(victim);
@@ -199,8 +199,8 @@ export class Aftermath {
    */
   async #workLong(victim: string, rival: string, { phase, fault, lasts }: Trial): Promise<void> {
     const cast = this.#cast;
-    const renewals = cast.count('renewals', victim);
-    const hasRenewed = (): boolean => cast.count('renewals', victim) > renewals;
+    const renewalsBefore = cast.count('renewals', victim);
+    const hasRenewed = (): boolean => cast.count('renewals', victim) > renewalsBefore;
     await cast.ask(rival);
     const isOver = (): boolean =>
       !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());

@@ -8,7 +8,7 @@
  */
 
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Millis, Nanos } from '../../../model/time.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
 import { unlessLate } from '../../../testbed/unless-late.ts';

@@ -7,7 +7,7 @@
  */
 
 import { pause } from '../../../model/deadline.ts';
-import { processOf } from '../../../model/life.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import type { Millis } from '../../../model/time.ts';
 import { nanosToMillis } from '../../../model/time.ts';
 import {
@@ -87,9 +87,9 @@ export const awaitTwoRenewals = async (
   const hasLeft = (): boolean => !cast.is(victim, 'inside');
   for (let round = 0; round < 2; round += 1) {
     await cast.until(hasLeft, 1.5 * SEND_TIME);
-    const queries = cast.count('queries', processOf(victim));
+    const queriesBefore = cast.count('queries', processOf(victim));
     const hasLeftOrRenewed = (): boolean =>
-      hasLeft() || cast.count('queries', processOf(victim)) > queries;
+      hasLeft() || cast.count('queries', processOf(victim)) > queriesBefore;
     if (!(await cast.until(hasLeftOrRenewed, ttl))) return;
   }
   await cast.until(hasLeft, REACTION_LIMIT);
@@ -106,9 +106,9 @@ export const awaitNextRenewal = async (
 ): Promise<void> => {
   const sent = (): number =>
     cast.count('queries', processOf(victim)) + cast.count('heartbeats', processOf(victim));
-  const before = sent();
+  const sentBefore = sent();
   await cast.until(
-    () => !cast.is(victim, 'inside') || sent() > before,
+    () => !cast.is(victim, 'inside') || sent() > sentBefore,
     Math.max(aftermath.patience, aftermath.expiry + 2 * ttl),
   );
 };
@@ -159,13 +159,13 @@ class DirectedMoves implements Moves {
   async #playHolding(trial: Trial): Promise<void> {
     const { cast, ttl } = this.#stage;
     const requestedLength = requestedLengthOf(trial);
-    const renewals = cast.count('renewals', this.#victim);
+    const renewalsBefore = cast.count('renewals', this.#victim);
     // A trial that only lists the lock's queries can end after the first renewal.
-    const hasShownAll = (): boolean =>
+    const hasShownAllQueries = (): boolean =>
       (trial.fault ?? requestedLength) === undefined &&
-      cast.count('renewals', this.#victim) > renewals;
+      cast.count('renewals', this.#victim) > renewalsBefore;
     await cast.until(
-      () => !cast.is(this.#victim, 'inside') || hasShownAll(),
+      () => !cast.is(this.#victim, 'inside') || hasShownAllQueries(),
       requestedLength ?? LAST_RENEWAL_SHARE * ttl,
     );
   }
@@ -208,12 +208,12 @@ class DirectedMoves implements Moves {
     // lock while the victim waits, if its lease lasts that long and the trial does not want it
     // `gone`. A third contender then queues behind the victim.
     const canStay = aftermath.renews || (typeof lasts === 'number' && lasts < ttl);
-    const holderStays = canStay && hasSecondWaiter(trial);
-    if (!holderStays) await cast.leave(rivalOf(trial));
+    const rivalStays = canStay && hasSecondWaiter(trial);
+    if (!rivalStays) await cast.leave(rivalOf(trial));
     else if (names.includes(THIRD)) await cast.ask(THIRD);
     if (lasts === 'timeouts') await this.#awaitTimeouts(trial);
     else await pause(lasts === 'lease' ? 1.1 * ttl : lasts, signal);
-    if (holderStays && lasts === 'lease') {
+    if (rivalStays && lasts === 'lease') {
       // Waits until the servers have dropped the victim's place in the queue.
       await cast.until(() => !cast.hasEntry(this.#victim), aftermath.expiry);
     }
@@ -239,7 +239,7 @@ class DirectedMoves implements Moves {
    */
   async #raceOwnQuery(trial: Trial): Promise<void> {
     const { cast, ttl } = this.#stage;
-    const queries = cast.count('queries', this.#victim);
+    const queriesBefore = cast.count('queries', this.#victim);
     await cast.leave(this.#victim);
     if (trial.phase === 'holding') {
       // A renewal is held back, and the release overtakes it.
@@ -247,7 +247,7 @@ class DirectedMoves implements Moves {
     } else {
       // The release is held back, and the next renewal is due within half a lease.
       await cast.until(
-        () => cast.count('queries', this.#victim) > queries,
+        () => cast.count('queries', this.#victim) > queriesBefore,
         leastRemaining(ttl) + SEND_TIME,
       );
     }
@@ -286,11 +286,11 @@ class DirectedMoves implements Moves {
     // The victim should go on renewing after a fault of a single query, unless a race has made it
     // release. That is not awaited if the rival is a sibling, since no hold may then outlast its
     // lease.
-    const mayResume = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
+    const shouldGoOnRenewing = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
     if (isRenewing && lasts !== 'moment') {
       // A long fault may have cost the victim its lock.
       await awaitTwoRenewals(this.#stage, this.#victim);
-    } else if (isRenewing && mayResume && cast.hasEntry(this.#victim)) {
+    } else if (isRenewing && shouldGoOnRenewing && cast.hasEntry(this.#victim)) {
       // The fault was brief, and the servers still have the victim's key.
       await awaitNextRenewal(this.#stage, this.#victim);
     } else if (phase === 'waiting' && cast.is(rivalOf(trial), 'inside')) {

@@ -55,17 +55,17 @@ const probeHealth: Probe = async (trial, stage) => {
   const victim = victimOf(trial);
   const rival = rivalOf(trial);
   const hasWaited = trial.phase === 'waiting';
-  const losesLock = async (): Promise<boolean> => {
+  const failsRound = async (): Promise<boolean> => {
     begin('health');
     // In the phase `waiting`, the victim is first kept out for about 1.2 leases.
     await enterAfter(longerThan(ttl, 1.2), trial, stage);
     const victimsHold = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
     // A lock that does not renew is not expected to last, so its holder works only briefly.
-    const work = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SEND_TIME;
+    const workTime = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SEND_TIME;
     const isLost = await cast.until(
       () => !cast.is(victim, 'inside') || cast.is(rival, 'inside'),
-      work,
+      workTime,
     );
     // The cause of a loss can only be named if the history shows the holder going on working.
     if (isLost) await cast.until(() => !cast.is(victim, 'inside'), NEXT_POLL);
@@ -78,7 +78,7 @@ const probeHealth: Probe = async (trial, stage) => {
     return isLost || victimsHold?.lateReport !== undefined;
   };
   await aftermath.reset();
-  if (await losesLock()) await losesLock();
+  if (await failsRound()) await failsRound();
   await aftermath.drain();
   return undefined;
 };
@@ -152,17 +152,17 @@ const takeOverBesideOtherName = async (
 const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal }) => {
   const victim = victimOf(trial);
   const writer = rivalOf(trial);
-  const work = aftermath.safeHoldTime(2 * longerThan(ttl, 1.2)) / 2;
+  const workTime = aftermath.safeHoldTime(2 * longerThan(ttl, 1.2)) / 2;
   for (const leaver of [victim, THIRD]) {
     await aftermath.reset();
     begin('health');
     await aftermath.take(victim);
-    if (!(await cast.take(THIRD, work))) return `${THIRD} did not read beside ${victim}`;
-    await pause(work, signal);
+    if (!(await cast.take(THIRD, workTime))) return `${THIRD} did not read beside ${victim}`;
+    await pause(workTime, signal);
     await cast.leave(leaver);
     // The lease of the reader that has left must run out, and then the writer may still be backing
     // off.
-    if (await cast.take(writer, aftermath.renews ? aftermath.patience : work)) {
+    if (await cast.take(writer, aftermath.renews ? aftermath.patience : workTime)) {
       await pause(MOMENT, signal);
     }
   }

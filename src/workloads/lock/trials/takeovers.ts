@@ -29,7 +29,7 @@ import { enterAfter, type ProbeStage } from './probe-stage.ts';
  */
 const NEGLIGIBLE_WAIT: Millis = nanosToMillis(BUSY_DELAY);
 /** In the last round, the victim works or waits this many times as long as in the first. */
-const SECOND_ROUND_FACTOR = 3;
+const LONGER_ROUND_FACTOR = 3;
 /** The test waits for a lease that has grown by up to this many times the victim's work or wait. */
 const MAX_LEASE_GROWTH = 10;
 /** How often the victim takes the lock beforehand, to show a lease that grows with each hold. */
@@ -109,7 +109,7 @@ export const takeOverBesideSuspect = async (
 };
 
 /** What the victim does before it is killed, which may have made its lease grow. */
-const causeOf = ({ phase }: Trial): 'wait' | 'holds' | 'work' => {
+const activityBeforeKill = ({ phase }: Trial): 'wait' | 'holds' | 'work' => {
   if (phase === 'waiting') return 'wait';
   return phase === 'acquiring' ? 'holds' : 'work';
 };
@@ -139,30 +139,36 @@ export const probeTakeover = async (
     });
     return undefined;
   }
-  const cause = causeOf(trial);
-  const takeover = { round: `takeover-after-${cause}`, holder: victim, rival } as const;
+  const activity = activityBeforeKill(trial);
+  const takeover = { round: `takeover-after-${activity}`, holder: victim, rival } as const;
   // This is one lease, within a minimum and a maximum.
-  const length = longerThan(ttl, 1);
+  const activityTime = longerThan(ttl, 1);
   // Lets the victim wait, work or take the lock `factor` times as much, kills it, and times the
   // takeover. Undefined if the victim has left its critical section by then.
-  const timeAfter = async (factor: number, limit: Millis): Promise<Millis | undefined> => {
+  const timeTakeoverAfterActivity = async (
+    factor: number,
+    limit: Millis,
+  ): Promise<Millis | undefined> => {
     await aftermath.reset();
-    for (let holds = 0; cause === 'holds' && holds < factor * EARLIER_HOLDS; holds += 1) {
+    for (let holds = 0; activity === 'holds' && holds < factor * EARLIER_HOLDS; holds += 1) {
       await aftermath.take(victim);
       await aftermath.reset();
     }
-    await enterAfter(factor * length, trial, stage);
-    if (cause === 'work') await pause(aftermath.safeHoldTime(factor * length), signal);
+    await enterAfter(factor * activityTime, trial, stage);
+    if (activity === 'work') await pause(aftermath.safeHoldTime(factor * activityTime), signal);
     return cast.is(victim, 'inside') ? timeTakeover(stage, { ...takeover, limit }) : undefined;
   };
-  const firstWait = await timeAfter(1, aftermath.patience + MAX_LEASE_GROWTH * length);
-  if (firstWait === undefined) return `${victim} had left before it could be killed`;
-  if (firstWait < NEGLIGIBLE_WAIT) return undefined;
+  const firstTakeoverTime = await timeTakeoverAfterActivity(
+    1,
+    aftermath.patience + MAX_LEASE_GROWTH * activityTime,
+  );
+  if (firstTakeoverTime === undefined) return `${victim} had left before it could be killed`;
+  if (firstTakeoverTime < NEGLIGIBLE_WAIT) return undefined;
   // If a fresh holder's lock takes just as long to end, the lease has not grown.
-  const controlWait = await timeFreshTakeover(stage, takeover);
-  if (firstWait - controlWait < NEGLIGIBLE_WAIT) return undefined;
+  const controlTakeoverTime = await timeFreshTakeover(stage, takeover);
+  if (firstTakeoverTime - controlTakeoverTime < NEGLIGIBLE_WAIT) return undefined;
   // A second control and a longer round show whether the delay grows with what the victim did.
   await timeFreshTakeover(stage, takeover);
-  await timeAfter(SECOND_ROUND_FACTOR, firstWait + aftermath.patience);
+  await timeTakeoverAfterActivity(LONGER_ROUND_FACTOR, firstTakeoverTime + aftermath.patience);
   return undefined;
 };

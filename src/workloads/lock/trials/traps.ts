@@ -3,7 +3,7 @@
  * for each of several independent servers.
  */
 
-import { heldFor, type SprungTrap } from '../../../faults/at-query.ts';
+import { type SprungTrap, sideHeldBy } from '../../../faults/at-query.ts';
 import { within } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { ProxyControl, Trap, TrapSpec } from '../../../model/trap.ts';
@@ -66,7 +66,7 @@ export class TrialTraps implements AsyncDisposable {
       topics: heartbeat ? ['heartbeat'] : topics,
       ...(shape !== undefined && { shape }),
       count,
-      holds: isQueryFault ? heldFor(fault) : 'reply',
+      holds: isQueryFault ? sideHeldBy(fault) : 'reply',
       scope,
     } as const satisfies TrapSpec;
     const specs = nodes?.map((node) => ({ ...spec, nodes: [node] })) ?? [spec];

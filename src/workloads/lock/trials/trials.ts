@@ -221,14 +221,20 @@ export class Trials implements TrialRunner {
   async #healFault(step: string, trial: Trial): Promise<Outcome> {
     // The traps for the second fault are set before the healing, so that they catch the very next
     // query.
-    const next = trial.next && {
+    const secondFaultTrial = trial.next && {
       phase: trial.phase,
       fault: trial.next,
       ...(trial.nodes && { nodes: trial.nodes }),
     };
-    await using nextTraps = next && (await this.#setTraps(next));
+    await using secondFaultTraps = secondFaultTrial && (await this.#setTraps(secondFaultTrial));
     if (!(await this.#options.heal(step))) return 'unproved';
-    if (next && nextTraps) await this.#playSecondFault(`${step}-next`, next, next.fault, nextTraps);
+    if (secondFaultTrial && secondFaultTraps)
+      await this.#playSecondFault(
+        `${step}-next`,
+        secondFaultTrial,
+        secondFaultTrial.fault,
+        secondFaultTraps,
+      );
     await this.#moves.afterFault(trial);
     return 'done';
   }

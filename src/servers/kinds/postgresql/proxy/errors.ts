@@ -44,7 +44,7 @@ export const errorReply = (code: string): Reply => ({
   ...((code === '23505' || code === '55P03') && { refused: true }),
 });
 
-interface ProvokedError {
+interface InjectableError {
   /**
    * Whether a real server could give this error to the statement. A statement's `mayWait` means
    * that it may wait for a lock, and `unlocks` that it releases an advisory lock.
@@ -58,7 +58,7 @@ interface ProvokedError {
  * The errors that can be injected. An operator can set the timeouts and the isolation level for all
  * sessions, so the session's own settings do not limit which errors are realistic.
  */
-const ERRORS: Readonly<Record<PostgresError, ProvokedError>> = {
+const ERRORS: Readonly<Record<PostgresError, InjectableError>> = {
   'serialization-failure': {
     fits: ({ writes, commits }, hasUsedTable) => writes || (commits && hasUsedTable),
     report: [
@@ -144,14 +144,14 @@ export const substituteFor = (
    * Builds a simple Query. Below, `close redlock_chaos` is the statement that fails, as no cursor
    * has that name.
    */
-  const query = (text: string, hidden = ''): Substitute => ({
+  const simpleQuery = (text: string, hidden = ''): Substitute => ({
     bytes: encode('Q', `${text}\0`),
     hidden,
     errorFor,
   });
   // Only `terminated-backend` has no report. The backend really ends, and sends its own error.
   if (!report) {
-    return query(
+    return simpleQuery(
       'do $$ begin perform pg_terminate_backend(pg_backend_pid()); perform pg_sleep(1); end $$',
     );
   }
@@ -161,11 +161,11 @@ export const substituteFor = (
   const isBareCommit = commits && kind === 'control';
   if (isBareCommit) {
     return isSimple
-      ? query(`rollback; close ${NAME}`, 'C')
+      ? simpleQuery(`rollback; close ${NAME}`, 'C')
       : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
   }
   if (!isSimple) return { bytes: EXECUTE, hidden: '', errorFor };
   // A BEGIN at the start of the query is kept, so that the error leaves a failed transaction.
   const begin = /^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? '';
-  return query(`${begin}close ${NAME}`);
+  return simpleQuery(`${begin}close ${NAME}`);
 };

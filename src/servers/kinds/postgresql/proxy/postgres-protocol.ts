@@ -50,7 +50,7 @@ export interface ProtocolOptions {
   readonly describe: (sql: string) => SqlStatement;
   readonly topicOf: (statement: SqlStatement) => Topic;
   /** Only the first query of each shape lists the errors that a fault could inject into it. */
-  readonly listed: Set<string>;
+  readonly seenShapes: Set<string>;
 }
 
 /** A query that awaits its reply. */
@@ -173,12 +173,12 @@ export class PostgresProtocol implements Protocol {
     if (code === SSL_CODE || code === GSS_CODE) {
       this.#asksForEncryption = true;
     } else if (code === CANCEL_CODE) {
-      this.#begin(CANCEL, AT_READY);
+      this.#beginQuery(CANCEL, AT_READY);
     } else if (code >> 16 !== MAJOR_VERSION) {
       throw new Error('an unknown version of the protocol');
     } else {
       this.#hasStarted = true;
-      this.#begin(CONNECT, AT_READY);
+      this.#beginQuery(CONNECT, AT_READY);
     }
     return true;
   }
@@ -211,27 +211,27 @@ export class PostgresProtocol implements Protocol {
         // A statement that is only prepared, and not executed, becomes a query of its own.
         if (this.#parsed) {
           const endsWhenReady = type === 'S';
-          this.#begin(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), endsWhenReady);
+          this.#beginQuery(protocolStep(PREPARE, `${PREPARE} ${this.#parsed.sql}`), endsWhenReady);
         } else if (type === 'S') {
           this.#queue.push(READY);
         }
         break;
       case 'Q':
         this.#collectContent(
-          this.#begin(withComments(this.#options.describe, first), AT_READY, message),
+          this.#beginQuery(withComments(this.#options.describe, first), AT_READY, message),
         );
         break;
       case 'F':
-        this.#begin(UNKNOWN, AT_READY);
+        this.#beginQuery(UNKNOWN, AT_READY);
         break;
       case 'X':
-        this.#begin(DISCONNECT, AT_READY);
+        this.#beginQuery(DISCONNECT, AT_READY);
     }
     return !'PBDEC'.includes(type);
   }
 
   #beginExecute(portal: string, message: Buffer): void {
-    const pending = this.#begin(this.#portals.get(portal) ?? UNKNOWN, AT_FIRST_TAG, message);
+    const pending = this.#beginQuery(this.#portals.get(portal) ?? UNKNOWN, AT_FIRST_TAG, message);
     if (this.#freshPortals.has(portal)) this.#collectContent(pending);
     this.#freshPortals.delete(portal);
   }
@@ -242,7 +242,7 @@ export class PostgresProtocol implements Protocol {
   }
 
   /** Creates the query for a statement, and queues it for its reply. */
-  #begin(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): Pending {
+  #beginQuery(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): Pending {
     const { shape, traits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
     const offset = sizeOf(this.#output.client);
@@ -262,8 +262,8 @@ export class PostgresProtocol implements Protocol {
     // it.
     const mayAffectLock = statement === CANCEL || (mayRelease && this.#session.isHolder);
     const topic = mayAffectLock ? 'lock' : this.#options.topicOf(statement);
-    const isFirstOfShape = message !== undefined && !this.#options.listed.has(shape);
-    this.#options.listed.add(shape);
+    const isFirstOfShape = message !== undefined && !this.#options.seenShapes.has(shape);
+    this.#options.seenShapes.add(shape);
     this.#query = {
       id,
       topic,
@@ -349,7 +349,7 @@ export class PostgresProtocol implements Protocol {
   #readResult(type: string, message: Buffer, pending: Pending): void {
     if (type === '1' && pending.statement.shape === PREPARE && !pending.endsWhenReady) {
       // After a Flush, no ReadyForQuery follows ParseComplete.
-      this.#answer(pending, { text: 'OK' });
+      this.#finishQuery(pending, { text: 'OK' });
     } else if (type === 'D' && pending.statement.shape.includes('advisory')) {
       pending.lockResult ??= booleanIn(message);
     } else if (type === 'G' && !pending.endsWhenReady && this.#queue[1] === READY) {
@@ -373,7 +373,7 @@ export class PostgresProtocol implements Protocol {
       if (this.#queue[1] === READY) return;
       this.#uncommitted.add(pending);
     }
-    this.#answer(pending, this.#resultOf(pending));
+    this.#finishQuery(pending, this.#resultOf(pending));
   }
 
   /** Reads ReadyForQuery, which ends all queries before it that have no reply yet. */
@@ -384,10 +384,10 @@ export class PostgresProtocol implements Protocol {
     this.#isSkipping = false;
     for (let pending = this.#current; pending; pending = this.#current) {
       if (pending.endsWhenReady || pending.tags.length > 0) {
-        this.#answer(pending, this.#resultOf(pending), this.#state === 'idle');
+        this.#finishQuery(pending, this.#resultOf(pending), this.#state === 'idle');
       } else {
         pending.content = undefined;
-        this.#answer(pending, { text: 'skipped after an error', error: true });
+        this.#finishQuery(pending, { text: 'skipped after an error', error: true });
       }
     }
     this.#queue.shift();
@@ -415,7 +415,7 @@ export class PostgresProtocol implements Protocol {
     };
     // `unsettled` has a query only once it has left the proxy. If a fault still holds it back, the
     // error cannot be its reply.
-    if (pending && this.#session.unsettled.includes(pending)) this.#answer(pending, reply);
+    if (pending && this.#session.unsettled.includes(pending)) this.#finishQuery(pending, reply);
     else this.#emitReply(reply);
   }
 
@@ -435,21 +435,22 @@ export class PostgresProtocol implements Protocol {
    * as `deferred` if its write takes effect only with a later COMMIT.
    */
   #resultOf({ tags, lockResult, statement }: Pending): Reply {
-    const counts = tags.filter((tag) => /\d$/.test(tag));
+    const tagsWithRowCount = tags.filter((tag) => /\d$/.test(tag));
     const isRefused =
-      lockResult === false || (counts.length > 0 && counts.every((tag) => tag.endsWith(' 0')));
+      lockResult === false ||
+      (tagsWithRowCount.length > 0 && tagsWithRowCount.every((tag) => tag.endsWith(' 0')));
     // A SELECT … FOR UPDATE counts among `writes`, but it takes its locks at once.
     const awaitsCommit =
       this.#state === 'open' &&
       statement.writes &&
-      !counts.every((tag) => tag.startsWith('SELECT'));
+      !tagsWithRowCount.every((tag) => tag.startsWith('SELECT'));
     return {
       text: lockResult === undefined ? tags.join('; ') || 'OK' : String(lockResult),
       ...(isRefused ? { refused: true } : awaitsCommit && { deferred: true }),
     };
   }
 
-  #answer(pending: Pending, reply: Reply, hasTransactionEnded = false): void {
+  #finishQuery(pending: Pending, reply: Reply, hasTransactionEnded = false): void {
     this.#queue.shift();
     this.#options.sessions.replied(this.#session, pending, reply);
     this.#emitReply({

@@ -76,7 +76,7 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     statements.set(sql, statement);
     return statement;
   };
-  const shared = { describe, topicOf: topicClassifier(locks), listed: new Set<string>() };
+  const shared = { describe, topicOf: topicClassifier(locks), seenShapes: new Set<string>() };
   return {
     protocol: (connection) =>
       new PostgresProtocol(connection, {

@@ -54,7 +54,7 @@ export class RowChanges {
   }
 
   /** Reports an expiry if the lease has ended by `now`, a time of the server's clock. */
-  passTo(now: number): void {
+  advanceTo(now: number): void {
     if (!this.#isHeld || !this.#row || this.#row.end > now) return;
     this.#isHeld = false;
     this.#write({ what: 'expired' });
@@ -65,7 +65,7 @@ export class RowChanges {
    * `now` are the server's times of the statement and of its commit.
    */
   committed(row: RowVersion | undefined, author: Author, writtenAt: number, now: number): void {
-    this.passTo(writtenAt);
+    this.advanceTo(writtenAt);
     const before = this.#row;
     const { shape, ...origin } = author;
     // An end in the past is a release, unless this shape is known to renew: a renewal from a clock
@@ -98,7 +98,7 @@ export class RowChanges {
       value: row.value,
       ...(hasEnd && { ttl: Math.max(0, Math.round(row.end - now)) }),
     });
-    this.passTo(now);
+    this.advanceTo(now);
   }
 
   /** Remembers who owns the row, and whether the statement's shape acquires or renews. */
@@ -148,15 +148,16 @@ export class RowChanges {
     { shape, ...origin }: Author,
   ): LockChange | undefined {
     const hasEnd = Number.isFinite(end);
-    const isHeartbeat = this.#renewalShapes.has(shape) && !this.#acquireShapes.has(shape);
+    const isRenewalOnlyShape = this.#renewalShapes.has(shape) && !this.#acquireShapes.has(shape);
     // The author took the row under another name before, so this write does not make it the holder.
     // For example, c2 once wrote `owner = 'b'`, and now updates a row that still says
     // `owner = 'a'`.
     const hasOtherName = (this.#holderNames.get(origin.by) ?? holder) !== holder;
-    if (hasOtherName) return hasEnd || isHeartbeat ? { what: 'renewed', ...origin } : undefined;
+    if (hasOtherName)
+      return hasEnd || isRenewalOnlyShape ? { what: 'renewed', ...origin } : undefined;
     // From here on, the author may share the holder's name, or no client writes one. A statement
     // that was only ever seen to renew has then extended another client's lease.
-    if (hasEnd && isHeartbeat) return { what: 'renewed', ...origin };
+    if (hasEnd && isRenewalOnlyShape) return { what: 'renewed', ...origin };
     // Anything else is a takeover. If the lease has no end, we cannot tell whether the takeover is
     // rightful, so no author is named.
     return { what: 'overwritten', ...(hasEnd && origin) };

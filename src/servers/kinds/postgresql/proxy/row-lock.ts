@@ -82,11 +82,13 @@ const authorOf = (
   const marked = sessions.byMark.get(mark);
   // Behind PgBouncer the backend's pid matches no client connection, so all of them are searched.
   const session = sessions.byBackend.get(pid);
-  const recent = (session ? [session] : [...sessions.active]).flatMap(({ unsettled }) => unsettled);
+  const unsettledStatements = (session ? [session] : [...sessions.active]).flatMap(
+    ({ unsettled }) => unsettled,
+  );
   // A statement of the kind `work` may touch data, and one without a reply is still running.
   const [sent, ...otherCandidates] = marked
     ? [marked]
-    : recent.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
+    : unsettledStatements.filter(({ statement, reply }) => statement.kind === 'work' && !reply);
   // A search among all connections is only a last resort, for when the notice has not come.
   const isConclusive = marked || session || !mayWait;
   if (sent && otherCandidates.length === 0 && isConclusive) {
@@ -103,11 +105,11 @@ export const followRow = async (
   const { table } = watched;
   // TRUNCATE and DROP fire no row trigger, but they change the table's file, so we watch that too.
   // `file` is null if the trigger is missing or disabled.
-  const status = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
+  const statusSql = `select ${NOW_SQL} as now, (select pg_relation_filenode(tgrelid) from pg_trigger
 where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tgenabled = 'O') as file`;
   /** `now` is the server's clock in Unix milliseconds, and `at` is our own when the reply came. */
   const readStatus = async (): Promise<{ now: number; file: number | null; at: Nanos }> => ({
-    ...(await client.query({ name, text: status })).rows[0],
+    ...(await client.query({ name, text: statusSql })).rows[0],
     at: clock.now(),
   });
   const notifications: { readonly payload: string; readonly at: Nanos }[] = [];
@@ -161,6 +163,6 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
     lastStatus = await readStatus();
     if (lastStatus.file !== file) throw new Error('the table was emptied or replaced');
     // Report an expiry only if no commit is waiting, since that could be a renewal.
-    if (writeCommits()) changes.passTo(lastStatus.now);
+    if (writeCommits()) changes.advanceTo(lastStatus.now);
   };
 };

@@ -23,7 +23,7 @@ and database = (select oid from pg_database where datname = current_database())`
  * The query for the holder of a row. A transaction keeps a row until it ends, even if `xmax` stops
  * naming it because a foreign key shares the row. So `$2` is the last known transaction.
  */
-const rowHolder = (
+const rowHolderSql = (
   table: Table,
 ): string => `select pid, transactionid::text as transaction from pg_locks where ${IS_TRANSACTION}
 and (transactionid::text = $2 or transactionid in (select xmax from ${table.name} as its_row where ${idSql(table, 'its_row')} = $1))
@@ -75,7 +75,7 @@ export const followSessionLock = (
   table: Table | undefined,
   { client, name, sessions, write }: FollowerContext,
 ): Look => {
-  const text = table ? rowHolder(table) : ADVISORY_HOLDER;
+  const text = table ? rowHolderSql(table) : ADVISORY_HOLDER;
   let holder: Holder | undefined;
   const report = ({ pid }: Holder, event: 'took' | 'lost'): void => {
     const isHolder = event === 'took';

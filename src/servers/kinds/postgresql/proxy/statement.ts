@@ -97,7 +97,7 @@ const digestOf = (sql: string): string =>
  */
 const classifyPartly = (source: string, shown: string): SqlClass => {
   const whole = classifySql(withoutValues(source, false));
-  const { subject, tables, traits: named } = classifySql(shown);
+  const { subject, tables, traits: shownTraits } = classifySql(shown);
   const { target: _target, sets: _sets, ...traits } = whole.traits;
   return {
     ...whole,
@@ -105,9 +105,9 @@ const classifyPartly = (source: string, shown: string): SqlClass => {
     tables,
     traits: {
       ...traits,
-      verb: named.verb,
-      ...(named.target !== undefined && { target: named.target }),
-      ...(whole.work && { reads: named.reads ?? [], writes: named.writes ?? [] }),
+      verb: shownTraits.verb,
+      ...(shownTraits.target !== undefined && { target: shownTraits.target }),
+      ...(whole.work && { reads: shownTraits.reads ?? [], writes: shownTraits.writes ?? [] }),
       ...(whole.tables.length > tables.length && { hasUnknownEffects: true }),
     },
   };

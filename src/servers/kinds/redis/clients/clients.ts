@@ -44,12 +44,12 @@ const addresses = async (
   const nodes = (
     await Promise.all(servers.nodes.map(({ address }) => withoutCredentials(address, open)))
   ).map(urlOf);
-  const [first] = nodes;
-  if (first === undefined) throw new UsageError('there is no server for this lock');
+  const [firstUrl] = nodes;
+  if (firstUrl === undefined) throw new UsageError('there is no server for this lock');
   const { group, sentinels, sentinelPorts = [] } = servers;
-  const nodeVariables = { REDIS_URL: first, REDIS_URLS: nodes.join() };
+  const nodeVariables = { REDIS_URL: firstUrl, REDIS_URLS: nodes.join() };
   if (group === undefined || sentinels.length === 0) {
-    return { nodes, url: first, sentinels: [], variables: nodeVariables };
+    return { nodes, url: firstUrl, sentinels: [], variables: nodeVariables };
   }
   const sentinelForwarders: Address[] = [];
   // Sentinels name a Redis by its host name, and `natMap` has the link for each of those. They name
@@ -60,7 +60,7 @@ const addresses = async (
     (isIP(host) === 0 ? undefined : sentinelForwarders[sentinelPorts.indexOf(Number(port))]);
   const rewriteReplies = addressTranslator(mapAddress);
   let hasAskedSentinel = false;
-  const connectTo = async (sentinel: Address): Promise<ServerConnection> => {
+  const connectToSentinel = async (sentinel: Address): Promise<ServerConnection> => {
     if (!hasAskedSentinel) onDiscovery?.();
     hasAskedSentinel = true;
     return connectAuthenticated(sentinel);
@@ -68,17 +68,17 @@ const addresses = async (
   for (const sentinel of sentinels) {
     sentinelForwarders.push(
       await open(
-        new Forwarder({ connect: () => connectTo(sentinel), answers: rewriteReplies }),
+        new Forwarder({ connect: () => connectToSentinel(sentinel), answers: rewriteReplies }),
       ).listening(),
     );
   }
-  const connections = sentinels.map((address, index) =>
+  const sentinelConnections = sentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
   const primaryForwarder = open(
     new Forwarder({
       connect: async () =>
-        connectAuthenticated(await primaryOf(connections, group, servers.natMap)),
+        connectAuthenticated(await primaryOf(sentinelConnections, group, servers.natMap)),
     }),
   );
   const url = urlOf(await primaryForwarder.listening());

@@ -32,16 +32,16 @@ const portIndexOf = (
   at: number,
   mapAddress: AddressMapper,
 ): number | undefined => {
-  const isMappedPort = (place: number): boolean =>
-    /^\d{1,5}$/.test(texts[place] ?? '') &&
-    mapAddress(texts[at] ?? '', texts[place] ?? '') !== undefined;
+  const isMappedPort = (index: number): boolean =>
+    /^\d{1,5}$/.test(texts[index] ?? '') &&
+    mapAddress(texts[at] ?? '', texts[index] ?? '') !== undefined;
   const after = Array.from({ length: MAX_PORT_AFTER }, (_, step) => at + 1 + step).find(
     isMappedPort,
   );
   return (
     after ??
     Array.from({ length: MAX_PORT_BEFORE }, (_, step) => at - 1 - step).find(
-      (place) => texts[place - 1] === 'port' && isMappedPort(place),
+      (index) => texts[index - 1] === 'port' && isMappedPort(index),
     )
   );
 };
@@ -59,9 +59,9 @@ const translate = (texts: readonly string[], mapAddress: AddressMapper): readonl
       // The string is neither a host nor a port that was rewritten. It may contain addresses.
       changed[at] = text.replace(
         HOST_AND_PORT,
-        (all, name: string, separator: string, number: string) => {
-          const found = mapAddress(name, number);
-          return found ? `${found.host}${separator}${found.port}` : all;
+        (match, name: string, separator: string, number: string) => {
+          const mapped = mapAddress(name, number);
+          return mapped ? `${mapped.host}${separator}${mapped.port}` : match;
         },
       );
     }

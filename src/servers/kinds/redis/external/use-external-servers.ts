@@ -32,16 +32,16 @@ export const useExternalServers = (
   const plannedServers = plan.nodes.filter(({ role }) => role === 'independent');
   // `other` is set for a server of unknown protocol, which has its own name. A Redis gets the name
   // of the planned server that it replaces.
-  const externalNodes = servers.map(({ endpoint, other }, place): ExternalNode => {
-    const name = other?.name ?? plannedServers[place]?.name ?? '';
+  const externalNodes = servers.map(({ endpoint, other }, index): ExternalNode => {
+    const name = other?.name ?? plannedServers[index]?.name ?? '';
     return { name, role: other ? 'other' : 'independent', endpoint };
   });
   // `access` has the login and the TLS settings for a link's new target.
   const replaced = replaceServers(
     plan,
     externalNodes.map(({ name }) => name),
-    (link, place) => {
-      const { host, port, ...access } = (externalNodes[place] as ExternalNode).endpoint;
+    (link, index) => {
+      const { host, port, ...access } = (externalNodes[index] as ExternalNode).endpoint;
       return { ...link, upstream: seenFromNamespace({ host, port }, mode), access };
     },
   );

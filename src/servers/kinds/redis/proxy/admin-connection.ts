@@ -14,7 +14,7 @@ export interface AdminConnectionOptions {
    * Called first with everything that arrives.
    * @returns true if it has consumed the value, which is then not treated as a reply
    */
-  readonly takes?: (value: RespValue) => boolean;
+  readonly intercept?: (value: RespValue) => boolean;
   /** Called when the connection is lost, but not after `close`. */
   readonly onEnd: () => void;
 }
@@ -25,7 +25,7 @@ export class AdminConnection {
   readonly #awaited: ((reply: RespValue) => void)[] = [];
   #isClosed = false;
 
-  constructor({ host, port, password }: Endpoint, { takes, onEnd }: AdminConnectionOptions) {
+  constructor({ host, port, password }: Endpoint, { intercept, onEnd }: AdminConnectionOptions) {
     // MONITOR sends its lines as status replies, which `MonitorReader` splits into words.
     const reader = new RespReader('server', { status: new MonitorReader() });
     const read = (chunk: Buffer): RespValue[] => {
@@ -39,7 +39,7 @@ export class AdminConnection {
     this.#socket = connect({ host, port, noDelay: true })
       .on('data', (chunk: Buffer) => {
         for (const value of read(chunk)) {
-          if (!this.#isClosed && !takes?.(value)) this.#awaited.shift()?.(value);
+          if (!this.#isClosed && !intercept?.(value)) this.#awaited.shift()?.(value);
         }
       })
       .on('error', () => {}) // `close` follows

@@ -18,7 +18,7 @@ export interface PlacedCommand extends Command {
   readonly getsReply: boolean;
   readonly isInTransaction: boolean;
   /** Only for EXEC: for each queued command, how much of its result may be recorded. */
-  readonly results: readonly Disclosure[] | undefined;
+  readonly resultDisclosures: readonly Disclosure[] | undefined;
 }
 
 /** The reply mode that a command asks for. Undefined for commands that do not change it. */
@@ -30,14 +30,14 @@ const replyModeSetBy = (name: string, words: readonly string[]): string | undefi
 export class ConnectionState {
   /** The commands that are queued since MULTI. Undefined outside a transaction. */
   #transaction: Command[] | undefined;
-  #replies: 'ON' | 'OFF' | 'SKIP' = 'ON';
+  #replyMode: 'ON' | 'OFF' | 'SKIP' = 'ON';
   /** Whether the latest command with keys concerned the lock. */
-  #isAboutLock = false;
+  #wasAboutLock = false;
   #isAfterPrefix = false;
 
   /** Whether the proxy may insert a command of its own at this point, and would get its reply. */
   get allowsInsertion(): boolean {
-    return !this.#transaction && this.#replies === 'ON' && !this.#isAfterPrefix;
+    return !this.#transaction && this.#replyMode === 'ON' && !this.#isAfterPrefix;
   }
 
   /**
@@ -52,7 +52,7 @@ export class ConnectionState {
     const { name } = command;
     const queued = this.#transaction;
     const isAboutLock = this.#concernsLock(command, following);
-    if (command.hasKeys || name === 'EXEC') this.#isAboutLock = isAboutLock;
+    if (command.hasKeys || name === 'EXEC') this.#wasAboutLock = isAboutLock;
     this.#isAfterPrefix = PREFIXES.includes(name);
     if (TRANSACTION_ENDS.includes(name)) this.#transaction = undefined;
     else if (name === 'MULTI') this.#transaction ??= [];
@@ -73,27 +73,28 @@ export class ConnectionState {
         isAboutLock && name.startsWith('WAIT')
           ? [name, ...words.slice(1).map(Number)].join(' ')
           : command.text,
-      results: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
+      resultDisclosures: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
       getsReply: this.#getsReply(name, words),
       isInTransaction: queued !== undefined || name === 'MULTI',
     };
   }
 
   #concernsLock({ name, topic }: Command, following: () => readonly Command[]): boolean {
-    if (name === 'EXEC' || name === 'DISCARD') return this.#anyLock(this.#transaction ?? []);
+    if (name === 'EXEC' || name === 'DISCARD')
+      return this.#transactionConcernsLock(this.#transaction ?? []);
     if (name !== 'MULTI') {
-      return topic === 'lock' || (BELONG_TO_PREVIOUS.includes(name) && this.#isAboutLock);
+      return topic === 'lock' || (BELONG_TO_PREVIOUS.includes(name) && this.#wasAboutLock);
     }
     // A MULTI concerns the lock if a command of its transaction does, so we look ahead.
-    const next = following();
-    const end = next.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
-    return this.#anyLock(end < 0 ? next : next.slice(0, end));
+    const laterCommands = following();
+    const end = laterCommands.findIndex((command) => TRANSACTION_ENDS.includes(command.name));
+    return this.#transactionConcernsLock(end < 0 ? laterCommands : laterCommands.slice(0, end));
   }
 
   /** Whether a transaction concerns the lock. If it is empty, the commands before it decide. */
-  #anyLock(commands: readonly Command[]): boolean {
+  #transactionConcernsLock(commands: readonly Command[]): boolean {
     return commands.length === 0
-      ? this.#isAboutLock
+      ? this.#wasAboutLock
       : commands.some((command) => command.topic === 'lock');
   }
 
@@ -102,12 +103,12 @@ export class ConnectionState {
     const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
       // Redis ignores SKIP while replies are off.
-      const isIgnored = mode === 'SKIP' && this.#replies === 'OFF';
-      if (!isIgnored) this.#replies = mode;
+      const isIgnored = mode === 'SKIP' && this.#replyMode === 'OFF';
+      if (!isIgnored) this.#replyMode = mode;
       return mode === 'ON';
     }
-    const getsReply = this.#replies === 'ON';
-    if (this.#replies === 'SKIP') this.#replies = 'ON';
+    const getsReply = this.#replyMode === 'ON';
+    if (this.#replyMode === 'SKIP') this.#replyMode = 'ON';
     return getsReply;
   }
 }

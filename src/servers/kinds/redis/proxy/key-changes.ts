@@ -15,7 +15,7 @@ import { describeCommand } from './describe-command.ts';
 import type { KeyspaceReading } from './keyspace-reading.ts';
 import type { MonitorLine } from './monitor-line.ts';
 import type { SentCommand } from './senders.ts';
-import { type EntryChange, scoreOf, TrackedKey } from './stored-key.ts';
+import { type EntryChange, scoreOf, TrackedKey } from './tracked-key.ts';
 
 export interface KeyspaceEvent {
   readonly db: string;
@@ -47,7 +47,7 @@ export interface KeyChangesOptions {
 }
 
 /** The events that the server causes by itself, without a command. */
-const BY_SERVER = ['expired', 'hexpired', 'evicted'];
+const SERVER_EVENTS = ['expired', 'hexpired', 'evicted'];
 /** Redis allows these writes even when it is out of memory. */
 const WRITE_WITHOUT_MEMORY =
   /^(?:[HX]?DEL|UNLINK|H?GETDEL|H?P?EXPIRE(?:AT)?$|H?PERSIST|[LSZ]REM|[LX]TRIM|[LRSZ]POP(?!LPUSH)|RENAME)/i;
@@ -67,14 +67,14 @@ const memoryNeedOf = (name = ''): SentCommand['firstWrite'] => {
  * they may wake a blocked client, whose pop has events but no line in MONITOR.
  */
 const explains = ({ words }: MonitorLine, { key, event }: KeyspaceEvent): boolean =>
-  !BY_SERVER.includes(event) &&
+  !SERVER_EVENTS.includes(event) &&
   words.includes(key, 1) &&
   !(/pop|^del$/.test(event) && /^(?:[LR]PUSH|ZADD)/i.test(words[0] ?? ''));
 
 export class KeyChanges {
   readonly #options: KeyChangesOptions;
   /** Our copies of the keys, by database and key. */
-  readonly #stored = new Map<string, Map<string, TrackedKey>>();
+  readonly #tracked = new Map<string, Map<string, TrackedKey>>();
   /**
    * The keys that the history has, and whether it shows their values. That choice stays until the
    * key is gone, so that an entry keeps the same name (plain or hashed) in the history.
@@ -89,34 +89,34 @@ export class KeyChanges {
     this.#options = options;
     this.#now = at;
     for (const { db, key, type, ttl, entries } of keys) {
-      const stored = this.#storedKey(db, key);
-      stored.deadline = ttl === undefined ? undefined : at + ttl;
-      for (const [entry, content, left] of entries) {
-        const deadline = left === undefined ? undefined : at + left;
-        stored.entries.set(
+      const tracked = this.#trackedKey(db, key);
+      tracked.deadline = ttl === undefined ? undefined : at + ttl;
+      for (const [entry, content, entryTtl] of entries) {
+        const deadline = entryTtl === undefined ? undefined : at + entryTtl;
+        tracked.entries.set(
           entry,
           type === 'zset' ? { score: scoreOf(content ?? '') } : { value: content, deadline },
         );
       }
-      this.#report(db, key, stored.asCreated(), undefined);
+      this.#report(db, key, tracked.asCreated(), undefined);
     }
   }
 
   /** Called when the proxy begins to follow a key. Its present entries are reported as created. */
   reveal(key: string): void {
-    for (const [db, keys] of this.#stored) {
-      const stored = keys.get(key);
-      if (stored && !this.#reported.has(stored)) {
-        this.#report(db, key, stored.asCreated(), undefined);
+    for (const [db, keys] of this.#tracked) {
+      const tracked = keys.get(key);
+      if (tracked && !this.#reported.has(tracked)) {
+        this.#report(db, key, tracked.asCreated(), undefined);
       }
     }
   }
 
-  #storedKey(db: string, key: string): TrackedKey {
-    const keys = this.#stored.get(db) ?? new Map<string, TrackedKey>();
-    const stored = keys.get(key) ?? new TrackedKey();
-    this.#stored.set(db, keys.set(key, stored));
-    return stored;
+  #trackedKey(db: string, key: string): TrackedKey {
+    const keys = this.#tracked.get(db) ?? new Map<string, TrackedKey>();
+    const tracked = keys.get(key) ?? new TrackedKey();
+    this.#tracked.set(db, keys.set(key, tracked));
+    return tracked;
   }
 
   /** Handles a line of MONITOR. A command that a script runs has the client `lua`. */
@@ -133,9 +133,9 @@ export class KeyChanges {
     // SWAPDB, FLUSHALL and FLUSHDB change keys without any keyspace event.
     if (name === 'SWAPDB') this.#options.onLost();
     if (name !== 'FLUSHALL' && name !== 'FLUSHDB') return;
-    for (const [db, keys] of this.#stored) {
+    for (const [db, keys] of this.#tracked) {
       if (name === 'FLUSHALL' || db === line.db) {
-        for (const [key, stored] of keys) this.#report(db, key, stored.remove('dropped'), cause);
+        for (const [key, tracked] of keys) this.#report(db, key, tracked.remove('dropped'), cause);
       }
     }
   }
@@ -145,7 +145,7 @@ export class KeyChanges {
     // An event waits for its command. An expiry has none, but must not overtake events that wait.
     const waits =
       this.#options.eventsComeFirst &&
-      (this.#waitingEvents.length > 0 || !BY_SERVER.includes(event.event));
+      (this.#waitingEvents.length > 0 || !SERVER_EVENTS.includes(event.event));
     if (waits) this.#waitingEvents.push(event);
     else this.#apply(event, this.#latestCommand);
   }
@@ -155,12 +155,12 @@ export class KeyChanges {
     const cause = candidate && explains(candidate.line, event) ? candidate : undefined;
     const { keys, onLost } = this.#options;
     // A query that creates a key may have locked it, so `keys` may begin to follow that key.
-    if (cause?.sent && !this.#stored.get(db)?.has(key)) keys.created(cause.sent.query.shape, key);
-    const changes = this.#storedKey(db, key).apply(key, event.event, cause?.line);
+    if (cause?.sent && !this.#tracked.get(db)?.has(key)) keys.created(cause.sent.query.shape, key);
+    const changes = this.#trackedKey(db, key).apply(key, event.event, cause?.line);
     // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
     if (changes) this.#report(db, key, changes, cause);
     else if (keys.follows(key)) onLost();
-    else this.#stored.get(db)?.delete(key);
+    else this.#tracked.get(db)?.delete(key);
   }
 
   /**
@@ -197,17 +197,17 @@ export class KeyChanges {
     cause: Cause | undefined,
   ): void {
     const { keys, onChange } = this.#options;
-    const stored = this.#storedKey(db, key);
-    const { entries } = stored;
-    if (entries.size === 0) this.#stored.get(db)?.delete(key);
+    const tracked = this.#trackedKey(db, key);
+    const { entries } = tracked;
+    if (entries.size === 0) this.#tracked.get(db)?.delete(key);
     // The preflight records a sample of all queries under the topic `lock`, and needs their effects
     // on any key.
     const isSampled = keys.isPreflight && cause?.sent?.query.topic === 'lock';
-    const endsReportedKey = entries.size === 0 && this.#reported.has(stored);
+    const endsReportedKey = entries.size === 0 && this.#reported.has(tracked);
     const belongsInHistory = keys.follows(key) || isSampled || endsReportedKey;
     if (!belongsInHistory) return;
-    const isShown = this.#reported.get(stored) ?? keys.showsValueOf(key);
-    this.#reported.set(stored, isShown);
+    const isShown = this.#reported.get(tracked) ?? keys.showsValueOf(key);
+    this.#reported.set(tracked, isShown);
     const origin = {
       ...(cause?.sent && { by: cause.sent.by }),
       ...(cause?.sent?.isRecorded && { request: cause.sent.query.id }),
@@ -217,7 +217,7 @@ export class KeyChanges {
     };
     for (const change of changes) {
       const { what } = change;
-      const content = this.#contentOf(change, stored.deadlineOf(change.entry), isShown);
+      const content = this.#contentOf(change, tracked.deadlineOf(change.entry), isShown);
       onChange(
         { type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content },
         cause?.sent,

@@ -5,7 +5,7 @@
 import type { Millis } from '../../../../model/time.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import { encodeCommand, type RespValue, textsOf } from './resp-reader.ts';
-import type { EntryName } from './stored-key.ts';
+import type { EntryName } from './tracked-key.ts';
 
 interface KeyInReading {
   readonly db: string;

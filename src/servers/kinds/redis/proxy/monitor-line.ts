@@ -24,7 +24,7 @@ export interface MonitorLine {
 
 /** The head of a line: the time, the database and the client. */
 const HEAD = /^(\d+\.\d+) \[(\d+) (\S+)\] /;
-const [QUOTE, BACKSLASH, X] = Buffer.from('"\\x');
+const [QUOTE, BACKSLASH, LETTER_X] = Buffer.from('"\\x');
 /** The byte for each letter that may follow a backslash, as in `\n`. */
 const ESCAPES = new Map(
   [...Buffer.from('nrtab')].map((letter, index) => [letter, '\n\r\t\x07\b'.charCodeAt(index)]),
@@ -61,7 +61,7 @@ export class MonitorReader implements StatusReader {
    */
   #decode(byte: number): number | undefined {
     const state = this.#state;
-    if (state === 'escape' && byte === X) {
+    if (state === 'escape' && byte === LETTER_X) {
       this.#state = 'first digit';
     } else if (state === 'first digit') {
       this.#state = 'second digit';

@@ -39,7 +39,7 @@ export interface NodeWatchOptions extends Pick<KindContext, 'keys' | 'write'> {
  * Reads from `INFO replication` the id of the replication stream that a replica follows. Undefined
  * for a primary, and while the replica is cut off from its primary.
  */
-const streamIn = (replication: string): string | undefined =>
+const replicationStreamIn = (replication: string): string | undefined =>
   replication.includes('master_link_status:up')
     ? /master_replid:(\w+)/.exec(replication)?.[1]
     : undefined;
@@ -49,7 +49,7 @@ export class NodeWatch implements KeyWatch {
   /** Resolves after the first attempt to attach, even if that has failed. */
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
-  #onAttempt = (): void => {};
+  #resolveAttached = (): void => {};
   #connection: AdminConnection | undefined;
   /** A second connection for INFO, which a subscribed connection may not send. */
   #replicationConnection: AdminConnection | undefined;
@@ -64,7 +64,7 @@ export class NodeWatch implements KeyWatch {
   constructor(options: NodeWatchOptions) {
     this.#options = options;
     this.attached = new Promise((resolve) => {
-      this.#onAttempt = resolve;
+      this.#resolveAttached = resolve;
     });
     // A key that only matches a pattern is recorded from when a query may have locked it. `reveal`
     // then reports what the key contains at that moment.
@@ -75,7 +75,7 @@ export class NodeWatch implements KeyWatch {
   #attach(): void {
     const { address, keys } = this.#options;
     const connection = new AdminConnection(address, {
-      takes: (value) => this.#take(value),
+      intercept: (value) => this.#intercept(value),
       onEnd: () => this.attachAgain(),
     });
     this.#connection = connection;
@@ -126,12 +126,12 @@ export class NodeWatch implements KeyWatch {
       // `KeyChanges` has lost track of a key, and needs a new reading.
       onLost: () => this.attachAgain(),
     });
-    if (mayReplicate) this.#followReplication(streamIn(reading.replication));
-    this.#onAttempt();
+    if (mayReplicate) this.#followReplication(replicationStreamIn(reading.replication));
+    this.#resolveAttached();
   }
 
   /** Handles a line of MONITOR or a keyspace event. Returns false for an ordinary reply. */
-  #take(value: RespValue): boolean {
+  #intercept(value: RespValue): boolean {
     const isStatusLine = value.kind === '+';
     if (isStatusLine) {
       const line = monitorLineOf(value);
@@ -158,7 +158,7 @@ export class NodeWatch implements KeyWatch {
     });
     const onInfo = ([info]: readonly RespValue[]): void => {
       const replication = info?.text ?? '';
-      const currentStream = streamIn(replication);
+      const currentStream = replicationStreamIn(replication);
       if (currentStream !== undefined && currentStream !== stream) {
         this.attachAgain();
       } else {
@@ -179,7 +179,7 @@ export class NodeWatch implements KeyWatch {
     this.#detach();
     if (wasOn) this.#options.write({ type: 'watch', node: this.#options.node, state: 'off' });
     this.#timer = setTimeout(() => this.#attach(), wasOn ? 0 : RETRY_DELAY);
-    this.#onAttempt();
+    this.#resolveAttached();
   }
 
   #detach(): void {

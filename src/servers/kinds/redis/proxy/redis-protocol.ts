@@ -45,7 +45,7 @@ const ERROR_TEXTS: Readonly<Record<Exclude<RedisError, 'NOSCRIPT'>, string>> = {
 const REJECTIONS =
   /^(?:READONLY|LOADING|OOM|MOVED|ASK|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|MISCONF|BUSY|NOAUTH|NOPERM)$/;
 /** After these, the server sends a stream that answers no query. */
-const STREAMS = ['MONITOR', 'SYNC', 'PSYNC'];
+const STREAM_COMMANDS = ['MONITOR', 'SYNC', 'PSYNC'];
 /**
  * The parser keeps this many items of a reply. The history shows only the first few, but an
  * invalidation may have the lock's keys anywhere in its list.
@@ -84,11 +84,11 @@ interface AwaitedReply {
   readonly command: PlacedCommand;
   readonly sent: SentCommand;
   /** How many replies a subscription still awaits. It gets one for each channel. */
-  confirmations: number;
+  missingConfirmations: number;
   /**
    * True if the server has the beginning of this long query already, so no error can replace it.
    */
-  readonly isUnderWay: boolean;
+  readonly isPartlyForwarded: boolean;
   /** The error that the proxy gives in place of the server's reply. */
   injected?: { readonly code: string; readonly message: string };
 }
@@ -96,8 +96,8 @@ interface AwaitedReply {
 /** The reply to a command of the proxy, which the contender never sees. */
 type OwnReply = 'marker' | 'script flush';
 
-const textOfReply = (value: RespValue, { results, disclosure }: PlacedCommand): string =>
-  results ? describeResults(value, results) : describeReply(value, disclosure);
+const textOfReply = (value: RespValue, { resultDisclosures, disclosure }: PlacedCommand): string =>
+  resultDisclosures ? describeResults(value, resultDisclosures) : describeReply(value, disclosure);
 
 const replyTo = (
   { command, sent }: AwaitedReply,
@@ -119,7 +119,7 @@ export class RedisProtocol implements Protocol {
   readonly #options: RedisProtocolOptions;
   readonly #readers = {
     client: new RespReader('client'),
-    server: new RespReader('server', { mostItems: MAX_ITEMS }),
+    server: new RespReader('server', { maxItems: MAX_ITEMS }),
   };
   /** For each side: a long message is partly forwarded, so the proxy can insert nothing now. */
   readonly #isMidway = { client: false, server: false };
@@ -133,7 +133,7 @@ export class RedisProtocol implements Protocol {
    */
   readonly #sender: Sender | undefined;
   /** How often the watch had attached when the last marker was sent. */
-  #markedAt: number | undefined;
+  #attachmentsAtMarker: number | undefined;
   #isStream = false;
   /**
    * Takes in the bytes of the server's current message, if the run records the contents of replies.
@@ -174,8 +174,8 @@ export class RedisProtocol implements Protocol {
   #describe(words: readonly string[]): Command {
     const { keys, effects } = this.#options;
     const parsed = parseCommand(words);
-    const { name, shape, keys: named = [] } = parsed;
-    keys.noteQuery(shape, named); // begins to follow the keys that this query may lock
+    const { name, shape, keys: namedKeys = [] } = parsed;
+    keys.noteQuery(shape, namedKeys); // begins to follow the keys that this query may lock
     const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may make up the keys of its locks itself. Then only its effects show
@@ -193,9 +193,9 @@ export class RedisProtocol implements Protocol {
    * be the lock. But it is enough to sample the reads, and the writes to keys that no query may
    * have locked.
    */
-  #isSurplus({ name, shape, keys: named = [] }: ParsedCommand): boolean {
+  #isSurplus({ name, shape, keys: namedKeys = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
-    const isFollowed = named.some((key) => keys.follows(key));
+    const isFollowed = namedKeys.some((key) => keys.follows(key));
     if (keys.mayLock(shape) || (isFollowed && !READS.has(name))) return false;
     return sampler.admit(`${this.#connection.by} ${shape} ${isFollowed}`) === undefined;
   }
@@ -204,9 +204,10 @@ export class RedisProtocol implements Protocol {
   #insertMarker(): void {
     const sender = this.#sender;
     const attachments = this.#options.watched?.senders.attachments;
-    const needsMarker = sender && sender.address === undefined && this.#markedAt !== attachments;
+    const needsMarker =
+      sender && sender.address === undefined && this.#attachmentsAtMarker !== attachments;
     if (!needsMarker || !this.#state.allowsInsertion) return;
-    this.#markedAt = attachments;
+    this.#attachmentsAtMarker = attachments;
     this.#awaited.push('marker');
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
   }
@@ -242,11 +243,11 @@ export class RedisProtocol implements Protocol {
       this.#awaited.push({
         command,
         sent,
-        confirmations: words.length - 1,
-        isUnderWay: this.#isMidway.client,
+        missingConfirmations: words.length - 1,
+        isPartlyForwarded: this.#isMidway.client,
       });
     }
-    this.#isStream ||= STREAMS.includes(name);
+    this.#isStream ||= STREAM_COMMANDS.includes(name);
     toServer(bytes, sent.isRecorded ? query : undefined);
   }
 
@@ -293,7 +294,7 @@ export class RedisProtocol implements Protocol {
       toClient(bytes, { text: describeReply(value, 'nothing'), ...error });
     } else if (next === 'marker' && error) {
       // The marker was refused, for example before AUTH, so it must be sent again.
-      this.#markedAt = undefined;
+      this.#attachmentsAtMarker = undefined;
     }
   }
 
@@ -301,10 +302,13 @@ export class RedisProtocol implements Protocol {
   #confirm(push: RespValue, awaited: AwaitedReply | undefined): number | undefined {
     const confirmed = this.#subscriptions.confirm(push);
     if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
-    awaited.confirmations -= 1;
+    awaited.missingConfirmations -= 1;
     // An UNSUBSCRIBE without a channel starts at 0, so its count is negative now. It ends all
     // subscriptions of its family, and is complete when none is left.
-    if (awaited.confirmations === 0 || (awaited.confirmations < 0 && confirmed.left === 0)) {
+    if (
+      awaited.missingConfirmations === 0 ||
+      (awaited.missingConfirmations < 0 && confirmed.left === 0)
+    ) {
       this.#awaited.shift();
     }
     return awaited.sent.isRecorded ? awaited.sent.query.id : undefined;
@@ -336,9 +340,9 @@ export class RedisProtocol implements Protocol {
    * The errors that a real Redis could give to this query, and that a fault may therefore inject.
    */
   errorsFor(query: Query): readonly RedisError[] {
-    const { command, isUnderWay } = this.#awaitedOf(query) ?? {};
+    const { command, isPartlyForwarded } = this.#awaitedOf(query) ?? {};
     // The server has the beginning of the query, and would wait for the rest.
-    if (isUnderWay) return [];
+    if (isPartlyForwarded) return [];
     if (
       !command?.hasKeys ||
       command.isInTransaction ||
@@ -369,8 +373,8 @@ export class RedisProtocol implements Protocol {
     // Since Redis 7, a write that fails within a script names that script.
     const hash =
       error === 'LOADING' ? undefined : scriptHashOf(awaited.command.name, awaited.sent.words);
-    const place = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
-    return this.#inject(awaited, error, `${ERROR_TEXTS[error]}${place}`);
+    const scriptLocation = hash === undefined ? '' : ` script: ${hash}, on @user_script:1.`;
+    return this.#inject(awaited, error, `${ERROR_TEXTS[error]}${scriptLocation}`);
   }
 
   reject(query: Query, bytes: Buffer, message: string): Buffer {

@@ -83,7 +83,7 @@ it('keeps the whole source of a script', () => {
 
 it('keeps the first items of a long list, and finds its end', () => {
   const pieces = inChunks(
-    new RespReader('server', { mostItems: 2 }),
+    new RespReader('server', { maxItems: 2 }),
     Buffer.from(`*100000\r\n${':7\r\n'.repeat(100_000)}+OK\r\n`),
   );
   expect(pieces.flatMap(({ value }) => (value ? [value.text ?? textsOf(value)] : []))).toEqual([

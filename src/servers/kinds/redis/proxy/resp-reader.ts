@@ -34,7 +34,7 @@ export interface StatusReader {
 
 export interface RespReaderOptions {
   /** How many items of a list are kept. Later ones are left out. */
-  readonly mostItems?: number;
+  readonly maxItems?: number;
   readonly status?: StatusReader;
   /**
    * For messages that will be encoded again: nothing is cut short or handed over early, and each
@@ -47,7 +47,7 @@ export interface RespReaderOptions {
 interface OpenList {
   readonly kind: string;
   readonly items: RespValue[];
-  missing: number;
+  missingItems: number;
 }
 
 /** A message with more bytes than this is handed over in pieces, before its end has come. */
@@ -123,18 +123,18 @@ export class RespReader {
   readonly #side: 'client' | 'server';
   readonly #options: RespReaderOptions;
   /** The bytes that were read, but not yet returned in a piece. */
-  #held: Buffer[] = [];
-  #heldLength = 0;
+  #unreturned: Buffer[] = [];
+  #unreturnedLength = 0;
   /** The lists around the current place, outermost first. */
   readonly #lists: OpenList[] = [];
   /** The type character of the line or string that is being read. Undefined between values. */
   #kind: string | undefined;
   /** What is kept of that line or string. */
-  #kept: Buffer[] = [];
+  #textParts: Buffer[] = [];
   /** How many more of its bytes may be kept. */
   #room = 0;
   /** How many bytes of the current string are still to come, including its CR LF. */
-  #missing = 0;
+  #missingBytes = 0;
   /** The position in the current chunk. */
   #at = 0;
 
@@ -149,13 +149,13 @@ export class RespReader {
    */
   push(chunk: Buffer): RespPiece[] {
     const pieces: RespPiece[] = [];
-    const earlierChunks = this.#held.length;
-    this.#held.push(chunk);
+    const earlierChunks = this.#unreturned.length;
+    this.#unreturned.push(chunk);
     // Where the current message begins in this chunk. The first may have begun in earlier chunks.
     let from = 0;
     for (this.#at = 0; this.#at < chunk.length; ) {
       const item =
-        this.#missing > 0
+        this.#missingBytes > 0
           ? this.#readString(chunk)
           : (this.#wholeString(chunk) ?? this.#readLine(chunk));
       const value = item && this.#addToList(item);
@@ -163,18 +163,18 @@ export class RespReader {
       const bytes = chunk.subarray(from, this.#at);
       pieces.push({
         value,
-        bytes: from === 0 ? joined([...this.#held.slice(0, earlierChunks), bytes]) : bytes,
+        bytes: from === 0 ? joined([...this.#unreturned.slice(0, earlierChunks), bytes]) : bytes,
       });
       from = this.#at;
     }
     if (from > 0) {
-      this.#held = from < chunk.length ? [chunk.subarray(from)] : [];
-      this.#heldLength = 0;
+      this.#unreturned = from < chunk.length ? [chunk.subarray(from)] : [];
+      this.#unreturnedLength = 0;
     }
     // The count is not reset after a partial piece, so the rest of a long message is handed over at
     // once.
-    this.#heldLength += chunk.length - from;
-    if (this.#heldLength > MAX_HELD_BYTES && !this.#options.lossless) {
+    this.#unreturnedLength += chunk.length - from;
+    if (this.#unreturnedLength > MAX_HELD_BYTES && !this.#options.lossless) {
       pieces.push({ bytes: this.unread() });
     }
     return pieces;
@@ -182,7 +182,7 @@ export class RespReader {
 
   /** Hands over the bytes that were not yet returned in a piece. */
   unread(): Buffer {
-    return joined(this.#held.splice(0));
+    return joined(this.#unreturned.splice(0));
   }
 
   /**
@@ -220,15 +220,15 @@ export class RespReader {
 
   #keep(bytes: Buffer): void {
     if (this.#room > 0) {
-      this.#kept.push(bytes.length > this.#room ? bytes.subarray(0, this.#room) : bytes);
+      this.#textParts.push(bytes.length > this.#room ? bytes.subarray(0, this.#room) : bytes);
     }
     this.#room -= bytes.length;
   }
 
   #takeText(): string {
-    const bytes = joined(this.#kept);
+    const bytes = joined(this.#textParts);
     const text = this.#options.lossless ? bytes.toString('latin1') : textOf(bytes);
-    this.#kept = [];
+    this.#textParts = [];
     this.#kind = undefined;
     return text;
   }
@@ -285,7 +285,7 @@ export class RespReader {
     } else if (size === 0) {
       return { kind, items: [] };
     } else {
-      this.#lists.push({ kind, items: [], missing: MAPS.includes(kind) ? 2 * size : size });
+      this.#lists.push({ kind, items: [], missingItems: MAPS.includes(kind) ? 2 * size : size });
     }
     return undefined;
   }
@@ -294,18 +294,18 @@ export class RespReader {
     const mayBeCut = size > LONGEST_STRING && !this.#options.lossless;
     const room = mayBeCut ? roomAfter(this.#lists[0]?.items ?? []) : size;
     this.#kind = kind;
-    this.#missing = size + 2;
+    this.#missingBytes = size + 2;
     this.#room = Math.min(size, room);
   }
 
   #readString(chunk: Buffer): RespValue | undefined {
-    const length = Math.min(this.#missing, chunk.length - this.#at);
+    const length = Math.min(this.#missingBytes, chunk.length - this.#at);
     if (this.#room > 0) {
       this.#keep(chunk.subarray(this.#at, this.#at + Math.min(length, this.#room)));
     }
     this.#at += length;
-    this.#missing -= length;
-    return this.#missing > 0 ? undefined : { kind: this.#kind ?? '$', text: this.#takeText() };
+    this.#missingBytes -= length;
+    return this.#missingBytes > 0 ? undefined : { kind: this.#kind ?? '$', text: this.#takeText() };
   }
 
   /**
@@ -318,9 +318,9 @@ export class RespReader {
     for (let value = item; value.kind !== '|'; this.#lists.pop()) {
       const list = this.#lists.at(-1);
       if (!list) return value;
-      if (list.items.length !== this.#options.mostItems) list.items.push(value);
-      list.missing -= 1;
-      if (list.missing > 0) break;
+      if (list.items.length !== this.#options.maxItems) list.items.push(value);
+      list.missingItems -= 1;
+      if (list.missingItems > 0) break;
       value = { kind: list.kind, items: list.items };
     }
     return undefined;

@@ -10,7 +10,7 @@ import { RecentMap } from '../../../links/proxy/recent-map.ts';
 /** Each group may have this many messages recorded at once, and then one in each interval. */
 const BURST = 50;
 const INTERVAL: Nanos = millisToNanos(100);
-const KINDS_REMEMBERED = 1_000;
+const GROUPS_REMEMBERED = 1_000;
 
 export class Sampler {
   readonly #clock: Pick<Clock, 'now'>;
@@ -19,7 +19,9 @@ export class Sampler {
    * messages are left out while it is BURST intervals ahead of the clock. So of 60 messages at
    * once, 50 are recorded. `omitted` counts those that were left out since the last recorded one.
    */
-  readonly #kinds = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(KINDS_REMEMBERED);
+  readonly #groups = new RecentMap<string, { paidUntil: Nanos; omitted: number }>(
+    GROUPS_REMEMBERED,
+  );
 
   constructor(clock: Pick<Clock, 'now'>) {
     this.#clock = clock;
@@ -30,12 +32,12 @@ export class Sampler {
    * @returns undefined if it is left out. Otherwise, the number of messages of its group that were
    * left out since the last recorded one.
    */
-  admit(kind: string): number | undefined {
+  admit(group: string): number | undefined {
     const now = this.#clock.now();
-    const { paidUntil, omitted } = this.#kinds.get(kind) ?? { paidUntil: now, omitted: 0 };
+    const { paidUntil, omitted } = this.#groups.get(group) ?? { paidUntil: now, omitted: 0 };
     const isAdmitted = paidUntil - now < BURST * INTERVAL;
-    this.#kinds.set(
-      kind,
+    this.#groups.set(
+      group,
       isAdmitted
         ? { paidUntil: Math.max(paidUntil, now) + INTERVAL, omitted: 0 }
         : { paidUntil, omitted: omitted + 1 },

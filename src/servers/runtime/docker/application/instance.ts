@@ -18,7 +18,7 @@ import { exitCodeOf } from './one-off.ts';
 import { ProcessorMeter } from './processor-meter.ts';
 import type { RelayContainer } from './relay-container.ts';
 import type { ServiceTemplate } from './service-template.ts';
-import { mayPretendIn, statusOfFirstProcess, whyDeafIn } from './stop-signal.ts';
+import { mayHaveDummyHandler, statusOfFirstProcess, whyDeafIn } from './stop-signal.ts';
 
 /**
  * How long we wait for an idle instance to end after its stop signal, before we look for its
@@ -104,14 +104,14 @@ export class Instance implements InstanceContainer {
     this.#life = { meter, signal: end.signal };
     // A failure is ignored: without further samples, the meter extrapolates from the last ones.
     meter.follow(container, end.signal).catch(() => {});
-    this.relay.follow(entrance);
+    this.relay.resetEntrance(entrance);
     const ended = Promise.all([exitCodeOf(container, this.#name), printed])
       .then(([code]) => code)
       .finally(() => {
         end.abort();
         this.#life = undefined;
         this.#isPaused = false;
-        this.relay.follow(undefined);
+        this.relay.resetEntrance(undefined);
       });
     this.#lastEnd = ended.catch(() => {});
     return { ended };
@@ -162,7 +162,7 @@ export class Instance implements InstanceContainer {
     const readStatus = (): Promise<string> => statusOfFirstProcess(this.#engine, container, signal);
     try {
       const status = await readStatus();
-      if (!mayEnd || !mayPretendIn(status)) return whyDeafIn(status, stopSignal);
+      if (!mayEnd || !mayHaveDummyHandler(status)) return whyDeafIn(status, stopSignal);
       // A dummy handler removes itself when the signal comes, which a second look then shows.
       await this.terminate();
       await pause(IDLE_EXIT_LIMIT, signal);

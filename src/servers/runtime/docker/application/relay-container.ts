@@ -36,7 +36,7 @@ const LOCALHOST = '127.0.0.1';
 const READY_LIMIT: Millis = 60_000;
 
 /** An address in the relay's namespace, and where it leads on this machine. */
-interface Route {
+interface Forward {
   readonly inside: Address;
   readonly outside: Address;
 }
@@ -108,20 +108,20 @@ const namespaceOptionsOf = (
 export class RelayContainer implements Disposable {
   readonly container: Container;
   readonly #stream: Duplex;
-  readonly #routes: readonly Route[];
+  readonly #forwards: readonly Forward[];
   readonly #tunnel: Tunnel<FromRelay, ToRelay>;
   readonly #ready: Promise<void>;
-  #settle: (failure?: string) => void = () => {};
+  #settleReady: (failure?: string) => void = () => {};
   /** Takes the test's requests. It listens only while the instance does. */
   readonly #entrance: Server;
   /** Undefined while the instance does not run, and if it gets no requests. */
-  #ports: InstanceOptions['entrance'];
+  #entrancePorts: InstanceOptions['entrance'];
   #lastConnection = 0;
 
-  private constructor(container: Container, stream: Duplex, routes: readonly Route[]) {
+  private constructor(container: Container, stream: Duplex, forwards: readonly Forward[]) {
     this.container = container;
     this.#stream = stream;
-    this.#routes = routes;
+    this.#forwards = forwards;
     this.#tunnel = new Tunnel(
       (frame) => stream.writable && stream.write(frame),
       (message) => this.#receive(message),
@@ -135,7 +135,7 @@ export class RelayContainer implements Disposable {
     // The port is reserved. If it is taken all the same, the wait for the instance runs out.
     this.#entrance.on('error', () => {});
     this.#ready = new Promise((resolve, reject) => {
-      this.#settle = (failure) =>
+      this.#settleReady = (failure) =>
         failure === undefined
           ? resolve()
           : reject(new InfrastructureError(`the relay of an instance has failed: ${failure}`));
@@ -146,7 +146,7 @@ export class RelayContainer implements Disposable {
       if (name === 'stdout') this.#tunnel.receive(chunk);
       else errors += String(chunk);
     }).then(() => {
-      this.#settle(lastLineOf(errors));
+      this.#settleReady(lastLineOf(errors));
       this[Symbol.dispose]();
     });
   }
@@ -164,41 +164,41 @@ export class RelayContainer implements Disposable {
   ): Promise<RelayContainer> {
     const { role, number, servers, sharedPorts } = options;
     const name = `the relay of ${role}-${number}`;
-    const start = async (container: Container, routes: readonly Route[]) => {
-      const relay = new RelayContainer(container, await attach(container, name, true), routes);
+    const start = async (container: Container, forwards: readonly Forward[]) => {
+      const relay = new RelayContainer(container, await attach(container, name, true), forwards);
       onStart(relay);
       await engine.start(name, container);
-      relay.#tunnel.tell({ type: 'listen', addresses: routes.map(({ inside }) => inside) });
+      relay.#tunnel.tell({ type: 'listen', addresses: forwards.map(({ inside }) => inside) });
       await within(READY_LIMIT, name, relay.#ready, signal);
       return relay;
     };
-    const routes: Route[] = sharedPorts.map((port) => ({
+    const forwards: Forward[] = sharedPorts.map((port) => ({
       inside: { host: LOCALHOST, port },
       outside: { host: LOCALHOST, port },
     }));
-    const leadTo = async (server: StackServer, index: number): Promise<HostEntry> => {
+    const forwardServer = async (server: StackServer, index: number): Promise<HostEntry> => {
       const { hostNames } = server;
-      const routeFrom = (host: string): Route => ({
+      const forwardFrom = (host: string): Forward => ({
         inside: { host, port: portOf(stack, server) },
         outside: servers.get(server.name) as Address,
       });
       if (!mayNeedPortOf(stack, server, options)) {
         // Each server gets a loopback address of its own, since two of them may have the same port.
         const host = `127.0.1.${index + 1}`;
-        routes.push(routeFrom(host));
+        forwards.push(forwardFrom(host));
         return { hostNames, host };
       }
       const settings = containerOptionsOf(engine, `${role}-${number}-${server.name}`);
       const container = await engine.create(`${role}-relay`, settings);
-      await start(container, [routeFrom('0.0.0.0')]);
+      await start(container, [forwardFrom('0.0.0.0')]);
       const { NetworkSettings } = await call(`looking at ${name}`, (abortSignal) =>
         container.inspect({ abortSignal }),
       );
       const host = NetworkSettings.Networks[closedNetworkOf(engine.run)]?.IPAddress ?? '';
       return { hostNames, host };
     };
-    const linked = stack.servers.filter((server) => servers.has(server.name));
-    const hosts = await Promise.all(linked.map(leadTo));
+    const proxiedServers = stack.servers.filter((server) => servers.has(server.name));
+    const hosts = await Promise.all(proxiedServers.map(forwardServer));
     const container = await engine.create(
       `${role}-relay`,
       namespaceOptionsOf(engine, stack, options, hosts),
@@ -209,30 +209,30 @@ export class RelayContainer implements Disposable {
         engine.docker.getNetwork(engine.run).connect({ Container: container.id }),
       );
     }
-    return start(container, routes);
+    return start(container, forwards);
   }
 
   #receive(message: FromRelay): void {
     switch (message.type) {
       case 'ready':
-        this.#settle();
+        this.#settleReady();
         break;
       case 'failed':
-        this.#settle(message.reason);
+        this.#settleReady(message.reason);
         break;
       case 'accepted': {
-        const { host, port } = (this.#routes[message.index] as Route).outside;
+        const { host, port } = (this.#forwards[message.index] as Forward).outside;
         this.#tunnel.join(message.connection, connect({ host, port, allowHalfOpen: true }));
         break;
       }
       case 'open':
-        if (this.#ports && !this.#entrance.listening) {
-          this.#entrance.listen(this.#ports.port, LOCALHOST);
+        if (this.#entrancePorts && !this.#entrance.listening) {
+          this.#entrance.listen(this.#entrancePorts.port, LOCALHOST);
         }
         break;
       case 'closed':
         // The instance has refused a connection, so we wait until it listens again.
-        this.follow(this.#ports);
+        this.resetEntrance(this.#entrancePorts);
         break;
     }
   }
@@ -241,14 +241,14 @@ export class RelayContainer implements Disposable {
    * Closes the entrance, and has the relay report when the instance accepts connections, which
    * opens it again. Without `ports`, the entrance stays closed.
    */
-  follow(ports: InstanceOptions['entrance']): void {
-    this.#ports = ports;
+  resetEntrance(ports: InstanceOptions['entrance']): void {
+    this.#entrancePorts = ports;
     if (this.#entrance.listening) this.#entrance.close();
     if (ports) this.#tunnel.tell({ type: 'await-port', port: ports.inside });
   }
 
   [Symbol.dispose](): void {
-    this.follow(undefined);
+    this.resetEntrance(undefined);
     this.#tunnel.close();
     this.#stream.destroy();
   }

@@ -39,7 +39,7 @@ export class RunningServices implements StackServices {
   readonly hasStateOutsideServers: boolean;
   readonly #engine: EngineAccess;
   readonly #stack: Stack;
-  readonly #services: RunningStack;
+  readonly #runningStack: RunningStack;
   readonly #templates = new Map<string, Promise<ServiceTemplate>>();
 
   constructor(engine: EngineAccess, stack: Stack, services: RunningStack) {
@@ -47,7 +47,7 @@ export class RunningServices implements StackServices {
     this.hasStateOutsideServers = hasStateOutsideServers(stack);
     this.#engine = engine;
     this.#stack = stack;
-    this.#services = services;
+    this.#runningStack = services;
   }
 
   serviceNamed(container: string): string | undefined {
@@ -61,7 +61,7 @@ export class RunningServices implements StackServices {
   }
 
   templateOf(service: string): Promise<ServiceTemplate> {
-    const services = this.#services;
+    const services = this.#runningStack;
     const template =
       this.#templates.get(service) ??
       ServiceTemplate.of(
@@ -76,7 +76,7 @@ export class RunningServices implements StackServices {
 
   async runCommand(command: ServiceCommand, context: CommandContext): Promise<number> {
     const { how, service, variables } = command;
-    const { services } = this.#services;
+    const { services } = this.#runningStack;
     if (!services.includes(service)) {
       throw new UsageError(`the test does not start the service ${service}`, {
         hint: `Use one of ${list(services)}, or give ${service} the label redlock-chaos.role: support.`,
@@ -85,7 +85,7 @@ export class RunningServices implements StackServices {
     // Only a server or a support service runs an `exec` in its own container. A fault may pause or
     // kill an instance at any time, so a command for a role always gets a new container.
     if (how === 'exec' && this.lastingContainerOf(service) !== undefined) {
-      return runInside(this.#services.container(service), command, context);
+      return runInside(this.#runningStack.container(service), command, context);
     }
     const { beside } = context;
     const network =

@@ -44,7 +44,7 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
  * the application replaces it, that handler only removes itself and raises the signal again, which
  * the kernel then drops. So only sending the signal can tell.
  */
-export const mayPretendIn = (status: string): boolean =>
+export const mayHaveDummyHandler = (status: string): boolean =>
   /^Name:\s*(?:node|MainThread)$/m.test(status);
 
 /**

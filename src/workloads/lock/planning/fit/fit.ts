@@ -6,7 +6,7 @@
  */
 
 import { UnfitError } from '../../../../model/objection.ts';
-import { hasUnsupportedFault, supportedByServers } from '../../../../run/planning/abilities.ts';
+import { hasUnsupportedFault, objectionOfServers } from '../../../../run/planning/abilities.ts';
 import { suitableForContract } from './contract.ts';
 import { suitableForLock, supportedByAskers } from './lock.ts';
 import { needsMetByCustomLock } from './needs.ts';
@@ -25,7 +25,7 @@ const RULES = [
   needsMetByCustomLock,
   suitableForLock,
   supportedByAskers,
-  supportedByServers,
+  objectionOfServers,
 ];
 
 /** The story cannot run on its own servers, whatever the lock. */
@@ -41,15 +41,15 @@ export const checkFit = (scenario: string, candidate: Candidate): void =>
  * @throws UsageError with the first objection
  */
 export const checkServers = (scenario: string, candidate: Candidate): void =>
-  check([possibleOnUsersServers, safeOnExternalServers, supportedByServers], scenario, candidate);
+  check([possibleOnUsersServers, safeOnExternalServers, objectionOfServers], scenario, candidate);
 
 const check = (rules: readonly Rule[], scenario: string, candidate: Candidate): void => {
   for (const rule of rules) {
     const objection = rule(candidate);
     if (!objection) continue;
-    const Refusal = hasUnsupportedFault(candidate.story, candidate.topology)
+    const ErrorClass = hasUnsupportedFault(candidate.story, candidate.topology)
       ? UnsupportedFaultError
       : UnfitError;
-    throw new Refusal(scenario, objection);
+    throw new ErrorClass(scenario, objection);
   }
 };

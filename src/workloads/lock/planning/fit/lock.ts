@@ -30,20 +30,20 @@ const trialsOf = ({ steps }: Story): Trial[] =>
 
 /** The lock, and the work of `--work`, must support the story's thresholds, checks and faults. */
 const lockHasFeatures: Rule = ({ story, lock, holdTime }) => {
-  const [limit] = story.thresholds ?? [];
-  if (holdTime !== undefined && limit !== undefined) {
+  const [threshold] = story.thresholds ?? [];
+  if (holdTime !== undefined && threshold !== undefined) {
     return {
-      why: `has the threshold "${limit}", and work of ${duration(holdTime)} would miss it`,
+      why: `has the threshold "${threshold}", and work of ${duration(holdTime)} would miss it`,
       hint: 'Leave out --work, or this scenario.',
     };
   }
   if (story.workload.fenced && !lock.fenced) {
-    const fenced = SOUND_LOCKS.filter((builtIn) => builtIn.fenced).map(({ name }) => name);
+    const fencedLocks = SOUND_LOCKS.filter((builtIn) => builtIn.fenced).map(({ name }) => name);
     return {
       why: `checks fencing tokens, and the lock ${lock.name} gives no fencing token`,
       hint: lock.customLock
         ? "A program prints it as `enter KEY fencing=12`, and a module's `tell` returns it."
-        : `Locks that do: ${fenced.join(', ')}.`,
+        : `Locks that do: ${fencedLocks.join(', ')}.`,
     };
   }
   if (hasFault(story, 'terminates') && lock.customLock?.source.kind !== 'program') {
@@ -75,9 +75,11 @@ const trialsHaveContenders: Rule = ({ story }) => {
   if (trials.some(({ sibling }) => sibling) && !askerNames(story.workload).includes(SIBLING)) {
     return { why: `has a trial with ${SIBLING}`, hint: `Give ${VICTIM} a role with askers: 2.` };
   }
-  const absent = trials.flatMap(castOf).find((name) => !askerNames(story.workload).includes(name));
-  if (absent !== undefined) {
-    return { why: `has a trial with ${absent}`, hint: 'Give its workload more contenders.' };
+  const missingAsker = trials
+    .flatMap(castOf)
+    .find((name) => !askerNames(story.workload).includes(name));
+  if (missingAsker !== undefined) {
+    return { why: `has a trial with ${missingAsker}`, hint: 'Give its workload more contenders.' };
   }
   if (trials.map(castOf).some((cast) => new Set(cast).size < cast.length)) {
     return {
@@ -134,13 +136,13 @@ const hasHolderToDisturb: Rule = ({ story, lock }) => {
 /** Only a custom lock can have several askers, or cancel an operation. */
 export const supportedByAskers: Rule = ({ story, lock }) => {
   const { askers = 1, cancels } = lock.customLock?.traits ?? {};
-  const wanted = Math.max(
+  const neededAskers = Math.max(
     1,
     ...Object.values(story.workload.roles ?? {}).map((behaviour) => behaviour.askers ?? 1),
   );
-  if (wanted > askers) {
+  if (neededAskers > askers) {
     return {
-      why: `needs ${wanted} askers in one process, and the lock ${lock.name} has ${askers}`,
+      why: `needs ${neededAskers} askers in one process, and the lock ${lock.name} has ${askers}`,
       hint: 'Use a module, or a program whose threads print `try KEY as=1`, `try KEY as=2`, …',
     };
   }

@@ -38,7 +38,7 @@ interface Need {
 }
 
 /** Adds the advice to call WORK_URL during the work, unless the program does that already. */
-const withRemedy =
+const withWorkAddressHint =
   (why: string) =>
   ({ steering }: LockProfile): Objection =>
     steering === 'work-address' ? { why } : needsWorkAddress(why);
@@ -86,7 +86,7 @@ const WORK: readonly Need[] = [
     appliesTo: needsLongWork,
     isMetBy: (lock) =>
       !isService(lock) || lock.usualHold > (lock.fixedLease ?? Number.POSITIVE_INFINITY),
-    reason: withRemedy(
+    reason: withWorkAddressHint(
       'needs work that takes longer than the lease, and the holds of this service are shorter',
     ),
   },
@@ -108,7 +108,7 @@ export const extendsInFault = (story: Story): boolean =>
 
 const withoutRenewal = (lock: LockProfile): Objection => {
   if (isService(lock)) {
-    return withRemedy(
+    return withWorkAddressHint(
       'needs a lock that renews its lease, and its holds are too short to show a renewal',
     )(lock);
   }
@@ -208,7 +208,7 @@ const EVENTS_OF_HOLDS = ['enter', 'exit', 'death', 'started'];
 const isAboutAttempts = (when: Trigger): boolean =>
   when.on === 'event' && !EVENTS_OF_HOLDS.includes(when.type);
 
-const UNRECORDED_EVENTS = withRemedy('waits for events that this program does not record');
+const UNRECORDED_EVENTS = withWorkAddressHint('waits for events that this program does not record');
 
 /**
  * Whether the step needs running contenders to stop asking for the lock. A step on `gate` begins
@@ -243,7 +243,7 @@ const STEERING: readonly Need[] = [
     appliesTo: ({ steps }) =>
       steps.some((step) => 'keep' in step || (letsIn(step) && step.when.on !== 'previous')),
     isMetBy: steersAttempts,
-    reason: withRemedy(
+    reason: withWorkAddressHint(
       'decides which contender asks for the lock when, and this program decides that itself',
     ),
   },

@@ -67,9 +67,9 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
 /** Only a server of ours has our command line, our files, and the library that moves its clock. */
 const needsOurServer = (story: Story): boolean => {
   const { independent: _, ...settings } = story.servers ?? {};
-  const usesOurs = (spec: FaultSpec): boolean =>
+  const needsClockOrDisk = (spec: FaultSpec): boolean =>
     checkFault(spec).needs.processControls || (spec.kind === 'kill' && spec.lose !== undefined);
-  return Object.keys(settings).length > 0 || faultsOf(story).some(usesOurs);
+  return Object.keys(settings).length > 0 || faultsOf(story).some(needsClockOrDisk);
 };
 
 /**
@@ -80,8 +80,8 @@ const needsOurServer = (story: Story): boolean => {
  */
 export const possibleOnUsersServers: Rule = ({ story, lock, topology }) => {
   const { serverNames = [], sharesLinks } = lock.customLock?.traits ?? {};
-  const isInStack = lock.customLock && runsInContainers(lock.customLock.source);
-  if (isInStack && topology !== 'other' && needsOurServer(story)) {
+  const usesComposeFile = lock.customLock && runsInContainers(lock.customLock.source);
+  if (usesComposeFile && topology !== 'other' && needsOurServer(story)) {
     return {
       why: 'changes the settings, the clock or the disk of the server, and yours stays as your compose file has it',
     };

@@ -56,18 +56,18 @@ export const timelineOf = async (
   const withProxy = new KeptLines(maxLines);
   let needsProxy = false;
   // To draw a window: its own lines, and the earlier lines that still matter.
-  const excerpt = new KeptLines(maxLines);
-  const before = new KeptLines(maxLines);
+  const window = new KeptLines(maxLines);
+  const beforeWindow = new KeptLines(maxLines);
   // The most recent lines before the overlap, which will open the window.
   const leadIn: Buffer[] = [];
-  let line = 0;
+  let lineNumber = 0;
   let linesAfter = 0;
   let hasWorkloadBegun = false;
   // Before the window, only the lines up to the start of the workload matter, and the faults, which
   // may still last.
   const keepIfStillRelevant = (text: Buffer): void => {
-    if (!hasWorkloadBegun || text.includes('"type":"fault"')) before.add(text);
-    const isFirstLine = before.lines?.length === 1;
+    if (!hasWorkloadBegun || text.includes('"type":"fault"')) beforeWindow.add(text);
+    const isFirstLine = beforeWindow.lines?.length === 1;
     // The workload begins with its first operation (`invoke`). A history that does not open with a
     // `begin` line has no beginning to keep.
     hasWorkloadBegun ||= isFirstLine
@@ -75,17 +75,17 @@ export const timelineOf = async (
       : text.includes('"type":"invoke"');
   };
   await eachLine(bytes, (data, from, to) => {
-    line += 1;
+    lineNumber += 1;
     const text = data.subarray(from, to);
     withProxy.add(text);
     needsProxy ||= withProxy.lines !== undefined && text.includes('"what":"overwritten"');
     // The first bytes of a line name its writer.
     if (isProxyLine(text.toString('latin1', 0, 20))) return;
     whole.add(text);
-    if (line > last) linesAfter += 1;
+    if (lineNumber > last) linesAfter += 1;
     if (!overlap || linesAfter > CONTEXT_LINES) return;
-    if (line >= first) {
-      for (const drawn of [...leadIn.splice(0), text]) excerpt.add(drawn);
+    if (lineNumber >= first) {
+      for (const drawn of [...leadIn.splice(0), text]) window.add(drawn);
       return;
     }
     leadIn.push(Buffer.from(text));
@@ -93,8 +93,8 @@ export const timelineOf = async (
   });
   if (whole.lines)
     return buildTimeline(await eventsIn((needsProxy && withProxy.lines) || whole.lines));
-  if (!overlap || !excerpt.lines || !before.lines) return undefined;
-  return buildTimeline(await eventsIn(excerpt.lines), await eventsIn(before.lines));
+  if (!overlap || !window.lines || !beforeWindow.lines) return undefined;
+  return buildTimeline(await eventsIn(window.lines), await eventsIn(beforeWindow.lines));
 };
 
 const NEWLINE = Buffer.from('\n');
@@ -102,6 +102,6 @@ const NEWLINE = Buffer.from('\n');
 const eventsIn = (lines: readonly Buffer[]): Promise<HistoryEvent[]> =>
   readEvents(
     (async function* () {
-      for (const line of lines) yield* [line, NEWLINE];
+      for (const lineNumber of lines) yield* [lineNumber, NEWLINE];
     })(),
   );

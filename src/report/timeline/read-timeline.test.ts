@@ -4,7 +4,7 @@ import { checkHistory } from '../../judge/check-history.ts';
 import { CREATED, Talk } from '../../judge/duties/talk.fixture.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { result } from '../result.fixture.ts';
-import { timelineOf } from './excerpt.ts';
+import { timelineOf } from './read-timeline.ts';
 
 const MOST_LINES = 5_000;
 

@@ -11,14 +11,14 @@ const MAX_CACHED_INCARNATION = 1_000;
 
 export const incarnationName = (writer: string, incarnation: number): string => {
   if (writer === last.writer && incarnation === last.incarnation) return last.name;
-  last = { writer, incarnation, name: nameOf(writer, incarnation) };
+  last = { writer, incarnation, name: cachedNameOf(writer, incarnation) };
   return last.name;
 };
 
 /** The latest result. Most lines are about the same process as the line before. */
 let last = { writer: '', incarnation: 0, name: '#0' };
 
-const nameOf = (writer: string, incarnation: number): string => {
+const cachedNameOf = (writer: string, incarnation: number): string => {
   const known = cachedNames.get(writer)?.[incarnation];
   if (known !== undefined) return known;
   const name = `${writer}#${incarnation}`;
