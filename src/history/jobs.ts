@@ -71,7 +71,8 @@ export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState
   );
   // A worker may notice a fault only when it next tries to reach its server.
   const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
-  return !hasDied && recentFaults.length === 0;
+  const isShuttingDown = faults.shutdownOf(instance, ended.at) !== undefined;
+  return !hasDied && !isShuttingDown && recentFaults.length === 0;
 };
 
 /**

@@ -19,7 +19,7 @@ import { type Entry, releaseOf, renewalsOf } from '../entries.ts';
 import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, shapesOf } from '../traffic.ts';
-import type { HeldTurn, Turn } from '../turns.ts';
+import { type HeldTurn, type Turn, wasHeld } from '../turns.ts';
 import { type Attempt, attemptsIn, settledAt } from './attempts.ts';
 import {
   activitiesOf,
@@ -55,15 +55,6 @@ class TurnInference {
   readonly #releaseShapes: ReadonlySet<string>;
   readonly #renewalShapes: ReadonlySet<string>;
   readonly #attemptsWithHold = new Set<Attempt>();
-  /** The turns whose attempt is known to have got the key. */
-  readonly #turnsWithGrant = new Set<Turn>();
-  /**
-   * The attempts that got the key while an earlier hold of their process still had to release it.
-   * For example, job A overruns its lease, job B of the same process gets the key, and A's `DEL`
-   * removes it. That looks like B's own release, but B still believes that it has the lock. So
-   * these attempts count as grants even after a release.
-   */
-  readonly #grantedBeforeSiblingRelease = new Set<Attempt>();
   readonly all: Turn[] = [];
   /** For each reported hold: the inferred turn that replaces it. */
   readonly ofHold = new Map<HeldTurn, HeldTurn>();
@@ -95,21 +86,17 @@ class TurnInference {
     // The attempts that may have led to the present hold.
     let candidates: Attempt[] = [];
     let seenCount = 0;
-    // Of the turns with a grant so far, the one whose hold ends last.
-    let lastToLeave: HeldTurn | undefined;
     for (const hold of activity.holds) {
       const begunCount = Math.max(seenCount, countBefore(attempts, hold.from));
       // An unused grant stays a candidate, since it may wait for its hold while another thread
       // enters. A refused attempt can only explain the next hold.
       const isUnusedGrant = (attempt: Attempt): boolean =>
-        !this.#attemptsWithHold.has(attempt) && this.#isGrantAt(attempt, hold.from);
+        !this.#attemptsWithHold.has(attempt) && this.#isGrantAt(attempt, hold.from, activity);
       const newAttempts = attempts.slice(seenCount, begunCount);
-      if (lastToLeave) this.#markGrantsBeforeReleaseOf(lastToLeave, newAttempts, activity);
       candidates = [...candidates.filter(isUnusedGrant), ...newAttempts];
       seenCount = begunCount;
       const turn = this.#turnOf(hold, held.at(-1), candidates, activity);
       if (turn !== held.at(-1)) held.push(turn);
-      if (this.#turnsWithGrant.has(turn) && turn.to > (lastToLeave?.to ?? 0)) lastToLeave = turn;
       this.ofHold.set(hold, turn);
     }
     const spans = new SpanIndex<Turn>();
@@ -120,28 +107,33 @@ class TurnInference {
     return spans;
   }
 
-  #markGrantsBeforeReleaseOf(
-    turn: HeldTurn,
-    attempts: readonly Attempt[],
-    activity: KeyActivity,
-  ): void {
-    for (const attempt of attempts) {
-      const hasGrant = attempt.entries.some(isAnsweredGrant);
-      if (hasGrant && this.#isUnreleased(turn, attempt.from, activity)) {
-        this.#grantedBeforeSiblingRelease.add(attempt);
-      }
-    }
-  }
-
   #isUnreleased(turn: HeldTurn, at: Nanos, activity: KeyActivity): boolean {
     return !this.#releaseAfter(turn, turn.entered.at, at, activity) && !this.#deathAfter(turn, at);
   }
 
-  #isGrantAt(attempt: Attempt, at: Nanos): boolean {
-    return (
-      this.#grantedBeforeSiblingRelease.has(attempt) ||
-      attempt.entries.some((entry) => mayRelyOn(entry, at))
+  #isGrantAt({ entries }: Attempt, at: Nanos, activity: KeyActivity): boolean {
+    return entries.some(
+      (entry) => mayRelyOn(entry, at) || this.#isReleasedOnlyBySibling(entry, at, activity),
     );
+  }
+
+  /**
+   * Whether the only release of this grant so far may be that of another thread. For example, job A
+   * overruns its lease, job B of the same process gets the key, and A's `DEL` removes it. That
+   * looks like B's own release, but B still believes that it has the lock.
+   */
+  #isReleasedOnlyBySibling(entry: Entry, at: Nanos, activity: KeyActivity): boolean {
+    const release = releaseOf(entry)?.exchange;
+    if (!release || !isAnsweredGrant(entry)) return false;
+    const grantedAt = entry.created.earliestAt;
+    const sibling = this.#evidence.turns
+      .ofProcess(activity.process, grantedAt, grantedAt)
+      .filter(wasHeld)
+      .find((hold) => hold.to - OUTPUT_DELAY <= release.at && activity.holds.includes(hold));
+    if (!sibling || this.#deathAfter(sibling, at)) return false;
+    const isSecondRelease = (query: Exchange): boolean =>
+      query !== release && query.shape === release.shape && query.node === release.node;
+    return firstQueryOf(activity, release.at, at, isSecondRelease) === undefined;
   }
 
   /** Makes a turn of each remaining attempt, unless it began during a turn in `held`. */
@@ -193,7 +185,7 @@ class TurnInference {
   ): HeldTurn {
     const { process, key } = activity;
     const { at } = hold.entered;
-    const grants = candidates.filter((attempt) => this.#isGrantAt(attempt, at));
+    const grants = candidates.filter((attempt) => this.#isGrantAt(attempt, at, activity));
     const overlapsPrevious = previous !== undefined && previous.to > at;
     // A grant that is still on the server is preferred to one that has expired.
     const grant =
@@ -229,9 +221,7 @@ class TurnInference {
     // up to `BACKOFF` (a few seconds) before the hold.
     const grantedAt =
       attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
-    const askedTurn = { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
-    if (grant) this.#turnsWithGrant.add(askedTurn);
-    return askedTurn;
+    return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
   /** Whether a hold without a grant of its own is further work of the previous turn. */

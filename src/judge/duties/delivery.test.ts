@@ -52,6 +52,12 @@ class Queue extends Talk {
 const X = { idempotency: 'x' };
 const Y = { idempotency: 'y' };
 
+it('blames a worker that drops its job at SIGTERM, however late it exits', () => {
+  const drop = (queue: Queue) => queue.job('c1', 'a', {}, { left: true });
+  const queue = new Queue('at-least-once').during('c1', drop, 'terminate-contender');
+  expect(queue.wait(11_000).findings).toEqual(['delivery:overdue']);
+});
+
 it('only warns of a job that its worker gave up without a fault', () => {
   const queue = new Queue('at-least-once').job('c1', 'a', {}, { left: true });
   expect(queue.wait(11_000).findings).toEqual(['job overdue']);
