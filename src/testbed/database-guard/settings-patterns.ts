@@ -4,7 +4,6 @@
  * address.
  */
 
-import { join } from 'node:path';
 import type { DatabaseAddress } from './database-address.ts';
 import { addressAt, databaseUrlsIn, usualPortOf } from './database-urls.ts';
 
