@@ -15,8 +15,9 @@ const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
 
 /**
- * MariaDB is not among the built-in servers, so `--on mysql` becomes the special `--server mysql`,
- * with variables such as DATABASE_URL. `{host}` and `{port}` are filled in when the server starts.
+ * `--on mysql` starts a MariaDB, which is not among the built-in topologies. So the option becomes
+ * the special `--server mysql`, with variables such as DATABASE_URL. `{host}` and `{port}` are
+ * filled in when the server starts.
  */
 const withMysqlAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;

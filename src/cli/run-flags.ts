@@ -67,7 +67,8 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
 const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
   // `--on mysql` is stored as `--server mysql`. We start that server, in Docker or locally.
   if (server.join() === MYSQL) return infra;
-  // A command cannot run in Docker. That contradiction is reported when the commands are read.
+  // A start command contradicts `--infra docker`. That value is kept, so that `readServerOption`
+  // can report it.
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
   if (infra === 'auto' || infra === 'external') return 'external';
   throw new UsageError(
@@ -131,8 +132,8 @@ export interface Jobs {
   /** Allowed even on a busy machine. */
   readonly least: number;
   /**
-   * Allowed as long as this process does not have to wait for a processor. `whileIdle` can exceed
-   * it.
+   * Allowed as long as this process does not have to wait for a processor. Despite its name, this
+   * is not the highest limit: `whileIdle` can exceed it.
    */
   readonly most: number;
   /** Allowed while the processors are partly idle, as when runs wait for long leases. */

@@ -58,7 +58,7 @@ export const aimAtQueries = (
   };
   const queries = sprung.map(({ query }) => query.id).join(', ');
   return {
-    // This is the name of a link, such as `c1>redis-2`.
+    // Each target is a link, such as `c1>redis-2`.
     targets: nodes.map((node) => `${contender}>${node}`),
     nodes,
     words: wordsOf(fault, `${contender}'s ${sprung[0]?.query.text}`, scope !== 'connection'),

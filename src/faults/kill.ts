@@ -26,7 +26,10 @@ import { selector } from './target.ts';
 
 const STATE_POLL_INTERVAL: Millis = 1_000;
 const ANSWER_LIMIT: Millis = 100;
-/** As for a first start: a server on Java takes long on a busy machine. */
+/**
+ * A restart gets as much time as a first start, because a Java server starts slowly on a busy
+ * machine.
+ */
 const RESTART_LIMIT: Millis = 30_000;
 
 const parameters = z.strictObject({

@@ -66,7 +66,10 @@ export const timeAnswer = async (
   return nanosToMillis(clock.now() - sent);
 };
 
-/** Whether an answer comes within `limit`, a late one included: another fault may delay it. */
+/**
+ * Probes again and again, until an answer comes or `limit` is over. Another fault may delay the
+ * answer.
+ */
 const isAnsweredWithin = async (
   probe: Probe,
   limit: Millis,

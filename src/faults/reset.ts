@@ -1,7 +1,7 @@
 /**
- * The `reset` fault ends connections between contenders and a server as soon as data moves on
- * them. Toxiproxy closes the connections from before the fault, and resets new ones. Idle
- * connections stay open, so the proof of the healing says how many the fault has missed.
+ * The `reset` fault ends connections between contenders and a server as soon as data moves on them.
+ * Toxiproxy then closes a connection that is older than the fault, and sends a TCP reset on a newer
+ * one. Idle connections stay open, so the proof of the healing says how many the fault has missed.
  */
 
 import { z } from 'zod';

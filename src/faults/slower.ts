@@ -57,9 +57,9 @@ export interface Slowing {
 /**
  * Whether these times are slower than the baseline; undefined while chance is not ruled out.
  *
- * It sums up the log-likelihood ratio of each measurement: under the fault, against no change. The
- * probability of a slow one without the fault is estimated from all measurements so far, by
- * Laplace's rule of succession.
+ * For each measurement, it asks how much likelier that is with the fault than without it, and adds
+ * up the logarithms of those ratios. The probability of a slow one without the fault is estimated
+ * from all measurements so far, by Laplace's rule of succession.
  */
 export const isSlower = (
   times: readonly Millis[],

@@ -58,7 +58,7 @@ const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof 
 const stopOf = (context: FaultContext, name: string): FaultActions => {
   const { contenders } = context;
   mustRun(context, name);
-  // Queries during the pause show that the real program is not among the stopped processes. So
+  // If queries are sent during the pause, the real program is not among the stopped processes. So
   // compare the count of sent traffic shortly after the stop with that just before the healing.
   const sentSoFar = async (): Promise<number | undefined> =>
     (await contenders.trafficOf?.(name).catch(() => undefined))?.sent;

@@ -89,7 +89,10 @@ interface TargetWord {
   readonly ofVotes?: true;
 }
 
-/** The words that may replace a node's name; `votes of c1` is another. */
+/**
+ * The words that may replace a node's name. `votes of c1` is parsed separately, because it contains
+ * a contender's name.
+ */
 const WORDS: Readonly<Record<string, TargetWord>> = {
   all: { find: ({ cluster }) => cluster.lockNodes },
   minority: {

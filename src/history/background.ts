@@ -22,7 +22,8 @@ type CallTimes = Readonly<Record<'from' | 'returnedAt' | 'settledAt', Nanos>>;
 
 /**
  * Learns the background from the queries around the first call. Queries are of one kind if they
- * have the same signature and key family.
+ * have the same signature and key family. A kind is background if it recurs after the call's reply,
+ * and also occurs outside the call's work.
  */
 export const backgroundOf = (
   queries: readonly Exchange[],

@@ -55,7 +55,8 @@ export const mayWrite = (query: Exchange): boolean =>
 
 /**
  * The commit of the transaction that this query was part of. Undefined if the query was outside a
- * transaction, if that was rolled back, or if `queries` lacks its commit.
+ * transaction, if that was rolled back, or if `queries` lacks its commit. The queries of one
+ * transaction have the same `connection` and `segment`.
  */
 export const commitAfter = (
   query: Exchange,

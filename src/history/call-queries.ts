@@ -23,7 +23,7 @@ export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) &&
   exchange.reply?.errorKind !== 'unknown-script';
 
-/** Only SQL statements that do work have a list of the tables that they read, even an empty one. */
+/** Only SQL statements that do work have `reads`, which is an empty list if they read no table. */
 export const isSqlWork = ({ traits }: Exchange): boolean => traits.reads !== undefined;
 
 export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
@@ -96,9 +96,9 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
       query.node === node && key !== undefined && namesKey(query, key) && useOf(query) !== 'read',
   );
   const lease = changes.findLast((change) => change.key === key && change.ttl !== undefined)?.ttl;
-  // The last write to a lock's key deletes it, or is a script that may do so. Such a script finds
-  // nothing to delete if the lease has ended. A key that the call never releases is a marker or
-  // data.
+  // The key is a lock only if the call releases it, and otherwise it is a marker or data. So the
+  // last write must delete it, or be a script that may do so. The script need not show a deletion,
+  // since it finds nothing to delete once the lease has ended.
   const mayBeDeletingScript = (write: Exchange): boolean => {
     const what = write.changes.findLast((change) => change.key === key)?.what;
     return useOf(write) === 'unknown' && what !== 'overwritten' && what !== 'created';

@@ -1,6 +1,6 @@
 /**
  * Finds the leaders from which a fault has taken the lead, and says by when they must have stepped
- * down. That deadline separates a limit of elections from a bug.
+ * down. Until that deadline, two leaders are a limit of any election. After it, they are a bug.
  */
 
 import { effectsOf } from '../model/fault-kinds.ts';
@@ -77,8 +77,9 @@ export const needsNoHealing = ({ kind, nodes }: FaultSpan, { servers }: RunState
 };
 
 /**
- * When the faults that began before `at` were over. `NEVER` if one of them still acts then. A fault
- * that needs no healing is over as soon as it has taken effect.
+ * When the faults that began before `at` were over, and any new primary was promoted. `NEVER` if
+ * one of them still acts at `at`. A fault that needs no healing is over as soon as it has taken
+ * effect.
  */
 export const faultsEndedAt = (at: Nanos, run: RunState): Nanos => {
   const endOf = (fault: FaultSpan): Nanos => {
@@ -90,7 +91,8 @@ export const faultsEndedAt = (at: Nanos, run: RunState): Nanos => {
 };
 
 /**
- * From when on the old leader must know of its loss, going by the faults that began before `at`.
+ * The time by which the old leader must know that it has lost the lead. Only the faults that began
+ * before `at` count, and the longest pause of its process extends the deadline.
  */
 export const stepDownDeadline = (
   { instance, takeover }: DeposedLeader,

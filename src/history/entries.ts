@@ -144,7 +144,10 @@ const fieldsIn = ({ entry, value, score }: Change): StoredFields => {
   return entry === undefined ? fieldsOf(value) : { [entry]: value };
 };
 
-/** The open entries of one key on one server, by their names. */
+/**
+ * The entries that exist now in one key on one server, by the name of their field or member. The
+ * name is undefined if the whole key is the entry.
+ */
 type OpenEntries = Map<string | undefined, Entry>;
 
 export class Entries {
@@ -278,7 +281,7 @@ export class Entries {
   #changed(event: EventOf<'change'>, line: number): void {
     const { node = STORE, key, at } = event;
     const keys = this.#open.get(node);
-    // Without a watch, a removal may be missing.
+    // A change outside a watch is ignored, because the entry's removal might never be recorded.
     if (!keys) return;
     const exchange = this.#traffic.exchange(event.request);
     // A change cannot precede its query. Without a known query, allow for the usual delay of the

@@ -44,7 +44,7 @@ export interface FaultSpan {
   judged: boolean;
 }
 
-/** The start of a link such as `c1>redis-2`. Any other target is returned as it is. */
+/** The `c1` of a link such as `c1>redis-2`. Any other target is returned as it is. */
 export const sourceOf = (target: string): string => target.split('>')[0] ?? target;
 
 /**
@@ -81,7 +81,6 @@ export type Reach = 'process' | 'links' | 'servers';
 export class FaultSpans {
   /** In the order in which they began. */
   readonly all: FaultSpan[] = [];
-  /** By step: the faults that are not healed yet. */
   readonly #lasting = new Map<string, FaultSpan>();
   readonly #nodes: readonly string[];
 

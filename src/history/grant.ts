@@ -178,9 +178,9 @@ export const leaseEndAt = (
 };
 
 /**
- * The times of the first and the last reply to the acquire. If no replies are recorded, `first` is
- * the latest possible time and `last` the earliest. So `first` is then after `last`, which is
- * deliberate: callers need these extremes.
+ * The times of the first and the last reply to the acquire. If no replies are recorded, each is a
+ * bound: the first reply came no later than the `ok`, and the last no earlier than the `invoke`. So
+ * `first` is then deliberately after `last`.
  */
 export const replyTimesOf = ({
   answers,

@@ -1,7 +1,7 @@
 /**
  * Connects a hold with the key that the holder had on the servers, so that the judge can tell when
- * its lease began, was renewed and ended. During a watch the source is the entries. Elsewhere there
- * are only occasional readings of the key.
+ * its lease began, was renewed and ended. During a watch, the entries show that. At other times
+ * there are only occasional readings of the key.
  */
 
 import type { Begin } from '../model/event.ts';

@@ -9,6 +9,8 @@
  * - `#closeAfterMissingLine`: a line of its contender is missing, which may have been the `exit`.
  * - `#closeSuperseded`: its contender enters the same key again, so the `exit` is missing.
  * - `#abandonAll`: the roll call begins its experiment, and the judge reads no further.
+ *
+ * A hold whose `exit` is missing gets the end `death` too, even if its contender lives on.
  */
 
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
@@ -50,7 +52,6 @@ export {
 
 export type { InvokedOperation } from './pending-operations.ts';
 
-/** What one line changed. */
 export interface HoldChange {
   readonly granted?: Grant;
   readonly opened?: Hold;
@@ -68,7 +69,7 @@ interface ContenderState {
   /** Its open holds by key. A second `enter` of a key ends the first hold. */
   readonly holds: Map<string, OpenHold>;
   /**
-   * The last hold that a second `enter` ended. A late `exit` with its number must not end the new
+   * The last hold that a second `enter` ended. A late `exit` with its `op` must not end the new
    * hold.
    */
   supersededHold: OpenHold | undefined;
@@ -81,7 +82,7 @@ interface ContenderState {
   acquiringSince: Nanos | undefined;
   /** Its last acquire with an unknown outcome (`info`). A program may enter all the same. */
   uncertainAttempt: EventOf<'info'> | undefined;
-  /** The key it entered last without a known grant. The key on the servers may be its own. */
+  /** The key of its last `enter`, if it may have had a grant that the history does not show. */
   unownedKey: string | undefined;
 }
 
@@ -203,7 +204,6 @@ export class Holds {
     };
   }
 
-  /** @returns what the line changed, if anything */
   observe(event: HistoryEvent, line: number): HoldChange | undefined {
     const { type, writer, incarnation, seq, at } = event;
     this.endedOperation = undefined;
@@ -219,8 +219,9 @@ export class Holds {
       ? this.#closeSuperseded(state, event)
       : this.#closeAfterMissingLine(state);
     state.sign.markAlive(line, at);
-    // A contender may run the user's program as a separate process. It can report a pause (`gap`),
-    // a wait that the test imposes (`gate`) or an `exit` after that program has left.
+    // A contender may run the user's program as a separate process. Its lines prove that the
+    // program is still inside, except for a pause (`gap`), a wait at a `gate` and an `exit`. It can
+    // write those after the program has left.
     if (type !== 'gap' && type !== 'gate' && type !== 'exit') state.sign.markInside(line, at);
     const change = this.#change(state, event, line);
     return closed.length > 0 ? { ...change, closed } : change;
@@ -443,7 +444,7 @@ export class Holds {
   ): void {
     // A key with several holders has no one owner to steal it from.
     const owners = hasOneHolder(this.#contract) ? this.#keys.get(event.key)?.owners : undefined;
-    // After an `enter` without a known grant (`unownedKey`), the key may be the contender's own.
+    // After an `enter` without a known grant, the key may be the contender's own.
     const stolen =
       invoked && event.answers && owners && event.key !== state.unownedKey
         ? owners.stolenBy(event, invoked.event.at, line)
@@ -504,7 +505,8 @@ export class Holds {
 
   /**
    * Ends the contender's hold of this key. The line's `op` need not match, since logs in the style
-   * of Jepsen number each `exit` by itself. Only the `op` of a superseded hold matters.
+   * of Jepsen number each `exit` by itself. But the late `exit` of a superseded hold is recognised
+   * by its `op`, and ignored.
    */
   #exit(state: ContenderState, event: EventOf<'exit'>, line: number): HoldChange | undefined {
     const hold = state.holds.get(event.key);
@@ -593,8 +595,8 @@ export class Holds {
   }
 
   /**
-   * Adds a reading of the key to the holds that it may show. The last grant is included, since its
-   * holder may have left before the reading was written.
+   * Adds a reading to the grants whose key it may show, and corrects their start by it. The last
+   * grant is included, since its holder may have left before the reading was written.
    */
   attach(reading: KeyReading): void {
     const { open = [], lastGrant } = this.#keys.get(reading.key) ?? {};

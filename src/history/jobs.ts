@@ -23,7 +23,8 @@ export interface QueuedJob {
 /**
  * All jobs that began, and those that the test submitted and that never began. A submitted job has
  * begun if the key of some work contains its number. If that is true of no job, the application
- * does not pass the numbers on, so the submissions are left out.
+ * does not pass the numbers on, so nothing shows which submitted jobs began. Only the jobs that
+ * were seen at work are then returned.
  */
 export const jobsOf = ({ work: { attempts, submissions } }: RunState): QueuedJob[] => {
   const begun = [...grouped(attempts, ({ key }) => key)].map(([key, tries]) => ({
@@ -77,7 +78,7 @@ export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState
 
 /**
  * The time in which a job waited for its next attempt, as of `now`. Undefined if the job needs no
- * further attempt: it began and was not interrupted, or the test made it fail.
+ * further attempt, because it began and was never interrupted, or because the test made it fail.
  */
 export const waitOf = (
   job: QueuedJob,

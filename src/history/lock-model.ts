@@ -22,7 +22,10 @@ export interface LockModel {
   readonly evidence: HoldSource;
   /** The length of a lease; undefined if grants do not expire. */
   readonly lease: Nanos | undefined;
-  /** How long a session lasts without a sign of its owner. On unknown servers it is an estimate. */
+  /**
+   * How long a session lasts without a sign of its owner. It may be an estimate (see
+   * `mayBeEstimate`). For an application, it is the measured lease.
+   */
   readonly session: Nanos | undefined;
   /**
    * The lock cannot have expired before this age. If a session was measured by timing the next
@@ -68,9 +71,9 @@ const outlivesOwner = (begin: Begin): Millis => {
   const isObservedLifetime = unseen && (mayBeEstimate(begin) || isRedis(begin));
   if (isObservedLifetime) return ttl ?? session;
   // A real session counts at least twice, because Consul honours it for twice its length, and a new
-  // leader of ZooKeeper starts it again. `lockDelay` is how long the servers say that they may keep
-  // the lock after `session` has passed. Without it, assume a second session plus their default
-  // delay.
+  // leader of ZooKeeper starts it again. `begin.lockDelay` is the whole time for which the servers
+  // may keep the lock after `session` has passed. If it is absent, assume a second session plus the
+  // default delay of this kind of server.
   const afterSession = lockDelay ?? session + (arrangementOf(topology)?.lockDelay ?? 0);
   return session + Math.max(session, afterSession);
 };

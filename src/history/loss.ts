@@ -57,8 +57,8 @@ interface View extends Omit<Loss, 'without' | 'promoted'> {
  * is not a loss, unless the holder was still inside.
  */
 export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
-  // The watch of PostgreSQL polls for an expiry. A reading may show the expiry a moment sooner, but
-  // names no entry, so it is sorted after the watch's view.
+  // The watch of PostgreSQL polls, so a reading may show an expiry a moment sooner. But only the
+  // watch's view names the entry, so readings are sorted as if they came a little later.
   const isPostgresLock = (): boolean => lockNameOf(hold.key) !== undefined;
   const sortTimeOf = ({ at, entry }: View): Nanos =>
     !entry && isPostgresLock() ? at + RECORDING_LAG : at;
@@ -79,8 +79,8 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
 
 /**
  * Whether a lease in a PostgreSQL row only seems to have ended, because a fault moved the server's
- * clock. The test reads the row's end by that clock, but the lock may use its clients' clocks. That
- * shows when other contenders ask for the lock, and none of them gets it.
+ * clock. The test reads the row's end by that clock, but the lock may use its clients' clocks. The
+ * lease is taken as still running if other contenders ask for the lock, and none of them gets it.
  */
 const outlivedServerClock = (
   hold: Hold,
@@ -196,7 +196,8 @@ const endOf = (entry: Entry, run: RunState): EntryEnd | undefined => {
   if (expiryOf(entry) < to) return { at: expiryOf(entry), line, how: 'expired' };
   if (!ended) return undefined;
   if (wasRemovedByAge(entry, ended, run)) {
-    // If the value names an end, the removal came before that end, so the lease had not run out.
+    // If the value names an end, this removal came too early, since a lapse would have been
+    // returned above.
     const hasLapsed = !isClockMoved && storedEnd === undefined;
     return { at: to, line, how: hasLapsed ? 'lapsed' : 'removed' };
   }
@@ -208,7 +209,8 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
   const { turns, entries, servers } = run;
   const granted = grantedEntriesOf(hold, run);
   // The proxy cannot name the author of every entry. If a reading shows the key after all known
-  // entries had ended, the hold rests on a grant that is not among them.
+  // entries had ended, the hold rests on a grant that is not among them. Their ends then prove no
+  // loss, and neither do entries on fewer servers than a grant needs.
   const restsOnUnknownEntry =
     hold.grant && granted.every(({ to }) => to < hold.enterAt) && lastSightingOf(hold);
   if (storesOf(granted).size < servers.grantsNeeded || restsOnUnknownEntry) return [];
@@ -367,8 +369,8 @@ export const earlyLossOf = (hold: Hold, run: RunState): Loss | undefined => {
 };
 
 /**
- * Whether the loss was the normal end of a session or a connection. A lock without a ttl is
- * expected to end with those, unless a fault had hit a server.
+ * Whether the loss was the normal end of a session or a connection. That is how a lock without a
+ * ttl ends. After a fault of a server, no loss counts as normal.
  */
 const endedWithItsSession = (
   hold: Hold,

@@ -1,9 +1,9 @@
 /**
  * Upgrades the lines of histories that older versions recorded, so that stored runs can still be
  * judged. There, the proxy described a Redis query or reply only by a text for people, such as
- * `WAIT 2 100`. Current lines have fields for such facts (`replicas: 2`), and this file derives
- * them from the text, as it does the `traits` of a query. Apart from the reports, nothing else
- * reads that text. The wording that is parsed here is frozen in stored runs.
+ * `WAIT 2 100`. Current lines have fields for such facts (`replicas: 2`). This file derives those
+ * fields, and the `traits` of a query, from the text. Only the reports read that text too. The
+ * patterns here must go on matching the old wording, whatever the proxy writes today.
  */
 
 import type { ErrorKind } from '../model/conversation.ts';
@@ -97,7 +97,10 @@ const SQL_CONTROL = /^(?:BEGIN|START|SAVEPOINT|RELEASE|ROLLBACK|ABORT)\b/;
 const SETUP =
   /^(?:connect|disconnect|prepare|cancel|SET|SHOW|CREATE|ALTER|DROP|PREPARE|DEALLOCATE)\b/;
 
-/** The middle of a long text is missing, so its names come from `shape` and `tables`. */
+/**
+ * The middle of a long text is missing, so the tables come from the line's `tables`, and `verb` and
+ * `subject` from its shape.
+ */
 const traitsOfStatement = (
   { text, tables = [] }: EventOf<'request'>,
   verb: string,
@@ -132,7 +135,7 @@ const deriveTraits = (line: EventOf<'request'>): QueryTraits => {
   if (commits) return { ...traits, use: 'commit' };
   const isChatter = topic === 'heartbeat' || (topic === 'other' && SETUP.test(shape));
   if (isChatter) return { ...traits, use: 'chatter' };
-  // A query that the proxy gave a topic, such as the lock, is no chatter, whatever its command.
+  // A query with a topic of its own, such as `lock`, is no chatter, whatever its command.
   return traits.use === 'chatter' && topic !== 'other' ? { ...traits, use: 'unknown' } : traits;
 };
 
@@ -147,8 +150,8 @@ export const createTraitsReader = (): ((line: EventOf<'request'>) => QueryTraits
   return (line) => {
     if (line.traits) return line.traits;
     const { shape, topic, commits, tables, text } = line;
-    // The text of a query that is not SQL may have values, and would never be found in the cache
-    // again.
+    // Only the traits of SQL depend on the text. Other texts may have values, so that a cache key
+    // with them would never be found again.
     const isSql = STATEMENT.test(shape) || SQL_CONTROL.test(shape);
     const key = `${topic} ${commits} ${shape} ${tables} ${isSql ? text : ''}`;
     const traits = cache.get(key) ?? deriveTraits(line);

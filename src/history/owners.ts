@@ -17,7 +17,6 @@ type Attempt = Grant | EventOf<'fail' | 'info'>;
 
 const isGrant = (attempt: Attempt): attempt is Grant => 'thefts' in attempt;
 
-/** Whether two nodes share one key, as all nodes of a replicated quorum such as etcd do. */
 type SharesKey = (nodeA: string, nodeB: string) => boolean;
 
 /** When the node answered this attempt; `Infinity` if it did not. */
@@ -26,7 +25,7 @@ const answeredAt = ({ answers = [] }: Attempt, node: string, sharesKey: SharesKe
 
 /** Tracks who owns one key on each node. */
 export class Owners {
-  /** By `#slotOf`: the last attempt that the node granted. */
+  /** The last attempt that each node has granted. The keys come from `#slotOf`. */
   readonly #byNode = new Map<string, Attempt>();
   /** By contender: when the proxy last saw it delete the key. */
   readonly #deletions = new Map<string, Nanos>();
@@ -38,7 +37,6 @@ export class Owners {
     this.#sharesKey = (nodeA, nodeB) => isReplicatedQuorum || nodeA === nodeB;
   }
 
-  /** The primary, and when it became one. */
   #primary: { readonly node: string; readonly at: Nanos } | undefined;
 
   /**
@@ -64,8 +62,8 @@ export class Owners {
   }
 
   /**
-   * Two contenders may write their lines in either order, so the later answer decides who owns the
-   * key.
+   * Makes the attempt the owner on each node that granted it. Two contenders may write their lines
+   * in either order, so the later answer decides.
    */
   attempted(attempt: Attempt): void {
     for (const { node, said, at } of attempt.answers ?? []) {

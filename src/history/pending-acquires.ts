@@ -13,7 +13,7 @@ import { BUSY_DELAY } from '../model/tolerances.ts';
 
 /**
  * A contender that sleeps for longer than this between two attempts has not kept asking. The limit
- * is one lease (`ttl`), and `BUSY_DELAY` allows for a slow machine.
+ * is one lease (`ttl`), with `BUSY_DELAY` as its minimum and as a margin for a slow machine.
  */
 const longestSleep = (ttl: Millis | undefined): Nanos =>
   ttl === undefined
@@ -136,7 +136,6 @@ export class PendingAcquires {
     if (slot) slot.answeredAt = event.at;
   }
 
-  /** @returns the contender's wait, if it wanted a lock */
   #ended(event: EventOf<'ok' | 'gate' | 'stopped'>): AcquireWait | undefined {
     const slot = this.#slots.get(incarnationOf(event));
     if (!slot?.isPending) return undefined;

@@ -33,8 +33,8 @@ export class HistoryReader {
   }
 
   /**
-   * Calls `see` for every undamaged line in file order, with its number from 1. Resolves at the end
-   * of the file.
+   * Calls `see` for every line in file order, with its number from 1. It skips lines that are
+   * unreadable, repeated or out of sequence.
    */
   async read(see: (event: HistoryEvent, line: number) => void): Promise<void> {
     const chunks =
@@ -117,8 +117,8 @@ export class HistoryReader {
   }
 
   /**
-   * It adds no hole, since the line's writer is unknown. A skipped sequence number reveals that
-   * later.
+   * Records the damage, but no hole, since the line's writer is unknown. The hole is added when
+   * that writer is seen to skip a sequence number.
    */
   #unreadable(text: string, kind: Damage['kind'] = 'unreadable'): undefined {
     this.#addDamage(kind, text);

@@ -77,16 +77,15 @@ export class RollCallRecord {
     return this.step('experiment') !== undefined;
   }
 
-  /** The first line with this step. */
   step(name: RollCallStep['step']): RollCallStep | undefined {
     return this.steps.find(({ step }) => step === name);
   }
 
   /**
-   * Whether the `work` of a fresh instance shows that the idle instance that it has replaced had
-   * work to do. The work must go on for a while. An application may also give itself some jobs at
-   * each start, which the idle instance may simply have finished. So the fresh instance must do
-   * more jobs than the idle one ever did.
+   * Whether the idle `instance` had work to do, to judge by the `work` of the fresh instance that
+   * has replaced it. That work must go on for at least `BACKOFF`. An application may also give
+   * itself some jobs at each start, which the idle instance may simply have finished. So the fresh
+   * instance must do more jobs than the idle one ever did.
    */
   outworks(instance: string, work: readonly Moment[]): boolean {
     const possibleStartupJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;

@@ -61,7 +61,7 @@ export class RunState {
   readonly acquires: PendingAcquires;
   readonly holds: Holds;
   readonly turns = new Turns();
-  /** The jobs of an application. Empty unless the contenders have work of their own. */
+  /** The jobs of an application. Empty unless the contenders are self-driven. */
   readonly work: WorkRecord;
   readonly rounds = new Rounds();
   readonly traffic = new Traffic();
@@ -88,7 +88,6 @@ export class RunState {
    * have been granted later than that.
    */
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
-  /** By process: the time of the last reply from a server. */
   readonly #answeredAt = new Map<string, Nanos>();
 
   constructor(begin: Begin = UNKNOWN_RUN) {

@@ -2,9 +2,9 @@
  * Tracks whether the servers can grant a lock, given the faults and promotions so far in a history.
  *
  * There are two answers, because each accusation needs its own certainty. To blame a lock for
- * stalling, no fault may have been in its way: that is `enoughSince`. To blame it for entering
- * without a grant, the servers must certainly have been down: that is `tooFewSince`. If neither is
- * set, the history cannot tell.
+ * stalling, the servers must have been free of faults: that is `enoughSince`. To blame it for
+ * entering without a grant, the servers must certainly have been down: that is `tooFewSince`. If
+ * neither is set, the history cannot tell.
  */
 
 import type { Begin, EventOf } from '../model/event.ts';
@@ -16,7 +16,6 @@ import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
 import { NEVER } from './time-span.ts';
 
-/** A replica has become the primary. */
 export interface Promotion {
   readonly node: string;
   readonly at: Nanos;
@@ -58,7 +57,6 @@ export class ServerState {
     this.#faults = faults;
   }
 
-  /** The latest promotion. */
   get promotion(): Promotion | undefined {
     return this.promotions.at(-1);
   }

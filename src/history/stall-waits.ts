@@ -1,7 +1,7 @@
 /**
  * Records how long the test waited for a lock that did not come. In a run with `overtime`, it waits
  * well past each deadline before it gives up (run/nemesis/overtime.ts). A stall that ends before
- * that was only slow, so the rules that accuse a lock of "never" ask this record first.
+ * that was only slow, so a rule asks this record before it reports that a lock never recovers.
  */
 
 import type { Begin, HistoryEvent } from '../model/event.ts';
@@ -12,7 +12,6 @@ import type { TimeSpan } from './time-span.ts';
 
 export class StallWaits {
   readonly #begin: Pick<Begin, 'overtime' | 'work'>;
-  /** When the test gave up a wait. */
   readonly gaveUpAt: Nanos[] = [];
   /** The test is waiting past a deadline. The next milestone says how that ended. */
   #isOverdue = false;
@@ -42,7 +41,7 @@ export class StallWaits {
     }
   }
 
-  /** Whether all work had stopped at some time in this span, for as long as the test waited. */
+  /** Whether the test gave up waiting for the lock at some time in this span. */
   gaveUpDuring({ from, to }: TimeSpan): boolean {
     return this.gaveUpAt.some((at) => from <= at && at <= to);
   }

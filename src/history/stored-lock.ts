@@ -28,7 +28,8 @@ export interface StoredLock {
    */
   readonly owner: string;
   /**
-   * The field for the holder is empty. In a record without such a field, the one for the end is.
+   * The field that names the holder is empty. A record without such a field is free if the end of
+   * its lease is empty or 0.
    */
   readonly isFree: boolean;
   /** The end of its lease, if it states one. */
@@ -114,8 +115,6 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
   const statedEnds =
     renewed && duration > 0 ? [{ ...renewed, ahead: renewed.ahead + duration }] : timesOf(ends);
-  // A release clears the holder's field. A record without such a field is released by setting its
-  // end to 0 or to nothing.
   const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
   // Times and counters change with each renewal. But without a field for the holder, a number may
   // be all that identifies it.

@@ -18,8 +18,8 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly line: number;
   readonly traits: QueryTraits;
   /**
-   * Numbers the parts of its connection between two starts or ends of a transaction. So a write and
-   * the commit that makes it last have the same number.
+   * A counter of its connection, which goes up after each BEGIN, COMMIT and ROLLBACK. So a write
+   * and its commit have the same number.
    */
   readonly segment?: number;
   reply?: EventOf<'reply'>;

@@ -26,8 +26,8 @@ export interface Turn {
    */
   readonly isInferred?: true;
   /**
-   * The earliest time at which the process may have worked under the lock. Only inferred turns have
-   * it.
+   * The earliest time at which the process may have begun to work under the lock, whereas
+   * `earliestGrant` is when it began to ask. Only inferred turns have it.
    */
   readonly grantedAt?: Nanos;
   /** The query that released the lock, or tried to. Only inferred turns have it. */
@@ -60,8 +60,8 @@ export interface Turn {
   /** When an `inside` line last confirmed that the holder was still inside. */
   confirmedAt?: Nanos;
   /**
-   * An extension has failed or gone unanswered. The lock has reported that to the test, which
-   * decides what the holder does then.
+   * An extension has failed or gone unanswered. The lock has reported that, so it is up to the test
+   * whether the holder stays inside.
    */
   wasRefusedExtension?: true;
   /** When its lease was last seen or reported to be extended. */
@@ -255,7 +255,10 @@ export class Turns {
     if (turn) turn.lateReport = { at, line, said };
   }
 
-  /** The acquire gate ends the asker's turns. At the exit gate, it is detained until it passes. */
+  /**
+   * The acquire gate ends the asker's turns. At the exit gate, the asker is detained until it
+   * passes.
+   */
   #cameToGate({ writer, gate, state, at }: EventOf<'gate'>): void {
     for (const turn of this.#open.get(writer)?.values() ?? []) {
       // An acquire with an unknown outcome may still lead to an `enter`. If the asker is back at

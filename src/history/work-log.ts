@@ -42,7 +42,7 @@ interface LineDetails {
   readonly at?: Nanos | undefined;
   /** For an `exit`: the hold has ended at an unknown time. */
   readonly left?: true;
-  /** The earliest time at which it may have happened. */
+  /** The earliest time at which the program may have written the line. */
   readonly since?: Nanos | undefined;
 }
 
@@ -53,7 +53,7 @@ export interface WorkLogOptions {
   readonly clock: Clock;
   /** A program that enters its own key again is still one holder. */
   readonly isReentrant?: boolean | undefined;
-  /** The holds come through `record`, so the file is not polled. */
+  /** The holds come from another observer, so the file is not polled. */
   readonly hasOtherWitness?: boolean;
   /** Called when lines have been added to the history. */
   readonly onLines: () => void;
@@ -62,7 +62,6 @@ export interface WorkLogOptions {
 export class WorkLog implements Disposable {
   readonly #options: WorkLogOptions;
   readonly #tail: Tail;
-  /** The file descriptor of the history. */
   readonly #history: number;
   /** By process of a writer, such as `c1/work#1`: how many lines it has in the history. */
   readonly #lineCounts = new Map<string, number>();
@@ -162,7 +161,7 @@ export class WorkLog implements Disposable {
     // The contender itself writes to the history as `c1`, so a program of that name becomes
     // `c1/work`.
     const writer = contender === program.who ? `${contender}/work` : program.who;
-    // `writer` replaces `who`. `seq` and `op` are filled in when the line is written.
+    // `writer` replaces `who`. `seq` and `op` are placeholders until the line is written.
     const { who: _, ...body } = program;
     return {
       writer,
@@ -207,8 +206,9 @@ export class WorkLog implements Disposable {
   }
 
   /**
-   * Ends all holds of a dead contender.
-   * @returns their `death` lines for the history
+   * Forgets the open holds of a dead contender.
+   * @returns a `death` line for each writer of those holds, which the caller must add to the
+   * history
    */
   died({ contender, of, code, signal }: EventOf<'death'>): readonly Body[] {
     // `of` is the incarnation that has died.

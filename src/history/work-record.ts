@@ -61,7 +61,10 @@ export class WorkRecord {
     return this.#byLine.get(enterLine);
   }
 
-  /** The first attempt of another instance after this failure, on the same key if it has one. */
+  /**
+   * The first attempt of another instance after this failure. If the failure has a key, the attempt
+   * must have the same one.
+   */
   successorOf({ instance, key, at }: WorkFailure): JobAttempt | undefined {
     return this.attempts.find(
       (attempt) =>

@@ -65,8 +65,9 @@ const checkersOf = (run: RunState): Checker[] => [
 ];
 
 /**
- * Creates everything that reads the lines of a history. `begin` is its first line, without which
- * there is nothing to check.
+ * Creates everything that follows the lines of a history. Without `begin`, there are no checkers.
+ * `passFacts` collects what the lock has survived, to explain a pass. `blindSpot` notes when the
+ * proxy failed to record queries.
  */
 const readersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
@@ -100,7 +101,7 @@ export const checkHistory = async (
   const reader = new HistoryReader(source);
   let begin: EventOf<'begin'> | undefined;
   let profile: CallProfile | undefined;
-  // These readers take any lines that come before `begin`, and are replaced when it arrives.
+  // These observers take any lines that come before `begin`, and are replaced when it arrives.
   let readers = readersOf(undefined);
   await reader.read((event, line) => {
     if (event.type === 'begin' && !begin) {

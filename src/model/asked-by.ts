@@ -133,9 +133,9 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     'failover',
     ({ effects }, story) => (effects.deposesPrimary && replacesPrimary(story) ? 'full' : undefined),
   ],
-  // Independent servers have no primary. Their failover is that a minority stays down, and the
-  // others go on granting. `losesKeys` marks a kill, after which a server has only what is on its
-  // disk.
+  // Independent servers, of which a majority `grants` the lock, have no primary. Their failover is
+  // that a minority stays down, and the others go on granting. `losesKeys` marks a kill, after
+  // which a server has only what is on its disk.
   [
     'failover',
     ({ fault, effects, isBrief }, _, topology) =>
@@ -163,7 +163,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
         ? 'mild'
         : undefined,
   ],
-  // A fault of the waiters is none of the questions, even if the story then kills the holder.
+  // No question covers a fault of the waiters, even if the story then kills the holder.
   [undefined, ({ hitsWaiters }) => (hitsWaiters ? 'full' : undefined)],
   // A deploy sends SIGTERM.
   ['deploy', ({ effects }) => effects.terminates && 'full'],
@@ -172,7 +172,7 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
     'holder-dies',
     ({ effects, hitsHolder }) => (effects.killsContender && hitsHolder ? 'full' : undefined),
   ],
-  // The death of a waiter is none of the questions.
+  // No question covers the death of a waiter.
   [undefined, ({ effects }) => (effects.killsContender ? 'full' : undefined)],
   [
     'holder-paused',
@@ -202,8 +202,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
  * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
-  // A story whose only trial checks the user's data asks the first question of that trial's fault.
-  // `learn` is a trial without a fault.
+  // A story with a single trial of the data asks the first of the questions that `DATA_FAULTS`
+  // lists for its fault. The trials `learn` and `race` inject no fault, and ask none.
   const [dataTrial, ...furtherTrials] = dataTrialsIn(story);
   const [dataQuestion] =
     dataTrial && dataTrial.fault !== 'learn' && furtherTrials.length === 0

@@ -59,7 +59,7 @@ export const CLAIM_FIELDS: readonly string[] = [
 /**
  * Parses the parts of a contract that a program or module states by itself, such as `permits=3` or
  * `shared`.
- * @returns the claim, or a string with the invalid detail, such as `permits=0`
+ * @returns the claim, or else, as the error, a string with the invalid detail, such as `permits=0`
  */
 export const statedClaim = ({
   permits,
@@ -100,7 +100,10 @@ export const contractInWords = ({
 /** What a hold or an attempt claims. The empty claim is exclusive. */
 export interface Claim {
   readonly shared?: boolean | undefined;
-  /** The permits of its key, where a program reports them. They replace those of the contract. */
+  /**
+   * The number of permits that a program has reported for this key. It replaces that of the
+   * contract.
+   */
   readonly permits?: number | undefined;
   /** The number of the period that its work belongs to. */
   readonly period?: number | undefined;

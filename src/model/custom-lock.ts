@@ -17,8 +17,8 @@ import type { Millis } from './time.ts';
 import { type Endpoint, hasAbility, type NodeRole, type TopologyKind } from './topology.ts';
 
 /**
- * A program in any language, or a module that a contender loads. `service`: the program is tested
- * as it is.
+ * A program in any language, or a module that a contender loads. Only a program that takes no
+ * orders from the test has `service`.
  */
 export type Source = (
   | {
@@ -71,7 +71,8 @@ export const serviceOptionsOf = (source: Source): ServiceOptions =>
 
 /**
  * The lease that the preflight asks for. It is a whole number of seconds, because some servers
- * count in seconds. And it is unusual: a lock with this lease took it from LOCK_TTL_MS.
+ * count in seconds. It is also an unusual number, so a lock that shows this lease must have taken
+ * it from LOCK_TTL_MS.
  */
 export const PREFLIGHT_TTL: Millis = 7_000;
 
@@ -105,8 +106,8 @@ export interface ReportedTraits {
 }
 
 /**
- * The traits that a preflight has found. They are stored with each run, and lock-profile.ts draws
- * the conclusions from them.
+ * The traits that a preflight has found. In their comments, "it" is the lock. They are stored with
+ * each run, and lock-profile.ts draws the conclusions from them.
  */
 export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
@@ -218,12 +219,13 @@ export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
  */
 export const hasHiddenLease = ({ on, traits }: CustomLock): boolean => {
   if (traits.leaseInValue === true) return true;
-  // On PostgreSQL, a `record` is a row that has no column for the end of a lease.
+  // Without a lease, a Redis key is such a key. So is a `record` on PostgreSQL, which is a row that
+  // has no column for the end of a lease.
   const isPlainValue = hasAbility(on, 'redis') || lockNameOf(traits.key)?.form === 'record';
   return isPlainValue && !hasLease(traits) && !traits.renews;
 };
 
-/** Undefined for a lock that is not an application's. */
+/** Summarises the traits of an application. Undefined for any other custom lock. */
 export const applicationOf = (traits: LockTraits | undefined): Application | undefined => {
   if (!traits?.service?.application) return undefined;
   const { application, log, callsWork = false } = traits.service;
@@ -239,7 +241,8 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
       takeoverLimitOf(fixedLease(traits) ?? traits.askedTtl),
       application.jobs?.deadline ?? 0,
     ),
-    // A job is done only once, and a leader keeps its lock.
+    // Whether the same work passes from one instance to the next. That rules out a job, which is
+    // done only once, and a leader, which keeps its lock.
     handsOver:
       application.takesTurns === true &&
       !application.jobs &&

@@ -116,8 +116,9 @@ export class InternalError extends InfrastructureError {
 export type OnInternalError = (error: InternalError) => void;
 
 /**
- * Makes a handler for `catch`. It reports an internal or unexpected error, and rethrows any other
- * error of this file.
+ * Makes a handler for `catch` that lets the command go on after a bug of ours, which it passes to
+ * `report`. An error of a class from outside this file counts as such a bug. All other errors are
+ * rethrown.
  */
 export const reportingTo =
   (report: OnInternalError) =>
@@ -131,8 +132,8 @@ export const reportingTo =
 export class TooLateError extends InfrastructureError {}
 
 /**
- * The proxy no longer records the queries that show when a service holds its lock, or what a trial
- * of the data does, so the run cannot prove anything. Exit 3.
+ * The proxy has stopped recording queries, so the run cannot prove anything. Those queries show
+ * when a service holds its lock, or what a trial of the data does. Exit 3.
  */
 export class BlindProxyError extends RedlockChaosError {
   readonly exitCode = EXIT.inconclusive;

@@ -86,7 +86,7 @@ export interface LockProfile {
   readonly isObserved: boolean;
   /** The test knows which key the contenders compete for. */
   readonly hasKnownKey: boolean;
-  /** One server grants the lock, and a majority then has its key. */
+  /** The leader of the servers grants the lock, and a majority of them then has its key. */
   readonly isGrantedByLeader: boolean;
   /**
    * While its server is dead, a query fails at once, as it does with Redis. The clients of other

@@ -34,8 +34,8 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
     CHECK_NAMES.find((name) => name === checkName) ??
     refuse(`no check is called "${checkName}"; there are ${CHECK_NAMES.join(', ')}`);
   if (className === undefined) return { kind: 'violations', required: [{ check }], allowed: [] };
-  // A check without breaches, such as `mutual-exclusion`, takes the reasons for an overlap, such as
-  // `overrun`.
+  // The classes of a check are its breaches. If it has none, like `mutual-exclusion`, they are the
+  // reasons for an overlap, such as `overrun`.
   const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
   const known =

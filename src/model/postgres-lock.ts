@@ -8,7 +8,7 @@
  * The forms of lock, each with an example of its key.
  * - `advisory`: `advisory lock 42`.
  * - `locked-row`: `row of jobs (orders)`, which a transaction has locked.
- * - `lease-row`: `row of leases (orders) expires`, where that column has the end of a lease.
+ * - `lease-row`: `row of leases (orders) expires`, whose column `expires` has the end of a lease.
  * - `record`: `record in locks (orders)`, a row that states no end. It may have the time of a
  *   heartbeat, a version, or only an owner.
  */

@@ -84,7 +84,7 @@ export interface ContenderSettings {
    * of an unknown kind they cannot skip it, since only a grant shows that those are ready.
    */
   readonly cold?: true;
-  /** Contenders that make no attempt before a step lets them. */
+  /** Contenders that make no attempt before a `let` step names them. */
   readonly waiting?: readonly string[];
   /** What the lock promises. Absent for a mutex. */
   readonly contract?: Contract;
@@ -121,8 +121,8 @@ export type NodeSelector = string | readonly string[];
 /** A moment in the history. Counting starts when the preceding step is done. */
 export type Trigger =
   /**
-   * When the preceding step is proved, plus a delay. After a delay of `ttl`, every lease granted
-   * before has ended.
+   * When the preceding step has taken effect, plus a delay. After a delay of `ttl`, every lease
+   * granted before has ended.
    */
   | { readonly on: 'previous'; readonly plus?: Millis | 'ttl' }
   /**
@@ -228,7 +228,10 @@ export type Step = {
   readonly name: string;
   readonly when: Trigger;
   readonly detain?: Detain;
-  /** How long to wait for the trigger and, again, for the proof. Default 10 s. */
+  /**
+   * How long to wait for the trigger and then, separately, for the action to take effect. Default
+   * 10 s.
+   */
   readonly limit?: Millis;
   /**
    * The step begins after this time even if its trigger has not come. This is for events that
@@ -252,8 +255,8 @@ export type Step = {
    */
   readonly leftOut?: string;
   /**
-   * Where the trigger does not come because the lock refuses everybody, the story goes on without a
-   * holder. With `atLatest`, waiting counts as a refusal.
+   * If the trigger does not come because the lock refuses everybody, the step begins without a
+   * holder. A lock that blocks never refuses, so a wait until `atLatest` counts as a refusal too.
    */
   readonly refusable?: true;
 } & Action;

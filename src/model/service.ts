@@ -51,9 +51,9 @@ export interface ServiceOptions {
   /** How long an instance may take to start, in milliseconds. Default: 5 minutes. */
   readonly startTimeout?: Millis;
   /**
-   * What a test of the data sends: each `--request`, and then each `--load`. Absent if there is
-   * only one `--load`. Read it through `appRequestsOf`. For a recorded client, it has only the
-   * routes, and is absent until the first run has learned them.
+   * What a test of the data sends: each `--request`, and then each `--load`. Read it through
+   * `appRequestsOf`, because a single `--load` is stored only in `load`. For a recorded client, it
+   * has only the routes, and is absent until the first run has learned them.
    */
   readonly requests?: readonly AppRequest[];
   /** A shell command whose HTTP requests are recorded and raced, such as `npx playwright test`. */
@@ -67,7 +67,7 @@ export interface ServiceOptions {
   readonly recordPort?: number;
   /** A shell command that runs once before each experiment. Both sides get its values. */
   readonly prepare?: string;
-  /** Stands for the `refusedIf` of each request that has none. */
+  /** The default for each request that has no `refusedIf` of its own. */
   readonly refusedIf?: string;
   /** The serial check is on: requests at once must end as they do one after the other. */
   readonly verifySerial?: true;
@@ -141,14 +141,14 @@ export interface ServiceLocks {
 
 /** How to read the holds of a service from its log. */
 export interface ServiceLog {
-  /** Lines of the preflight. Each run recognises the format from them. */
+  /** Lines that it logged during the preflight. Each run recognises the format from them. */
   readonly sample: readonly string[];
   /**
    * What turns the name in a message into the key on Redis, such as the `lock:` of `lock:orders`.
    */
   readonly prefix: string;
   readonly suffix: string;
-  /** By its log, a hold ends long after the lock was released. */
+  /** According to its log, a hold ends long after the lock was released. */
   readonly outlastsRelease?: true;
   /** The median length of its holds. Only for an application. */
   readonly usualHold?: Millis;

@@ -49,12 +49,13 @@ export interface SubjectWords {
   /** Completes "a correct … of this kind". */
   readonly peer: string;
   readonly hasLock: boolean;
-  /** Each follows "What if". */
+  /** Each completes the question "What if …". */
   readonly situations: Readonly<Record<QuestionId, string>>;
   /** The situation without any fault, in which two pieces of work only overlap. */
   readonly race: string;
   /**
-   * These situations do not exist for the subject, so a report omits them unless one was tested.
+   * These situations do not normally apply to the subject, so a report omits them unless one was
+   * tested.
    */
   readonly inapplicable: readonly QuestionId[];
   /**
@@ -143,7 +144,8 @@ const SERVICE: SubjectWords = {
   peer: 'service',
   situations: situationsOf('an instance', 'a request'),
   race: 'two requests run at once',
-  // The test injects a fault into a server only if that server keeps two requests apart.
+  // The test injects a fault into a server only if that server makes one request wait for another,
+  // or refuses it.
   inapplicable: ['server-restart', 'failover', 'clock-jump', 'work-fails'],
   blindSpot:
     'a restart of a server, or a jump of its clock (the test tries those only if that server makes one request wait for another, or refuses it)',

@@ -35,7 +35,10 @@ export interface TestFacts {
   readonly timeSpent?: TimeSpent;
   /** Present if the time ran out after the test had measured its pace. */
   readonly timeNeeded?: TimeNeeded;
-  /** The first run, if its failure has ended the test. In a stored test, it may be any scenario. */
+  /**
+   * The scenario of the first run, if its failure has ended the test. The report of a stored test
+   * may name any scenario here.
+   */
   readonly endedBy?: string;
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
@@ -95,9 +98,9 @@ export interface DataFaultFacts {
    */
   readonly provedBy?: readonly string[];
   /**
-   * The number of trials without an answer. It is stored only if the trials went on after a bug,
-   * because `--ignore` names it or other pairs of requests remained. The other fields then do not
-   * say how many are left. Read it through `trialsLeftIn`.
+   * The number of trials without an answer, if the other fields do not imply it. That happens when
+   * the trials went on after a bug, because `--ignore` names it or other pairs of requests
+   * remained. Read it through `trialsLeftIn`.
    */
   readonly left?: number;
   /**
@@ -140,7 +143,10 @@ export const sumOfTrials = (first: DataFaultFacts, second: DataFaultFacts): Data
   return storesLeft ? { ...joined, left } : joined;
 };
 
-/** Adds up two shares of a fault's trials. It counts as skipped only if neither has tried it. */
+/**
+ * Like `sumOfTrials`, except that the sum does not count as skipped if either share has tried the
+ * fault.
+ */
 const joinedFault = (first: DataFaultFacts, second: DataFaultFacts): DataFaultFacts => {
   const sum = sumOfTrials(first, second);
   const { skipped: _, ...counts } = sum;
@@ -161,7 +167,9 @@ export const joinedFaults = (
     }),
   );
 
-/** The trials that aim at one role of an application. Those of the first role include all races. */
+/**
+ * The trials that aim at one role of an application. All races are counted under the first role.
+ */
 export interface RoleFacts {
   readonly name: string;
   /** Set unless this is the role that gets the requests. */
@@ -200,8 +208,8 @@ export const joinedRoles = (
 /** What the serial check has left out, or could not judge. */
 export interface SerialFacts {
   /**
-   * The columns whose values differ even between two playings of the same order, such as
-   * `orders.id`.
+   * The columns whose values differ even if the same requests are repeated in the same order, such
+   * as `orders.id`.
    */
   readonly columns: readonly string[];
   /** The rows that background jobs write to these tables were left out. */
@@ -344,7 +352,7 @@ export interface DataFacts {
   readonly replayOptions?: readonly string[];
 }
 
-/** Stands in `unfinished` if the test ended before it had chosen its scenarios. */
+/** The entry of `unfinished` if the test ended before it had chosen its scenarios. */
 export const ALL_SCENARIOS = 'the scenarios';
 
 /** Why a situation has no result if the time ran out, or the test stopped. */

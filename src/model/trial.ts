@@ -105,8 +105,8 @@ export interface Trial {
   readonly against?: string;
   readonly probe?: (typeof PROBES)[number];
   /**
-   * During the fault, the victim's release overtakes its renewal, or its next renewal overtakes its
-   * release.
+   * While a renewal or a release of the victim is held back, the victim may send the other of the
+   * two, which then overtakes it.
    */
   readonly race?: true;
   /**
@@ -120,20 +120,20 @@ export interface Trial {
   readonly shape?: string;
   /**
    * On independent servers, the queries are counted for each of these servers, and the fault hits
-   * one to each. Default: all servers count together.
+   * one query to each of them. Default: all servers count together.
    */
   readonly nodes?: readonly string[];
   /**
-   * An ordinary fault comes while the reply is held back. Without a fault, the trial only shows the
-   * lock's queries.
+   * The proxy holds back the query's reply while an ordinary fault is injected. Without a fault,
+   * the trial only shows the lock's queries.
    */
   readonly fault?: QueryFault | FaultSpec;
   /** Default: `moment`. Without a fault, how long the victim waits or holds. */
   readonly lasts?: TrialLength;
   /**
    * Where the rival is when the fault ends, if it can get the lock: `inside`, or `gone` after its
-   * release. Default: `inside`. In an application, the victim is the holder unless the trial says
-   * `inside`.
+   * release. Default: `inside`. In the phase `working` of an application, an explicit `inside`
+   * makes the victim a waiter instead of the holder.
    */
   readonly rival?: 'inside' | 'gone';
   /** The rival is the victim's sibling, which shares its client or its lock object. */
@@ -175,7 +175,6 @@ const THIRD_BEHAVIOURS: Partial<Record<(typeof PROBES)[number], ThirdBehaviour>>
   readers: { field: 'shared', purpose: 'two readers' },
 };
 
-/** The behaviour that the trial's probe gives the third contender, if any. */
 export const thirdBehaviourOf = ({ probe }: Trial): ThirdBehaviour | undefined =>
   probe && THIRD_BEHAVIOURS[probe];
 

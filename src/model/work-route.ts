@@ -77,7 +77,10 @@ export interface WorkRoute {
   readonly isEffect: boolean;
 }
 
-/** A call that has taken effect more often in a trial than in any order of the same requests. */
+/**
+ * A call that has taken effect more often in a trial than it does when the same requests run one
+ * after the other, in any order.
+ */
 export interface RepeatedCall {
   readonly route: string;
   /** Each time that it took effect: who had made it, and when it arrived. */

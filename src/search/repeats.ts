@@ -8,7 +8,10 @@ import { onWorkers } from './workers.ts';
 /** The story failed in `count` of `runs` runs. */
 export interface Score {
   readonly story: Story;
-  /** The latest run that showed the failure. */
+  /**
+   * The run that serves as proof: usually the latest that showed the failure, or else the original
+   * one, even if `count` is 0.
+   */
   readonly result: RunResult;
   readonly count: number;
   readonly runs: number;
@@ -31,8 +34,8 @@ export class Repeats {
   readonly #scores = new Map<Story, Score>();
 
   /**
-   * `first` is the run that showed the failure. Each of `stories` starts with it as its one failed
-   * run. Any other story starts with no runs.
+   * `first` is the run that showed the failure. It counts as one failed run of each of
+   * `creditedStories`.
    */
   constructor(first: RunResult, stories: readonly Story[], options: RepeatsOptions) {
     this.#first = first;
@@ -56,7 +59,8 @@ export class Repeats {
 
   /**
    * Runs the story up to `runs` times, and tells whether it failed at least `minFailures` times. It
-   * stops early when that is out of reach, or after `enoughFailures`.
+   * stops early when that is out of reach, or after `enoughFailures`. A run without a result counts
+   * as not failing, unless it was aborted.
    */
   async fails(
     story: Story,
@@ -88,7 +92,7 @@ export class Repeats {
     return failed >= minFailures;
   }
 
-  /** Adds one run to the story's score. `failedRun` is undefined if the failure did not show. */
+  /** `failedRun` is undefined if the failure did not show. */
   #count(story: Story, failedRun: RunResult | undefined): void {
     const { result, count, runs } = this.scoreOf(story);
     // `failure` is an error of the test's infrastructure, not the bug. A run that was cut short by

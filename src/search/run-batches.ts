@@ -23,15 +23,18 @@ interface RunOptions<Trial extends PlannedTrial> {
   readonly run: (batch: Batch<Trial>, runsAtOnce: () => number) => Promise<'done' | 'overloaded'>;
 }
 
-/** @throws the first error that is not internal, once all runs have cleaned up */
+/**
+ * @throws the first error, once all runs have cleaned up. A bug of this tool goes to
+ * `onInternalError` instead.
+ */
 export const runBatches = async <Trial extends PlannedTrial>(
   queue: TrialQueue<Trial>,
   { admit, signal, run, onInternalError }: RunOptions<Trial>,
 ): Promise<void> => {
   const running = new Set<Promise<unknown>>();
   const errors: unknown[] = [];
-  // An overloaded run lowers this to one less than are running. Every other run raises it by a
-  // half.
+  // After an overload, this drops to one less than the number of running batches. It then recovers
+  // slowly, by one for every two runs that end without an overload.
   let maxRunsAtOnce = Number.POSITIVE_INFINITY;
   const goesOn = (): boolean => !signal.aborted && errors.length === 0;
   const runNext = async (place: Disposable): Promise<void> => {
@@ -40,7 +43,7 @@ export const runBatches = async <Trial extends PlannedTrial>(
     // The queue may no longer need a run after the wait for a place.
     const batch = queue.open();
     if (!batch) return;
-    // An internal error (a bug of this tool) is reported and swallowed. Other errors are thrown.
+    // `reportingTo` swallows an internal error, and rethrows any other.
     const outcome = await run(batch, () => running.size).catch(reportingTo(onInternalError));
     batch.end();
     // There is no outcome after an internal error. Each trial then gets a run of its own, so that

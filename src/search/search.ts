@@ -28,7 +28,10 @@ export interface BatchOutcome<Trial, Suspected> {
   readonly judged: readonly Trial[];
   /** These turned out not to apply, for example because their query never comes. */
   readonly absent: readonly Trial[];
-  /** These began and got no answer. Each has used up one of its tries. */
+  /**
+   * These began and got no answer, so "failed" does not mean a bug. Each has used up one of its
+   * tries.
+   */
   readonly failed: readonly Trial[];
   /** The run ended before these began, so they keep all their tries. */
   readonly unreached: readonly Trial[];
@@ -67,6 +70,9 @@ export type BatchHooks = Pick<StoryRun, 'onStep' | 'isWanted'>;
  *
  * `Run` is what a batch leaves behind. That is the result of a finished run, or else a run whose
  * servers are still up, so that a repeat can use them.
+ *
+ * For each batch, the search calls `run`, then `outcomeOf`, then `control` and `confirm` for each
+ * suspicion that needs them, and last `followUpsOf`.
  */
 export interface SearchRules<Trial, Suspected, Run = RunResult> {
   /**
@@ -103,7 +109,7 @@ export interface SearchRules<Trial, Suspected, Run = RunResult> {
    * every trial is run.
    */
   groupOf?(trial: Trial): string;
-  /** The further trials that a batch has shown to be needed. It is asked after the decisions. */
+  /** The further trials that a batch has shown to be needed. */
   followUpsOf?(result: Run): readonly Trial[];
 }
 
@@ -153,7 +159,7 @@ export class Search<
   readonly #options: SearchOptions<Trial, Suspected, Run>;
   /** The findings (see `findingOf`) that are reported, or are being confirmed right now. */
   readonly #knownBugs: Set<string>;
-  /** For each finding, the decision on its latest suspicion. */
+  /** For each finding, the decision on its latest suspicion, for which the next one waits. */
   readonly #latestDecisions = new Map<string, Promise<unknown>>();
   /**
    * Groups whose remaining trials are needless. This set and the next never contain `undefined`.
@@ -173,7 +179,6 @@ export class Search<
     this.#knownBugs = new Set(options.reported);
   }
 
-  /** How far each trial of the rounds so far is. */
   get progress(): TrialProgress<Trial>[] {
     return this.#queues.flatMap((queue) => queue.progress);
   }
@@ -315,7 +320,6 @@ export class Search<
     return this.#options.ignored.includes(bug);
   }
 
-  /** Whether the trial's group is settled. */
   isNeedless(trial: Trial | undefined): boolean {
     return this.#settledGroups.has(this.#groupOf(trial));
   }

@@ -24,9 +24,11 @@ export interface TimeEstimates<Trial> {
   readonly hasIdleRun?: () => boolean;
   /** How long a run waits after its start, before its first trial. */
   readonly warmUp?: Millis;
-  /** The most runs that work on the same trials, for trials that keep a processor busy. */
+  /**
+   * The most runs that may share one group of trials. Set it if the trials keep a processor busy.
+   */
   readonly mostRuns?: number;
-  /** How much work a run takes at most. Default: two minutes. */
+  /** The estimated time of trials after which a run takes no more. Default: two minutes. */
   readonly longestBatch?: Millis;
 }
 
@@ -57,7 +59,10 @@ interface SharingGroup<Trial> {
   readonly trials: readonly [Trial, ...Trial[]];
   /** How many runs work on them, now or after finishing a series. */
   readonly runs: number;
-  /** How much sooner they would be done with one more run. */
+  /**
+   * How much sooner they would be done with one more run. If they have no run yet, it is their
+   * whole time.
+   */
   readonly gain: Millis;
 }
 
@@ -74,7 +79,6 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** All trials, beginning with those that are most likely to find a bug. */
   #trials: readonly Trial[];
   readonly #waiting: Set<Trial>;
-  /** How many tries of each trial have ended without an answer. */
   readonly #failures = new Map<Trial, number>();
   readonly #batches: Batch<Trial>[] = [];
   #onClose = (): void => {};
@@ -106,7 +110,10 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     return this.#groupsInNeed().length > 0;
   }
 
-  /** Resolves when a batch takes no more trials. Its run may go on for long, to confirm a bug. */
+  /**
+   * Resolves when a batch takes no more trials. Its run may go on for long, to confirm a bug. Only
+   * the promise of the latest call resolves.
+   */
   nextClose(): Promise<void> {
     return new Promise((resolve) => {
       this.#onClose = resolve;
@@ -159,7 +166,6 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     }
   }
 
-  /** Adds trials at the front of the queue, so that they are played next. */
   addFirst(trials: readonly Trial[]): void {
     this.#trials = [...new Set([...trials, ...this.#trials])];
     this.giveBack(trials, []);

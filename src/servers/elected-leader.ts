@@ -72,7 +72,7 @@ export const electedLeader = <Member extends ElectingMember>(
     }),
     /**
      * Members that hear nothing from their leader elect a new one. So the node counts as isolated
-     * when each remaining member that answers follows a different leader.
+     * when each remaining member that answers follows a leader other than this node.
      */
     async isIsolated(name, signal) {
       const haveOthersMovedOn = async (): Promise<true | undefined> => {

@@ -24,7 +24,7 @@ let crash: unknown;
  */
 export const startProxyThread = (): Worker | undefined => {
   const { file, options } = programOf('src/servers/proxy-thread');
-  const isFromSource = options.length > 0; // Node.js then needs options to load TypeScript
+  const isFromSource = options.length > 0; // only TypeScript source needs Node.js options
   if (thread || isFromSource) return thread;
   thread = new Worker(file).on('error', (error) => {
     thread = undefined;
@@ -87,7 +87,7 @@ export const openProxy = async (
   const links: ProxiedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data
   // (`recordsAll`). In a test of the lock, its queries would be mistaken for queries of the lock.
-  // All contenders get the same address for it, so no contender is named.
+  // All contenders get the same address for it, so `serversFor` gets an empty name.
   const address = options.keys.recordsAll && cluster.serversFor('').data;
   if (address) {
     servers.push({ name: DATA_NODE, role: 'other' });

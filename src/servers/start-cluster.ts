@@ -153,8 +153,8 @@ export const startCluster = async ({
 };
 
 /**
- * Shows the user what the start is waiting for. Several waits run at once, and some within others,
- * so it shows the most recent one that is not over.
+ * Several waits run at once, and some within others, so the user is shown the most recent one that
+ * is not over.
  */
 class ProgressDisplay {
   readonly #doing: StartOptions['doing'];
@@ -317,7 +317,10 @@ class StartedCluster implements Cluster {
     ]);
   }
 
-  /** A setup that was assigned from outside, which overrides that of the kinds. */
+  /**
+   * The user's `--setup`, which testbed.ts assigns so that it is repeated after a fault has wiped
+   * all servers.
+   */
   #setup: Cluster['setup'];
 
   get setup(): Cluster['setup'] {

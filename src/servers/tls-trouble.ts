@@ -8,7 +8,10 @@ import { OtherServer } from './kinds/other/server.ts';
 import { RedisServer } from './kinds/redis/server.ts';
 import type { TlsSign, TlsSigns } from './links/tls-watch.ts';
 
-/** For each sign at which a client may give up: what it has done, and what to try. */
+/**
+ * A sign is what we have seen of TLS on a connection. For each sign after which a client may give
+ * up, this has the words of the error and of its hint.
+ */
 const MISMATCHES: readonly (readonly [
   sign: TlsSign,
   whatItDoes: (server: string) => string,
@@ -62,7 +65,7 @@ export const withTlsCause = (error: unknown, who: string, signs: TlsSigns): unkn
 export const tlsWarningsOf = (signs: TlsSigns): string[] =>
   [...signs]
     // SQL clients negotiate TLS within their protocol. A client that opens with a TLS handshake
-    // (`hello`) speaks another protocol, which the proxy could not read anyway.
+    // (`hello`) speaks another protocol, so it is no SQL client, and gets no warning.
     .filter(([, seen]) => seen.has('encrypted') && !seen.has('hello'))
     .map(
       ([server]) =>

@@ -30,7 +30,10 @@ export interface ModeContext {
   readonly say: (line: string) => void;
   readonly signal: AbortSignal;
   readonly publishAddress?: string | undefined;
-  /** The user's own topology file. Local processes are no substitute for its images. */
+  /**
+   * The user's replacement for our docker-compose.yml. With it, a failed pull is no reason to fall
+   * back to local processes.
+   */
   readonly composeFile?: string | undefined;
 }
 
@@ -60,7 +63,7 @@ const pullBasicImages = async (
     ),
   ];
   // An image is a template such as `${NAME:-default}`. If the user's environment changes its value,
-  // the user has chosen that image for the test, and local processes are no substitute.
+  // the user has chosen that image for the test, so we stay with Docker without trying a pull.
   const hasUsersImage = images.some(
     (image) => interpolate(image, userValue) !== interpolate(image, () => undefined),
   );
@@ -110,7 +113,8 @@ export const chooseMode = async (
       isWithoutDocker(cause) ? 'Docker is not running, and is not needed' : messageOf(cause),
     );
   }
-  // This throws for a remote engine whose ports we cannot reach, before anything is pulled.
+  // This is called only for its error: it throws for a remote engine whose ports we cannot reach,
+  // before anything is pulled.
   portAccessTo(findEndpoint(), publishAddress);
   if (choice === 'auto' && composeFile === undefined) {
     pullFailure ??= pullBasicImages(docker, context);

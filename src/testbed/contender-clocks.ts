@@ -66,7 +66,10 @@ const followsClock = (pid: number, file: string): boolean => {
 
 export class ContenderClocks implements Disposable {
   readonly #folder: string;
-  /** The lock is a program of the user. Known from the first assignment on. */
+  /**
+   * Whether the lock is a program of the user. `assign` sets it, and so must come before
+   * `checkProgram`.
+   */
   #hasPrograms = false;
 
   constructor(project: string) {
@@ -91,7 +94,8 @@ export class ContenderClocks implements Disposable {
     const { customLock, name } = assignment;
     this.#hasPrograms = customLock?.source.kind === 'program';
     if (!customLock || !this.#hasPrograms || process.platform !== 'linux') return assignment;
-    // The path of this package may have blanks, which LD_PRELOAD cannot have.
+    // LD_PRELOAD cannot take a path with spaces, which this package's path may have. So it gets a
+    // symbolic link.
     const library = join(this.#folder, 'preload.so');
     if (!existsSync(library)) symlinkSync(ownPreload(), library);
     const libraries = [library, customLock.environment['LD_PRELOAD'] ?? []].flat().join(':');

@@ -73,7 +73,8 @@ export class Contender {
         this.#alive = false;
       },
       onClose: (code, signal) => {
-        // This comes first, since recording a death throws on a full disk.
+        // `onClose` follows `onExit`, once the last message has been read. We resolve first, since
+        // recording the death throws on a full disk.
         this.#resolveEnded();
         this.#incarnationEnded(code, signal);
       },
@@ -93,7 +94,6 @@ export class Contender {
     return this.#alive;
   }
 
-  /** The number of lines that it reports to have written. */
   get count(): number | undefined {
     return this.#lineCount;
   }
@@ -181,7 +181,10 @@ export class Contender {
     if (this.#alive) this.host.send(message);
   }
 
-  /** Resolves to the reply, or to undefined if the process dies. */
+  /**
+   * Sends the message with a new id, and resolves to the reply with that id, or to undefined if the
+   * contender ends first.
+   */
   ask(message: (id: number) => RunMessage): Promise<ContenderReply | undefined> {
     lastMessageId += 1;
     const id = lastMessageId;

@@ -42,15 +42,18 @@ const READY_LIMIT: Millis = 60_000;
  * than working, so it gives up its slot.
  */
 const START_SLOT_LIMIT: Millis = 750;
-/** The wait for a last report before a kill. A stopped or blocked contender does not answer. */
+/**
+ * How long a contender gets before a kill to record whether its program is in the critical section.
+ * It is short, since a stopped or blocked contender does not answer.
+ */
 const HOLD_CHECK_LIMIT: Millis = 100;
 /** How long a running contender may take to answer a message. */
 const REPLY_LIMIT: Millis = 30_000;
 /** Limits the restarts, since a program that keeps ending will never hold the lock. */
 const MAX_INCARNATIONS = 60;
 /**
- * How long `restart` waits. During another fault, a contender connects only when its servers are
- * back.
+ * How long `restart` waits for the contender to connect, before it returns without an error. During
+ * another fault, a contender connects only when its servers are back.
  */
 const RESTART_LIMIT: Millis = 5_000;
 
@@ -88,7 +91,6 @@ export interface ContendersOptions {
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
   readonly #connected = new WeakSet<Contender>();
-  /** Every incarnation so far, including dead ones. */
   readonly #members: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
@@ -98,14 +100,17 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   #workload: Pick<Assignment['workload'], 'roles'> = {};
   /** By contender: until when a fault blocks its event loop. */
   readonly #blockedUntil = new Map<string, Nanos>();
-  /** The state of each acquire gate. A contender that restarts finds it unchanged. */
+  /** By asker. The gates are remembered here so that `restart` can restore them. */
   readonly #isAcquireGateClosed = new Map<string, boolean>();
-  /** Closed exit gates, and how long each keeps a holder at most. */
+  /** By asker: how long its closed exit gate keeps a holder at most. */
   readonly #closedExitGates = new Map<string, Millis | undefined>();
-  /** Contenders that a fault has stopped. */
+  /** Contenders that a fault has paused with `stop`. */
   readonly #stopped = new Set<string>();
   #recovering = false;
-  /** The contenders have been told to stop. */
+  /**
+   * The contenders have got the `stop` message, which ends their work. The method `stop` only
+   * pauses one.
+   */
   #finishing = false;
   /** Counts a program's connections and queries. testbed.ts sets it once the proxies listen. */
   trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
@@ -497,7 +502,8 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   /**
-   * How many history lines each incarnation reports to have written. Dead incarnations are missing.
+   * How many history lines each incarnation reports to have written. One that died without a report
+   * is missing.
    */
   get counts(): ReadonlyMap<string, number> {
     return new Map(

@@ -26,7 +26,7 @@ export interface Deployment {
    * Toxiproxy and the ledger.
    */
   readonly mode: Runtime['mode'];
-  /** The user's own servers, which keep the lock's keys. Default: ours do. */
+  /** The user's own servers, if the lock's keys are stored there and not on ours. */
   readonly usersServers?: UsersServers | undefined;
   /** The address on which containers publish their ports. Default: loopback. */
   readonly publishAddress?: string | undefined;

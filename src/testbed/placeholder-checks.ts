@@ -129,13 +129,14 @@ export const nearMisses = (
     ...scriptsOf(source),
   ]).filter((name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name));
   const misspelt = unknown.flatMap((name) => {
-    // A name of one or two letters is near every other.
+    // Almost any short name would pass for a typo of a name of one or two letters.
     const meant = known.find((one) => one.length > 2 && isNear(name, one));
     return meant === undefined
       ? []
       : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];
   });
-  // A file that exists and has a placeholder would be in `templates.files` instead.
+  // These values look like files, but `templatesOf` has left them as text, since the file is
+  // missing or has no placeholder.
   const unreadFiles = Object.entries(templates.variables).filter(([, value]) =>
     SETTINGS_FILE.test(value),
   );

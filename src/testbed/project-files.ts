@@ -19,13 +19,15 @@ const FOREIGN_FOLDER = /^(\..*|node_modules|vendor|venv|env|dist|build|target|tm
 
 export interface ProjectFiles {
   has(path: string): boolean;
-  /** The path of this file on this machine. */
+  /**
+   * The path of this file on this machine. For a container, it is empty if the file is not found.
+   */
   locate(path: string): string;
   /** Empty if there is no such file. */
   read(path: string): string;
   /** The paths of the project's own files, down to this many folders deep, the nearest first. */
   list(depth: number): string[];
-  /** The files as a command sees them that runs in this folder. */
+  /** The same files, with relative paths starting at this folder. */
   within(folder: string): ProjectFiles;
   /** The folders of the project that enclose this one, such as `..`, the nearest first. */
   readonly outerFolders: readonly string[];

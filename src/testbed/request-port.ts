@@ -25,8 +25,8 @@ export const requestsUsePort = (options: ServiceOptions): boolean =>
   sendsHttp(options) || requestScriptsOf(options).some(namesPort);
 
 /**
- * For a program without roles. A port in `--load` does not count here, so the user must pass that
- * port to the program.
+ * With `--load`, only the test's own HTTP requests count. If a shell command uses a port then, the
+ * user must pass that port to the program.
  */
 const needsPort = (options: ServiceOptions): boolean =>
   options.load === undefined ? requestsUsePort(options) : sendsHttp(options);

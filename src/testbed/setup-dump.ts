@@ -49,7 +49,8 @@ export class SetupDump {
     const began = this.#clock.now();
     await setup();
     if (nanosToMillis(this.#clock.now() - began) < SLOW_SETUP) return;
-    // The dump is loaded into an empty database, so it must hold nothing but the setup's work.
+    // If the database had data before the setup, it will in later runs too, and a dump can only be
+    // loaded into an empty one.
     if (!wasEmpty) return;
     // The dump would miss what the setup has written to another server, such as a Redis. So the
     // data there must be readable, and unchanged.

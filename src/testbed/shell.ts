@@ -78,9 +78,9 @@ const runScript = async (
   { onOutput, startsWhen, keptOutput = KEPT_OUTPUT }: ScriptOptions = {},
 ): Promise<ShellResult> => {
   signal.throwIfAborted();
-  // All descendants inherit this mark, so that even a daemon can be found and ended. It is passed
-  // in a variable, and the outer shell also stores it in a resource limit, which survives a cleared
-  // environment. That shell then becomes the script, which it gets as `$0`.
+  // The family mark lets us find and end all descendants, even a daemon. The outer shell copies it
+  // from the variable into a resource limit, and then replaces itself with the script, which it
+  // gets as `$0`.
   const mark = newMark();
   // For `startsWhen`, the shell prints an empty line to say that it is ready. It then waits until
   // we close its input.
@@ -169,7 +169,7 @@ export const openShell = (
     const variables = {
       ...filled.environment,
       ...addresses.variables,
-      // Where the key decides which server stores it, that kind of server adapts the name.
+      // If a key's name decides which server stores it, `keyName` adapts the lock's name.
       LOCK_KEY: clients.keyName?.(lockName) ?? lockName,
     };
     return {

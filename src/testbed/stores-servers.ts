@@ -29,7 +29,6 @@ export interface SqlServer extends DataServer {
   readonly store: SqlStore;
 }
 
-/** Only SQL stores have `read`. */
 export const isSql = (server: DataServer): server is SqlServer =>
   server.store !== undefined && 'read' in server.store;
 
@@ -98,7 +97,8 @@ export const dataServersOf = (
     storeAt(address, values) ?? (known[name] && storeOfKnown(address, known[name]));
   const ofDataOption = data ? [{ name: DATA_NODE, store: storeOf(DATA_NODE, data) }] : [];
   if (on.startsWith('postgresql')) {
-    // A primary and its standby have one address.
+    // Our PostgreSQL gets one store, since clients reach its primary and its standby through one
+    // address.
     const address = { host: variables['PGHOST'] ?? '', port: Number(variables['PGPORT']) };
     const store = postgresStore({
       endpoint: address,

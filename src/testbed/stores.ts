@@ -65,7 +65,8 @@ const withStore = async <T>(
 export type SavedData = ReadonlyMap<string, unknown>;
 
 /**
- * For each SQL server by name, the statements that advance id generators to where its own are now.
+ * For each SQL server by name, the statements that bring another run's id generators, such as
+ * sequences, up to the values in this run.
  */
 export type Generators = ReadonlyMap<string, readonly string[]>;
 
@@ -151,7 +152,7 @@ export class Stores implements AsyncDisposable {
    * @throws StoreError if the test cannot see all of that data
    */
   async fingerprint(except?: Store): Promise<string> {
-    // A server without a store stays in the list, so that it causes the error.
+    // A server without a store stays in the list, so that `withStore` throws for it.
     const servers = this.#servers.filter(({ store }) => !store || store !== except);
     const fingerprints = await Promise.all(
       servers.map((server) => withStore(server, 'reading', (store) => store.fingerprints())),
@@ -168,7 +169,7 @@ export class Stores implements AsyncDisposable {
       );
       if (parts instanceof StoreError) unreadServers.push(server.name);
       for (const [part, checksum] of parts instanceof StoreError ? [] : parts) {
-        // The name of a key begins with the number of its database.
+        // A Redis store puts the number of the database before each key, as in `0:orders`.
         const name = isSql(server) ? plainName(part) : part.replace(/^\d+:/, '');
         // Tables or keys of the same name, in several schemas or servers, share one entry.
         checksums.set(name, `${checksums.get(name) ?? ''}${checksum}`);
@@ -278,7 +279,6 @@ export class Stores implements AsyncDisposable {
     }
   }
 
-  /** Closes the connections to the SQL databases. */
   async [Symbol.asyncDispose](): Promise<void> {
     for (const store of this.#databases) store[Symbol.dispose]();
   }

@@ -22,7 +22,10 @@ import type { Supervision } from './contender-control.ts';
 import type { ContenderHost, HostListener, HostOptions } from './contender-host.ts';
 import type { NodeProcesses, NodeStart } from './node-processes.ts';
 
-/** A supervisor that has not ended a contender by then hangs, and is killed itself. */
+/**
+ * If the supervisor has not confirmed a kill or the end of the run by then, we take it to hang, and
+ * kill it.
+ */
 const ANSWER_LIMIT: Millis = 10_000;
 
 export class Supervisor implements AsyncDisposable {
@@ -70,7 +73,6 @@ export class Supervisor implements AsyncDisposable {
     return this.#isAlive;
   }
 
-  /** Adds a contender to the supervisor. */
   open({ project, log, controls, container }: HostOptions, listener: HostListener): ContenderHost {
     this.#lastNumber += 1;
     const contender = this.#lastNumber;
@@ -101,7 +103,7 @@ export class Supervisor implements AsyncDisposable {
 
   /** Returns the process to its pool, or lets it end. All its contenders must have ended. */
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#send({ type: 'rest' }); // it answers `idle`, or exits
+    this.#send({ type: 'rest' }); // `rest` ends its run: it answers `idle`, or exits
     await within(ANSWER_LIMIT, 'the supervisor', this.#released).catch(() =>
       this.#child.kill('SIGKILL'),
     );

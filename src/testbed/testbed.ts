@@ -93,7 +93,6 @@ interface Parts {
   readonly databaseGuard: DatabaseGuard | undefined;
 }
 
-/** Runs `--setup`, if there is one. */
 const setUp = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
   {
@@ -109,7 +108,9 @@ const setUp = async (
   // With an invariant or the serial check, the test needs only the data that `--setup` leaves. A
   // dump from an earlier run may then replace the command.
   const sharedDump = checksData(serviceOptionsOf(source)) ? pool?.setupDump : undefined;
-  // A dump may bring a schedule of any age, so empty servers before it would prove nothing.
+  // For work that is due once in each period, the history notes when the servers were still empty,
+  // since the application cannot have stored its schedule before. A dump may bring a schedule of
+  // any age, so with one there is no such note.
   const notesEmpty = !sharedDump && shouldNoteEmptyServers(history, program);
   // A dump has only the database. If the stack has volumes or support services, which are new in
   // each run, the setup must run again to fill those.
@@ -133,7 +134,8 @@ const setUp = async (
   };
   const setupWith = (emptinessTo: LiveHistory | undefined) =>
     setupOf(script, program, { ...context, emptinessTo });
-  // With `--data`, a schedule may be on either of two servers, so an empty database proves nothing.
+  // If it gets the history, the setup notes there how long the database stays empty. With `--data`
+  // that proves nothing, since the schedule may be on either of two servers.
   await setupWith(notesEmpty && source.data === undefined ? history : undefined).run();
   // The cluster repeats the setup if a fault wipes all servers. With `--data`, the setup fills a
   // separate database, which no fault wipes.
@@ -167,8 +169,8 @@ export class Testbed implements AsyncDisposable {
     this.cluster = cluster;
     if (options.program?.source.kind === 'program') {
       contenders.trafficOf = (name) => this.#trafficOf(name);
-      // The first query (stored as `request`) shows whether the user's command has started a
-      // container, which no signal of ours would reach.
+      // At the first query (stored as `request`), we check whether it came from a container that
+      // the user's command has started. No signal of ours would reach that container.
       const stopListening = options.history.watch.onEvent((event) => {
         if (event.type !== 'request') return;
         stopListening();

@@ -28,7 +28,8 @@ export const workloadOf = (lock: LockDefinition): Workload => {
   const { traits } = customLock;
   const takesOrders = steeringOf(traits) === 'orders';
   const workload = takesOrders ? lockWorkload(lock) : applicationWorkload(lock, customLock);
-  // `calls` is set if the user has given invariants. They are then checked after the faults too.
+  // `calls`, the profile of a call, is set if the user has given invariants. These are then checked
+  // after the lock's scenarios too.
   return traits.calls ? withInvariants(workload, customLock, traits.calls) : workload;
 };
 

@@ -122,7 +122,7 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
 export interface LockTest {
   /**
    * Does what `redlock-chaos test` does. Resolves to the results if there is nothing to fix.
-   * @throws LockFailedError for a bug, a failure of unknown cause, or a required question that it
+   * @throws LockFailedError for a bug, a failure of unknown cause, or a required situation that it
    *   does not survive: the message is the report
    * @throws InconclusiveError if there is no full answer
    * @throws the signal's reason if it was aborted
@@ -142,7 +142,10 @@ export interface LockTest {
   ): Promise<readonly RunResult[]>;
 }
 
-/** The rules for the options of `method`. Without a method, they are those of `testLock` itself. */
+/**
+ * The rules that validate the options of `method`, or without a method those of `testLock` itself.
+ * The table of options has each rule under `api`.
+ */
 const optionRulesOf = <Options>(method?: ApiMethod) =>
   Object.fromEntries(
     Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {

@@ -7,8 +7,8 @@
  * file:
  * - `covered`: the file knows the scenario, and its failures count.
  * - `newer`: it was added after the file was written, and its failures do not count yet.
- * - `undated`: the file may or may not be older. Failures that no lock of this kind can avoid do
- *   not count, nor does an overrun (a holder that works past its lease).
+ * - `undated`: the file does not show whether it was written before this scenario could run on the
+ *   lock. Failures that no lock of this kind can avoid do not count, nor does an overrun.
  */
 
 import { existsSync } from 'node:fs';
@@ -98,7 +98,8 @@ const NO_BASELINE: Baseline = {
 };
 
 /**
- * Without `--baseline`, the result changes nothing. `scenarios` are the built-in ones.
+ * Without `--baseline`, this returns a baseline that accepts no failure. `scenarios` are the
+ * built-in ones.
  * @throws UsageError if the file cannot be read, or an option lacks the one that it depends on
  */
 export const openBaseline = (
@@ -182,7 +183,8 @@ export const openBaseline = (
       );
     }
     return runs.map((run) => {
-      // A failure without a fault must fail the update, even if a newer scenario was excused.
+      // A failure without a fault must fail the update, even in a scenario that is newer than the
+      // file.
       if (refused.includes(run)) return ageOf(run) === 'newer' ? EXIT.violated : run.exitCode;
       return isAcceptedByUpdate(run) ? EXIT.asExpected : run.exitCode;
     });

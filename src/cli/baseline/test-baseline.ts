@@ -34,7 +34,8 @@ export const withUpdatedBaseline = (
   say(changesInWords(file, changes));
   const entries = changes.flatMap(({ after }) => after ?? []);
   const occurrences = (data.occurrences ?? []).map((occurrence) => {
-    // A failure that was seen only once may be anything, so it is never accepted.
+    // `isAcceptable` leaves out a failure that was seen only once, since the test has not confirmed
+    // it.
     const entry =
       isAcceptable(occurrence) && entries.find(({ finding }) => finding === occurrence.id);
     return entry ? { ...occurrence, accepted: entry.reason } : occurrence;

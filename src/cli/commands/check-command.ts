@@ -137,7 +137,8 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
     const history = isStandardInput ? 'standard input' : path;
     return `${await reportOf(result, source.open(), { history, verbose: flags.verbose })}\n`;
   };
-  // The usual terminal report is replaced by one that names the history as the user gave it.
+  // The usual terminal report is replaced by one that shows the history's path as the user typed
+  // it.
   const reports = requested.map((report) =>
     report.name === TERMINAL && report.file === undefined
       ? { ...report, render: renderForTerminal }

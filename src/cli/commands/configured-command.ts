@@ -1,7 +1,7 @@
 /**
  * The hidden command `configured-command`, which prints `test` or `run`. The GitHub action starts
- * that command if it has no input. Earlier releases always started `run` then, so a configuration
- * that was written for `run` must still get it.
+ * that command if the workflow gives it no input. Earlier releases always started `run` in that
+ * case, so a configuration that was written for `run` must still get it.
  */
 
 import { existsSync } from 'node:fs';
@@ -30,7 +30,10 @@ const isBaselineForRun = ({ flags: { baseline }, ofTest }: Configuration): boole
   );
 };
 
-/** `run` if `test` would ignore a part of the configuration, or would refuse it. */
+/**
+ * Chooses `run` if `test` would ignore a part of the configuration, or would refuse it. `ofTest`
+ * holds the configured options that only `test` reads, and `flags` holds the rest.
+ */
 export const commandFor = (configuration: Configuration): 'test' | 'run' => {
   const { flags, ofTest, command } = configuration;
   const { lock = [], scenario = [] } = flags;

@@ -1,7 +1,8 @@
 /**
  * `redlock-chaos hunt` looks for bugs of a lock for which nobody has written a scenario. It first
- * makes a sweep with single faults, and then further ones such as pairs. It then runs randomly
- * drawn schedules of faults until the time is over. Each find is written as a scenario file.
+ * makes a sweep with single faults, and then with `further` faults, such as pairs. It then runs
+ * randomly drawn schedules of faults until the time is over. Each find is written as a scenario
+ * file.
  */
 
 import type { Command } from 'commander';
@@ -121,7 +122,8 @@ const selectSample = async (
 };
 
 /**
- * Runs the sweep and the random schedules, and prints its summary. Resolves to the exit code.
+ * Runs the sweep and the random schedules, and prints the summary. Resolves to the exit code.
+ * @param bed what all runs of the hunt share, such as the runner, the time limit and the display
  * @param sample the planned run of `selectSample`, which supplies the lock, servers and seed
  */
 const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<number> => {
@@ -229,7 +231,8 @@ export const addHuntCommand = (
     .usage('[options] [-- program...]')
     .action((typed: Partial<RunFlags>) => {
       for (const name of typed.ignore ?? []) {
-        // A name is either one bug, such as `release:foreign-delete`, or a whole cause.
+        // A name is either one bug, such as `release:foreign-delete`, or a whole cause. `oneOf`
+        // throws for any other name.
         const isBugName = CAUSES.some(({ breach }) => breach === name);
         if (!isBugName) oneOf('--ignore', CAUSE_NAMES)(name);
       }

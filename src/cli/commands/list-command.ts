@@ -58,8 +58,8 @@ const describe = async (name: string, scenarios: readonly Scenario[]): Promise<s
   if (lock) return lockInWords(lock);
   if (!isScenarioFile(name)) return renderScenario(findByName('scenario', name, scenarios));
   const file = await loadScenarios(name, knownNames({}));
-  // The file names locks or servers that we do not know. They may exist with another lock or
-  // compose file, so warn and still describe it.
+  // `wrongNames` is an error, which says that the file names locks or servers that we do not know.
+  // They may exist with another lock or compose file, so warn and still describe it.
   if (file.wrongNames) sayError(file.wrongNames);
   return file.scenarios.map(renderScenario).join('\n');
 };

@@ -102,7 +102,7 @@ export const merge = async (
     part.runs.filter((run) => !runs.includes(run)).map(({ exitCode }) => exitCode),
   );
   if (problems.length > 0) codes.push(EXIT.infrastructure);
-  // Without any code, the parts have not made a single run.
+  // `codes` is empty only if no part has made any run.
   const exitCode =
     codes.length === 0
       ? EXIT.usage

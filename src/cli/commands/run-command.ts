@@ -126,7 +126,6 @@ const wordsWithout = (flag: string): readonly string[] => {
   return words.filter((word, index) => index >= end || word !== flag);
 };
 
-/** The options as commander parses them. */
 type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & { readonly lastFailed?: true };
 
 /** The options that the user typed, with the scenarios that were named without `--scenario`. */

@@ -97,7 +97,8 @@ const connectionsOf = (cluster: Cluster, plan: ClusterPlan): Connections => {
   );
   return {
     independent: independent.map(({ address }) => address),
-    // Sentinels only report the servers that they monitor.
+    // The independent servers are left out of `natMap`, because no sentinel monitors or reports
+    // them.
     sentinel: {
       ...servers,
       natMap: Object.fromEntries(

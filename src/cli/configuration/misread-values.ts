@@ -99,7 +99,8 @@ export const checkNotMisread = (
     const pair = path.find(isPair);
     const option = String(pair?.key);
     if (!isNode(node) || node === pair?.key || !takesCode(option)) return;
-    // `restoreTexts` turns a lone placeholder back into text.
+    // A lone placeholder such as `{port}` is misread as a map too, but `restoreTexts` repairs that
+    // later.
     if (node.tag === undefined && isPlaceholder(sourceOf(node, source))) return;
     const misreading = misreadingOf(option, node, document, source);
     if (misreading === undefined) return;

@@ -189,8 +189,8 @@ const textsOf = (name: string, value: unknown): string[] => {
  * @throws UsageError if the option does not take the value
  */
 const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown => {
-  // These two have forms that the command line lacks. They are checked here, where an error can
-  // name the place in the file.
+  // These two have forms that the command line lacks. The requests are read and named here only so
+  // that an error can name its place in the file.
   if (optionName === 'header') return readHeaders(name, value);
   if (optionName === 'request') {
     withNames(readRequests(value));
@@ -222,8 +222,8 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
 
 /**
  * Checks the names of scenarios and locks, and the syntax of `expect`, `threshold` and
- * `refused-if`. They are checked again later, but only here can the error name the place in the
- * file.
+ * `refused-if`. Each call is made only because it throws for a wrong value. The values are checked
+ * again later, but only here can the error name the place in the file.
  */
 const checkNames = (
   { scenario = [], lock = [], expect, threshold = [], refusedIf }: Partial<RunFlags>,
@@ -264,7 +264,10 @@ const checkSkippedNames = (
   for (const name of skip) findByName('scenario', name, scenarios);
 };
 
-/** @throws UsageError if the entry is no option, or another entry has its singular name */
+/**
+ * @throws UsageError if the entry is no option, or if the file has the option under both of its
+ * names, such as `request` and `requests`
+ */
 const optionOf = ({ name }: Entry, entries: readonly Entry[]): OptionName => {
   const option = optionOfKey(name);
   if (!option) throw unknownOption(name);

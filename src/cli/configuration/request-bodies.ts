@@ -1,7 +1,8 @@
 /**
  * Turns the structured `body` of each request in the configuration file into JSON text. The file is
- * read with YAML's failsafe schema, in which every value is a string. So only the document still
- * shows the difference between the number in `n: 1` and the string in `n: "1"`.
+ * read with YAML's failsafe schema, in which every value is a string. So this must work on the YAML
+ * nodes, which alone still show the difference between the number in `n: 1` and the string in
+ * `n: "1"`.
  */
 import {
   type Document,

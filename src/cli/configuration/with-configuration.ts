@@ -44,7 +44,10 @@ const flagsForRepeat = (
   return { ...(env && { env }), ...servers, ...setup, ...(yes && { yes }) };
 };
 
-/** A typed scenario is run although it is configured as skipped, and the other way round. */
+/**
+ * A typed scenario is run even if the file skips it, and a typed `--skip` removes a scenario that
+ * the file names.
+ */
 const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void => {
   const typedNames = typed.scenario?.filter((name) => name !== ALL) ?? [];
   if (remaining.skip) remaining.skip = remaining.skip.filter((name) => !typedNames.includes(name));
@@ -53,7 +56,10 @@ const dropContradictedScenarios = (remaining: MutableFlags, typed: Flags): void 
   }
 };
 
-/** Whether it says what to test: a program, processes, services of a compose file, or a lock. */
+/**
+ * Whether the options say what to test: a program, processes, services of a compose file, or a
+ * lock.
+ */
 const namesSubject = ({ command, flags }: Configuration): boolean =>
   command.length > 0 || (flags.process ?? flags.service ?? flags.lock) !== undefined;
 
@@ -143,8 +149,9 @@ export const withConfiguration = (
   dropReplacedLock(remaining, typed);
   dropReplacedRequests(remaining, typed.flags);
   dropReplacedServers(remaining, typed.flags);
-  // `test` has merged its own options into `flags` by now, so this applies to the other commands.
-  // They make no serial check, and so need `settle` only for an invariant.
+  // Only the commands other than `test` still have `testOnlyFlags` here, because `test` has merged
+  // them into `flags`. Those commands make no serial check, so they need `settle` only for an
+  // invariant.
   if (asksForSerialCheck(testOnlyFlags) && !hasInvariant({ ...remaining, ...typed.flags })) {
     delete remaining.settle;
   }

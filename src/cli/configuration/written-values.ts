@@ -24,7 +24,6 @@ export const isPlaceholder = (text: string): boolean => /^\{[\w.-]+\}$/.test(tex
 export const sourceOf = ({ range }: Node, source: string): string =>
   range ? source.slice(range[0], range[1]) : '';
 
-/** An inline map or list, with its position in the configuration. */
 interface InlineValue {
   /** The top-level key, such as `env`. */
   readonly option: string;
@@ -48,7 +47,8 @@ const isMeantAsText = ({ option, isNested, isInlineMap, text }: InlineValue): bo
 
 /**
  * Replaces inline maps and lists by their source text, where the option takes text. It also turns a
- * variable of `env` that has no value into null, to tell it from one that is set to `""`.
+ * variable of `env` that has no value into null. Such a variable is passed on from the user's
+ * environment, unlike one that is set to `""`.
  */
 export const restoreTexts = (document: Document, source: string): void =>
   visit(document, (position, node, path) => {

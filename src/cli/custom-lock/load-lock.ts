@@ -136,8 +136,8 @@ const checkNeedsNoCustomLock = (flags: RunFlags): void => {
 export const checkProgram = (source: Source): void => {
   if (source.kind !== 'program' || source.roles) return;
   const [program = ''] = source.command;
-  // The first kill would show this too, but only after containers were started that the test cannot
-  // remove.
+  // Faults cannot reach a container through the `docker` command. The first kill would show that
+  // too, but by then containers would be running that the test cannot remove.
   if (/^docker(?:-compose)?$/.test(basename(program))) {
     throw new UsageError(
       `${program}: a container is a child of the Docker daemon, so no pause or kill would reach it`,
@@ -185,8 +185,9 @@ export const observeCustomLock = async (
   const { pool, otherDatabases, onForecast, say, doing, signal } = context;
   const { infra, publishAddress, env: environment = {} } = flags;
   checkProgram(source);
-  // `test` races several `--load` commands if it checks the data. So in that case the notice that
-  // only the last one is used is left to `run`.
+  // The notice says that only the last of several `--load` commands is used. That is untrue if
+  // `test` checks the data, since it races them all. So with a check of the data, the notice is
+  // left to `run`.
   const service = serviceOptionsOf(source);
   const notice = checksData(service) ? undefined : unusedLoadsNotice(service);
   if (notice !== undefined) say(notice);
@@ -259,8 +260,8 @@ const preflightOnStackRedis = async (
 };
 
 /**
- * For servers that the user supplies, as with `--server` or `--stack`. The test does not know their
- * protocol, except for the Redis of an application in containers.
+ * Runs the preflight on servers that the user supplies, as with `--server` or `--stack`. The test
+ * does not know their protocol, except for the Redis of an application in containers.
  */
 const loadOnOpaqueServer = async (
   source: Source,

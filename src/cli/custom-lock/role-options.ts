@@ -12,7 +12,10 @@ import { applicationStackFor, serviceChoiceOf } from '../external-servers/compos
 import { asksForDataCheck, sendsRequests } from '../requests/service-flags.ts';
 import type { RunFlags } from '../run-flags.ts';
 
-/** By the convention of a Procfile, the process of this name serves HTTP. */
+/**
+ * By the convention of a Procfile, the process of this name serves HTTP. It is sorted first,
+ * because the first role gets the requests.
+ */
 const WEB = 'web';
 
 const processRoles = (processes: NonNullable<RunFlags['process']>): Role[] =>

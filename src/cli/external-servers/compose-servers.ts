@@ -4,7 +4,8 @@
  * `--env 'URL=http://{minio}'` chooses the service `minio`. A stack is those servers together with
  * the services that they need.
  *
- * If no program is named, the stack has the application too, and its servers are recognised.
+ * If no program is named, the stack has the application too, and the test recognises its servers
+ * without placeholders.
  */
 
 import type { Source, Templates } from '../../model/custom-lock.ts';
@@ -131,7 +132,7 @@ export const describeStack = async (
     port: portOf(stack, server),
     link: { host: '127.0.0.1', port: 0 },
   }));
-  // Set up the names, and undo that at once.
+  // The names are set up and removed at once, only to learn whether anything prevents it.
   const { obstacle } = await openTogether((open, close) =>
     openHostNames(withDummyLinks, source, open).finally(close),
   );

@@ -117,7 +117,8 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   if (composeFiles) {
     usersServers = { kind: 'compose', ...stackFor(readProject(composeFiles), placeholders()) };
   } else if (server) {
-    // If the lock runs the setup itself, the servers must not run it again.
+    // If the source has the setup, it runs with the program's variables, and must not also run when
+    // the servers start.
     const serverSetup = source?.setup === undefined ? setup : undefined;
     usersServers = readServerOption(server, infra, yes === true, serverSetup);
   } else {
@@ -129,7 +130,11 @@ export const usersServersIn = (flags: ServerFlags, source?: Source): UsersServer
   return usersServers;
 };
 
-/** The Redis servers of `--own-redis` or of the environment variable, if any are to be used. */
+/**
+ * The Redis servers of `--own-redis` or of the environment variable, if any are to be used.
+ * `withDefaults` has set `infra` to `external` for `--own-redis`, unless the user chose another
+ * value.
+ */
 const ownRedisIn = ({ infra, nodes }: ServerFlags): UsersServers | undefined => {
   if (infra !== 'external') {
     if (nodes === undefined) return undefined;

@@ -56,7 +56,9 @@ export class PageHelp extends Help {
     ].join('\n\n');
   }
 
-  /** The description is wrapped already. */
+  /**
+   * Turns commander's own wrapping off, because `commandDescription` has wrapped the text already.
+   */
   override boxWrap(text: string): string {
     return text;
   }

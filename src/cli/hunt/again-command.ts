@@ -59,7 +59,6 @@ const wordsOfServers = (source: Source, on: string, flags: RunFlags): string[] =
   const { server = [], servers = [] } = flags;
   // `--on mysql` was rewritten to a `--server`.
   if (server.join() === MYSQL) return ['--on', MYSQL];
-  // `other` stands for the user's own servers.
   if (on !== 'other' && !runsInContainers(source)) return ['--on', on];
   return [
     ...server.flatMap((address) => ['--server', address]),
@@ -67,7 +66,10 @@ const wordsOfServers = (source: Source, on: string, flags: RunFlags): string[] =
   ];
 };
 
-/** Empty if the variables come from the configuration file, which `run` reads too. */
+/**
+ * The typed `--env` options. Those of the configuration file are left out, because `run` reads that
+ * file too.
+ */
 const wordsOfVariables = ({ storedOptions: { env = {}, passedEnv = [] } = {} }: RunFlags) =>
   [...Object.entries(env).map(([name, value]) => `${name}=${value}`), ...passedEnv].flatMap(
     (variable) => ['--env', variable],
@@ -106,8 +108,8 @@ const optionsFor = (
 };
 
 /**
- * Runs the scenario file. If that would show a secret, or needs options that only `test` has, the
- * command replays the stored run instead.
+ * The command that runs the scenario file. If that would show a secret, or needs options that only
+ * `test` has, the command replays the stored run instead.
  */
 export const againCommand = (
   { file, folder }: { readonly file: string; readonly folder: string },

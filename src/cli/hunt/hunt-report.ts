@@ -66,7 +66,7 @@ export interface WrittenFind extends Find {
   readonly command: string;
   /** The folder of its run, from the working folder. */
   readonly folder: string;
-  /** From the start of the command. */
+  /** The time from the start of the command until the find. */
   readonly after: Millis;
 }
 
@@ -153,7 +153,10 @@ export const noFindInWords = (sweep: Record<SweepStage, StageCounts> | undefined
 const answeredCountIn = ({ judged: runsWithVerdict, sweep }: HuntTally): number =>
   runsWithVerdict + (sweep ? sweep.single.tried + sweep.further.tried : 0);
 
-/** A failure is `undecided` if a busy machine may have caused it, and it was not yet repeated. */
+/**
+ * A hunt has no answer while a failure is `undecided`: a busy machine may have caused it, and it
+ * has not been repeated yet.
+ */
 const hasAnswer = (tally: HuntTally): boolean =>
   answeredCountIn(tally) > 0 && tally.undecided.length === 0;
 

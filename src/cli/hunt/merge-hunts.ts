@@ -128,7 +128,7 @@ export const mergeHunts = (
       : sweepInWords(sweep),
     `The parts made ${plural(randomRuns, 'random run')}.`,
   ];
-  // Each bug is shown as the first part that found it describes it.
+  // If several parts have found a bug, the description comes from the first of them.
   const lines = [...finds].flatMap(([name, [{ sentence, file, command, part }]]) => [
     ` ${style.red(style.fail)} ${style.text(`${name}: ${sentence}`)}`,
     `   Scenario  ${style.text(file)}, written by part ${part}`,

@@ -51,7 +51,8 @@ const rankOf = ({ folder, framework, usesServers, isNode }: Candidate): number =
 export const applicationIn = (project: ProjectFiles): Application => {
   const top = candidateIn(project, '.');
   const topApplication = { folder: '.', files: project, otherFolders: [] };
-  // A frontend may have a server of its own, but hardly a database.
+  // A Node.js service at the top may be only the frontend's server. So it is chosen at once only if
+  // it uses a database or Redis, which a frontend hardly does.
   if (top.framework?.isSurelyService && (!top.isNode || top.usesServers)) return topApplication;
   // A project with a Procfile and a database client at its top may be in a language that we do not
   // know, and use Node.js only for its tools. Its Node.js subfolders are then no candidates.
@@ -78,11 +79,15 @@ export const applicationIn = (project: ProjectFiles): Application => {
 
 export const commandIn = (folder: string, command: string): string => {
   if (folder === '.') return command;
-  // What follows a lone `&` would not be in the folder of a `cd … &&`.
+  // In `cd x && a & b`, the `cd` goes into the background with `a`, so `b` would run in the wrong
+  // folder.
   const separator = /(?<![&<>])&(?![&>])/.test(command) ? '|| exit;' : '&&';
   return `cd ${shellWords([folder])} ${separator} ${command}`;
 };
 
-/** Runs the command of a process in this folder, so that it still gets the signals of its shell. */
+/**
+ * Like `commandIn`, for a process that must get the test's signals. The last word of
+ * `wordsOfCommand` is the command with `exec` before it, where that is possible.
+ */
 export const processIn = (folder: string, command: string): string =>
   folder === '.' ? command : commandIn(folder, wordsOfCommand(command).at(-1) ?? command);

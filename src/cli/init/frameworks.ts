@@ -41,8 +41,8 @@ const withQueue = (framework: Framework, files: ProjectFiles, queues: readonly Q
 };
 
 /**
- * The placeholder for the address of the SQL server. If there is a Redis too, that is `{server}`,
- * and the SQL server is the one of `--data`.
+ * The placeholder for the address of the SQL server. If there is a Redis too, `{server}` stands for
+ * the Redis, and the SQL server is the one of `--data`.
  */
 const sqlAddress = ({ hasRedis }: Servers): string => (hasRedis ? '{data}' : '{server}');
 
@@ -177,6 +177,7 @@ const NODE_QUEUES = {
 
 /**
  * Prisma migrates through `directUrl`, whose variable in `.env` often leads to a hosted database.
+ * So that variable is set to the test's database too.
  */
 const prismaDirectUrl = (files: ProjectFiles, servers: Servers): Framework['env'] => {
   const [, name = 'DATABASE_URL'] =

@@ -26,7 +26,8 @@ const checkNotConfigured = (): void => {
     'Nothing was written. Run `npx redlock-chaos test`, or move that configuration away and run `init` again.';
   const existing = CONFIGURATION_FILES.find(existsSync);
   if (existing !== undefined) throw new UsageError(`${existing} exists already`, { hint });
-  // `test` reads this file too, so we refuse now what it would refuse.
+  // `readJson` throws for a broken package.json. That is intended, because `test` would refuse the
+  // file too.
   const manifest = existsSync('package.json') ? readJson('package.json') : undefined;
   if (isRecord(manifest) && 'redlock-chaos' in manifest) {
     throw new UsageError('package.json has the key redlock-chaos already', { hint });

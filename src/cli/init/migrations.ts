@@ -20,6 +20,7 @@ const DEEPEST_SCRIPT = 3;
 
 /**
  * A script that offers several commands has them in a `case` or in functions, and runs only one.
+ * These parts are ignored, since a migration in them may never run.
  */
 const OPTIONAL_PART = /^\s*case\b.*?^\s*esac\b|^(function +)?[\w:-]+ *(\(\))? *\{ *$.*?^\}/gms;
 
@@ -134,7 +135,8 @@ export interface ComposeCall {
 
 /**
  * The commands that the team has written down for this service, in lines such as
- * `docker compose run --rm web ./shop migrate`. Commands that destroy data are left out.
+ * `docker compose run --rm web ./shop migrate`. Commands that destroy data, or only pretend to
+ * migrate, are left out.
  */
 export const documentedCalls = (text: string, service: string): ComposeCall[] =>
   [...text.matchAll(COMPOSE_CALL)]
@@ -142,6 +144,6 @@ export const documentedCalls = (text: string, service: string): ComposeCall[] =>
     .map(([, verb = '', , command = '']) => ({ verb, command: command.trim() }))
     .filter(({ command }) => !UNDOES.test(command));
 
-/** Whether this command adds example rows. Making a seed file does not. */
+/** A command that only creates a seed file does not count. */
 export const seeds = (command: string): boolean =>
   /\b(seed|loaddata|fixtures:load)\b/.test(command) && !/\b(make|create|generate)\b/.test(command);

@@ -1,7 +1,6 @@
 /**
- * Tells the user how their application must find the test's servers. No look at the code can show
- * that it does, since a project often reads DATABASE_URL only in production. So this is always
- * said.
+ * Tells the user how their application must find the test's servers. This advice is given even if
+ * the code mentions DATABASE_URL, since a project often reads that only in production.
  */
 import { list } from '../../model/phrases.ts';
 import {

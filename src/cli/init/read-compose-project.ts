@@ -20,7 +20,7 @@ const writtenServicesIn = (file: string): [string, Readonly<Record<string, unkno
       isRecord(service) ? [[name, service]] : [],
     );
   } catch {
-    return []; // Compose has the last word on what is valid.
+    return []; // Only Compose decides whether the file is valid.
   }
 };
 

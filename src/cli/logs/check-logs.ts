@@ -96,8 +96,8 @@ const writeLogReports = async (
   const commands = question.suggestions.map(
     ({ conditions, answer }) => `If ${conditions.join(', and ')}: ${commandOf(answer)}`,
   );
-  // A condition such as "If message 3 ..." is cut off, because only the terminal report has the
-  // numbered list of messages.
+  // Other reports show the suggested commands among the doubts. They lack the terminal report's
+  // numbered list of messages, so a condition such as "If message 3 ..." is cut off.
   const doubts =
     result.verdict === 'inconclusive'
       ? [

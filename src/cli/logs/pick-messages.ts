@@ -91,7 +91,8 @@ export const pickMessages = async (
   } finally {
     reader.close();
   }
-  // There may be several ways to read the lock's name from these messages. Take the narrowest.
+  // There may be several ways to read the lock's name from these messages. `optionsFor` lists the
+  // narrowest first.
   const [answer] = optionsFor(picks);
   return answer.enter === undefined && answer.holds === undefined ? undefined : answer;
 };

@@ -134,8 +134,9 @@ const chunksOf = (
 };
 
 /**
- * Appends each report to its file. If one fails, the others are still written. Resolves to the exit
- * codes of the failures, which are already reported.
+ * Prints each report, or appends it to its file. To replace the files, call `clearReportFiles`
+ * first. If one fails, the others are still written. Resolves to the exit codes of the failures,
+ * which are already reported.
  */
 export const writeReports = async (
   reports: readonly RequestedReport[],

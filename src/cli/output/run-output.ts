@@ -84,7 +84,8 @@ const liveReport = (
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
     async finish(commandRuns) {
-      // The runs whose full report could still be shown. Scorecards and repeated runs need none.
+      // The runs whose full report has not been printed yet. There are none for a custom lock or
+      // with `--trials`, since the summary explains those runs.
       const unprinted = (runs: readonly RunResult[]) =>
         isCustomLock || trials > 1 ? [] : runs.filter(({ folder }) => !printedFolders.has(folder));
       // For each scenario in which all runs passed, also show the run that illustrates it best.
@@ -139,8 +140,8 @@ export const outputOf = async (flags: RunFlags, options: OutputOptions): Promise
       return failures;
     },
     async failed(commandRuns, error) {
-      // Reports are still written if the machine or a server failed, but not after a usage error,
-      // for example.
+      // Reports are still written if the machine or a server failed, but after no other kind of
+      // error.
       if (!(error instanceof InfrastructureError)) return;
       await writeJobSummary({ ...commandRuns, failure: error.message });
       await writeReports(deferredReports, { ...commandRuns, failure: error.message });

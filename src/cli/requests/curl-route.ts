@@ -1,4 +1,7 @@
-/** Finds the method and the path in a `curl` command, so that reports can name it by them. */
+/**
+ * Finds the method and the path in a `curl` command, so that reports can use them as the command's
+ * name.
+ */
 
 /** A word of a shell command, with its quoted parts. */
 const WORD = /(?:'[^']*'|"(?:\\.|[^"\\])*"|\\.|[^\s'"\\])+/gs;

@@ -1,6 +1,7 @@
 /**
- * Reads and checks requests in any of the forms of `WrittenRequests`. Neither a configuration file
- * nor a test in JavaScript has seen a compiler, so the input may be anything.
+ * Reads and checks requests in any of the forms of `WrittenRequests`. The input comes from a
+ * configuration file or from a test in JavaScript, so it may have any type. Throughout, `place`
+ * names the request in error messages.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -175,7 +176,10 @@ const requestOf = (place: string, written: unknown): UnnamedRequest => {
   throw new UsageError(`${place}: it is neither a text nor a map`, { hint: EXAMPLE });
 };
 
-/** Tells the map of one request from a map of names, in which a request may be called `send`. */
+/**
+ * Tells the fields of one request, as in `{ send: 'POST /pay' }`, from a map of named requests, as
+ * in `{ pay: 'POST /pay' }`. Every key is checked, because a request may be named `send`.
+ */
 const isOneRequest = (fields: Fields): boolean =>
   typeof (fields['send'] ?? fields['command']) === 'string' &&
   Object.keys(fields).every((key) => KEYS.includes(key));

@@ -22,7 +22,10 @@ const startOf = (text: string, length: number): string => {
   return `${start.trimEnd()}…`;
 };
 
-/** The arguments that often carry credentials. A name appears in every report. */
+/**
+ * The arguments that often carry credentials. They are left out of the name, because it appears in
+ * every report.
+ */
 const CREDENTIALS =
   /\s(?:-[Hub]|--(?:header|user|cookie|oauth2-bearer))[ =]?(?:'[^']*'|"[^"]*"|\S+)/g;
 

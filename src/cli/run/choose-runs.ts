@@ -73,7 +73,10 @@ export const recordSelection = (
   return { ...selection, cells };
 };
 
-/** A scenario sends only the last `--load`, so there is no need to learn the others. */
+/**
+ * A scenario sends only the last `--load`, which is in `service.load`. So the list of all requests
+ * is dropped, and the first run need not learn the others.
+ */
 const withOneLoad = (source: Source): Source => {
   if (source.kind !== 'program' || !source.service) return source;
   const { requests: _, ...service } = source.service;

@@ -84,9 +84,10 @@ export const executionOf = async (
 };
 
 /**
- * Undefined if the command checks no data.
+ * Makes the first run, and leaves its servers up. Undefined if the command checks no data.
+ * @param stopClock pauses the time limit while the user records requests by hand
  * @throws UsageError, InfrastructureError, and StoppedWorkError if calls in turn break the
- *   invariant
+ * invariant
  */
 export const preflightOfData = async (
   source: Source,
@@ -99,7 +100,6 @@ export const preflightOfData = async (
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source);
   const usersServers = usersServersIn(flags, source);
-  // `other` is the kind of any server that the user supplies.
   const on = usersServers
     ? 'other'
     : await serversFor(source, environment, CUSTOM_LOCK_SERVERS, flags.on).catch(
@@ -203,7 +203,10 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
   throw error.unshortened();
 };
 
-/** A lock whose traits have a profile gets its invariants checked at the end of each scenario. */
+/**
+ * Adds the profile of a call to the lock's traits. That makes each scenario end by checking the
+ * invariants.
+ */
 export const verifiedAfterRuns = (
   lock: LockDefinition,
   profile: CallProfile | undefined,

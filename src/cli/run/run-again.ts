@@ -37,7 +37,7 @@ const decisiveRun = (runs: Runs): RunResult =>
   runs.find(isLostLock) ??
   (runs.at(-1) as RunResult);
 
-/** `make` makes the run with this number, from 1. */
+/** `makeRun` gets the number of the try, from 1. */
 export const repeatUntilAnswered = async (
   make: (number: number) => Promise<RunResult>,
   { retries, mayRepeat, onRepeat }: RepeatOptions,
@@ -48,7 +48,8 @@ export const repeatUntilAnswered = async (
     if (decisiveRun(runs).verdict !== 'inconclusive') return false;
     // An error, such as a server that does not start, cut the run short.
     if (latest.failure !== undefined) return false;
-    // If nobody could get the lock although its servers were usable, that is a finding too.
+    // If nobody could get the lock although its servers were usable, the run has found something,
+    // and is not repeated.
     return !stoodStill(latest);
   };
   while (needsAnotherRun() && runs.length <= retries && mayRepeat()) {

@@ -47,7 +47,8 @@ export const runAll = async (
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
   const { clock, progress, say, signal, record } = context;
-  // For a service whose data is not checked, the preflight of its lock prints this notice.
+  // The notice says that only the last `--load` is used. For a service whose data is not checked,
+  // the preflight of its lock prints it instead.
   for (const service of sources.map(serviceOptionsOf).filter(checksData)) {
     const notice = unusedLoadsNotice(service);
     if (notice !== undefined) say(notice);
@@ -75,8 +76,8 @@ export const runAll = async (
     // If other runs were made, their results are reported first.
     if (unfitError && record.runs.runs.length === 0 && !signal.aborted) throw unfitError;
   } catch (error) {
-    // The application has failed in its first run, without any fault. That run is reported as the
-    // command's only run.
+    // A StoppedWorkError means that the application has failed in its first run, without any fault.
+    // That run is reported as the command's only run.
     if (!(error instanceof StoppedWorkError)) {
       await output.failed(record.runs, error);
       throw error;
@@ -140,7 +141,7 @@ const conclude = async (
   if (unfitError) say(unfitError.sentence);
   if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);
-  // Without any code, no run was made at all.
+  // `codes` is empty only if no run was made.
   const exitCode =
     codes.length === 0 ? EXIT.usage : combineExitCodes([...codes, ...reportExitCodes]);
   if (!stopped) {

@@ -1,6 +1,6 @@
 /**
  * Wraps one run of a cell as a task for the scheduler. The task also shows the run's progress, and
- * retries a run that proved nothing, the last time with nothing else beside it.
+ * retries a run that proved nothing.
  */
 
 import { rmSync } from 'node:fs';

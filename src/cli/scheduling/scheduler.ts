@@ -30,7 +30,7 @@ type Limits = Pick<Jobs, 'least' | 'most' | 'whileIdle'>;
 /** Holds a place, or waits for one. */
 interface Occupant {
   readonly alone: boolean;
-  /** It has asked through `admit`, and is no `Task`. */
+  /** Set for a run that has asked through `admit`, as opposed to a `Task`. */
   readonly isUnplanned?: true;
 }
 
@@ -63,8 +63,8 @@ export class Scheduler {
   }
 
   /**
-   * Starts the longest tasks first, so that none is left over at the end. Tasks that run alone come
-   * last. With one job, the order stays.
+   * Starts the longest tasks first, so that no long one is still running when all others have
+   * ended. Tasks that run alone come last. With one job, the tasks keep their given order.
    * @param failure is aborted with the error of a task that fails. None of these tasks starts
    *   after that, but other users of the scheduler are not affected.
    * @throws the first error, once the running tasks have cleaned up

@@ -50,7 +50,6 @@ const checkWorkApplies = ({ work }: RunFlags, customLocks: readonly LockDefiniti
   }
 };
 
-/** What the planning of all pairs shares. */
 interface PlanningContext {
   readonly flags: RunFlags;
   readonly catalogue: readonly Scenario[];
@@ -64,8 +63,8 @@ interface PlanningContext {
 }
 
 /**
- * The locks to pair the scenario with. `all` does not even list a scenario as skipped if it is
- * about servers that a custom lock does not use.
+ * The locks to pair the scenario with. If a scenario of `all` is about servers that a custom lock
+ * does not use, they form no pair, so the report does not even list it as skipped.
  */
 const locksToPair = (
   scenario: Scenario,
@@ -211,7 +210,9 @@ const defaultLocksOf = ({ locks, broken = [] }: Scenario): string[] => [
 ];
 
 /**
- * @param fileError lists all wrong names of the scenario's file
+ * Looks up each lock that the scenario names, only to see that it exists.
+ * @param fileError lists all wrong names of the scenario's file, and is thrown instead of the error
+ * about one name
  * @throws UsageError if the scenario has no locks, or names an unknown lock
  */
 const checkDefaultLocks = (scenario: Scenario, fileError: UsageError | undefined): void => {

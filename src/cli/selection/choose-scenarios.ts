@@ -47,7 +47,10 @@ interface ChosenScenarios {
   readonly wrongNames: ReadonlyMap<Scenario, UsageError>;
 }
 
-/** @throws UsageError for an unknown name, and for a scenario that is both named and skipped */
+/**
+ * @throws UsageError for an unknown name (`findByName` checks those of `--skip`), and for a
+ * scenario that is both named and skipped
+ */
 export const chooseScenarios = async (
   flags: Pick<RunFlags, 'scenario' | 'skip'> & NamingFlags,
   catalogue: readonly Scenario[],
@@ -116,7 +119,8 @@ const findScenarios = async (
     ),
   );
   const files = results.filter((result): result is ScenarioFile => !(result instanceof UsageError));
-  // A name that could not be loaded ends the command. Wrong names inside a file do not, yet.
+  // A name that could not be loaded ends the command now. A file's `wrongNames`, which is its error
+  // about unknown locks or servers, is only recorded for each of its scenarios.
   if (files.length < results.length) throw mistakes;
   const found = files.flatMap(({ scenarios }) => scenarios);
   const withWrongNames = files.flatMap(({ scenarios, wrongNames }) =>

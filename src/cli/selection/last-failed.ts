@@ -81,8 +81,8 @@ export const repeatFailed = (
 
 /**
  * The option that must name the servers of the last command again, if any. `--server` and `--stack`
- * are stored with the command, so they need not be repeated. `--own-redis`, whose key is `nodes`,
- * is not stored. `infra` is the typed `--infra`, where `external` means the user's running servers.
+ * are stored with the command, so they need not be repeated. `--own-redis` is not stored. `infra`
+ * is the typed `--infra`.
  */
 export const serverOptionOfLast = (
   infra: RunFlags['infra'] | undefined,

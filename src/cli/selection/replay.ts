@@ -38,7 +38,6 @@ const checkAgrees = (folder: string, { scenario, lock, seed }: Recipe, flags: Ru
   }
 };
 
-/** `other` stands for a server that the user supplied, rather than a built-in kind. */
 const hasUsersServers = (lock: CustomLock | undefined): lock is CustomLock =>
   lock !== undefined && (lock.on === 'other' || runsInContainers(lock.source));
 
@@ -79,7 +78,7 @@ const checkServer = (
 /**
  * The option that must name the user's servers again when a run is repeated: `servers` (`--stack`),
  * `server` (`--server`) or `nodes` (`--own-redis`). Undefined for built-in servers. `infra` is the
- * typed `--infra`, where `external` means servers that are already running.
+ * typed `--infra`.
  */
 export const serverOptionOf = (
   run: string,
@@ -114,9 +113,11 @@ const refuseFurtherRuns: ExecutionOf = () => {
 };
 
 /**
- * Repeats a run with its scenario, lock, options and seed. `--infra` may run the servers elsewhere.
- * `run`: its folder, or `last`. `executionOf` says how to start the further runs that the serial
- * check may need.
+ * Plans a run again with its scenario, lock, options and seed. `--infra` may run the servers
+ * elsewhere.
+ * @param run its folder, or `last`
+ * @param executionOf says how to start the further runs that the serial check may need
+ * @param terminal talks to the user if requests must be recorded
  */
 export const selectReplay = (
   run: string,

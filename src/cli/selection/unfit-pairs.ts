@@ -55,7 +55,8 @@ export const skippedRunOf = ({
   error,
 }: UnfitPair): SkippedRun => {
   const { message, hint } = error;
-  // The report lists the scenario's situation as untested. The first story that has one decides.
+  // The report lists the scenario's situation as untested. `asked` has that situation, from the
+  // first story that tests one.
   const [asked] = TOPOLOGY_KINDS.flatMap(
     (topology) => (stories[topology] && askedBy(stories[topology], topology)) ?? [],
   );

@@ -1,7 +1,7 @@
 /**
  * Implements `--budget 20m`: picks the most informative cells that fit into this time. Reports of
- * earlier commands, given with `--earlier`, show which ones those are, so that successive nightly
- * jobs take turns through the scenarios.
+ * earlier commands, given with `--earlier`, show which ones those are. Cells that were left out
+ * last time come first, so nightly jobs rotate through the scenarios.
  */
 import { UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';

@@ -105,7 +105,6 @@ export class RequestedFaults {
   }
 }
 
-/** Resolves to the proof's evidence, or throws if the action had no effect. */
 const provedBy = async (words: string, proof: Promise<Proof>): Promise<string> => {
   const { proved, detail } = await proof;
   if (!proved) throw new InfrastructureError(`${words} had no effect: ${detail}`);

@@ -15,7 +15,6 @@ interface FoundParts {
   readonly troubles: readonly string[];
 }
 
-/** What a search has found: JSON files and run folders. */
 interface Tree {
   readonly files: string[];
   /** The folders of runs, by their names. */

@@ -68,8 +68,8 @@ interface CommandRecord extends Pick<Runs, 'test' | 'failure'> {
 }
 
 /**
- * A command that made no run changes nothing. If the file cannot be written, `say` gets a warning,
- * and the runs still count.
+ * A command that made no run leaves the file as it is. If the file cannot be written, `say` gets a
+ * warning, and the runs still count.
  */
 export const writeLastCommand = (
   command: readonly string[],
@@ -131,7 +131,7 @@ interface LastRuns {
   readonly removed: number;
 }
 
-/** @throws UsageError if there are none */
+/** @throws UsageError if none of the last command's run folders is left */
 export const lastRuns = (): LastRuns => {
   const all = readLastCommand().runs.map(({ folder }) => join(RUNS, folder));
   const folders = all.filter((folder) => existsSync(folder));

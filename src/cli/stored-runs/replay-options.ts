@@ -81,8 +81,8 @@ const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags):
 };
 
 /**
- * A withheld value is never taken from the environment unasked. The user has typed another value
- * for the test, and the one in their shell may be that of production.
+ * A withheld value is never taken from the environment unasked. The original run used a typed value
+ * that was not in the user's environment, and the one in their shell may be that of production.
  */
 const restoredVariables = (
   { env, passedEnv = [], withheldEnv = [] }: StoredOptions,

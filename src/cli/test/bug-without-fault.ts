@@ -20,7 +20,10 @@ const provokesFailure = (story: Story): boolean => isLongWork(story) || hasTrial
 const isFaultless = (story: Story): boolean =>
   !provokesFailure(story) && !story.random && faultsOf(story).length === 0;
 
-/** The run's position in the report does not matter here, so it is 0. */
+/**
+ * The second argument of `scoredRun` is the run's position in the report, which does not matter
+ * here.
+ */
 export const classified = (result: RunResult) => scoredRun(result, 0);
 
 export const bugsOf = (result: RunResult) => {
@@ -53,12 +56,12 @@ export const showsBugWithoutFault = (
 };
 
 /**
- * The runs that say nothing about their own faults, given that `faultlessRun` has shown a bug
- * without any. They are the inconclusive runs, and the failed runs that prove no breach and show
- * only a symptom of a known bug.
+ * The runs that say nothing about their own faults, now that a bug has shown without any fault.
+ * They are the inconclusive runs, and the failed runs that prove no breach and show only a symptom
+ * of a known bug.
  *
- * `faultlessRun` can be one of them. For example, it may show only two holders at once, while
- * another run proves the cause, `release:foreign-delete`.
+ * `runWithBugWithoutFault` itself can be one of them. For example, it may show only two holders at
+ * once, while another run proves the cause, `release:foreign-delete`.
  */
 export const spoiledRuns = (
   faultlessRun: RunResult,

@@ -123,7 +123,8 @@ export const chooseTestRuns = async (
   );
   const application = applicationOf(lock.customLock?.traits);
   const scenariosOfApplication = [
-    // For jobs, these let a call take effect without its instance learning of it.
+    // For jobs, these scenarios let a call to the work address take effect without its instance
+    // learning of it.
     ...(findsRepeatedWork ? [] : unansweredWorkScenarios(application)),
     // For a migration or a periodic job, these delay one instance just before it takes the lock.
     ...slowInstanceScenarios(application),

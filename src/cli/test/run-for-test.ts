@@ -48,8 +48,8 @@ export const runForTest = async (
       reason === undefined ? [] : [[name, reason]],
     ),
   );
-  // `on` and `data` choose the servers. They reach the flags only through `withDefaults`, which
-  // rewrites them to name exactly the servers to start.
+  // `withDefaults` may rewrite or remove `on` and `data`. They are left out of `rest`, so that a
+  // removed option does not come back.
   const { on: _, data, ...rest } = options;
   const flags = {
     ...rest,

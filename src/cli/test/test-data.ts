@@ -127,7 +127,7 @@ interface DataTestSettings {
   readonly testLock: (signal: AbortSignal, data: DataTestCoverage) => Promise<void>;
 }
 
-/** @throws the first error, once both parts have cleaned up */
+/** @throws the first error, once both the test of the data and that of the lock have cleaned up */
 export const testData = async (
   {
     service,

@@ -1,6 +1,7 @@
 /**
- * Drives the live display of `test`. Each part of the test says here how its work can be read. The
- * display reads all parts whenever it is redrawn, so no trial has to report to it.
+ * Drives the live display of `test`. Each part of the test registers a function with `follow` that
+ * returns its progress. The display reads all parts whenever it is redrawn, so no trial has to
+ * report to it.
  */
 
 import { askedBy } from '../../model/asked-by.ts';
@@ -69,7 +70,10 @@ export class TestDisplay {
   #progress: TestProgress | undefined;
   /** The latest scorecard, and a text that identifies the results from which it was made. */
   #scored: { readonly key: string; readonly card: Scorecard } | undefined;
-  /** What the scenarios test. It names their situations until a run has a result. */
+  /**
+   * The kind of thing that the scenarios test. The wording of the situations depends on it. Once a
+   * run has a result, that is used instead.
+   */
   #plannedSubject: Subject = 'application';
 
   constructor(
@@ -91,7 +95,6 @@ export class TestDisplay {
     );
   }
 
-  /** From now on, `read` says how far this part is. */
   follow(name: PartName, read: PartReader): void {
     this.#readers.set(name, read);
   }

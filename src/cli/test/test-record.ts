@@ -67,13 +67,15 @@ export class TestRecord {
   readonly signal = this.#earlyEnd.signal;
   /** The run that ended the test early, if any. */
   #endingRun: RunResult | undefined;
-  /** The first run that has shown a bug without a fault. */
   #faultlessRun: RunResult | undefined;
   /** The runs of the finds. They are keyed by folder, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
   readonly bugs = new Set<string>();
-  /** The bugs that are not ignored. Another bug could hide behind an ignored one. */
+  /**
+   * The bugs that are not ignored. They are kept apart, because an ignored bug must not explain
+   * further failures, which could be another bug.
+   */
   readonly failingBugs = new Set<string>();
   readonly #findingIds = new Set<string>();
   /**
@@ -109,7 +111,10 @@ export class TestRecord {
     this.#cells = cells;
   }
 
-  /** `isStopping`: the command is ending. */
+  /**
+   * A run that broke off while the command was ending (`isStopping`) is dropped, unless it has
+   * shown a bug.
+   */
   addRun(cell: Cell, result: RunResult, isStopping: boolean): void {
     const { record } = this.#context;
     if (isStopping && brokeOffWithoutBug(result)) return;
@@ -226,8 +231,9 @@ export class TestRecord {
   }
 
   /**
-   * Everything that the report needs, as far as it is known. Scenarios that show only the effects
-   * of a bug without a fault are listed as skipped.
+   * Everything that the report needs, as far as it is known. It changes nothing, so the live
+   * display calls it too. Scenarios that show only the effects of a bug without a fault are listed
+   * as skipped.
    */
   conclude(isOutOfTime: boolean): CommandRuns & { readonly test: TestFacts } {
     const { runs, skipped, ...rest } = this.#context.record.runs;

@@ -84,7 +84,11 @@ const startRound = (scope: RerunScope, { typed, unstored }: WatchedCommand): Rou
 const hasRuns = (exitCode: number): boolean =>
   exitCode !== EXIT.usage && exitCode !== EXIT.infrastructure;
 
-/** The child has stored its runs as the last command, so they are read from there. */
+/**
+ * Chooses the next round. After failures, only the failed runs are repeated, and once they pass,
+ * everything is run without waiting. The child has stored its runs as the last command, so they are
+ * read from there.
+ */
 const afterRound = (scope: RerunScope, exitCode: number): NextRound =>
   nextScope({ scope, exitCode, runs: hasRuns(exitCode) ? readLastCommand().runs : [] });
 
@@ -213,7 +217,6 @@ const runRounds = async (watched: WatchedCommand, orders: Orders): Promise<numbe
     }
     const order = orders.take();
     if (order === 'end') return exitCode;
-    // After `changed`, the scope stays as it is.
     if (order === 'all') scope = 'all';
   }
 };

@@ -34,9 +34,9 @@ export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traf
 
 type EntriesByQuery = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
 
-/** Whether the query belongs to this attempt, and does not begin a new one. */
 const continues = (attempt: Attempt, query: Exchange, createdBy: EntriesByQuery): boolean => {
-  // A waiter keeps its place in a queue for as long as it waits, whatever it reads meanwhile.
+  // A waiter that still has its place in a queue is in the same attempt, unless this query creates
+  // a new entry.
   const isQueued =
     attempt.entries.some((entry) => entry.created.queued && entry.to > query.at) &&
     !createdBy.has(query);
@@ -58,7 +58,10 @@ const beginAttempt = (query: Exchange, previous: Attempt | undefined): Attempt =
   return { queries: [query], entries: [], from: query.at, to: query.at };
 };
 
-/** The attempts in the order of time. `mayAsk` says whether a query can begin an attempt. */
+/**
+ * Returns the attempts in the order of time. A query can begin an attempt if it has created an
+ * entry, or if `mayAcquire` accepts it.
+ */
 export const attemptsIn = (
   { queries, entries, holds }: KeyActivity,
   mayAsk: (query: Exchange) => boolean,

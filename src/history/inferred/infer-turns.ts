@@ -62,8 +62,8 @@ class TurnInference {
   constructor(lock: FoundLock, evidence: Evidence) {
     this.#lock = lock;
     this.#evidence = evidence;
-    // A shape that also takes the lock (`lock.acquires`) is left out of both sets, since it may
-    // begin an attempt.
+    // Queries with these shapes begin no attempt. So a shape that also takes the lock
+    // (`lock.acquires`) is left out of both sets.
     this.#releaseShapes = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
     this.#renewalShapes = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
   }
@@ -174,7 +174,8 @@ class TurnInference {
   }
 
   /**
-   * The turn of a hold. `candidates` are the attempts that may have led to it.
+   * Builds the turn of a hold from the best of the `candidates`: a granted attempt, or else the
+   * latest one.
    * @returns `previous`, extended, if the hold is further work of that turn
    */
   #turnOf(
@@ -203,8 +204,9 @@ class TurnInference {
       );
     }
 
-    // Without a release, the hold may be further work under a grant that has expired. Then the
-    // holder has overrun its lease, and has made no new attempt.
+    // While the previous turn has no release, this hold may be further work under its expired
+    // grant. A refused attempt is then not taken for the start of this turn, unless the two turns
+    // overlap.
     const isNewAttempt = (!isUnreleased || overlapsPrevious) && !this.#isHandedOver(hold, key);
     const attempt = grant ?? (isNewAttempt ? candidates.at(-1) : undefined);
     const turn: HeldTurn = {
@@ -217,14 +219,13 @@ class TurnInference {
     if (!attempt) return turn;
     this.#attemptsWithHold.add(attempt);
     const [{ at: from, line }] = attempt.queries;
-    // If no entry shows the grant, the application gets the benefit of the doubt: it may have come
-    // up to `BACKOFF` (a few seconds) before the hold.
+    // If no entry shows when the lock was granted, assume an early time, in the application's
+    // favour: the start of the attempt, but at most `BACKOFF` before the hold.
     const grantedAt =
       attempt.entries.find(({ created }) => !created.queued)?.from ?? Math.max(from, at - BACKOFF);
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
-  /** Whether a hold without a grant of its own is further work of the previous turn. */
   #continues(
     previous: HeldTurn,
     { key: work, from: at }: HeldTurn,
@@ -299,7 +300,8 @@ class TurnInference {
   /**
    * Sets the end of a turn that has a grant, and adds the turn. It ends with its release, and by
    * `latestEnd` at the latest. Without a release, the instance may still be busy under its lock, or
-   * keep it on purpose.
+   * keep it on purpose. The turn then lasts as long as its entry, but with the tenure `work` at
+   * most `BACKOFF` longer than its hold.
    */
   #addGranted(turn: Turn, heldAt: Nanos, latestEnd: Nanos, activity: KeyActivity): void {
     const release = this.#releaseAfter(turn, heldAt, latestEnd, activity);

@@ -3,8 +3,8 @@
  * its work, such as `42`, while its lock may be `lock:order:42`.
  *
  * Three ways are tried in order: the pairs of names that the preflight has found, the key pattern
- * with the work's name filled in, and the one key that the process had just been granted. A hold
- * that could belong to several keys gets none.
+ * with the work's name filled in, and the one key that the process had just been granted. The last
+ * two need a pattern. A hold that could belong to several keys gets none.
  */
 
 import type { FoundLock } from '../../model/found-lock.ts';
@@ -21,7 +21,6 @@ export const serverKeysOf = (
 ): ReadonlyMap<HeldTurn, string> => {
   const keysFromPreflight = new Map(keys);
   const recordedKeys = new Set(entries.all.map(({ key }) => key));
-  /** The stored entries that earlier holds have used. */
   const claimed = new Set<Entry>();
 
   /**
@@ -55,7 +54,6 @@ export const serverKeysOf = (
 
   const serverKeys = new Map<HeldTurn, string>();
   for (const hold of holds) {
-    // The key may be the work's name, or a pattern such as `order:*` with that name filled in.
     const likelyKeys =
       pattern === undefined ? [] : [hold.key, pattern.replace('*', () => hold.key)];
     const key =

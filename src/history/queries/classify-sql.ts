@@ -18,7 +18,10 @@ export interface SqlClass {
   readonly kind: 'control' | 'setup' | 'ping' | 'work';
   /** The statements that do work, in lower case. Empty if there are none. */
   readonly work: string;
-  /** The `target` of its traits, with its schema and quotes. */
+  /**
+   * The table or function that it is mainly about, with schema and quotes. `traits.target` is the
+   * same name without them.
+   */
   readonly subject: string | undefined;
   readonly namesTable: boolean;
   /** All tables, including those of joins and subqueries. */
@@ -87,7 +90,8 @@ export const useOfVerb = (verb: string, subject = ''): QueryUse => {
 
 const tablesWrittenBy = (write: string): string[] => {
   const head = write.slice(0, HEAD_OF_WRITE.exec(withoutNames(write))?.[0].length ?? 0);
-  // In MySQL, a table may follow the verb directly, as in `INSERT stock VALUES (1)`.
+  // In MySQL, a table may follow the verb directly, as in `INSERT stock VALUES (1)`. The verb is
+  // then replaced by `into`, after which `tablesIn` expects a table.
   return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
 };
 
@@ -121,7 +125,10 @@ const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTra
   };
 };
 
-/** @param hasSeveralStatements does not count transaction control, such as BEGIN and COMMIT */
+/**
+ * @param hasSeveralStatements whether the query has more than one statement, apart from transaction
+ * control such as BEGIN and COMMIT
+ */
 const traitsOfWork = (
   { work, subject, tables }: Pick<SqlClass, 'work' | 'subject' | 'tables'>,
   verb: string,
@@ -132,7 +139,8 @@ const traitsOfWork = (
   const changesRows = CHANGES_ROWS.test(syntax);
   const use = useOfVerb(verb === 'WITH' && !changesRows ? 'SELECT' : verb, subject);
   const written = use === 'write' ? tablesWrittenBy(work) : [];
-  // Whether the lists of tables tell all that the statement does. For `SELECT … INTO` they do not.
+  // For each use: whether `reads` and `writes` tell all that the statement does. For example, they
+  // miss the write of `SELECT … INTO`.
   const isUnderstoodByUse: Record<string, boolean> = {
     read: !changesRows,
     write: written.length > 0,
@@ -169,7 +177,8 @@ const traitsOfControl = (statement: string): QueryTraits => {
 
 /**
  * A query may have several statements. It is named after the first that does work, so
- * `begin; update jobs …; commit` is an UPDATE of `jobs`.
+ * `begin; update jobs …; commit` is an UPDATE of `jobs`. Housekeeping, such as a pool's
+ * `DISCARD ALL`, has the `kind` `work`, but its traits call it chatter.
  * @param sql must have no values or comments left, because words in them would be taken for SQL
  */
 export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): SqlClass => {
@@ -183,7 +192,6 @@ export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): Sq
   const syntax = withoutNames(work);
   const tableRange = TABLE.exec(syntax)?.indices?.[1];
   const table = tableRange && work.slice(...tableRange);
-  // The subject is an advisory lock's function, the first table, or else the first function.
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
   const tables = work ? tablesIn(sql) : [];
   const commits = statements.some((statement) => /^(?:commit|end)\b/.test(statement));

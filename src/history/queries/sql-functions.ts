@@ -1,7 +1,7 @@
 /**
  * Finds the functions that an SQL statement calls, and knows the built-in ones that touch no table.
- * Any other function may read or write anything. So a name that is missing here makes a test
- * slower, whereas a name too many can hide a race.
+ * Any other function may read or write anything. So a name that is missing here only makes the test
+ * try needless races, whereas a wrongly listed one can hide a race.
  */
 
 import { NAME, tokensOf } from './sql-names.ts';
@@ -17,7 +17,10 @@ const SYNTAX = setOf(`
   straight_join then to union update using value values when where with xor zone binary bit char
   character datetime decimal float numeric time timestamp timestamptz varchar varying`);
 
-/** Aggregates and windows, conditions, numbers, texts, times, JSON, and the rest. */
+/**
+ * The paragraphs list aggregates and windows, conditions, numbers, texts, times, JSON, and the
+ * rest.
+ */
 const BUILT_IN = setOf(`
   any_value array_agg avg bit_and bit_or bit_xor bool_and bool_or corr count covar_pop covar_samp
   cume_dist dense_rank every first_value group_concat grouping lag last_value lead max min mode
@@ -74,9 +77,15 @@ const JSON_OPERATIONS = setOf(`
 
 const ADVISORY = /^pg_(?:try_)?advisory_(?:xact_)?(?:un)?lock(?:_shared|_all)?$/;
 
-/** After these tokens, a name with a parenthesis is a table, an alias or a type. */
+/**
+ * After these tokens, a name with a parenthesis is a table, an alias or a type. `…` marks where a
+ * long text was cut.
+ */
 const BEFORE_NO_FUNCTION = setOf('into insert replace ignore as :: ordinality tablesample …');
-/** What follows the columns in `WITH totals (id, amount) AS (SELECT …)`. */
+/**
+ * Matches what follows the columns in `WITH totals (id, amount) AS (SELECT …)`, where `totals` only
+ * looks like a call.
+ */
 const DEFINES_QUERY = /^as (?:(?:not )?materialized )?\( (?:\(|(?:select|values|with)\b)/;
 
 /** The functions that the statement calls. A name keeps its schema, unless that is `pg_catalog`. */

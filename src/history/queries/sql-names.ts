@@ -1,6 +1,6 @@
 /**
  * Finds the tables that an SQL statement names, for PostgreSQL and MySQL. An ORM often puts the
- * deciding table into a join or a subquery.
+ * table that matters into a join or a subquery.
  */
 
 /** A name with its schema and quotes, a cast's `::`, or any other single character. */
@@ -35,7 +35,10 @@ interface Level {
   isInTableList: boolean;
 }
 
-/** Whether a table follows this token. It also notes whether a list of tables begins or ends. */
+/**
+ * Whether a table follows this token. It also records in `level` whether a list of tables begins or
+ * ends.
+ */
 const introducesTable = (level: Level, token: string, previous: string): boolean => {
   if (level.hasKeywordArguments) return false;
   const beginsList = BEGINS_LIST.test(token) && !QUALIFIER.test(previous);
@@ -63,7 +66,6 @@ const tableAfter = (tokens: readonly string[], at: number): string | undefined =
 export const tablesIn = (sql: string): string[] => {
   const tokens = tokensOf(sql);
   const tables = new Set<string | undefined>();
-  /** The names that a WITH clause defines, which are no tables. */
   const defined = new Set<string>();
   const outer: Level[] = [];
   let level: Level = { hasKeywordArguments: false, isInTableList: false };

@@ -60,8 +60,8 @@ interface PlannedOutcome {
 }
 
 /**
- * Further failures to accept. `violations` and `unavailable` are accepted only if a fault caused
- * them.
+ * Further failures to accept. Those in the inherited fields, `violations` and `unavailable`, are
+ * accepted only if a fault caused them.
  */
 interface Addition extends AcceptedByFault {
   /** The lock may be unavailable, even without a fault. */
@@ -77,7 +77,6 @@ const UNAVAILABLE: ViolationsExpectation = {
   orUnavailable: true,
 };
 
-/** The expectation with these failures accepted as well, for the reason `why`. */
 const widenExpectation = (original: Expectation, addition: Addition, why: string): Expectation => {
   if (original.kind === 'any') return original;
   // Required violations become optional, since the accepted result may replace them.
@@ -98,7 +97,10 @@ const widenExpectation = (original: Expectation, addition: Addition, why: string
   };
 };
 
-/** Accepts all failures that faults cause in every lock of this kind. */
+/**
+ * Accepts an unavailable lock, and the violations that every lock of this kind has, provided that a
+ * fault caused them.
+ */
 export const acceptingLosses = (planned: PlannedOutcome, why: string): Expectation =>
   widenExpectation(
     planned.expectation,
@@ -135,7 +137,7 @@ const violationsOfEveryLock = ({ reference, story }: PlannedOutcome): readonly V
 ];
 
 /**
- * Accepts the result that `words` names. Words without a check, such as `violated`, accept the
+ * Accepts the result that `words` names. `any` and a bare `violated` name no check, and accept the
  * failures of every lock of this kind.
  */
 const accepting = (planned: PlannedOutcome, words: string, why: string): Expectation => {
@@ -153,8 +155,8 @@ const accepting = (planned: PlannedOutcome, words: string, why: string): Expecta
 };
 
 /**
- * Accepts failures that every lock of this kind has only in some runs. The runs that wrote the
- * baseline may have missed them.
+ * Accepts failures that every lock of this kind has only in some runs: those that the reference
+ * allows, if it requires none. The runs that wrote the baseline may have missed them.
  */
 const acceptingOccasional = ({ expectation, reference }: PlannedOutcome): Expectation => {
   const ofEveryLock = reference?.expectation;
@@ -168,7 +170,10 @@ const acceptingOccasional = ({ expectation, reference }: PlannedOutcome): Expect
   return widenExpectation(expectation, { violations: ofEveryLock.allowed }, ofEveryLock.why ?? '');
 };
 
-/** Accepts the failures that the entries name, if a fault caused them. */
+/**
+ * Accepts the failures that the entries name, and the occasional ones of every lock of this kind. A
+ * violation is accepted only if a fault caused it.
+ */
 export const withAccepted = (
   planned: PlannedOutcome,
   run: RunIdentity,
@@ -283,7 +288,7 @@ export const entriesWithUnknownNames = (
       matchesEntry(run, { ...entry, lock: run.lock }),
     );
     // A user who runs only built-in scenarios probably meant one of them. Likewise, a lock's name
-    // that looks built-in is not a custom command.
+    // in the form of a built-in one was probably meant as one.
     const hasUnknownScenario =
       !includesName([...scenarios, ...requestedScenarios], entry.scenario) &&
       runsOfSameLock.some((run) => onlyBuiltIns || failsUnlisted(run));

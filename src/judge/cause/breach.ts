@@ -26,7 +26,8 @@ const endedLockOf = (
 ): boolean => {
   const { asker, isInferred, from } = turns.of(hold);
   if (!breach || !BREACHES[breach.name].endsLock || contenders.at(-1) !== asker) return false;
-  // This breach shows the signal and the end of the lock, and need not have a faulty query.
+  // The proof of this breach is a shutdown signal and the end of the lock, so it may have no faulty
+  // query whose time could be checked.
   if (breach.name === 'continuity:dropped-at-shutdown') return true;
   // Otherwise the faulty query must lie between the holder's attempt and the start of the next
   // hold. The lines of the proof that name a server (`node`) are its queries.

@@ -88,8 +88,8 @@ export type CauseWithGrants =
   | { readonly kind: 'key-removed'; readonly removals: readonly Removal[] }
   | { readonly kind: 'key-never-set'; readonly observedAt: Nanos }
   /**
-   * If the lock is `unseen`, only these two causes can be found: a server was killed between the
-   * grants, or the grants came close together.
+   * These two causes are guessed from the timing, and only for an `unseen` lock: a server was
+   * killed between the grants, or the grants came close together.
    */
   | { readonly kind: 'server-killed'; readonly kill: FaultSpan }
   | { readonly kind: 'race'; readonly apart: Nanos };
@@ -128,7 +128,6 @@ export const reconnectionIn = (cause: Cause): Reconnection | undefined =>
   hasHolders(cause) ? cause.reconnection : undefined;
 
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
-  // Programs that take their locks by themselves record no grants to compare.
   if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
   const { overlap } = finding;
   const holderIn = (hold: Hold): Holder | undefined => {
@@ -168,8 +167,7 @@ const causeWithoutGrants = (
     const entry = facts.ungrantedEntries.of(hold);
     if (entry) return { kind: 'error-as-grant', contender: hold.contender, entry };
   }
-  // A holder without a grant had no running lease when it entered. In an overrun, that lease had
-  // ended.
+  // If an overrun lacks a grant, that holder's lease had already ended when it entered.
   if (overlapClass === 'overrun') return { kind: 'late-entry' };
   const { contender, keylessSince, enterAt } =
     inside.keylessSince === undefined ? entering : inside;
@@ -300,7 +298,8 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   if (isReplicatedQuorum) return causeFromCircumstances(holders, facts);
   if (keyFate?.kind === 'failover') return keyFate;
   // If the earlier holder had a majority and a node lost its key, that loss is the better
-  // explanation. Keys of the later holder may have been lost too, so their number proves nothing.
+  // explanation. The later holder may only seem to have a minority, because some of its keys were
+  // lost too.
   const lostKeyOfMajority = keyFate !== undefined && earlier.nodes.size >= grantsNeeded;
   if (hasMinority(holders) && !lostKeyOfMajority) return { kind: 'minority' };
   // The earlier holder may have lost its own key, and then extended another contender's.
@@ -313,7 +312,10 @@ const splitBrainOf = (holders: Holders, facts: Facts): CauseWithGrants => {
   return keyFate ?? causeFromCircumstances(holders, facts);
 };
 
-/** For an overlap in which no single server lost the key. */
+/**
+ * The last resort, if neither a failover nor a single server's loss of the key explains the
+ * overlap.
+ */
 const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): CauseWithGrants => {
   // If no server shows the lock, only the timing of the two grants can hint at a cause.
   if (facts.run.lock.evidence === 'unseen') {

@@ -29,8 +29,9 @@ const changesServersOrClocks = ({ kind }: FaultSpan): boolean => {
 
 /**
  * The duration up to which a fault cannot end the lock. That is the usual time between two
- * renewals, a third of the lease, and `ASSUMED_LEASE` caps it for long leases. A lock without a
- * lease may end with its connection, so no fault is harmless, and the result is negative.
+ * renewals, a third of the lease, which counts as `ASSUMED_LEASE` at most, because a longer time to
+ * live may hide a shorter lease. A lock without a lease may end with its connection, so no fault is
+ * harmless, and the result is negative.
  */
 const longestHarmless = ({ run: { lock } }: Facts): Nanos =>
   lock.lease === undefined ? -1 : renewalInterval(Math.min(lock.lease, ASSUMED_LEASE));
@@ -63,7 +64,10 @@ export const disturbancesOf = (
   );
 };
 
-/** The only server was down for a small part of the lease, and had the holder's key afterwards. */
+/**
+ * Whether the only server was down for a small part of the lease, and still had the holder's key
+ * afterwards.
+ */
 const hasSurvivedRestart = (
   { grant }: Hold,
   { kind, injectAt, healAt, healedAt }: FaultSpan,
@@ -110,7 +114,7 @@ export const disturbancesBefore = (
     ),
   );
   // Latency closes no connection and removes no key. It can only make a holder outlive its lease,
-  // so it counts only for that class of overlap (`overrun`).
+  // so it counts only for an overrun.
   return [...new Set(faults)].filter(
     ({ kind }) => overlapClass === 'overrun' || !effectsOf(kind).delaysLinks,
   );

@@ -46,8 +46,8 @@ export const failoverBetween = (
   const wasSecondTakingOver =
     nextPromotion?.node === second &&
     deposingFault(first, earlier, laterGrantAt, facts) !== undefined;
-  // The first server was the rightful primary, so the second granted the lock after its
-  // replacement.
+  // The first server was the rightful primary, so the second granted the lock although it had been
+  // replaced.
   if (lastPromotion?.node === first && !wasSecondTakingOver) {
     return { ...servers, how: 'second-stale' };
   }
@@ -66,7 +66,6 @@ export const failoverBetween = (
   };
 };
 
-/** The server that had the holder's key, if there was exactly one. */
 export const onlyNode = ({ nodes }: Holder): string | undefined =>
   nodes.size === 1 ? [...nodes.keys()][0] : undefined;
 

@@ -36,7 +36,10 @@ const cameAfterFaults = (finding: Finding, { begin, faults }: RunState): boolean
   );
 };
 
-/** Adds `timing` to a finding that counts, unless a fault acted while it came about. */
+/**
+ * Marks a finding that counts if it came before all faults, or after they were over. Call it after
+ * `diagnose`, which sets `withoutFault`.
+ */
 export const withTiming = (finding: Finding, run: RunState): Finding => {
   if (!finding.counts) return finding;
   if (cameBeforeFaults(finding, run)) return { ...finding, timing: 'before-faults' };

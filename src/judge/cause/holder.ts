@@ -71,8 +71,8 @@ const votesOf = (grant: Grant, nodes: readonly string[], facts: Facts): Holder['
     );
     return storesOf(unexpired).size < grantsNeeded ? 'expired' : 'enough';
   }
-  // If only nodes that answered a lease too late have the key, the prompt grants had expired by
-  // then.
+  // If every node that has the key answered more than a lease late, the keys on the prompt nodes
+  // had expired by then.
   return nodes.every((node) => wasSilentForLease(node, grant, facts)) ? 'expired' : 'too-few';
 };
 

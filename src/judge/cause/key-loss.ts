@@ -35,7 +35,10 @@ export interface KeyLoss {
   readonly removal?: Removal | undefined;
 }
 
-/** The node must have had the earlier holder's key, and have lost it by `until`. */
+/**
+ * Says how the node lost the earlier holder's key. The caller must know that the node had it, and
+ * had lost it by `until`.
+ */
 export const keyLossOf = (node: string, earlier: Holder, until: Nanos, facts: Facts): KeyLoss => {
   const removal = removalsOf(earlier.hold, until, facts.run).find(
     (candidate) => candidate.node === node,
@@ -178,8 +181,8 @@ const removalEventsOf = ({
   healedAt,
 }: FaultSpan): readonly RemovalEvent[] => {
   // The fault kills the node. A reading just after `injectAt` may still show the key, because the
-  // kill has not arrived yet. So the loss is placed at the restart, and only reported with the time
-  // of the kill.
+  // kill has not arrived yet. So the event is compared with readings by the time of the restart,
+  // while reports give the time of the kill.
   if (effectsOf(kind).losesKeys) {
     return [{ how: 'restarted', from: healAt, to: healAt, reportedAt: injectAt }];
   }

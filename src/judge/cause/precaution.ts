@@ -86,8 +86,8 @@ const precautionOfApplication = (
 };
 
 /**
- * Whether a fault broke the connections of a running holder, and ended only its renewal. The sign
- * is that its lock kept rivals out for more than `grace` after the fault.
+ * Whether a fault stopped the renewals of a running holder, but left its lock in place. The sign is
+ * that the lock kept rivals out for more than `grace` after the fault.
  */
 const hasLostRenewal = (
   { contender, enterAt }: Hold,
@@ -140,7 +140,7 @@ export const areRepeatsOfCutOffWork = (checks: readonly CheckResult[], { run }: 
   return new Set(cutOffHolds.filter((hold) => hold !== undefined)).size === repeats.length;
 };
 
-/** For a holder that entered in time, and whose lock ended at `lostAt`. */
+/** The missing precaution of a holder that entered in time, and whose lock ended at `lostAt`. */
 const precautionAfterLeaseEnd = (
   { overlap: { earlier } }: DiagnosedOverlap,
   lostAt: Nanos,
@@ -165,5 +165,5 @@ const precautionAfterLeaseEnd = (
   return obstacles.length > 0 || earlier.lossReported ? 'no-lost-signal' : undefined;
 };
 
-/** Whether a fault of this kind stops renewals. Latency only delays them. */
+/** Latency only delays renewals. */
 const isBlocking = (kind: string): boolean => !effectsOf(kind).delaysLinks;

@@ -56,8 +56,8 @@ const lacksQuorum = (cause: Cause, facts: Facts): boolean => {
 };
 
 /**
- * The servers saw the first holder's entry expire, so its lease was shorter than its key's time to
- * live suggested.
+ * Whether the servers saw the first holder's entry expire. Its lease was then shorter than the test
+ * had assumed, so the overlap proves no bug.
  */
 const hasExpired = (cause: Cause): boolean =>
   cause.kind === 'key-removed'
@@ -108,9 +108,7 @@ const hasIndependentJobs = ({ work: { attempts } }: Facts['run']): boolean =>
     ),
   );
 
-/**
- * For a time without grants: whether something other than a bug can have kept the contenders out.
- */
+/** Whether something other than a bug can have kept the contenders out during this stall. */
 const mayBeHindered = (
   { lines }: Finding,
   failures: readonly Finding[],
@@ -170,7 +168,8 @@ const isProved = (finding: Finding, failures: readonly Finding[], facts: Facts):
     // The lock must have stayed unavailable until the test gave up.
     case 'liveness':
       return isLasting(finding) && !mayBeHindered(finding, failures, facts);
-    // A lock may keep its key on purpose. The key is a bug only if it blocks the lock.
+    // A lock may keep its key on purpose. The key is a bug only if it blocks the lock, which
+    // `liveness` reports.
     case 'residue':
       return false;
     // A mere consequence of an overlap (`ofOverlap`), such as a lost update, is judged with that

@@ -36,8 +36,8 @@ export class UngrantedEntries {
   #latestGrant: Grant | undefined;
   #latestGrantOfOldPrimary: Grant | undefined;
   /**
-   * The old primary still had a lock when it was demoted. Until then it refused all others, and
-   * afterwards it grants nothing.
+   * Somebody held the lock on the old primary when it was demoted. Until then that server refused
+   * all others, and afterwards it grants nothing.
    */
   #wasTakenAtDemotion = false;
 
@@ -102,7 +102,8 @@ export class UngrantedEntries {
     if (rival && !wasGrantedBy(primary, this.#latestGrant)) {
       return { proof: 'old-primary-taken', holder: rival.contender };
     }
-    // The old primary is ruled out only if another contender had its lock until its demotion.
+    // The old primary is ruled out only if another contender held the lock there until the
+    // demotion.
     if (!this.#wasTakenAtDemotion || this.#latestGrantOfOldPrimary?.contender === contender) {
       return undefined;
     }

@@ -49,12 +49,12 @@ const isOverlapByFault = (finding: DiagnosedOverlap, facts: Facts): boolean => {
   // The test provokes an overrun by making the work outlast the lease, so that counts like a fault.
   if (overlapClass === 'overrun' && (facts.run.begin.longWork || wasProlonged(overlap, facts)))
     return true;
-  // A fault may have caused the error, but not that the program treats it as a grant.
+  // To treat an error as a grant is the program's own mistake, even if a fault caused that error.
   if (cause.kind === 'error-as-grant' || !followsFault(overlap.entering.enterLine, facts)) {
     return false;
   }
-  // Any earlier fault may be the cause if the programs report no grants (`self-driven`), or if
-  // another contender had removed or extended a holder's key (`chained`).
+  // Any earlier fault may be the cause if no grants are recorded, or if a holder's key was stolen
+  // (`chained`).
   if (cause.kind === 'self-driven' || overlapClass === 'chained') return true;
   if (overlapClass === 'split-brain') {
     if (!hasOneHolder(facts.run.contract) && mayHaveLostAHolder(overlap, facts)) return true;
@@ -127,7 +127,6 @@ const isSplitBrainByFault = (
   );
 };
 
-/** Whether a fault changed the servers between `from` and `to`, or one was promoted. */
 const haveServersChanged = (from: Nanos, to: Nanos, facts: Facts): boolean =>
   facts.promotions.some(({ at }) => at >= from && at <= to) ||
   facts.changeOfServers(from, to) !== undefined;

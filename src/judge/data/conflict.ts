@@ -34,8 +34,9 @@ export const preferring = <Item>(
 ): readonly Item[] => (items.some(fits) ? items.filter(fits) : items);
 
 /**
- * Whether the rows of a read stayed locked until a write that changes them. Another call that wrote
- * the table meanwhile has then written other rows, as two workers do with `SKIP LOCKED`.
+ * Whether the rows of a read stayed locked until a write in the same transaction changed them.
+ * Another call that wrote the table meanwhile has then written other rows, as two workers do with
+ * `SKIP LOCKED`.
  */
 const keepsRowsLocked = (read: Exchange, write: Exchange): boolean =>
   locksRows(read) &&

@@ -87,8 +87,8 @@ const writesOfWork = (queries: readonly Exchange[], faultAt: Nanos): Exchange[] 
 };
 
 /**
- * The instances in a scenario wrote data before its first fault, and none from then on. Perhaps
- * they had run out of work. Correct data then says nothing about that fault.
+ * Whether the instances in a scenario wrote data before its first fault, and none from then on.
+ * Perhaps they had run out of work. Correct data then says nothing about that fault.
  */
 const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolean => {
   const [fault] = faults.all;
@@ -102,8 +102,8 @@ const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolea
 const MID_WORK = 'an invariant may be false in the middle of the work';
 
 /**
- * The invariant failed while an application was working in a loop. The test then stopped the
- * application between two rounds of that loop, and the invariant was true at each such stop.
+ * Whether an invariant that failed while an application was working in a loop was true each time
+ * that the test then stopped it between two rounds.
  */
 const heldBetweenRounds = ({ betweenRounds = [] }: EventOf<'verify'>): boolean =>
   betweenRounds.length > 0 && betweenRounds.every(({ result }) => result === 'holds');
@@ -131,7 +131,10 @@ const discountedFinding = (failure: Numbered<'verify'>): Finding => {
 export const discountedFailuresIn = (checks: readonly CheckResult[]): Finding[] =>
   checks.flatMap(({ findings }) => findings.filter(({ why }) => why === MID_WORK));
 
-/** If an invariant and the serial check have both failed in a trial, they make one finding. */
+/**
+ * If an invariant and the serial check have both failed in a trial, they make one finding: that of
+ * the invariant, with the serial check's difference.
+ */
 const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'verify'>[] =>
   failures.flatMap((failure) => {
     const broken = failures.filter(
@@ -143,7 +146,7 @@ const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'ver
       return broken.every(({ invariant }) => invariant === SERIAL_CHECK) ? failure : [];
     }
     const difference = broken.find((other) => other.difference && !other.repeat)?.difference;
-    // Ignoring a column would not make the invariant hold.
+    // Ignoring a column would not make the invariant hold, so none is offered.
     return { ...failure, ...(difference && { difference: { ...difference, ignorable: [] } }) };
   });
 
@@ -157,8 +160,9 @@ const marksDecidingWrite = ({ breach }: Finding): boolean =>
   breach?.proof.some(({ decides }) => decides === 'write') === true;
 
 /**
- * A failure and its repeat prove the same bug, and reports show the first finding. If nothing was
- * held back, the queries of one of them may lie too close together to show which write decided.
+ * A failure and its repeat prove the same bug, and reports show the first finding. So prefer one
+ * whose proof marks the deciding write. A trial in which nothing was held back may not show that
+ * write.
  */
 const clearestFirst = (one: Finding, other: Finding): number =>
   Number(marksDecidingWrite(other)) - Number(marksDecidingWrite(one));

@@ -52,7 +52,7 @@ const findingFor = (
       : fullInvariant;
   const proof = [
     ...lines.toSorted((one, other) => one.at - other.at),
-    // The table of differences says all that the serial check has found.
+    // The serial check needs no line, since the table of differences says all that it has found.
     ...(invariant === SERIAL_CHECK
       ? []
       : [
@@ -106,7 +106,8 @@ const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
     ...line,
     actor: nameOf(line.actor),
     text: line.text.replace(SCRIPT_WITH_MANY_KEYS, '$1 …'),
-    // The lines of faults have no outcome. The line of the user's invariant stays as it is.
+    // Of the test's lines, only those of faults, which have no outcome, are reworded. The user's
+    // invariant must stay as it is.
     ...(line.actor === 'test' &&
       line.outcome === undefined && {
         text: line.text.replace(faultTarget, (_, verb, instance) => verb + nameOf(instance)),
@@ -171,7 +172,10 @@ const remarkOnHeld = (held: Exchange, race: Race, diagnosisRemarks: readonly Rem
   return decides ? [held, text, decides] : [held, text];
 };
 
-/** The test asks for a shorter lease than the user's own, which would puzzle a reader. */
+/**
+ * States the lease of an expired key. The test may have asked for a shorter one than the user's
+ * own, so the early expiry would otherwise puzzle a reader.
+ */
 const remarkOnExpiry = (expiry: Change, { entries, begin }: RunState): string | undefined => {
   const ttl = entries.all.find(({ ended }) => ended === expiry)?.created.ttl;
   if (ttl === undefined) return undefined;

@@ -48,7 +48,7 @@ const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunSta
 };
 
 /**
- * The first call went on after its lock had ended. `late` is its first write after the held query
+ * The first call went on after its lock had ended. A write is late if it came after the held query
  * was let through.
  */
 const staleHolder = (
@@ -70,7 +70,6 @@ const staleHolder = (
   const writesData = late !== undefined && isSurelyData(late, calls);
   // A `burst` is traffic in a protocol that the proxy cannot read.
   const writesToOtherService = late?.topic === 'burst' && late.node !== barrier;
-  // A conditional write, such as one with a fencing token, that the database refused before `late`.
   const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
   return {
     name: 'data:stale-holder',
@@ -121,7 +120,8 @@ const delayedCall = (
   const { fault, barrier, enteredAfter, isComplete: madeAllWrites } = race;
   const expiry = expiryOfLock(race, calls, run);
   // `barrier` is the server that refused the rival's first try. `enteredAfter` is set if a later
-  // try got in while the query was still held.
+  // try got in while the query was still held. The expiry of a key also counts as a lost lock, but
+  // under a fault only if the rival had been kept out.
   const lostLock =
     enteredAfter !== undefined ||
     (expiry !== undefined && (fault === 'race' || barrier !== undefined));
@@ -147,7 +147,8 @@ const delayedCall = (
       expiry,
     };
   }
-  // The two calls may also have met in an ordinary race, which needs no delay.
+  // If the queries also fit an ordinary race, or the usual ones are unknown, the delay is not
+  // blamed.
   const isRace = calls.usual.length === 0 || mistakeOfLock(calls) || hasUsualConflict(calls);
   return isRace ? undefined : slowCall;
 };

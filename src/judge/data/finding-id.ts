@@ -17,8 +17,8 @@ const idOf = (needsFault: boolean, parts: readonly unknown[]): string => {
 };
 
 /**
- * Keeps the method and the path, since a default name also has the query string and some of the
- * body.
+ * Keeps the method and the path, since the default name of a request also has the query string and
+ * some of the body.
  */
 const routeOf = (name: string): string => withoutIds(/^[A-Z]+ \/[^\s?]*/.exec(name)?.[0] ?? name);
 

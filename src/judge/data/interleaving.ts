@@ -48,8 +48,9 @@ export const nameOf = (instance: string, { roles = [] }: Pick<Interleaving, 'rol
   instanceInWords(roles, instance);
 
 /**
- * Both calls went to one instance, and the rival came while the first was held back. If the rival
- * has waited in the database, it goes on later over the same connection.
+ * Splits the queries of two calls to one instance: whatever was sent while `held` was held back is
+ * the rival's. If the rival was blocked in the database, so are the later queries on its
+ * connection.
  */
 const splitByTime = (
   queries: readonly Exchange[],

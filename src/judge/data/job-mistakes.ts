@@ -20,7 +20,10 @@ import { queryInWords } from './proof-lines.ts';
 const USE_OUTBOX =
   'A commit and an enqueue on another server cannot be atomic. Write the job into an outbox table in the same transaction, and let a worker take it from there. Or let a periodic task enqueue the jobs of unfinished rows.';
 
-/** If a place has `followedBy`, its `shape` is that of an earlier query, by which it is found. */
+/**
+ * The shape of the query that is held back at this place. If the place has `followedBy`, its own
+ * `shape` is that of an earlier query, by which it is found.
+ */
 const heldShapeOf = (place: { readonly shape: string; readonly followedBy?: string }): string =>
   place.followedBy ?? place.shape;
 
@@ -72,7 +75,10 @@ const usualCountOf = (shape: string, worker: string | undefined, { profile }: In
       heldShapeOf(place) === shape,
   ).length ?? 0;
 
-/** The held worker's role has made one of its writes more often than all jobs together should. */
+/**
+ * Finds a write that the workers of the held worker's role have made more often than the trial's
+ * jobs should.
+ */
 export const repeatedJob = (
   race: Race,
   calls: Interleaving,
@@ -160,7 +166,8 @@ export const jobDiagnosisOf = (race: Race, calls: Interleaving, held: Exchange):
       !place.isQueue &&
       countOfShape(signatures, heldShapeOf(place)) === 0,
   );
-  // After a kill, only a second try can have acknowledged the job.
+  // `doneAfter` is set if the job was acknowledged. After a kill, only a second try can have done
+  // that.
   const wasTriedAgain = race.fault === 'kill' && doneAfter !== undefined;
   if (lacksUsualWrite && !wasTriedAgain) {
     const fetch = ofJob.findLast((query) => query.listens && doneAt(query) < held.at);

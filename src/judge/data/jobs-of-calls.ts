@@ -27,7 +27,8 @@ const rivalTestOf = (
     return (query) => (areInOneWorker ? query.connection !== connection : query.by !== by);
   }
   const isBeforeHold = (query: Exchange): boolean => query === held || timeOf(query) < held.at;
-  // The client has retried, so the first call has no job from then on.
+  // The kill has ended the first call, so any later job belongs to the rival, which is the client's
+  // retry.
   if (fault === 'kill') return (query) => !isBeforeHold(query);
   const duringHold = queries.filter((query) => !isBeforeHold(query) && timeOf(query) < releasedAt);
   // A worker was held. The rival's job is what the other workers send from then on, and what the
@@ -42,8 +43,8 @@ const rivalTestOf = (
         duringHold.includes(query) ||
         (keptOut !== undefined && rivalConnections.includes(query.connection)));
   }
-  // Web was held. If the rival had to wait, both jobs come after the release, and the rival's is
-  // second.
+  // A query of web was held, so any work during the delay is the rival's. If the rival was kept
+  // out, both jobs come after the delay, and the rival's is taken to be the second.
   const firstWorker = earliest(queries.filter((query) => timeOf(query) >= releasedAt))?.by;
   return (query) =>
     duringHold.includes(query) ||

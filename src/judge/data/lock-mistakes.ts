@@ -25,7 +25,6 @@ const dataWrites = (queries: readonly Exchange[]): Exchange[] => {
   );
 };
 
-/** The reads of the table or key that `write` changes. */
 const readsOf = (write: Exchange, queries: readonly Exchange[]): Exchange[] =>
   queries.filter((query) => useOf(query) === 'read' && haveSameTarget(query, write));
 
@@ -132,8 +131,8 @@ export const mistakeOfLock = ({ first, rival }: Interleaving): CallMistake | und
 
 /**
  * Whether this write certainly changes data, and not the lock. A table in which the rival's write
- * was refused may hold the lock, so a write to it may be the release. So may a query of unknown
- * use, such as a script.
+ * was refused may hold the lock, so a write to it may be the release. A query of unknown use, such
+ * as a script, may be the release too.
  */
 export const isSurelyData = (write: Exchange, { rival }: Interleaving): boolean =>
   useOf(write) !== 'unknown' &&

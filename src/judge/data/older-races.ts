@@ -1,7 +1,7 @@
 /**
  * Explains the races in the histories of older versions, which made no experiments on the cause. It
  * infers one from the order of the queries, and may be wrong. It stays as it is, so that a stored
- * run is drawn as it was. New runs use race-cause.ts.
+ * run keeps its explanation. New runs use race-cause.ts.
  */
 
 import { effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
@@ -63,12 +63,14 @@ const decisiveConflict = (
     [...conflictsOf(first, rival), ...conflictsOf(rival, first)],
     ({ write }) => hasJobInTurn || !isInJob(write),
   );
-  // If a second call stops before a read when it runs in turn, an earlier check has stopped it.
+  // Prefer a conflict whose read is also sent when the calls run in turn. If it is not, an earlier
+  // check has stopped the second call, and that check is the better suspect.
   const isReachedInTurn = ({ staleReads }: Conflict): boolean =>
     staleReads.some((read) => inTurn.some(({ shape }) => shape === read.shape));
   const reached = preferring(conflicts, isReachedInTurn);
   const candidates = preferring(reached, isNamed);
-  // From its first missing write on, a second call takes another path, so that write decides.
+  // The first write that a second call leaves out when it runs in turn is where the race took the
+  // wrong path.
   const leftOut = candidates.find(isLeftOutInTurn);
   if (leftOut) return leftOut;
   // If the invariant names no conflict that a second call reaches, the unreached ones count too.

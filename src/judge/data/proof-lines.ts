@@ -147,7 +147,8 @@ const rankerOf = (queries: readonly Exchange[], remarks: Remarks) => {
 /**
  * The lines for these queries. Repeated failed attempts are shown once, with their number. If the
  * remarks explain the failure, unrelated reads are left out. If the queries are also too many, only
- * the locks and the queries with a remark are shown.
+ * the locks and the queries with a remark are shown. With `isWholeProof`, the remarks alone choose
+ * the queries.
  */
 export const queryLines = (
   allQueries: readonly Exchange[],
@@ -170,7 +171,8 @@ export const queryLines = (
       hasSucceeded(item) || remarks.has(item) ? `${item.id}` : `${item.by} ${signatureOf(item)}`,
     ).values(),
   ].map((group) => ({ group, rank: rankOf(group[0]) }));
-  // The held query always has a remark, which explains nothing.
+  // The held query always has a remark, which only says what the test did. So an explanation needs
+  // a second one.
   const isExplained = remarks.size > 1;
   const lastRankShown = groups.length > QUERIES_SHOWN ? RANK.lock : RANK.repeat;
   const shown = groups

@@ -47,7 +47,10 @@ const writesOfHarm = ({ first, rival }: Interleaving, harm: readonly string[]): 
     return firstWrites.slice(0, MOST_WRITES_SHOWN);
   });
 
-/** The writes of the rival, or of a job, that took effect after the read, and concern its data. */
+/**
+ * The writes of the rival, or of a job, that took effect while the first call was held back, and
+ * concern the data of these reads.
+ */
 const writesMissedBy = (
   reads: readonly Exchange[],
   race: Race,
@@ -131,7 +134,8 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
   );
   const lock = laterReads.find((read) => locksRows(read) || read.traits.takesLock);
   const snapshotComment = 'fixes the snapshot of its transaction';
-  // Unless a lock comes before it, the read would be stale under any isolation level.
+  // Unless a lock comes before it, the read would be stale under any isolation level, so it is
+  // reported as an ordinary stale read.
   if (staleRead && !(lock && lock.line < staleRead.line)) {
     const mistake = ofStaleRead({ ...queries, opening: staleRead }, race, calls);
     const advice = mistake.advice && `${mistake.advice} ${OLD_SNAPSHOT}`;
@@ -212,8 +216,8 @@ export const mistakeShownBy = (
   const { traffic } = run;
   const opening = typeof cause === 'object' && traffic.exchange(cause.opensWith);
   if (!opening) {
-    // No query was singled out. But the test holds a commit only after the races before and after
-    // its statement have passed, so that statement is then the suspect.
+    // No query was singled out. But the test holds a statement's commit back only if the rival did
+    // no harm just before or just after that statement. So the race must lie within the statement.
     const inStatement = race.beforeCommit && checkInOneStatement(calls, calls.held);
     return sharedConnection(race, run) ?? inStatement ?? { advice: NO_REMEDY, remarks: [] };
   }

@@ -89,7 +89,7 @@ export const hasRefusal = (difference: Difference | undefined): boolean => {
   return replies !== undefined && acceptedIn(replies) < replies.split(', ').length;
 };
 
-/** @param mistake the title of a bug that needs a fault, which does not name the data */
+/** Adds the affected data to `mistake`, the general title of a bug that needs a fault. */
 export const titleUnderFault = (difference: Difference | undefined, mistake: string): Title => {
   const row = difference?.rows.slice(1).find(({ inTurn, atOnce }) => inTurn !== atOnce);
   const isOfData = row !== undefined && COUNT.exec(row.atOnce)?.[2] !== 'call';

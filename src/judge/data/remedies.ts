@@ -1,6 +1,6 @@
 /**
  * Chooses the remedy for a stale read, from what that read returned, what the other request wrote,
- * and what the dependent write did. If none fits, there is none.
+ * and what the dependent write did. If no remedy fits, the report gives no advice.
  */
 
 import { targetOf, touches } from '../../history/call-effects.ts';
@@ -75,7 +75,10 @@ const remedyOnKey = ({ read, write }: StaleRead, { first }: Interleaving): strin
   return watch.line > read.line ? LATE_WATCH : undefined;
 };
 
-/** Whether the write stores a key that the call had looked for in vain before it read the data. */
+/**
+ * Whether the write stores a key that the call had looked up before it read the data, as after a
+ * cache miss.
+ */
 const fillsCache = ({ read, write }: StaleRead, { first }: Interleaving): boolean =>
   targetOf(read) !== targetOf(write) &&
   first.some(

@@ -18,7 +18,7 @@ import { mistakeShownBy } from './race-cause.ts';
 const CHANGING_KEY =
   'Each try sends a new idempotency key, as some client libraries do by default, so the API takes it for a new call. Derive the key from the order, so that every try has the same one.';
 
-/** Two requests that only had to overlap are a race, whatever they have broken. */
+/** A repeat that needs no fault is reported as a race. */
 export const bugOfRepeat = (fault: DataFault): DataBreach =>
   fault === 'race' ? 'data:race' : 'data:repeated-call';
 
@@ -77,8 +77,8 @@ export const repeatedCallDiagnosisOf = (
     ...(title && { title }),
   };
   if (race.fault !== 'race' || !race.cause) return diagnosis;
-  // In a race, the repeated call to the API is only a consequence of the mistake, and loses its
-  // mark.
+  // In a race, the repeated call to the API is only a consequence of the mistake, so it is no
+  // longer marked as the deciding write.
   const mistake = mistakeShownBy(race, calls, run, []);
   const consequences = diagnosis.remarks.map(([apiCall, comment]): Remark => [apiCall, comment]);
   return { ...diagnosis, ...mistake, remarks: [...consequences, ...mistake.remarks] };

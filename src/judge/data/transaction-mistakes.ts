@@ -45,7 +45,8 @@ export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake
 };
 
 /**
- * Each call wrote with one statement that has its own check, and the two overlapped.
+ * Each call wrote with one statement that may contain its own check, such as
+ * `INSERT … WHERE NOT EXISTS (…)`, and the two overlapped.
  * @param suspect the statement that an experiment has singled out. Without one, the first call must
  *   have no other write, and no earlier read of that table.
  */

@@ -31,8 +31,8 @@ export const isRecordedUntil = (at: Nanos, { entries }: RunState): boolean => {
 };
 
 /**
- * Whether this query may have got a lock that the watch missed. The watch of PostgreSQL looks for a
- * connection's lock after each statement, so it misses a lock whose connection ended first.
+ * Whether this query may have got a lock that is not recorded. On PostgreSQL, the test looks up a
+ * connection's locks after each statement, so it misses them if the connection closes first.
  */
 export const mayHideGrant = (
   { by, connection, at, reply }: Exchange,
@@ -59,8 +59,8 @@ export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: R
     // and lets replies pass.
     const holdsQueries = direction === 'upstream' || direction === 'both';
     if (holdsQueries && provedAt <= at) return true;
-    // A query that was sent before `provedAt` may have slipped through. But its reply would then
-    // have come long before the cut was undone.
+    // A query that was sent before `provedAt` may have slipped through. If the cut lets replies
+    // pass, its reply would then have come long before the cut was undone.
     return (
       direction === 'upstream' &&
       injectAt <= at &&

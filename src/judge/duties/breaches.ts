@@ -43,7 +43,6 @@ const hasWrongClock = (
     .disturbing(accused, 'process', 0, to)
     .some(({ kind }) => effectsOf(kind).movesContenderClock);
 
-/** A rule that found nothing gives undefined. */
 type DutyResults = Iterable<Accusation | undefined>;
 
 /**
@@ -51,13 +50,14 @@ type DutyResults = Iterable<Accusation | undefined>;
  * fault.
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
-  // If a program's lock was not found on the servers, the keys that change there are other data.
+  // If the preflight did not find the lock on the servers, the keys that change there are other
+  // data. A self-driven program (`work`) is judged by its recorded keys all the same.
   const isLockElsewhere = run.begin.notFound && !run.begin.work;
   if (!run.entries.wereWatched || isLockElsewhere) return [];
   const losses = lossesIn(run);
   const stalls = stallsIn(run);
-  // If a connection has kept its lock, `letGo` is skipped, because its rules also look for locks
-  // that were left behind.
+  // If a connection has kept its lock, `letGo` is skipped, because it could report the same
+  // leftover lock under another name.
   const connectionLeak = keptByConnection(run);
   return [
     enterOnlyOnGrant(run),

@@ -76,7 +76,8 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
     ({ at, unlocks, connection, reply }) =>
       at >= exited.at && unlocks && reply?.refused && connection !== grant.connection,
   );
-  // A refused release shows the mistake itself, so it needs less time as evidence.
+  // A release that was refused on another connection shows the mistake directly, so the lock need
+  // not have stayed as long to prove it.
   const allowedTime = releaseOnOtherConnection ? CLEANUP_TIME : BUSY_DELAY;
   if (keptFor < allowedTime) return undefined;
   const proof = [changeLine(entry.created, `on connection ${grant.connection}`), ...endLine(turn)];
@@ -124,7 +125,7 @@ const keptAfterRelease = (turn: Turn, entry: Entry, run: RunState): Accusation |
 
 /**
  * The first lock that a connection kept after its release. Later ones are not judged, because all
- * later holds of that process rest on the lock that it left behind.
+ * later holds of that process may have re-entered the lock that it left behind.
  */
 export const keptByConnection = (run: RunState): Accusation | undefined => {
   // The lock of an election, or of work that is due once in each period, may stay on purpose.
@@ -141,7 +142,6 @@ export const keptByConnection = (run: RunState): Accusation | undefined => {
   return undefined;
 };
 
-/** Matches the shape of a statement that takes a session's advisory lock. */
 const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
 
 /**

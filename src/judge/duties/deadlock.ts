@@ -38,7 +38,6 @@ export const deadlockIn = (
   // The changes of the last moment may not be recorded yet.
   const until = to - RECORDING_LAG;
   if (since < from) return undefined;
-  // The entries that existed throughout that window, and the attempts that waited throughout it.
   const lastingEntries = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
   const waiters = run.turns.all
     .filter(

@@ -218,7 +218,8 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
   );
   if (isForbiddenBy(promise) && !dataLoss && !mayHaveFailed) return [finding];
   // What the stated promise allows is not reported, with three exceptions: an idempotency key that
-  // does not work, a call that lacks one when it is needed, and a run that finished no job at all.
+  // does not work, a repeat after a lost answer from the work address, and a run that finished no
+  // job at all.
   const isAllowedByPromise = promise !== undefined && !isForbiddenBy(promise);
   const isWorthTelling =
     isAboutIdempotencyKey || isUnanswered || withEffect(run.work.attempts).length === 0;
@@ -245,8 +246,8 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
 
 /**
  * A finding that makes the check inconclusive, if a job had still not begun when the test stopped
- * waiting. The run waits for at least two deadlines, but may stop while the backlog still moves.
- * Nobody can then tell whether that job is lost.
+ * waiting. The test waits for at least twice the job deadline, but may then stop while the workers
+ * are still busy with other jobs. Nobody can tell whether that job is lost.
  */
 const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
   const { drained } = run.work;
@@ -293,8 +294,8 @@ export class DeliveryCheck implements Checker {
     const jobs = jobsOf(run);
     const overdue = jobs.flatMap((job) => overdueViolations(job, run));
     const repeats = jobs.flatMap((job) => repeatViolations(job, run));
-    // Each kind of violation is reported once, and those that a loss of data excuses are kept
-    // apart.
+    // Each kind of violation is reported once. Those with an excuse form groups of their own, so
+    // that they do not hide one that counts.
     const violationsByKind = grouped(
       [...overdue, ...repeats, ...sharedKeyViolations(run)],
       ({ name, dataLoss, mayHaveFailed }) =>
@@ -304,7 +305,6 @@ export class DeliveryCheck implements Checker {
       findingsFor(violationsOfKind[0], violationsOfKind.length, run),
     );
     const doubts = overdue.length > 0 ? [] : undrainedQueueFindings(jobs, run);
-    // The jobs whose work the test made fail on purpose.
     const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
     const effective = new Set(withEffect(run.work.attempts));
     const doneOnce = jobs.filter(

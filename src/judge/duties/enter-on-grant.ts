@@ -31,8 +31,9 @@ import {
 import { orphanLifetimeOf } from './stalls.ts';
 
 /**
- * Whether the entry can only be a grant to the process that wrote it. A release may write the entry
- * of the next holder, so the writer must have sent its query before it left the critical section.
+ * Whether the process that wrote the entry certainly wrote it for itself. Some locks hand over by
+ * writing the next holder's entry in their release. That is ruled out if the write was sent before
+ * the writer left the critical section.
  */
 const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
   const sentAt = lastWrite(entry, at).earliestAt;
@@ -133,7 +134,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
   const entries = run.entries
     .ofKey(key, from, entered.at + 2 * RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= entered.at);
-  // In doubt, an entry that another process wrote counts as a grant to this one.
+  // An entry that another process wrote counts as this contender's if it may have been a handover.
   const ownEntries = entries.filter(
     (entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, run),
   );
@@ -239,7 +240,8 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
     );
   if (!sibling || hasSpareGrant(turn, sibling, run)) return undefined;
   // The sibling's entries that were certainly still valid. An entry that is older than half of its
-  // longest possible life (`orphanLifetimeOf`) may have expired by the lock's own rule.
+  // longest possible life (`orphanLifetimeOf`) may have expired by a lease in its value, which the
+  // servers do not enforce.
   const siblingEntries = run.entries.ofTurn(sibling, sibling.entered.at).filter((entry) => {
     const age = entered.at - lastWrite(entry, sibling.entered.at).earliestAt;
     const earliestEnd = entry.ended ? entry.ended.earliestAt : entry.to;

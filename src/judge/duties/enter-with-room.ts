@@ -73,7 +73,7 @@ const withoutRoom = (
         .ofTurn(holder, entered.at)
         .findLast(({ created }) => created.earliestAt >= holder.from) ?? [],
   );
-  // A hold counts as unexpired for half of the measured lease.
+  // Only a turn that is younger than half of the measured lease has certainly not expired.
   const isYoung = ({ from }: HeldTurn): boolean =>
     entered.at - from < leastRemaining(run.lock.session ?? ASSUMED_LEASE);
   const hasEachOwnEntry = new Set(entries).size >= holders.length;
@@ -81,8 +81,8 @@ const withoutRoom = (
   if (!hasEachOwnEntry || !areOnOneServer || !holders.every(isYoung)) return undefined;
   // If a grant needs several servers, the entries on one of them prove nothing.
   if (run.servers.grantsNeeded > 1) return undefined;
-  // A fault that only hits one query, or only holds a contender up, does not explain the entry. Any
-  // other fault might, such as a clock that jumps.
+  // A fault of a single query, or one that holds a contender up, cannot make a correct lock see
+  // room where there is none. Any other fault might, such as a clock that jumps.
   const mayBeDueToFault = run.faults
     .between(0, entered.line)
     .some(({ kind }) => !effectsOf(kind).atQuery && !effectsOf(kind).stallsHolder);
@@ -96,7 +96,6 @@ const withoutRoom = (
   };
 };
 
-/** The accusation of a contender that entered after its place in the queue had `ended`. */
 export const lostPlace = (
   { asker, key }: HeldTurn,
   created: Change,

@@ -38,7 +38,8 @@ const keptEntry = (
   const { instance, at } = failure;
   const entry = entryUnder(failure, run);
   if (!entry || entry.to - at < LONGEST_RETRY_WAIT) return undefined;
-  // A renewal counts only if it came later than a pause before a retry (`BACKOFF`) can explain.
+  // An instance may rightly renew its lock while it waits to retry the work, so renewals within
+  // `BACKOFF` of the failure do not count.
   const renewal = renewalsOf(entry).findLast((change) => change.at > at + BACKOFF);
   const livesWithSession = entry.created.ephemeral === true;
   const isKeptAlive = renewal !== undefined || livesWithSession;
@@ -72,7 +73,6 @@ const keptUntilKilled = (
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { instance, at } = failure;
   const kill = turns.deaths.find((death) => death.contender === instance && death.at > at);
-  // The first work that another instance began after the failure.
   const next = work.successorOf(failure);
   if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
     return undefined;

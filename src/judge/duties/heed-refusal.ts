@@ -64,8 +64,9 @@ const silentRetake = (turn: HeldTurn, loss: ProofLine, run: RunState): Accusatio
     return hasQuorum && workedOnAfter(turn, retakenAt, run) > timeToReact;
   });
   if (!retaken) return undefined;
-  // Another thread of the process may have taken the free lock, which is legitimate. That is ruled
-  // out only for a turn whose attempt the same asker has reported.
+  // Another thread of the process may have taken the free lock, which is legitimate. Any other turn
+  // at that time may be such a thread's, unless the program itself has reported it as an attempt of
+  // this same asker.
   const mayBeOtherThread = (other: Turn): boolean =>
     other !== turn && (other.asker !== asker || !other.asked || other.isInferred === true);
   const turnsAtRetake = run.turns.ofOwner(
@@ -191,7 +192,8 @@ const ignoredRefusal = (
       ...endLine(turn),
     ],
   });
-  // A lock that counts a minority as enough also ignores the refusals of the others.
+  // A lock that is content with a minority has also ignored the refusals of the other servers. So
+  // this more specific breach is tried first.
   if (acceptedPairs[0] && quorum > 1) {
     return {
       ...accusation(acceptedPairs[0], 'on a minority'),
@@ -224,7 +226,11 @@ const ignoredRefusal = (
   };
 };
 
-/** Judges each lost lock, unless the lock reported a failed extension or removed the key itself. */
+/**
+ * Judges each loss, unless the lock reported a failed extension or removed the key itself. An
+ * `unreported` loss has no recorded change: only a later reading has found some servers `without`
+ * the key.
+ */
 export function* heedRefusal(
   run: RunState,
   { watched, unreported }: Losses,

@@ -1,13 +1,14 @@
 /**
- * Judges the roll call of a run: whether every instance that has survived the faults worked again.
- * run/conductor/roll-call.ts describes the experiment that an idle instance gets. The instance is
- * hung if all of this is true:
+ * Finds an instance that has survived the faults, but never works again. If one stays idle during
+ * the roll call, the test kills the others, and compares it with fresh instances (see
+ * run/conductor/roll-call.ts). The idle instance is hung if all of this is true:
  *
- * - It neither worked nor exited, although it was alone twice.
+ * - It neither worked nor exited, although it was the only instance twice.
  * - A fresh instance worked between those two times, so there was work to do.
- * - A fresh instance of its own name then kept working, and did more than the survivor ever had.
- * - That successor took over in less time than the survivor had at first. So no lock of a killed
- *   instance can have kept the survivor out.
+ * - The test then killed it, and its successor of the same name kept working, and did more than it
+ *   ever had.
+ * - The successor took over in less time than the idle instance had been alone at first. So no lock
+ *   of a killed instance can have kept the idle one out.
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
@@ -81,8 +82,7 @@ const unansweredSubscription = (
 export const hungInstance = (run: RunState): Accusation | undefined => {
   // Only this record includes the experiment. The rest of `run` ends before it.
   const record = run.rollCall;
-  // The test starts two fresh instances: first one of another name, and then the successor, which
-  // has the idle instance's name. Before each, the idle instance was alone, and had a chance to
+  // Before each of the two fresh instances started, the idle one was alone, and had a chance to
   // work.
   const [otherStart, successorStart] = record.steps.filter(({ step }) => step === 'fresh');
   const [instance] = successorStart?.instances ?? [];

@@ -78,7 +78,8 @@ const renewalOfEarlierHold = (
     if (!entry) continue;
     // If this hold had two renewals, the earlier hold must have had a third.
     const timelyRenewal = keepAliveQueries(entry, earlier, run)[renewalCount];
-    // A late renewal shows a difference only if this hold sent no query at all.
+    // A late renewal in the earlier hold is evidence only if this hold sent no query about the lock
+    // at all.
     const isThisHoldSilent =
       run.traffic.lockQueriesOf(process, entered.at, exited?.at ?? run.entries.end).length === 0;
     const renewal =
@@ -115,11 +116,12 @@ export const stoppedRenewing = (loss: WatchedLoss, run: RunState): Accusation | 
     run.faults.disturbing(process, 'servers', from, change.at).length === 0 &&
     run.pauses.timePausedWithProxy(process, from, change.at) < unrenewedFor / 10 &&
     run.traffic.disconnectsOf(process, entered.at, change.at).length === 0;
-  // A key that expired well within one lease of its last renewal did not lack a renewal.
+  // If the key expired well within one lease of its last renewal, a missing renewal was not the
+  // cause.
   const expiredEarly = unrenewedFor < nearlyAll(run.lock.lease ?? run.lock.session ?? 0);
   if (!isUndisturbed || expiredEarly) return undefined;
-  // A lock may limit its renewals on purpose. So another hold must show that it renews more often,
-  // and sooner.
+  // A lock may limit its renewals on purpose. So an earlier hold must have sent the renewal that is
+  // missing here.
   const comparison = renewalOfEarlierHold(loss, renewals.length, run);
   if (!comparison) return undefined;
   const { renewal, isInTime } = comparison;

@@ -24,7 +24,6 @@ import {
   exchangeLine,
 } from './proof.ts';
 
-/** Whether the program reported the attempt itself. For an application it is only inferred. */
 const reportsItsAttempts = ({ asked, isInferred }: Turn): boolean =>
   asked !== undefined && !isInferred;
 
@@ -72,8 +71,9 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
   const isUnprovoked =
     reportsItsAttempts(turn) &&
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
-  // The holder normally gets time to react to a signal. But if it reported a further renewal, or
-  // finished its work, it got no signal. Then only the inaccuracy of the record is allowed for.
+  // The holder normally gets time to stop after its lock has told it of the loss. But if it
+  // reported a further renewal, or finished its work, it was never told. Then only the inaccuracy
+  // of the record is allowed for.
   const reportedRenewalAfterwards = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
   const finishedItsWork = isUnprovoked && turn.exited?.how === 'done';
   const timeToReact = finishedItsWork ? 0 : REACTION_TIME;
@@ -132,8 +132,8 @@ const innerRelease = (hold: Hold, run: RunState): Accusation | undefined => {
   ) {
     return undefined;
   }
-  // The deletion must be what left this hold without a key, and must come from this turn. Another
-  // entry might have carried the hold, and another turn of the process might have sent the
+  // The deletion must be what left this hold without a key, and must come from this turn. The
+  // holder might have entered on another entry, and another turn of the process might have sent the
   // deletion.
   const deletedAllEntries = run.entries
     .ofTurn(turn, from, entered.at)

@@ -37,7 +37,10 @@ import { unnoticedGrant } from './unnoticed-grant.ts';
 const creatingTurnsOf = (entry: Entry, run: RunState): Turn[] =>
   run.turns.ofOwner(entry, entry.created.earliestAt);
 
-/** The lines of a proof that show how the turn ended: its last query, and its exit or death. */
+/**
+ * The lines of a proof that show how the turn ended: its last query that changed nothing, and its
+ * exit or death.
+ */
 const endLinesOf = (turn: Turn | undefined, before: Nanos, run: RunState): Accusation['proof'] => {
   if (!turn) return [];
   const lastQuery = run.traffic
@@ -173,7 +176,8 @@ const blockingEntryOf = (stall: Stall, run: RunState): Entry | undefined => {
  */
 const isEndless = (entry: Entry, { from, to, turns: [waiter] }: Stall, run: RunState): boolean => {
   if (entry.created.ephemeral || lastWrite(entry, to).ttl !== undefined) return false;
-  // An application may go on with other keys, so that the test never has to give up on it.
+  // The test may never give up on an application, which can go on with other keys. So for an
+  // application, the stall alone is enough.
   const mayBeSlow = !waiter.isInferred && run.stallWaits.mayBeSlow(waiter.process, from);
   return !mayBeSlow && !wasTakenOver(entry);
 };

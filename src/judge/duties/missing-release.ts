@@ -51,17 +51,15 @@ const wasHindered = (
   const isLinkWorking = sent.some(
     ({ at, reply }) => at > leftAt && reply && !reply.error && reply.at + REACTION_TIME < entry.to,
   );
-  // Two kinds of fault do not excuse a missing release: a cancellation, after which the program
-  // repeats its release, and a slow link that has carried a later query in time.
+  // Two kinds of fault do not excuse a missing release: a cancellation, since the program must then
+  // repeat its release, and a slow link that has carried a later query in time.
   const hinders = ({ cancels, delaysLinks }: FaultEffects): boolean =>
     !cancels && !(delaysLinks && isLinkWorking);
-  // A connection that the client has closed by itself, without any fault, is no excuse.
+  // A closed connection is an excuse only if a fault may have closed it, and not the client itself.
   const heldSince = Math.min(entry.from, entered.at);
   const lostConnection =
     run.traffic.disconnectsOf(process, heldSince, entry.to).length > 0 &&
     run.faults.disturbing(process, 'servers', heldSince - BUSY_DELAY, entry.to).length > 0;
-  // The release is excused by a hindering fault just after the holder left, by a lost connection,
-  // or by the death of the process.
   return (
     run.faults
       .disturbing(process, 'servers', leftAt, leftAt + REACTION_TIME)

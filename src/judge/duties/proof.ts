@@ -20,7 +20,6 @@ import type { Finding } from '../../model/verdict.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
 import { sqlAdvice } from './sql-advice.ts';
 
-/** A proof shows at most this many faults, the latest ones. */
 const FAULTS_SHOWN = 2;
 
 /** Names the key that changed, or its part (`entry`), such as a field or a place in a queue. */
@@ -34,7 +33,8 @@ export const exchangeLine = (
   { at, line, by, node, text, reply, changes: [change] }: Exchange,
   remark?: string,
 ): ProofLine => {
-  // The change shows when the query reached the server. So it tells a slow query from a slow reply.
+  // The change shows when the query reached the server. That separates a delay on the way there
+  // from a delay on the way back.
   const arrival =
     change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
   const delivery =
@@ -96,13 +96,12 @@ export const faultLine = ({ injectAt, injectLine, words }: FaultSpan): ProofLine
   text: words,
 });
 
-/** Empty unless the fault was healed by this time. */
+/** Empty unless the fault was healed by the time `by`. */
 export const healLine = ({ healedAt, healedLine, words }: FaultSpan, by: Nanos): ProofLine[] =>
   Number.isFinite(healedAt) && healedAt <= by
     ? [{ at: healedAt, line: healedLine, actor: 'test', text: `has undone "${words}"` }]
     : [];
 
-/** Empty if the turn has no recorded attempt. */
 export const askLine = ({ asker, asked }: Turn): ProofLine[] =>
   asked ? [{ ...asked, actor: asker, text: 'asks for the lock' }] : [];
 

@@ -108,7 +108,7 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     const end = watchedEnd(hold, run) ?? endByRival(hold, run);
     const signal = end && faults.shutdownOf(process, end.at);
     if (!end || !signal || hold.enterAt > signal.injectAt) continue;
-    // Another fault, of this process or of the servers, may have ended the lock.
+    // Another fault may have ended the lock. `disturbing` does not list the SIGTERM itself.
     if (faults.disturbing(process, 'servers', turn.from, end.at).length > 0) continue;
     // Work that SIGTERM has stopped may never report its end. So the holder must either have
     // finished, or do its work as a call to the work address, which sees how long that call is

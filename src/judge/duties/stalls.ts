@@ -80,7 +80,7 @@ export const stallsIn = (run: RunState): Stall[] => {
   // dead. That is no part of its stall.
   const endOf = ({ asker }: Turn): Nanos =>
     Math.min(run.entries.end, run.killedAtEnd.get(asker) ?? NEVER);
-  // A killed contender hinders nobody, so that fault takes no time here.
+  // A killed contender hinders nobody, so only the moment of the kill is excused.
   const faults = run.faults.all.map(({ kind, injectAt, healedAt }) => ({
     from: injectAt,
     to: effectsOf(kind).killsContender ? injectAt : healedAt,

@@ -63,7 +63,7 @@ const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
 const isRowWithoutEnd = ({ key }: Entry): boolean => lockNameOf(key)?.form === 'record';
 
 /**
- * The age from which a lock may take this entry for expired, counted from its owner's last write.
+ * The age from which a lock may regard this entry as expired, counted from its owner's last write.
  * To allow for error, that is only half of the known lease (`leastRemaining`). If the lease is
  * unknown, the entry is protected only for a moment (`RECORDING_LAG`).
  */
@@ -119,15 +119,17 @@ const prolongs = (change: Change, entry: Entry, run: RunState): boolean => {
   const { at, ttl } = entry.updates.findLast(({ line }) => line < change.line) ?? entry.created;
   if (ttl === undefined) return false;
   const newTtl = change.ttl ?? Number.POSITIVE_INFINITY;
-  // A waiter may give an expiry to a key that it found without one, just as the owner does.
+  // A waiter that finds a key without an expiry may set one as a repair, just when the owner sets
+  // its own.
   const mayBeRepair =
     entry.created.ttl === undefined &&
     !run.turns.ofOwner({ owner: change.by, key: entry.key }, change.earliestAt).some(wasHeld);
-  // The server ran this write later, and left no less time to live. That proves a new lease without
-  // comparing clocks.
+  // This write came later than the previous one, and set at least the same time to live. So the
+  // expiry has moved on, whatever the clocks say.
   const restartsLease = newTtl >= ttl && !change.adds && !mayBeRepair;
-  // Otherwise the two expiries are compared. For a row on PostgreSQL, it is enough that the expiry
-  // did not clearly move back. For any other key, it must clearly have moved on.
+  // Otherwise the old and the new expiry are compared, which are exact only to `CLOCK_ERROR`. For a
+  // row on PostgreSQL, it is enough that the expiry did not clearly move back. For any other key,
+  // it must clearly have moved on.
   const isPostgresLock = lockNameOf(entry.key) !== undefined;
   const margin = isPostgresLock ? -CLOCK_ERROR : CLOCK_ERROR;
   if (!restartsLease && change.at + millisToNanos(newTtl) < at + millisToNanos(ttl) + margin) {

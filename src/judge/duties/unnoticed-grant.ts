@@ -1,6 +1,6 @@
 /**
- * Finds a waiter that has set the free key without noticing, and then waits for its own key. A lock
- * may leave the key of an attempt to expire if a fault hid the reply, but here none did.
+ * Finds a waiter that has set the free key without noticing, and then waits for its own key. That
+ * is a bug only if no fault hid the reply. Otherwise a lock may leave such a key to expire.
  */
 
 import type { Entry } from '../../history/entries.ts';
@@ -50,7 +50,8 @@ export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefi
     locksEachPieceOfWork;
   if (!isPlainLock || owner === undefined || created.what !== 'created' || created.queued)
     return undefined;
-  // An empty reply is what a lock takes for a refusal, as with the `nil` of GETSET.
+  // The query set the key, and yet got a prompt reply that looks like a refusal. For example,
+  // GETSET answers `nil` when it creates a key.
   if (!exchange?.reply?.refused || exchange.reply.at - exchange.at > REACTION_TIME)
     return undefined;
   if (to - from < BUSY_DELAY || wasHindered(entry, to, run)) return undefined;

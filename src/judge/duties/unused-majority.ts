@@ -44,7 +44,7 @@ const outageOf = (process: string, { from, to }: TimeSpan, run: RunState): Outag
     : undefined;
 };
 
-/** Whether the server answered the query for this key at once, and the key then expired. */
+/** Whether the query that created this entry was answered at once, and the entry later expired. */
 const wasLeftToExpire = ({ created, ended }: Entry): boolean => {
   const { exchange } = created;
   const isPrompt = exchange?.reply !== undefined && exchange.reply.at - exchange.at < REACTION_TIME;
@@ -209,7 +209,8 @@ export function* useMajority(run: RunState): Generator<Accusation | undefined> {
     processes.flatMap((process) => stalledOutageOf(process, at, run) ?? []),
   );
   const abandoned = outages.flatMap((outage) => needsEveryServer(outage, run) ?? []);
-  // The keys of an abandoned attempt expire too, which is no second bug.
+  // An attempt that gives up may leave its keys to expire, which the rules below would report as a
+  // second bug.
   if (abandoned.length > 0) return yield* abandoned;
   for (const turn of run.turns.all) if (turn.asked) yield unusedMajorityOf(turn, run);
   for (const outage of outages) yield waitsForSilentServers(outage, run);

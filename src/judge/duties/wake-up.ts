@@ -70,7 +70,7 @@ const openingOf = (
     .ofKey(key, since, to - RECORDING_LAG)
     .filter((entry) => !isOfOtherPermit(entry));
   const lastsToEnd = (entry: Entry): boolean => entry.to >= to - RECORDING_LAG;
-  // Permits are not always granted in the order of a queue, so any other waiter may have been due.
+  // Permits are not always granted in the order of a queue, so any other waiter may have been next.
   if (
     run.contract.permits &&
     entries.some((entry) => entry.owner !== process && lastsToEnd(entry))
@@ -123,7 +123,6 @@ const allowedWaitOf = (
   // A waiter that was certainly notified of the release gets less time than a waiter that must
   // poll.
   const wasNotified =
-    // Another contender's entry was deleted by a query.
     lastBlocker?.ended?.what === 'deleted' &&
     lastBlocker.ended.by !== undefined &&
     lastBlocker.owner !== process &&
@@ -163,7 +162,8 @@ const neverGranted = (
   // An `unready` server, such as one that is loading its data, can grant the lock to nobody.
   const errors = sent.filter(({ reply }) => reply?.error && reply.errorKind !== 'unready');
   const last = errors.at(-1);
-  // The asker has recovered from an error if the same query has worked since.
+  // When each shape of query last succeeded before the last error. The asker has recovered from any
+  // errors before that, so they do not count.
   const workedAt = new Map(
     sent.flatMap(({ shape, at, reply }) =>
       reply && !reply.error && at < (last?.at ?? 0) ? [[shape, at]] : [],

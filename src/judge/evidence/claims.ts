@@ -18,7 +18,10 @@ import { exchangeLine } from '../duties/proof.ts';
 
 /** A claim may need several queries, such as a SELECT … FOR UPDATE and an UPDATE. */
 const QUERIES_SHOWN = 3;
-/** These commands frame a claim, and say nothing about it. */
+/**
+ * These commands only set up or end a connection, a transaction or a statement, so they claim
+ * nothing.
+ */
 const FRAMING =
   /^(?:BEGIN|START|COMMIT|ROLLBACK|SAVEPOINT|RELEASE|MULTI|SCRIPT LOAD|connect|prepare)\b/;
 

@@ -1,7 +1,7 @@
 /**
  * Adds to a finding what the recorded queries say about it. A finding about a job gets the queries
- * with which each instance claimed that job. It also gets the errors that a server kept returning
- * meanwhile, and so does a stall. Any failure without a proof gets the faults, and each instance's
+ * with which each instance claimed that job. Findings about a job or a stall get the errors that a
+ * server kept returning meanwhile. Any failure without a proof gets the faults, and each instance's
  * last commands and last printed error.
  *
  * This is done after the verdict, and changes none. The new lines join the proof of a breach. Any
@@ -150,7 +150,10 @@ export class Evidence {
     );
   }
 
-  /** The time that a finding is about. A stall without times began with the last hold before it. */
+  /**
+   * The time span that a finding is about. If a stall has no `from`, it counts from the last hold
+   * before it.
+   */
   #timeOf(
     { from, to, lines, contenders }: Finding,
     attempts: readonly JobAttempt[],

@@ -112,13 +112,16 @@ export const remedyOf = (
   // A missing precaution explains the failure, whether or not there is also a bug.
   if (remedy.precaution) return remedy;
   const charges = findingsChargedToLock(judged, facts);
-  // Nothing is held against the lock, so no cause is missing.
   if (charges.length === 0) return remedy;
-  // Any other advice says that the lock has a bug, so the history must prove one.
+  // Advice that names no precaution implies a bug, so it is given only if the history proves one.
   return provesBug(charges, facts) ? remedy : { causeUnknown: true };
 };
 
-/** The missing precaution that the run as a whole shows, without a look at one overlap. */
+/**
+ * The missing precaution that the run as a whole shows. In the order of the code: the lock failed
+ * only after the test had moved a contender's clock; it was left to expire after failed work; or a
+ * job was repeated while an instance that was cut off from its servers still worked on it.
+ */
 const precautionOfRun = (
   mistake: string,
   checks: readonly CheckResult[],

@@ -40,8 +40,8 @@ export const describeApplicationOverlap = (
 };
 
 /**
- * A run picks one hold to test, and aims its fault at that. `values` come from the check
- * `coverage`:
+ * Explains a pass. A run picks one hold to test, and aims its fault at that. `values` come from the
+ * check `coverage`:
  * - `holder`, `key`, `line`: whose hold it was, on which key, and its first line in the history.
  * - `end`, `stayMillis`: how it ended (see `sentenceByEnd`), and how long it lasted.
  * - `takeoverMillis`: the time from its end until another instance entered, if one did.

@@ -2,6 +2,9 @@
  * Writes the sentences that explain how a failover let two holders in. For example: "Replication
  * was cut at 0.50 s, so the key never reached redis-2. redis-1 went down at 0.90 s. redis-2 became
  * the primary without the key, and gave the lock to c2 at 3.10 s."
+ *
+ * `first` and `second` are the servers of the earlier and the later grant. A server is *stale* if
+ * it granted the lock after another had replaced it as the primary.
  */
 
 import { effectsOf } from '../../model/fault-kinds.ts';

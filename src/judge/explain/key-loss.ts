@@ -47,7 +47,11 @@ export const describeLostLock = (
   ];
 };
 
-/** One or two sentences for each way in which nodes lost the key. */
+/**
+ * One or two sentences for each way in which nodes lost the key. A clock is `stepped` by a fault,
+ * and `reset` afterwards. A key is `gone` if no fault explains its loss. A loss in a restart
+ * `isPresumed` if a query may have removed the key instead.
+ */
 export const describeKeyLosses = (
   losses: readonly KeyLoss[],
   { grant: { contender } }: Holder,

@@ -93,7 +93,7 @@ export const describeBreachedOverlap = (
   if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
   if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
-  // `breach` is a finding. Its field `breach` names the bug, and its last contender is the victim.
+  // The last contender of a breach is its victim.
   const enteredWithoutGrant = breach.breach !== undefined && isUngranted(breach.breach);
   const harmedFirstHolder = breach.contenders.at(-1) === inside.contender;
   if (enteredWithoutGrant || !harmedFirstHolder) {
@@ -140,7 +140,6 @@ const describeEarlierGrant = (
     : describeGrant(earlier, narrator);
 };
 
-/** What happened after the earlier grant. */
 const describeSequel = (
   finding: DiagnosedOverlap,
   cause: CauseWithGrants & Holders,
@@ -288,7 +287,6 @@ const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): str
     : [...removalSentences, describeLongHold(cause, narrator)];
 };
 
-/** Says so if the first holder learnt of its loss only after the second had got the lock. */
 const describeLateSignal = (
   { earlier: { hold }, later }: CauseOfKind<'overrun'>,
   { at }: Narrator,

@@ -90,13 +90,13 @@ export const describePass = (
   ];
 };
 
-/** What the lock did under the faults. */
 const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
   const { facts, at } = narrator;
   const { survived } = passFacts.survivedFaults;
   const { longest: blocked } = passFacts.deadWaiters;
   const { leftInTime, refusals } = passFacts;
-  // `kills` is set only for an `unseen` lock. The sentences about the kills cover the refusals too.
+  // `kills` is set only for a lock that the servers do not show. Its sentences also mention the
+  // `refusals`, which are the times at which the lock granted nothing during a fault.
   const kills = survivedKills(passFacts, facts);
   const refusal = kills ? undefined : refusals.at(-1);
   const sentences: string[] = [];

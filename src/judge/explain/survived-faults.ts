@@ -58,7 +58,8 @@ const hadKey = (
   when: Nanos,
   isReplicatedQuorum: boolean,
 ): boolean => {
-  // An extension that would still run at `when` counts only if this node has applied it.
+  // The last extension that is valid on this node. One that the node has missed does not keep its
+  // key alive, and is skipped, unless it had ended by `when` anyway.
   const lastExtension = extensions.findLast(
     (extension) => extension.end <= when || isReplicatedQuorum || hasExtended(extension, node),
   );
@@ -95,7 +96,10 @@ const newSurvivedFault = (grant: Grant, since: Nanos, { servers }: RunState): Su
 });
 
 export class SurvivedFaults {
-  /** The first survived fault during which others wanted the lock, if any. */
+  /**
+   * The holder that is being followed, and what it has survived. If its `attempts` stay 0, no rival
+   * has tested the lock.
+   */
   survived: SurvivedFault | undefined;
   readonly #run: RunState;
 

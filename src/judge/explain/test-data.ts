@@ -13,7 +13,7 @@ const describeLostUpdates = (
   checks: readonly CheckResult[],
   fenced: boolean | undefined,
 ): string[] => {
-  // If the resource checks fencing tokens, a wrong token of these two holders explains the loss.
+  // If the ledger checks fencing tokens, a wrong token of these two holders explains the loss.
   const tokenFindings = checks.find(({ name }) => name === 'fencing')?.findings ?? [];
   const wrongToken = tokenFindings.find(({ contenders }) =>
     overlap.contenders.every((name) => contenders.includes(name)),

@@ -82,9 +82,9 @@ export interface SurvivedKills {
 }
 
 /**
- * Undefined unless the lock is `unseen` on its servers, and a kill tested it. Each kill belongs to
- * a `step` of the scenario. In such a step, either the kill began while somebody held the lock
- * (`stepsWithHolder`), or the test waited for a holder and the lock granted nothing (`refusals`).
+ * Undefined unless the lock is `unseen` on its servers, and a kill tested it. Before a kill, the
+ * test waits for a holder. If one came, the kill's step is in `stepsWithHolder`. If the lock
+ * granted nothing, the step is in `refusals`.
  */
 export const survivedKills = (
   { stepsWithHolder, refusals }: PassFacts,

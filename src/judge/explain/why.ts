@@ -88,8 +88,8 @@ export const explainOverlap = (
   // finding.
   const isMainFailure = unexpected.includes(overlap) && otherBreaches.length === 0;
   const worstFinding = isMainFailure ? undefined : worseFindings[0];
-  // The overlap's own sentence leads over from the worse findings. For a semaphore or the like, it
-  // also says why these holders were too many.
+  // After other findings, the overlap must be stated before it is explained. For a semaphore or the
+  // like, its text also says why these holders were too many.
   const statesOverlap = worseFindings.length > 0 || !hasOneHolder(narrator.facts.run.contract);
   return {
     outcome: [
@@ -156,7 +156,10 @@ const mostImportant = (
     .map(({ finding }) => finding.text)
     .filter((text, index, all) => all.indexOf(text) === index);
 
-/** Unexpected findings that matter more than this overlap, without its consequences. */
+/**
+ * Unexpected findings that matter more than this overlap. The overlap's own consequences, such as a
+ * lost update, are left out.
+ */
 const worseThan = (overlap: Finding, judged: JudgedChecks): string[] => {
   const { unexpected } = judged;
   const isOverlapUnexpected = unexpected.includes(overlap);

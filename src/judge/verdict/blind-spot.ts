@@ -56,9 +56,9 @@ export class BlindSpot {
   }
 
   /**
-   * The check's result without what the blind spot makes unreliable. Call it after `keepReliable`
-   * has seen the breaches. If the holds come from the queries, so does everything that the checks
-   * find.
+   * The check's result without what the blind spot makes unreliable. Pass the run's breaches to
+   * `keepReliable` first, because a dropped breach changes the result for `coverage`. The findings
+   * of the other checks rest on the holds, so they are filtered only if holds may be missing.
    */
   reliablePartOf<C extends CheckResult>(check: C): C {
     // The check `coverage` says whether the run tested anything, so it is the one that makes the

@@ -39,8 +39,8 @@ export const isExpected = (
   const acceptedFor = ({ withoutFault }: Finding): readonly Violation[] =>
     withoutFault ? [] : (accepted?.violations ?? []);
 
-  // A lock that is required to fail may have any breach on the way. Otherwise a breach is covered
-  // only by its full name, with its class.
+  // If the scenario requires a violation, every breach is expected too. Otherwise the expectation
+  // must name the breach in full: `release:foreign-delete` covers it, but `release` does not.
   if (finding.breach) {
     const namedViolations = [...allowed, ...acceptedFor(finding)];
     return (

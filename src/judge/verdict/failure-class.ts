@@ -20,8 +20,9 @@ export type FailureClass = (typeof FAILURE_CLASSES)[number];
 /** Whether the run failed in a way that its scenario does not expect. */
 export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean => {
   if (asExpected) return false;
-  // A violation is real even if an error cut the run short and set the exit code. The code
-  // `inconclusive` means that the violations were all allowed, and that a required one is missing.
+  // A violation is real even if an error cut the run short and set the exit code. The exception is
+  // the exit code `inconclusive`, which here means that the violations were all allowed, and that a
+  // required one is missing.
   if (verdict === 'violated') return exitCode !== EXIT.inconclusive;
   // With any other exit code, an error of the test may be what made the lock unavailable.
   return verdict === 'unavailable' && exitCode === EXIT.unavailable;

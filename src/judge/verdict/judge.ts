@@ -189,8 +189,9 @@ const isExplainedByStall = (
 };
 
 /**
- * An unexpected violation or breach always counts. An expected one counts only if nothing makes the
- * run inconclusive.
+ * The order matters. An unexpected violation always counts. An outage with an unexpected breach
+ * counts even in an inconclusive run, since the breach has its own proof. Any other failure counts
+ * only if the run is conclusive.
  */
 const verdictOf = ({
   violations,
@@ -217,17 +218,14 @@ const exitCodeOfViolation = (
   if (observed.unexpected.length > 0) return EXIT.violated;
   if (!hasRequiredViolations(observed.violations, expectation)) return EXIT.inconclusive;
   // An expected violation does not excuse a missed threshold or a breach, unless the lock may also
-  // be unavailable.
+  // be unavailable. But a scenario that requires a violation expects every breach.
   const hasOutageBreach =
     observed.outages.some(({ breach }) => breach) && !requiresViolation(expectation);
   const hasOutage = checks.some(isMissedThreshold) || hasOutageBreach;
   return hasOutage && !observed.mayBeUnavailable ? EXIT.unavailable : EXIT.asExpected;
 };
 
-/**
- * `expectation` decides between success and failure. A run that lacks an expected failure is
- * inconclusive.
- */
+/** A run that lacks an expected failure is inconclusive. */
 const exitCodeOf = (
   verdict: Verdict,
   observed: Observations,

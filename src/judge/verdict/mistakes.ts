@@ -113,12 +113,14 @@ const correctedByCause = (
       .map(violationInWords);
     return mistakes.filter((name) => unrelatedToOverlaps.includes(name));
   }
-  // `grant` is the check that a lease has not ended when the lock is granted.
+  // Counting expired grants towards a majority is the mistake of the check `grant`: the lock was
+  // granted with a lease that had ended.
   if (hasExpiredVotes(overlap)) return ['grant', ...mistakes];
   const splitBrains = diagnosed.filter((finding) => finding.class === 'split-brain');
   const followsRestart =
     splitBrains.length > 0 && splitBrains.every(({ cause }) => wasLostInRestart(cause, facts));
-  // The check `ledger` finds lost updates, which follow from the overlaps.
+  // Overlaps after a restart of the only server are limits, and so are the lost updates (`ledger`)
+  // that follow from them.
   const hasNoOtherMistake = mistakes.every(
     (name) => name === 'mutual-exclusion:split-brain' || name === 'ledger',
   );

@@ -64,7 +64,6 @@ export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): N
 export class HttpClient {
   readonly #context: LockContext;
   readonly #options: HttpClientOptions;
-  /** The index of the current server. */
   #current = 0;
 
   constructor(context: LockContext, options: HttpClientOptions) {

@@ -52,7 +52,8 @@ export const mergeEvents = async (
 };
 
 /**
- * Passes on the cursor's next event, and the following ones of its batch up to the time `limit`.
+ * Passes on the cursor's next event, and the following ones of its batch up to the time `limit`. A
+ * batch has one array for each field of its events, and stores types and names as numbers.
  */
 const emitUntil = (limit: number, cursor: Cursor, see: SeeEvent): void => {
   const { events, who: workerNames, key: lockNames } = cursor.batch;

@@ -51,9 +51,6 @@ export class TimeOrder {
   readonly #name: string;
   readonly #sortBy: 'line' | 'at';
   readonly #events = new EventColumns();
-  /**
-   * The time or line of the last event that was handed on. No later event can be sorted before it.
-   */
   #takenUpTo = Number.NEGATIVE_INFINITY;
   /** The highest time or line so far, whichever the events are sorted by. */
   #highestSortValue = Number.NEGATIVE_INFINITY;
@@ -154,7 +151,7 @@ export class TimeOrder {
 
   /**
    * The indexes of the events in sorted order. Events with the same time keep the order in which
-   * they were written. It also updates `isInOrder`, and rewrites late events.
+   * they were written. It also updates `isInOrder`, and turns late events into interrupts.
    */
   #sortedIndexes(): Uint32Array {
     const indexes = Uint32Array.from({ length: this.#events.count }, (_, index) => index);
@@ -191,7 +188,10 @@ export class TimeOrder {
     }
   }
 
-  /** Turns the event at `index`, which is older than the one at `before`, into an `interrupt`. */
+  /**
+   * Turns the late event at `index` into an `interrupt`. It gets the time of the worker's newest
+   * event (`before`), so that it is sorted after that one.
+   */
   #interrupt(index: number, before: number, by: Nanos): void {
     const { who, at, line, types } = this.#events;
     this.late ??= {

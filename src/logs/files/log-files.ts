@@ -189,7 +189,6 @@ class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
   readonly #unreadInput: AsyncIterator<Uint8Array>;
-  /** The file descriptor of the copy. */
   readonly #copy = unnamedFile();
   #copiedBytes = 0;
   readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());

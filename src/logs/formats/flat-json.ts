@@ -42,7 +42,10 @@ export class FlatJson {
    */
   readonly from: Int32Array;
   readonly to: Int32Array;
-  /** After a scan: whether the line has one of the watched fields. */
+  /**
+   * After a scan: whether the line has a watched field, which is one of which only the presence
+   * matters.
+   */
   hasWatched = false;
   readonly #watched: readonly Buffer[];
   /**
@@ -54,8 +57,8 @@ export class FlatJson {
 
   /**
    * @param names The fields whose values are wanted.
-   * @param watched Fields of which only the presence is reported, in lower case. They match in any
-   * case, and after a prefix such as `event.` or `_`.
+   * @param watched The names of the watched fields, in lower case. They match in any case, and
+   * after a prefix such as `event.` or `_`.
    */
   constructor(names: readonly string[], watched: readonly string[]) {
     this.#watched = watched

@@ -59,7 +59,10 @@ const stepIn = (line: string): Step | undefined => {
 
 export class JepsenReader implements LineReader {
   readonly #output: ReaderOutput;
-  /** The key is the process. */
+  /**
+   * By process. A release is reported only once its outcome is known, since that decides the type
+   * of its event.
+   */
   readonly #unansweredReleases = new Map<string, Step & LogMoment>();
   #line = 0;
 

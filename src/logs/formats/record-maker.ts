@@ -27,7 +27,10 @@ const PLACE_IN_CODE = /\.(?:go|py|rb|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|cs|php)
 /** A worker's name after a label, as in `on node 3` or `(instance: a)`. */
 const LABELLED =
   /\b(?:worker|node|thread|instance|pid|process|host|pod|client)(?:[ _-]?id)?:? +["'#[]?([\w.@:-]*\w)/i;
-/** `acquired lock orders at 10:15:02` is the line's own time. `expires 10:15:32` is not. */
+/**
+ * Matches the text between a statement and a time, if that is the time of the line itself. That is
+ * so in `acquired lock orders at 10:15:02`, but not in `expires 10:15:32`.
+ */
 const BEFORE_OWN_TIME = /^\W*(?:(?:at|time)\W+)?$/i;
 /** Matches text that ends with the name of a time field, such as `ts=`. */
 const TIME_PAIR = /(?:^|[\s,[])(?:time|timestamp|ts|t|at|when)="?$/i;
@@ -233,8 +236,9 @@ export class RecordMaker {
     // A message nested in the object or in a pair may have supplied the statement already.
     const statement = hasStatement(record) ? undefined : this.#findStatement(text);
     const isLineOfFile = path === '';
-    // A field such as `msg` is all message, so only a time at its very start is the entry's own. In
-    // a line of the file, the message begins after any time and level.
+    // A time counts as the entry's own if it stands before `messageFrom`. Without a statement, a
+    // field such as `msg` is all message, so the time must stand at its very start. Any other text
+    // may have its time anywhere before the first pair.
     const isAllMessage = !embedded && !isLineOfFile;
     const messageFrom = statement?.from ?? (isAllMessage ? 1 : firstPairAt);
     const time = this.#ownTime(text, messageFrom, statement);

@@ -3,8 +3,8 @@
  * replies, so this reader simulates them: a `SET … NX` counts as a grant if the key is free by
  * then.
  *
- * A token is the unique value that a client stores in the lock's key. A release is matched to its
- * holder by that token, since clients take their connections from a pool.
+ * A release is matched to its holder by its token, since clients take their connections from a
+ * pool.
  */
 
 import { millisToNanos, type Nanos } from '../../model/time.ts';
@@ -205,7 +205,7 @@ export class MonitorLogReader implements LineReader {
     if (current && current.until > moment.at) {
       if (current.who !== holder.who) return;
       // The presumed holder asks again, so it had not got the lock. Somebody else must have had it
-      // since before the log's first line.
+      // since before the log's first line. `undo` withdraws the `enter` that we reported.
       this.#reportEnd('undo', key, current.who, moment);
     } else if (current) {
       this.#noteLost(key, current);
@@ -256,7 +256,8 @@ export class MonitorLogReader implements LineReader {
     const renewingHolder = holder && tokens.includes(holder.token) ? holder : undefined;
     const isFree = !holder || holder.until <= moment.at;
     const set = findCommand('SET');
-    // A reentrant lock, such as Redisson's, is a hash in which a field counts its holder's entries.
+    // A reentrant lock, such as Redisson's, is a hash in which a field is named after the holder,
+    // and counts how often it has taken the lock.
     const [, , hashField = '', increment = '1'] = findCommand('HINCRBY', 'HSET') ?? [];
     if (findCommand('DEL', 'UNLINK')) {
       const hasCompared = findCommand('GET') !== undefined;

@@ -137,8 +137,9 @@ const disorderOf = (allLogs: JudgedLogs['logs']): Disorder | undefined => {
     return { why: 'untimed-logs', logs };
   }
   if (logsWithEvents.some(({ reading }) => reading.isPasted)) return { why: 'pasted' };
-  // The names of zones whose offset is unknown, and '' for all other times. `otherZone` and
-  // `otherEpoch` are set if later lines of a log differ from its first.
+  // Times in a zone of unknown offset, such as CST, can be compared only with times in that same
+  // zone. '' stands for all other times. `otherZone` and `otherEpoch` are set if later lines of a
+  // log differ from its first.
   const zones = new Set(
     logsWithEvents.flatMap(({ reading, otherZone }) =>
       [reading.firstTime?.unresolvedZone ?? ''].concat(otherZone ?? []),
@@ -274,7 +275,7 @@ const judgeInOrder = async (
     }),
     ...(ttl !== undefined && { ttl }),
   });
-  // All logs are read with the same sources, so the first log stands for all.
+  // All logs are read with the same known programs (`sources`), so the first log stands for all.
   const programs = readings[0]?.wording.sources ?? [];
   const analysis = new EventAnalysis(finder, programs, options, calendar, clockError);
   await mergeEvents(

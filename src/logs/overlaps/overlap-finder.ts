@@ -161,7 +161,6 @@ export class OverlapFinder {
   longest: LoggedOverlap | undefined;
   /** The handover with the shortest gap. */
   closest: Handover | undefined;
-  /** The number of holds. */
   holds = 0;
   /**
    * Two workers have had the same lock, one after the other or at once, and not both as readers.
@@ -215,9 +214,10 @@ export class OverlapFinder {
       loggedKey === '' && this.#options.hasNames ? this.#onlyKeyOf(who) : undefined;
     const key = inferredKey ?? loggedKey;
     const state = this.#stateOf(key);
-    // An `enter` without a name, of a worker that has one lock, is a second line about that grant.
+    // If a worker has exactly one lock, its `enter` without a name is only a second line about that
+    // grant.
     if (type === 'enter' && inferredKey !== undefined) return;
-    // A job that fails has left, and may then be retried.
+    // `failed` is an exit too, after which another `enter` is a retry.
     if (type === 'failed') state.hasFailed = true;
     if (type === 'enter') {
       this.#enter(state, who, key, line, until, shared);
@@ -278,7 +278,6 @@ export class OverlapFinder {
     else this.#vague.enter({ who, key, enter: line }, this.#keys.get(key)?.open ?? []);
   }
 
-  /** Call it after the last event. */
   end(): void {
     this.#doubtVagueHolds();
     for (const state of this.#keys.values()) {

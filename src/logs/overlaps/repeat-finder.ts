@@ -54,7 +54,6 @@ export class RepeatFinder {
   /** Starts in different periods that are at most this far apart are too close to call. */
   readonly #nearGap: Nanos;
   readonly period: Period;
-  /** By the name of the job. */
   readonly #latest = new Map<string, LatestRun>();
   /** The shortest time between two starts by the same worker, apart from bursts. */
   #shortestOwnGap = Number.POSITIVE_INFINITY;
@@ -103,8 +102,8 @@ export class RepeatFinder {
   }
 
   /**
-   * The most frequent job is the one whose longest gap is the smallest. Only jobs with at least
-   * `fewestGaps` gaps count. Undefined if there is none.
+   * The longest gap of a job is an upper bound for its interval, so this returns the smallest such
+   * bound. Only jobs with at least `fewestGaps` gaps count. Undefined if there is none.
    */
   longestGapOfMostFrequent(fewestGaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;

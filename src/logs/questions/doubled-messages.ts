@@ -23,8 +23,8 @@ const MOST_TRIED = 6;
 const MOST_BYTES = 8 << 20;
 const MOST_PROPOSED = 2;
 /**
- * If a log has more distinct messages than this, one that came twice without a regular schedule may
- * be about anything.
+ * A doubled message that neither shows a schedule nor mentions a job is proposed only if the log
+ * has at most this many distinct messages.
  */
 const FEW_MESSAGES = 3;
 

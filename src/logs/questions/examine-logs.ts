@@ -54,7 +54,8 @@ const questionToSettle = async (
     // A job was delivered twice. Only further log lines can show whether it ran twice, so no option
     // helps.
     if (judged.redelivery) return onlySuggesting([]);
-    // `sentTwice` also offers to keep judging by ID, which would not settle the verdict.
+    // `sentTwice` looks for one job under several IDs. Its suggestion to keep judging by ID is
+    // dropped, since that would not settle the verdict.
     const { suggestions } = await sentTwice(files, options, groupField);
     return onlySuggesting(suggestions.filter(({ answer }) => answer.key === groupField));
   }

@@ -17,7 +17,6 @@ const EXIT = wordSet(`
   succeeded end ends ended ending stopped stopping stop lost losing demoted demoting resigned resigning revoked stepping stepped exiting exited
   exit gave leaving left longer relinquished relinquishing`);
 const HOLDS = wordSet('still renewed renewing extended refreshed heartbeat holding holds remains');
-/** Words for the worker that has the lock, and (below) for the others. */
 const HOLDER = wordSet('leader leading master primary active');
 const NON_HOLDER = wordSet('follower standby backup secondary passive slave replica');
 /** Words which say that the action failed, was skipped or is only being tried. */
@@ -136,7 +135,7 @@ const topicOf = (words: readonly string[], meaning: Hints['meaning']): Hints['to
 };
 
 export const hintsIn = (text: string): Hints => {
-  // A remark in brackets, such as `(attempt 2)`, does not change what happened.
+  // A remark in brackets is cut off, since `(attempt 2)` would suggest that nothing has happened.
   const words = wordsIn(text.replace(/(?<=\w \w+) \(.*/, ''));
   const meaning = meaningOf(words);
   const topic = topicOf(words, meaning);

@@ -21,7 +21,6 @@ import {
   withoutGuessedPasses,
 } from './suggest-options.ts';
 
-/** What the report asks the user, if anything. */
 export interface Question {
   /**
    * The messages of the logs, those likeliest to be lock events first. Empty if the user is not
@@ -90,7 +89,8 @@ const messageQuestion = async (
   const programRunsJobs = judged.logs[0]?.reading.wording.sources.some(
     ({ kind }) => kind === 'schedule' || kind === 'jobs',
   );
-  // The options for which the proposal differs from how the messages are read already.
+  // Those of `enter`, `exit` and `holds` for which a message is proposed that is not yet read that
+  // way.
   const newChanges = ASKED_CHANGES.filter((change) =>
     proposed?.[change]?.some((shape) => shape.change !== change),
   );

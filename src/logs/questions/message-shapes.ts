@@ -57,8 +57,8 @@ const PART = /"[^"\s]{1,200}"[.,:;]?|'[^']{1,200}'[.,:;]?|\p{Script=Han}+|[^\s\p
 
 /**
  * The words of the message itself, after the time, the level, the thread and the logger. It finds
- * the first two words in a row, or the first word that hints at a lock event, and goes back from
- * there to the end of the line's header.
+ * the first two adjacent words of plain letters, or the first word that hints at a lock event, and
+ * goes back from there to the end of the line's header.
  */
 const messageWords = (text: string, time: string | undefined): string[] => {
   const timeFrom = time === undefined ? -1 : text.indexOf(time);

@@ -81,8 +81,8 @@ export const doublingIn = (gaps: readonly Nanos[], workerCount: number): Doublin
     gap !== undefined && gap < (pause ?? Number.POSITIVE_INFINITY);
   const longestShortGap = sorted.findLast(isShort);
   // Three workers that each start the same scheduled run make only two short gaps in a row. So as
-  // many short gaps in a row as there are workers show the job's normal pace, unless the first gap
-  // is a second or less.
+  // many short gaps in a row as there are workers show the job's normal pace, and no duplicates. A
+  // series that begins with a gap of a second or less is not taken for a pace.
   const paceLength = Math.max(2, workerCount);
   const hasPace = gaps.some(
     (gap, at) =>

@@ -57,7 +57,8 @@ export const isWorkerAt = ({ parts }: MessageShape, at: number): boolean =>
 
 /**
  * The indexes of the variable parts that have some of these values, those with the most first. The
- * first part is left out, since the first word of a line is found without a slot.
+ * first part is left out, since it needs no slot: a word before the statement becomes a field of
+ * the record anyway.
  */
 const partsWith = (shape: MessageShape, values: ReadonlySet<string>): number[] => {
   const countAt = (at: number): number =>

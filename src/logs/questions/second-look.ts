@@ -79,7 +79,7 @@ const repeatsOfScheduler = async (
   const repeats = (triedPeriods?.judged ?? (await judgeWithAnswer(files, options, { source })))
     ?.repeats;
   // If a lock was judged, only a repeat by another worker speaks against it. If jobs were judged,
-  // the verdict says nothing about the scheduler, and any second start counts.
+  // the verdict says nothing about the scheduler, so a repeat by the same worker counts too.
   const wasLockJudged = judged.logs[0]?.reading.wording.sources.every(
     ({ kind }) => kind !== 'jobs',
   );

@@ -157,7 +157,7 @@ export const settlingSuggestions = (
     : [];
 };
 
-/** Joins `first` with each of the `followUps`. If there are none, it stands alone. */
+/** Joins `first` with each of the `followUps`, so that one command has the options of both. */
 export const combineWithEach = (
   first: Suggestion,
   followUps: readonly Suggestion[],

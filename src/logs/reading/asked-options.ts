@@ -216,7 +216,8 @@ const matcherOf = (change: AskedChange, typed: string): Matcher => {
 
 /**
  * Tries a matcher on an entry. `event=acquired` compares a field if the entry has one of that name.
- * A template is tried on the decoded message first, since the raw entry may escape its quotes.
+ * A template is tried on the decoded message first, such as the value of `msg` in a line of JSON,
+ * since the raw entry may escape its quotes.
  */
 const matchIn = (matcher: Matcher, record: LogRecord, text: string): Match | undefined => {
   const { option, pattern, field } = matcher;
@@ -227,7 +228,6 @@ const matchIn = (matcher: Matcher, record: LogRecord, text: string): Match | und
       : undefined;
   }
   const message = record[ADDED.text] ?? text;
-  // `message` is the decoded part of the entry, such as the value of `msg` in a line of JSON.
   const [first, second] = matcher.isTemplate ? [message, text] : [text, message];
   const match =
     matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));

@@ -24,7 +24,7 @@ export const changeIn = (record: LogRecord, field: string): LoggedChange | undef
 
 /**
  * The change that an entry states. Vague words are ignored if the log has explicit words for the
- * same change.
+ * same change: in a log that says `lock acquired`, `got request` is no `enter`.
  */
 export const lockChangeIn = (
   record: LogRecord,

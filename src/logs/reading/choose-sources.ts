@@ -36,8 +36,8 @@ const hasOwnLockMessages = (logs: readonly SampledLog[], hasLeader: boolean): bo
 };
 
 /**
- * A lock is judged before the jobs that it guards. Of sources of jobs only the first is judged,
- * since one job may be logged by two layers, such as Active Job and Sidekiq.
+ * A lock is judged instead of the jobs that it guards. If there are only sources of jobs, just the
+ * first is judged, since one job may be logged by two layers, such as Active Job and Sidekiq.
  */
 const preferred = (recognised: readonly LogSource[]): readonly LogSource[] => {
   const locks = recognised.filter(({ kind }) => kind === 'lock' || kind === 'leader');

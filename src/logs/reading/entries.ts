@@ -35,7 +35,6 @@ export interface Wording {
   readonly plainLocks?: readonly string[];
 }
 
-/** Whether the verdict is about the messages of a source, such as Patroni. */
 export const judgesKnownProgram = ({ plainLocks }: Wording): boolean => plainLocks !== undefined;
 
 export interface EntryOptions {

@@ -141,7 +141,10 @@ export class FlatReader implements LineReader {
     this.#options.generalReader.end?.();
   }
 
-  /** Whether the line must go to the general reader. */
+  /**
+   * Whether the line must go to the general reader. A lock event must if it has one of `QUALIFIERS`
+   * as a field (`hasWatched`).
+   */
   #needsRecord(type: number, hasKey: boolean): boolean {
     const isLockEvent = type < QUALIFIED;
     if (isLockEvent) return this.#json.hasWatched;

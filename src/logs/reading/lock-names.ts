@@ -38,7 +38,8 @@ export const stemOf = (name: string): string => /^(?![a-f]*\d)\W*[a-z]+/i.exec(n
  * field does.
  */
 export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
-  // Some programs do not say which lock they release.
+  // The `enter` lines are the best evidence, since some programs do not say which lock they
+  // release.
   const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter');
   // Lines about leadership, such as `became leader`, name no lock either.
   const notAboutLeadership = enters.filter(({ record }) => record[ADDED.leading] === undefined);

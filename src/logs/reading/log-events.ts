@@ -53,8 +53,8 @@ export interface LogSummary {
    */
   readonly otherEpoch?: Epoch;
   /**
-   * The unresolved zone name of some times, if it is not that of the first one. Empty if they have
-   * none.
+   * Set if some time differs from the first in its `unresolvedZone`, a name of unknown offset such
+   * as CST. Empty if only the first has such a name.
    */
   readonly otherZone?: string;
   /** Whether the log has dates such as 03/04/2026, in which day and month may be swapped. */

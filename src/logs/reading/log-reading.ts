@@ -236,8 +236,8 @@ const checkAsked = (asked: AskedOptions, logs: readonly SampledLog[]): void => {
 };
 
 /**
- * Finds one field map, or two if two programs write to the logs, each in its own way. If the second
- * way has the same workers, one program says the same thing twice, and only the first way counts.
+ * Finds one field map, or two if two programs write to the logs, each in its own way. If both field
+ * maps find the same worker, one program logs each event twice, and only the first map is kept.
  */
 const fieldMapsOf = (logs: readonly SampledLog[], context: Context): FieldMap[] => {
   const first = fieldMapOf(logs, context);

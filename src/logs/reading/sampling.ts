@@ -155,7 +155,7 @@ export const sample = async (
   const lines = new LogLines(
     file.name,
     (bytes, from, to, end) => {
-      // A chunk has many more lines than the sample needs.
+      // The loop below can stop only after a whole chunk, so the surplus lines are skipped here.
       if (seen.explicit < SAMPLES_PER_WORDING) reader.see(bytes, from, to, end);
     },
     hasPatterns(wording),

@@ -15,8 +15,8 @@ const TIME_FIELD_NAMES =
     ' ',
   );
 /**
- * A field such as `created_at` may say when a job was created. That time is earlier than the line's
- * too, and so could be mistaken for the time of writing.
+ * A field such as `created_at` may say when a job was created. Like the time of writing, that is
+ * earlier than the shipper's time, so the two could be confused.
  */
 const CREATION_FIELD = /creat/i;
 

@@ -39,8 +39,8 @@ export interface LogSource extends Partial<Readonly<Record<MessageKind, readonly
    */
   readonly kind: (typeof SOURCE_KINDS)[number];
   /**
-   * A field that groups keys, such as the class of a job. The log cannot say whether a group may
-   * run side by side.
+   * A field that groups keys, such as the class of a job. The log cannot say whether the jobs of
+   * one group may run at the same time.
    */
   readonly group?: string;
   /**

@@ -131,7 +131,6 @@ const UNITS: readonly { readonly digits: number; readonly nanos: Nanos }[] = [
 const EARLIEST_SECONDS = 1.2e9;
 const LATEST_SECONDS = 4.1e9;
 
-/** Where in a line its time stands. */
 export interface TimeInText {
   readonly from: number;
   readonly to: number;
@@ -140,7 +139,10 @@ export interface TimeInText {
 /** A time is looked for only this far into a line. One further right belongs to the message. */
 const SEARCHED_CHARACTERS = 200;
 
-/** Reads the times of one log. It remembers how the first ones are written. */
+/**
+ * Reads the times of one log. Pass them in the order of their lines, since earlier times decide the
+ * unit, the order of day and month, and the day of a time without a date.
+ */
 export class LogTimes {
   readonly #zone: string | undefined;
   /**

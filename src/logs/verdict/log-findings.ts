@@ -48,7 +48,6 @@ export class LogWords {
     const who =
       first.who === second.who ? `twice by ${first.who}` : `by ${first.who} and by ${second.who}`;
     const by = first.who === '' ? '' : `: ${who}`;
-    // `EVER` is the period of a job with its own ID, which may succeed only once.
     if (repeats?.period === EVER) {
       return `${keyInWords(key)} succeeded twice${by} (${this.#whereAll([first.enter, second.enter])}).`;
     }
@@ -188,8 +187,6 @@ export class LogWords {
     const { clockError } = this.#judged.chronology;
     const who = first.who;
     const key = ofKey(first.key, '');
-    // Places such as `line 7`: where the first hold began, where the second began, and where the
-    // first ended.
     const [enter, secondEnter, exit] = [first.enter, second?.enter, first.exit].map((line) =>
       line ? this.where(line) : '',
     );

@@ -246,7 +246,10 @@ const unnamedLockDoubt = (judged: JudgedLogs): string | undefined => {
   );
 };
 
-/** Whether a Redis command with an unknown effect touched the lock of this overlap. */
+/**
+ * Whether a Redis command with an unknown effect touched the lock of this overlap. `doubtsOf` then
+ * reports that command instead.
+ */
 const hasUnknownCommand = ({ logs }: JudgedLogs, { holds }: LoggedOverlap): boolean =>
   logs.some((log) => log.unknownCommands.has(holds[0]?.key ?? ''));
 
@@ -258,7 +261,7 @@ const HALF_YEAR = 183 * DAY;
 
 /**
  * When summer time ends, one hour comes twice. Two holds with the same times may then have been an
- * hour apart.
+ * hour apart. Such an overlap is dropped, and `doubtsOf` reports the hour instead.
  */
 const isInRepeatedHour = ({ logs }: JudgedLogs, { from, to }: LoggedOverlap): boolean =>
   logs.some(
@@ -505,7 +508,6 @@ const passInWords = (judged: JudgedLogs, words: LogWords): string[] => {
       ? [`${onlyWorker} is the only worker in these logs. If there are others, add their logs.`]
       : []),
   ];
-  // `EVER` is the period of jobs with their own IDs, each of which may succeed only once.
   if (repeats?.period === EVER) {
     return [`${plural(finder.holds, 'job')} succeeded, and none of them twice.`, ...caveats];
   }

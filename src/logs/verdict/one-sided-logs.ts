@@ -75,7 +75,8 @@ const whyNoCompetition = (judged: JudgedLogs): string | undefined => {
   if (keys.first.join() === workers.first.join()) {
     return `The locks have the names of the workers, so no overlap can show. ${KEY_ADVICE}`;
   }
-  // No lock had two holders. That is suspicious only if we may have misread the locks' names.
+  // No two workers ever took the same lock. That prevents a pass only if we may have misread the
+  // locks' names.
   return logs.some(({ reading }) => hasCertainNames(reading))
     ? undefined
     : `No two workers have had the same lock, so no overlap can show. ${KEY_ADVICE}`;

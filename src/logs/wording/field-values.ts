@@ -1,7 +1,7 @@
 /**
  * Reads the value of a log field such as `event` or `msg`, which is the name of an event or a short
  * message, and says what change it states. `lock.acquired` states `enter`, `RELEASE` states `exit`,
- * and `lock lost` states `inside`.
+ * and `lock lost` states `inside`, which means that the worker is still at work.
  */
 import { plainStatementIn } from './plain-wording.ts';
 import type { LoggedChange } from './statement.ts';

@@ -85,8 +85,8 @@ const isName = (tokens: Tokens, at: number): boolean => {
 };
 
 /**
- * The index of the name after a noun or verb, or an empty list if there is none: `lock for orders`,
- * `Lock('orders')`, `lock acquired (orders)`.
+ * The index of the name after the noun or verb at `before`, or an empty list if there is none:
+ * `lock for orders`, `Lock('orders')`, `lock acquired (orders)`.
  */
 const nameAfter = (tokens: Tokens, before: number): number[] => {
   if (tokens[before]?.endsSentence) return [];
@@ -161,7 +161,10 @@ const LOCKING = wordSet('locked unlocked unlocking');
 const NO_EVENT_BEFORE_LOCKED = wordSet("is are was still currently it's account user");
 const NAMED_AS_LOCK = /(?:^|[^a-z])(?:lock|mutex|lease)s?(?:[^a-z]|$)/i;
 
-/** `Locked 'orders'` and `acquired lock:orders` are explicit. `acquired orders` is vague. */
+/**
+ * A verb and a name, without a noun. `Locked 'orders'` and `acquired lock:orders` are explicit.
+ * `acquired orders` is vague.
+ */
 const verbAlone = (tokens: Tokens, first: number): Phrase | undefined => {
   const verb = wordAt(tokens, first);
   const change = VERBS.get(verb);
@@ -237,7 +240,8 @@ const isNegated = (
 ): boolean => {
   // `read lock acquired`
   if (OTHER_LOCKS.has(wordAt(tokens, first - 1))) return true;
-  // `could not release lock` is negative by its form, and still ends the hold.
+  // `isIfHeld` marks a failed release, such as `could not release lock`, which ends the hold
+  // despite its `not`.
   if (isIfHeld) return false;
   if (hasDenialBefore(tokens, first)) return true;
   // `acquired lock failed`, `got lock request`

@@ -1,7 +1,7 @@
 /**
- * Turns a template into a regular expression. A template describes a log message with slots for its
- * variable parts, such as `Locked '{key}' until {*}`. Users write templates in `--enter` and
- * `--exit`, and the messages of known programs are written the same way.
+ * Turns a template into a regular expression. Users write templates such as
+ * `Locked '{key}' until {*}` in `--enter` and `--exit`, and the messages of known programs are
+ * written the same way.
  *
  * `{*}` is any text, and `{$}` the end of the message. A named slot is one word, or all that stands
  * between quotes or brackets; `{key...}` may be several words. Case and the number of spaces do not
@@ -33,7 +33,10 @@ const anySpacesFor = (source: string): string => (/\p{Script=Han}/u.test(source)
 export const withAnySpaces = (source: string): string =>
   source.replaceAll(SPACES, (text, spaces) => (spaces === undefined ? text : anySpacesFor(source)));
 
-/** The fixed texts of a template. */
+/**
+ * The fixed texts of a template. Since `SLOT` captures, a split puts them at the even indexes, and
+ * the names of slots at the odd ones.
+ */
 export const literalsOf = (template: string): string[] =>
   template.split(SLOT).filter((_, at) => at % 2 === 0);
 

@@ -54,7 +54,6 @@ export const tokensOf = (text: string): Token[] => {
   return tokens;
 };
 
-/** The set of the words in a text, to write long lists of words compactly. */
 export const wordSet = (words: string): ReadonlySet<string> => new Set(words.trim().split(/\s+/));
 
 /**

@@ -1,4 +1,7 @@
-/** The options that say what is tested, on which servers, and where those run. */
+/**
+ * The options that say what is tested, on which servers, and where those run. option.ts explains
+ * the fields of each entry, such as `stored` and `changesVerdict`.
+ */
 import { DATABASES, type Database } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { hasPlaceholder } from '../placeholder.ts';
@@ -57,7 +60,8 @@ export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string)
   if (earlier === undefined || earlier === on || isSameServer) {
     return on;
   }
-  // Whoever names two kinds of server probably wants a database for the data beside the other.
+  // A user who names two kinds of server probably wants one of them for the data, so the hint
+  // suggests `--data`.
   const database =
     DATABASES.find((name) => on.startsWith(name) || earlier.startsWith(name)) ?? 'postgresql';
   throw new UsageError(

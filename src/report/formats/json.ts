@@ -185,8 +185,8 @@ export interface JsonDocument extends Runs {
 }
 
 /**
- * JSON.stringify escapes only the controls below 0x20. Terminals also interpret 0x7f to 0x9f, and
- * bidi and invisible characters.
+ * The characters that we escape ourselves. JSON.stringify escapes only the controls below 0x20, but
+ * terminals also interpret 0x7f to 0x9f, and bidi and invisible characters.
  */
 const UNSAFE = /(?!\n)[\p{C}\p{Zl}\p{Zp}]/gu;
 

@@ -39,7 +39,6 @@ const ENTITIES: Readonly<Record<string, string>> = {
 const escapeXml = (text: string): string =>
   escapeText(text).replace(/[&<>"]/g, (character) => ENTITIES[character] ?? '');
 
-/** `testFacts` is present only for the command `test`. */
 const caseOfRun = (
   { result: run, status, word: verdictWord, mistakes }: ScoredRun,
   cwd: string,

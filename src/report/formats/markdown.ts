@@ -48,10 +48,12 @@ const MAX_ANSWER_PARTS = 60;
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
-/** The sign for a lock that failed, where that was expected. */
 const EXPECTED_FAILURE = '🟡';
 
-/** A limit or a missing precaution may fail the CI job too, but must not look like a bug. */
+/**
+ * A limit or a missing precaution may fail the CI job too, but must not look like a bug. So it gets
+ * the warning sign, `SIGNS.error`.
+ */
 const isLimitOrPrecaution = ({ failureClass }: ScoredRun): boolean =>
   failureClass === 'limit' || failureClass === 'precaution';
 
@@ -105,8 +107,8 @@ const folded = (summary: string, content: readonly string[]): string[] => [
 ];
 
 /**
- * The table of runs. For a custom lock it omits two columns, because the lock is always the same
- * and is always expected to hold.
+ * The table of runs. For a custom lock it omits the columns `lock` and `expected`, because the lock
+ * is always the same and is always expected to hold.
  */
 const tableOf = ({ lock }: Scorecard, runs: readonly ScoredRun[]): string[] => {
   const isCustomLock = lock?.isCustom === true;

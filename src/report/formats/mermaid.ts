@@ -37,8 +37,8 @@ const violationOf = ({ checks }: RunResult): Finding | undefined =>
   )[0];
 
 /**
- * The lines of the history that the diagram covers. An update that was lost in the overlap may come
- * after the overlap, and is included.
+ * The lines of the history that the diagram covers. They include the consequences of an overlap
+ * (`ofOverlap`), such as a lost update, which may come after its end.
  */
 const lineRangeOf = (
   { checks }: RunResult,
@@ -122,7 +122,10 @@ class Diagram {
     this.#contenderCount = this.#participants.size;
   }
 
-  /** Names can contain any character, so participants have numbers as ids. */
+  /**
+   * Adds the participant if it is new, and returns its id. Ids are numbered, because names can
+   * contain any character.
+   */
   #id(name: string): string {
     const id = this.#participants.get(name) ?? `p${this.#participants.size + 1}`;
     this.#participants.set(name, id);

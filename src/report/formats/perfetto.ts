@@ -28,7 +28,7 @@ const OVERLAP_TRACK = 'overlaps';
 
 /** Converts the events of one run, line by line. Only open spans are kept in memory. */
 class Trace {
-  /** A prefix for the names of tracks, if there are several runs. */
+  /** Empty unless there are several runs. */
   readonly #title: string;
   /** The id of each track by its name. All runs share this map. */
   readonly #tracks: Map<string, number>;

@@ -24,7 +24,7 @@ import { runDetails } from './run-details.ts';
 import { situationsOf } from './situations.ts';
 import { html } from './text.ts';
 
-/** The content security policy. The page loads nothing from the network. */
+/** The page loads nothing from the network. */
 const POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
 
 /** The paragraph below a group's title, which explains the title and says what to do. */
@@ -35,7 +35,7 @@ const adviceOf = ({ meaning, advice }: Group): string => {
 
 /**
  * The row of a run. Its icon has the colour of its group, as in the bar at the top of the page, so
- * only a bug or an unexplained failure gets a red cross. A harmless run is green throughout.
+ * only a bug or an unexplained failure gets a red cross. In a green group, the label is green too.
  */
 const summaryOf = (
   card: Scorecard,

@@ -89,7 +89,8 @@ export const headerOf = (
 ): string => {
   const { headline, scope, failure } = card;
   const subject = subjectOf(card, runs);
-  // The header of a `test` shows only advice. Its other notes follow the findings, in `coverageOf`.
+  // The header of a `test` shows only its objections and its advice. Its other notes follow the
+  // findings, in `coverageOf`.
   const notes = card.test
     ? [...card.test.objections.map(objectionInWords), ...card.test.remedies]
     : [...scope.witness, ...scope.questions];

@@ -136,7 +136,7 @@ const checksOf = (run: RunResult, axis: TimeAxis | undefined): string => {
   );
 };
 
-/** The command that repeats the run, with any options that name the user's own servers. */
+/** The section with the command that repeats the run. */
 const replayOf = (run: RunResult, cwd: string, test: TestFacts | undefined): string => {
   const folder = relative(cwd, run.folder) || '.';
   const command = replayCommand(folder, run, test);
@@ -158,7 +158,6 @@ const figureOf = (picture: Picture): string =>
 const whyNoTimeline = (reason: string): string =>
   section('Timeline', `<p><small>The timeline cannot be drawn, because ${reason}.</small></p>`);
 
-/** The section with the timeline, and the time that it shows. */
 interface TimelineSection {
   readonly html: string;
   readonly axis?: TimeAxis;
@@ -207,8 +206,8 @@ export const runDetails = async (
       mistakeOf({ ...mistake, advice: [mistake.advice ?? []].flat() }, run, proofs),
     ),
   );
-  // The box of a mistake shows the holds around its finding. A failure without such a box, such as
-  // a limit of the lock, shows them separately.
+  // If no box of a mistake shows the holds around the finding, as for a limit of the lock, they are
+  // shown on their own.
   const finding = isAdviceShownAbove || mistakeBoxes.length > 0 ? undefined : findingBehind(run);
   const isFromLogs = run.scenario === '';
   return [

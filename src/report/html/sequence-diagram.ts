@@ -23,7 +23,6 @@ export const DECIDING_LABELS: Readonly<Record<DecidingPart, string>> = {
   read: 'the read that missed the latest data',
 };
 
-/** The characters in a line of a label, by the number of lifelines. */
 const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
 
 /**

@@ -71,8 +71,8 @@ const rowHtml = async (row: Answer, card: Scorecard, proofs: Proofs): Promise<st
   const provedElsewhere = distinct(
     bugRuns.filter((run) => !runs.includes(run)).flatMap(findingsOfRun),
   );
-  // The evidence names the scenarios. `run` shows it in the row. `test` shows the effect on the
-  // user's work there, and the evidence only when the row is opened.
+  // The evidence names the scenarios. The command `run` shows it in the row. `test` shows the
+  // effect on the user's work there, and the evidence only when the row is opened.
   const evidence = parts.map(partOf).join('');
   const body = [
     provedElsewhere.length > 0

@@ -25,7 +25,7 @@ export interface RunChange {
   readonly counts: boolean;
 }
 
-/** All trials of a scenario and lock. */
+/** All repetitions (`--trials`) of one scenario on one lock. */
 interface CombinedTrials {
   readonly scenario: string;
   readonly lock: string;
@@ -79,7 +79,8 @@ const combinedTrials = ({ runs }: Pick<Runs, 'runs'>): Map<string, CombinedTrial
 
 /**
  * Undefined if nothing changed. A different violation of the same rank is worse, because nobody has
- * accepted it. The same violation is not better only because it is accepted now.
+ * accepted it. A lower rank is no improvement if all earlier violations remain, since they have
+ * then merely been accepted.
  */
 const worseOrBetter = (
   before: CombinedTrials,

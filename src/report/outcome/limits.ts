@@ -11,7 +11,7 @@ import type { RunResult } from '../../model/verdict.ts';
 
 type OnServers = Pick<RunResult, 'topology' | 'on' | 'composeServers'>;
 
-/** The result of other programs' logs has an empty name, and no custom lock. */
+/** `lock` is empty in a check of other programs' logs. */
 export const isCustomLock = ({ lock }: Pick<RunResult, 'lock'>): boolean =>
   lock !== '' && !LOCKS.some(({ name }) => name === lock);
 

@@ -142,7 +142,8 @@ const joinSweeps = (first: TestFacts['sweep'], second: TestFacts['sweep']): Test
     ...first,
     ...second,
     ...(slowest && { slowest }),
-    // A part whose sweep did not begin has no queries, and its share is missing.
+    // A part whose sweep did not begin has 0 here. The minimum keeps that 0, to show that a share
+    // is missing.
     requests: Math.min(first.requests, second.requests),
     ...(leftOut > 0 && { leftOut }),
     trials: first.trials + second.trials,

@@ -53,7 +53,8 @@ const hadOverlongFault = ({ checks }: RunResult): boolean =>
  * short to count. Other overlaps have an excuse, such as a busy machine.
  */
 export const hasOpenOverlap = (result: RunResult): boolean => {
-  // An overlap that was too short to count has no `class`.
+  // An overlap that was too short to count has no `class`. An overlong fault excuses it all the
+  // same.
   const wasOnlyTooShort = (overlap: Finding): boolean =>
     overlap.class === undefined && !hadOverlongFault(result);
   return (

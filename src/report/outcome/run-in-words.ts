@@ -104,8 +104,8 @@ export const reasonOf = ({
     findings.some(({ counts, breach }) => counts && breach),
   );
   const overlap = verdict === 'violated' && !hasBreach ? decisiveOverlap(checks)?.text : undefined;
-  // If the judge's explanation repeats the overlap's text, it begins with something worse than the
-  // overlap. Its first sentence is then the reason.
+  // If the judge's explanation (`outcome`) quotes the overlap's text, anything worse stands before
+  // it. Its first sentence is then the reason.
   const isOverlapTheReason = overlap !== undefined && !outcome.includes(overlap);
   return isOverlapTheReason ? overlap : (outcome[0] ?? '');
 };
@@ -113,9 +113,11 @@ export const reasonOf = ({
 const DOUBTS_SHOWN = 10;
 
 /**
- * The command that repeats the run in this folder, ready to paste. Earlier releases did not store
- * the options in the run's folder, so they are appended. Those releases wrote `NAME=…` for a value
- * that may be secret. A bare `NAME` takes that value from the user's environment.
+ * The command that repeats the run in this folder, ready to paste.
+ *
+ * Only a test of an earlier release has `replayOptions`, because its runs did not store their
+ * options. In those, `NAME=…` hides a value that may be secret. It becomes a bare `NAME`, which
+ * takes the value from the user's environment.
  */
 export const replayCommand = (
   folder: string,

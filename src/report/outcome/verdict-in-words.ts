@@ -83,8 +83,8 @@ const prefersPass = ({ expected }: RunResult): boolean => alternativesIn(expecte
 
 /**
  * Whether a custom lock made a mistake, and the run passed all the same. A scenario tolerates some
- * failures because a correct lock may show them too. Here the failure had another cause than such a
- * limit, and the user has not accepted it.
+ * failures because a correct lock may show them too. But this failure was no such limit, and the
+ * user has not accepted it.
  */
 export const isToleratedMistake = (run: RunResult): boolean => {
   if (!run.asExpected || run.accepted !== undefined || !prefersPass(run)) return false;
@@ -240,7 +240,10 @@ export const expectedOutcomeInWords = (run: RunResult): string => {
   return isCustomLock(run) ? `${harm}, as expected` : `${harm}: ${whyExpected(run)}`;
 };
 
-/** An overrun is possible with every lock that expires, so it is not blamed on the servers. */
+/**
+ * Why a violation was expected, as a clause. An overrun is possible with every lock that expires,
+ * so it is not blamed on the servers.
+ */
 const whyExpected = (result: RunResult): string => {
   const { lock } = result;
   if (isBrokenOnPurpose(result)) return 'this lock is known to be broken';

@@ -27,7 +27,6 @@ const configInWords = (config: Readonly<Record<string, string>>): string =>
 const extensionInWords = ({ every, onRefusal }: Extension): string =>
   `extends every ${timeInWords(every)}, and ${onRefusal === 'leave' ? 'leaves' : 'works on'} when that is refused`;
 
-/** What one contender does differently from the others. */
 const behaviourInWords = (
   name: string,
   { hold, think, retry, attempts, extend, connects, askers }: Behaviour,
@@ -43,8 +42,8 @@ const behaviourInWords = (
   ].join(', ')}`;
 
 /**
- * Such as `3 contenders, ttl 6 s, hold 80 to 160 ms, …`. `hold` is the time in the critical
- * section, and `think` the time between a release and the next attempt.
+ * Such as `3 instances, ttl 6 s, hold 80 to 160 ms, …`. `hold` is the time in the critical section,
+ * and `think` the time between a release and the next attempt.
  */
 export const workloadInWords = ({
   contenders,
@@ -96,7 +95,6 @@ export const recoveryInWords = ({
   return `${plural(grants, 'more grant')} within ${timeInWords(within)}${when}`;
 };
 
-/** The settings of a story, each with a name. */
 export const storySettingsInWords = ({
   story: { servers, options, workload, inTurn },
   losesAll,

@@ -179,13 +179,12 @@ const detainEndInWords = (until: Detain['until']): string => {
   return `${until.slice('exit of '.length)} has left`;
 };
 
-/** For how long the step keeps the holder in its critical section. */
 const detainInWords = ({ until, atMost }: Detain): string =>
   `; the holder is kept inside until ${detainEndInWords(until)}, at most ${timeInWords(atMost)}`;
 
 /**
- * The whole step in one line. It begins after `atLatest` even without its trigger. `landsWithin`
- * and `losesKey` are conditions on its effect, without which the run proves nothing.
+ * The whole step in one line. The step begins after `atLatest` even without its trigger.
+ * `landsWithin` and `losesKey` are conditions on its effect, without which the run proves nothing.
  */
 export const stepInWords = (step: Step): string => {
   const { name, when, atLatest, landsWithin, losesKey, detain } = step;

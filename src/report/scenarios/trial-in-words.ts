@@ -40,7 +40,8 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
   return [
     `${targetInWords(trial)}while ${VICTIM} is ${phase}: `,
     `${typeof fault === 'string' ? fault : faultInWords(fault)} ${length}`,
-    // `working` is a program that locks on its own schedule, so the test cannot choose its phase.
+    // In the phase `working`, the program locks on its own schedule, so the text does not say where
+    // the rival is.
     phase === 'working' ? '' : `, with ${rivalName} ${rival}`,
     next === undefined ? '' : `, then ${next}`,
   ].join('');

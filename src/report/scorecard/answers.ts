@@ -197,9 +197,9 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
 };
 
 /**
- * Joins the failure of a situation's runs with the bug of its trials. A bug of the runs decides,
- * unless it is excused (and so not red), while the bug of the trials is red and has a run that
- * proves it.
+ * Chooses between the failure of a situation's runs and the bug that its trials found in the data.
+ * The bug of the data outranks any failure that is no bug. It outranks a bug of the runs only if it
+ * alone fails the command (is red), and a run proves it.
  */
 const withDataBug = (failure: Conclusion | undefined, dataBug: Conclusion): Conclusion => {
   if (failure?.outcome !== 'bug') return dataBug;
@@ -326,9 +326,9 @@ const DEPLOY_NEEDS_ROLES =
   "to test that, give your command as --process 'web=COMMAND', or a compose file as --stack";
 
 /**
- * The answer that the trials of the data give to a question without a failed run. It is a pass if
- * the data stayed correct, and otherwise "not tested" if no scenario ran. Undefined if the
- * scenarios must decide.
+ * The answer that the trials of the data give to a question without a failed run. If the data
+ * stayed correct, it is a pass. Otherwise the scenarios must decide, and the result is undefined,
+ * or "not tested" if none of them ran.
  */
 const answerFromData = (
   id: QuestionId,

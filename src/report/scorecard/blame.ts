@@ -3,7 +3,8 @@
  * as "what if a server restarts?". It may not in two cases, and the question then stays open:
  *
  * - The same failure happens without any fault, in this run or in another one.
- * - The failure came when this run's fault was over, and another run has shown what causes it.
+ * - The failure came when this run's fault was over, and another run shows the same mistake before
+ *   its own faults were over.
  */
 
 import { violationInWords } from '../../judge/verdict/expectation-in-words.ts';
@@ -23,8 +24,8 @@ const findingsBehind = ({ name }: Mistake, { checks }: RunResult): Finding[] => 
 };
 
 /**
- * This mistake is to wait for a notification that a dead holder never sends. So it needs a fault
- * even in a run that injects none: there, the roll call kills the holder.
+ * A lock with this mistake waits for a notification that a dead holder never sends. So it needs a
+ * fault even in a run that injects none: there, the roll call kills the holder.
  */
 const needsDeadHolder = ({ name }: Mistake): boolean => name === 'liveness:no-notification';
 
@@ -43,10 +44,9 @@ export const failedOnlyToTakeOver = ({ mistakes, result }: ScoredRun): boolean =
  */
 const needsNoFault = (mistake: Mistake, result: RunResult): boolean => {
   if (isDataBug(mistake) || needsDeadHolder(mistake)) return false;
-  // An application, whose run has a `witness`, works by itself all the time. So its holders can
-  // also overlap after a fault has begun. The judge sets `withoutFault` if that fault was not the
-  // cause.
-  // The situation `long-work` is an exception, since the test itself prolongs the work there.
+  // An application, whose run has a `witness`, works by itself all the time, so an overlap may
+  // merely coincide with a fault. The judge then sets `withoutFault`. That does not count in the
+  // situation `long-work`, where the test provokes the overlap by prolonging the work.
   const worksByItself = result.witness !== undefined && result.asked?.question !== 'long-work';
   const isUnprovokedOverlap = ({ check, withoutFault }: Finding): boolean =>
     worksByItself && mistake.kind === 'bug' && check === 'mutual-exclusion' && !!withoutFault;

@@ -37,8 +37,8 @@ const hasHeld = (facts: DataFaultFacts | undefined): boolean =>
   facts.held === facts.trials;
 
 /**
- * The trials that answer a question. For a run that asks none, those are the races. A question that
- * several faults answer survives only if all of them were tried, and passed.
+ * Adds up the trials of all faults that answer a question. The sum counts as skipped if any of
+ * those faults was.
  */
 export const dataTrialsOf = (
   data: DataFacts | undefined,
@@ -52,8 +52,8 @@ export const dataTrialsOf = (
 /** Whether the serial check was unable to compare the results in every trial that passed. */
 const areAllUnjudged = (data: DataFacts | undefined, question: QuestionId | undefined): boolean => {
   const { held, unjudged } = dataTrialsOf(data, question) ?? {};
-  // An older report has no count of unjudged trials. There, one unjudged pair of requests is
-  // enough.
+  // An older report has no count of unjudged trials. There, one unjudged pair of requests makes all
+  // trials count as unjudged.
   const countsUnjudgedTrials = Object.values(data?.faults ?? {}).some((facts) => facts.unjudged);
   return countsUnjudgedTrials
     ? unjudged !== undefined && unjudged === held
@@ -97,8 +97,8 @@ export const dataSurvives = (
 };
 
 /**
- * Explains why a fault has no answer: its trials did not break the data, and yet `dataSurvives` is
- * false. `RACE_FIRST` says that a race already breaks the data.
+ * Explains why a question has no answer: its trials did not break the data, and yet `dataSurvives`
+ * is false. `RACE_FIRST` says that a race already breaks the data.
  */
 export const whyDataIsOpen = (
   { data, isIncomplete }: { readonly data?: DataFacts | undefined; readonly isIncomplete: boolean },

@@ -47,7 +47,7 @@ const takeoverIn = (runs: readonly ScoredRun[]): string | undefined => {
 
 /**
  * What happens when the holder is asked to shut down. Only the scenario `deploy` shows what the
- * holder does by itself, because `deploy-timeout` kills it.
+ * holder does by itself, because `deploy-timeout` kills the holder.
  */
 const effectOfDeploy = (runs: readonly ScoredRun[]): string | undefined => {
   const graceful = runs.filter(({ result }) => result.scenario === 'deploy');

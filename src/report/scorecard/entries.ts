@@ -13,7 +13,7 @@ import type { ScoredRun } from './scored-run.ts';
 export interface SharedMistake extends Pick<Mistake, 'kind' | 'name' | 'title' | 'evidence'> {
   /** Empty if the cause is not known. */
   readonly advice: readonly string[];
-  /** The breach of the first run in `shownBy`. */
+  /** The breach of the first run in `shownBy`, whose proof the report shows. */
   readonly breach?: Breach;
   /** What the proof shows, in a sentence. */
   readonly summary?: string;

@@ -41,7 +41,7 @@ const frameInWords = (frame: CodeFrame): string =>
 
 const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
   const frames = code?.frames ?? [];
-  // The first place is that of `frames`, if there are any.
+  // If there are `frames`, they already name the first of the `places`.
   const otherPlaces = places.slice(frames.length > 0 ? 1 : 0);
   return [
     frames.length > 0 ? `Code: ${frames.map(frameInWords).join(', called from ')}` : code?.hint,
@@ -77,7 +77,7 @@ export const acceptanceInWords = ({ accepted }: TestFinding): string =>
 export const replayOfFinding = ({ id }: TestFinding): string =>
   `npx redlock-chaos run --replay ${id}`;
 
-/** The difference and the proof, for formats without a width. */
+/** The difference and the proof, for formats that do not wrap their lines. */
 export const evidenceInWords = ({ breach }: TestFinding): string[] => [
   ...(breach.difference
     ? [...differenceTable(breach.difference), ...orderInWords(breach.difference), '']

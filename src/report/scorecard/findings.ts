@@ -33,7 +33,8 @@ const byRanks =
   };
 
 /**
- * Open findings come first, then the worse level, and then those that lose or double an effect.
+ * Open findings come first, then the worse level, and then the grave ones, which lose or double an
+ * effect.
  */
 const ranksOf = ({ accepted, level, breach }: Omit<Occurrence, 'pair'>) => [
   accepted !== undefined,

@@ -65,8 +65,8 @@ export interface GroupDefinition {
 }
 
 /**
- * Matches runs that failed with this class. The failure may be unexpected, or a mistake of the lock
- * that its scenario happens to tolerate, or a failure that only the rules of `test` fail
+ * Matches runs that failed with this class, in one of three ways: the scenario did not expect the
+ * failure, it tolerates the failure although that is a mistake, or the rules of `test` fail the run
  * (`status`).
  */
 const failedAs =

@@ -38,7 +38,7 @@ export interface HeadlineFacts {
   readonly inGroup: (name: GroupName) => readonly ScoredRun[];
   /** The command could not make all runs. */
   readonly isIncomplete: boolean;
-  /** Only earlier failures were run, so the runs cannot clear the lock. */
+  /** Only earlier failures were run, so the runs cannot show that the lock is safe. */
   readonly isRepeat: boolean;
   /** How many situations apply to a custom lock, and how many of those were not tested. */
   readonly situations: { readonly all: number; readonly untested: number };
@@ -117,7 +117,7 @@ const failureHeadline = (
 };
 
 /**
- * The headline if nothing fails the command, but the lock cannot be called bug-free: its failures
+ * The headline if `failureHeadline` has none, but the lock cannot be called bug-free: its failures
  * were accepted or expected, or the runs were inconclusive. Otherwise undefined.
  */
 const doubtfulHeadline = (
@@ -247,7 +247,7 @@ const singleRunHeadline = ({ result, word, colour, status }: ScoredRun): Headlin
     result.scenario === '' ? 'Your logs' : { name: shortTitleOf(result) },
     `: ${word}`,
   ];
-  // A good verdict needs an explanation if the run does not pass all the same.
+  // A green verdict on a run that does not pass needs an explanation.
   const isSafeButNotPassed = colour === 'green' && status !== 'passed';
   if (!isSafeButNotPassed) {
     return { colour: word === 'ACCEPTED' ? 'yellow' : colour, parts };

@@ -24,7 +24,10 @@ export const jobCountOf = (runs: readonly ScoredRun[], counter: string): number 
     0,
   );
 
-/** The check `delivery` passes only if the user has stated a promise, and the jobs have kept it. */
+/**
+ * The check `delivery` passes only if the user has stated a promise with `--delivery`, and the jobs
+ * have kept it.
+ */
 export const keepsDelivery = (runs: readonly ScoredRun[]): boolean => {
   const deliveries = checksOf(runs).filter(({ name }) => name === 'delivery');
   return deliveries.length > 0 && deliveries.every(({ verdict }) => verdict === 'pass');

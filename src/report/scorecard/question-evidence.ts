@@ -30,7 +30,7 @@ export interface EvidenceIndex {
 
 /**
  * The deciding scenarios. Any other built-in scenario for the same question has a milder fault, or
- * servers that are configured to bear the fault.
+ * servers that are configured to withstand the fault.
  */
 const DECIDING_SCENARIOS: readonly string[] = [
   'kill-holder',
@@ -94,7 +94,8 @@ export const indexEvidence = (
   runs: readonly ScoredRun[],
   skipped: readonly SkippedRun[],
 ): EvidenceIndex => {
-  // A user's lock also runs on a single server of its kind, where a scenario needs that.
+  // Some scenarios move a user's lock to a single server of its kind, such as `etcd-single`, so
+  // those count too.
   const topologies = [...new Set(runs.map(({ result }) => result.topology))];
   const builtIn = builtInQuestionsOn([
     ...topologies,

@@ -33,7 +33,8 @@ export interface Scorecard {
   readonly headline: Headline;
   /**
    * Sentences below the headline, on what these runs cannot show. `witness` is about what the test
-   * could not observe of an application, and `questions` about what was not tested.
+   * could not observe of an application, and `questions` about what was not tested. In `test`,
+   * `questions` also says what fails it, and what it tried.
    */
   readonly scope: { readonly witness: readonly string[]; readonly questions: readonly string[] };
   /** The answer to each question. Empty unless all runs test one custom lock. */
@@ -88,7 +89,7 @@ const groupOf = (
     ...(meaning && { meaning: meaning(subject) }),
     ...(advice !== undefined && { advice }),
   };
-  // `test` passes missing precautions and ignored bugs.
+  // `test` lets missing precautions and ignored bugs pass, so their groups need no action.
   const passes = test !== undefined && runs.every(({ status }) => status === 'passed');
   return {
     name,
@@ -135,9 +136,8 @@ const onlyLockOf = (results: readonly RunResult[]): Scorecard['lock'] => {
 };
 
 /**
- * The rows that the table shows. `test` says in its notes what was not tested, and its headline
- * counts the rows that survive as situations. "Other scenarios" is not a situation, so there it is
- * shown only if it failed.
+ * The table of `test` leaves out the untested rows, which its notes name. It also leaves out a pass
+ * of "other scenarios", which is no situation, so that the rows agree with the headline's count.
  */
 const tableOf = (
   { withoutFault, others }: ReturnType<typeof answersOf>,

@@ -167,8 +167,9 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
   );
   if (isInBaseline)
     return { ...run, status: 'passed', label: ACCEPTED_BUG, colour: 'yellow', isIgnored: true };
-  // A run may be inconclusive because a steady load used up the data, and left the lock nothing to
-  // do. It still passes if the invariants were checked under the same fault, and held.
+  // A run may be inconclusive because a steady load used up the data, such as a stock of tickets,
+  // and left the lock nothing to do. It still passes if the invariants were checked under the same
+  // fault, and held.
   const isAnsweredByData =
     result.verdict === 'inconclusive' &&
     result.failure === undefined &&

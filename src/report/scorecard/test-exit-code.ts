@@ -14,8 +14,8 @@ const EXIT_CODE_PRIORITY = [
 ];
 
 /**
- * Whether the run's failure is one of safety. The verdict `violated` is not enough for that: the
- * run's overlap may be a limit of every such lock, while its bugs only block the lock.
+ * Whether the run's failure is one of safety. The verdict `violated` is not enough for that: it may
+ * come from an overlap that is a limit of every such lock, while its bugs only block the lock.
  */
 const isUnsafe = ({ failureClass, result: { verdict, mistakes = [] } }: ScoredRun): boolean => {
   const onlyBlocks =

@@ -135,7 +135,7 @@ const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
   ...uncompared(data),
 ];
 
-/** Says why no scenario has run, or no fault was injected at each query of the lock. */
+/** Says why no scenario has run, or else why no fault was injected at each query of the lock. */
 const gapOfLock = ({ data, sweep }: TestFacts, { hasLock }: SubjectWords): string | undefined => {
   const reason = data?.withoutLock;
   if (reason === undefined) {
@@ -172,8 +172,8 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   const [whyNotAllAtWork] = runs.flatMap(({ checks }) =>
     checks.flatMap(({ values }) => values['whyNotAllAtWork'] ?? []),
   );
-  // A subject's `blindSpot` is the gap that stands in for a server's restart. It does not apply if
-  // that situation has a row.
+  // A subject's `blindSpot` says that no server was restarted. That is no gap of its own if the
+  // restart has a row.
   const restart = subject.situations['server-restart'];
   const isRestartTested = rows.some(({ question }) => question === restart);
   return [

@@ -136,7 +136,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
   const whyIncomplete = isIncomplete
     ? 'not all runs could be made'
     : unproved.length > 0 && `${plural(unproved.length, 'run')} proved nothing`;
-  // "No bugs" would reassure the reader, although nothing has been tested.
+  // Without any result, "No bugs found so far" would be a false reassurance.
   const hasAnyResult =
     results.situations.some(({ outcome }) => outcome !== 'not-tested') ||
     runs.some(({ result }) => result.verdict !== 'inconclusive');

@@ -40,7 +40,8 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
     ({ finding, row }) => row?.hasOnlyCaveats && row.label === finding.caveat,
   );
   const limit = notes.find(({ finding }) => finding.caveat === 'limit');
-  // Any other repeated job, such as one during an overlap of holders, is not worth a note.
+  // A repeated job that the table does not show, such as one during an overlap of holders, is not
+  // worth a note.
   const note = actionable ?? shownInTable ?? limit;
   if (!note) return '';
   return `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`;

@@ -32,7 +32,7 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjecti
   answers.flatMap(({ id, outcome, label, effect, runs, hasOnlyCaveats }) => {
     const isUntested = outcome === 'not-tested';
     const isMet = outcome === 'survives' || hasOnlyCaveats;
-    // Another part may have tested the question.
+    // Another part of `--shard` may have tested the question.
     const isLeftToOtherParts = isUntested && isPart;
     if (!facts.required.includes(id) || isMet || isLeftToOtherParts) return [];
     return {

@@ -106,7 +106,8 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
   const isUnfinished = (row: Answer): boolean =>
     cutOff.includes(row) || (row.question === subject.race && races.length > 0);
   const gaps = [
-    // After an error or Ctrl-C, no objection lists the work that is left.
+    // After an error or Ctrl-C (`isIncomplete`), no objection lists the work that is left, so the
+    // gaps must name it.
     ...(workLeft ? [] : races),
     ...gapsOfTest({
       runs: runs.map(({ result }) => result),

@@ -48,8 +48,9 @@ const otherServersFor = (id: QuestionId, runs: readonly ScoredRun[]): Explanatio
   const suitable = TOPOLOGY_KINDS.find(
     (kind) => askedOn(kind) && used.some((usedKind) => isSameKindOfServer(kind, usedKind)),
   );
-  // Even with `--on etcd`, some scenarios run on a single server (`etcd-single`). The user may thus
-  // have given the option already, so the missing scenario is named too.
+  // Even with `--on etcd`, some scenarios run on a single server (`etcd-single`). So a user with
+  // only such runs may have given the option already, and needs the name of the missing scenario
+  // too.
   if (suitable && used.some((usedKind) => usedKind === `${suitable}-single`)) {
     return {
       effect: `needs --on ${suitable}`,

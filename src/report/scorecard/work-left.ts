@@ -59,7 +59,7 @@ export const workLeftOf = (
       unfinished: [],
     };
   }
-  // `races` already stands for the row of the races.
+  // Leave out the row of the races, since `races` lists them already.
   const situations = cutOff.filter(({ question }) => question !== subject.race);
   const left = [
     ...races,

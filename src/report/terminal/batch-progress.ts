@@ -46,7 +46,10 @@ export class BatchProgress implements Disposable {
     this.#progress = progress;
   }
 
-  /** Plans one run. */
+  /**
+   * Plans one run. The estimate of the time left needs its `usual` duration, and whether it must
+   * run `alone` on the machine.
+   */
   add(times: Pick<RunTimes, 'usual' | 'alone'>): CountedRun {
     const planned: PlannedRun = { ...times };
     this.#plannedRuns.add(planned);

@@ -16,7 +16,7 @@ import type { Scorecard } from '../scorecard/scorecard.ts';
 import type { ScoredRun } from '../scorecard/scored-run.ts';
 
 export interface BugNumbers {
-  /** The entries that the answer lists, with the number of each bug behind its title. */
+  /** Drops the entries of ignored bugs, and appends each bug's number to its title. */
   readonly numbered: (entries: readonly ScorecardEntry[]) => ScorecardEntry[];
   /** What follows the text of a row. Empty if it needs no reference. */
   readonly referenceIn: (row: Answer) => string;

@@ -70,7 +70,7 @@ const cropTo = (timeline: Timeline, shown: DrawnSpan): Timeline => {
       lanes: key.lanes.map((lane) => ({
         ...lane,
         segments: within(lane.segments).map((segment) => {
-          // Drop an entry or an exit that is cropped away.
+          // `opens` and `closes` mark a holder's entry and exit. Drop those that are cropped away.
           const { opens, closes, ...rest } = segment;
           return {
             ...rest,

@@ -48,7 +48,7 @@ export const renderComparison = (
       ...locks.map((lock) => cellOf(scenario, lock)),
     ]),
   ];
-  // Paths often differ only at one end, so a table that is too wide numbers its locks.
+  // Shortened paths could look alike, so a table that is too wide numbers its locks instead.
   const isNumbered =
     widthsOf(rowsUnder(locks)).reduce((sum, width) => sum + width + GAP.length, 1) > style.width;
   const table = drawTable(

@@ -25,8 +25,8 @@ const paragraph = (lines: readonly string[]): string =>
   lines.length === 0 ? '' : `${lines.join('\n')}\n\n`;
 
 /**
- * A single run has already had its full report, so its conclusion only says how little one run
- * shows.
+ * A single run has already had its full report, so its conclusion only adds its warnings, and says
+ * what one run leaves untested.
  */
 export const renderConclusion = (
   commandRuns: Omit<Runs, 'version'>,

@@ -32,8 +32,8 @@ const drawRows = (checks: readonly CheckResult[], style: Style): string[] => {
     what: style.text(check.measured.what),
     value: style.text(check.measured.value),
   }));
-  // The findings of a run are much alike, so only one about the work and one about a stall are
-  // shown with their queries.
+  // The findings of a run are much alike, so only two are shown with their queries: the first about
+  // a stall (`liveness`), and the first of any other check.
   const withEvidence = checks.flatMap(({ findings }) =>
     findings.slice(0, FINDINGS_SHOWN).filter(({ evidence }) => evidence),
   );

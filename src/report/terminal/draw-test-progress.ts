@@ -34,7 +34,10 @@ export interface Screen extends Omit<TerminalOptions, 'docs'> {
 
 const LONGEST_BAR = 30;
 const SHORTEST_BAR = 8;
-/** On a narrow terminal, the states are cut only when the names have shrunk to this. */
+/**
+ * On a narrow terminal, the names of the situations are cut first, down to this width. Only then is
+ * the text after them cut.
+ */
 const SHORTEST_NAME = 14;
 /** The sign before a name and the gap after it. */
 const ROW_SPACING = 4;
@@ -54,7 +57,7 @@ const timesInWords = ({ progress: { elapsed, left }, isStopping }: TestView): st
   ...(isStopping ? [] : [`${left.isBound ? 'at most' : 'about'} ${roughly(left.time)} left`]),
 ];
 
-/** If the bar can show only the time limit, this adds what the measured pace predicts. */
+/** While the bar says only "at most … left", this adds what the measured pace predicts. */
 const forecastInWords = ({ progress: { elapsed, needed }, isStopping }: TestView): string[] => {
   if (!needed || isStopping) return [];
   const { millis, isAtLeast, isTooLong } = needed;

@@ -108,7 +108,6 @@ const lanesByRelevance = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLa
 const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> =>
   new Set(overlaps.flatMap(({ contenders }) => contenders));
 
-/** A note on the contenders that are not drawn, or an empty string. */
 const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['overlaps']): string => {
   const hidden = lanes.slice(LANES_SHOWN);
   if (hidden.length === 0) return '';
@@ -119,7 +118,10 @@ const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['over
   return `${summary}, ${hiddenInOverlap === 0 ? 'none' : hiddenInOverlap} of them in an overlap`;
 };
 
-/** `!`: two were certainly inside. `?`: one of them may have been dead. */
+/**
+ * `!`: two were certainly inside. `?`: one of them may have been dead. `!` is drawn last, so that
+ * it wins a shared column.
+ */
 const drawOverlaps = (overlaps: KeyTimeline['overlaps'], scale: Scale): string => {
   const row = new TerminalRow(scale.columns);
   for (const mark of ['?', '!']) {

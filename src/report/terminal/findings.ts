@@ -93,7 +93,10 @@ const evidenceLines = (
   ];
 };
 
-/** The hint on how to get a line of code stands once, below all findings. */
+/**
+ * Leaves out the hint on how to get a line of code, which `legendLines` prints once for all
+ * findings.
+ */
 const shortIntroductionOf = (finding: TestFinding): string[] =>
   introductionOf({ ...finding, notes: finding.notes.slice(0, 1) }).filter(
     (text) => text !== finding.breach.code?.hint,
@@ -127,7 +130,7 @@ const drawFinding = (
 };
 
 /**
- * The notes below all short proofs, such as what the mark means, so that no proof has to repeat
+ * The notes below all short proofs, such as what the mark `>` means, so that no proof has to repeat
  * them.
  */
 const legendLines = (drawn: readonly TestFinding[], hidden: number, style: Style): string[] => {

@@ -72,7 +72,7 @@ export const drawGroup = (
       return members.flatMap((run) => row(run, style[run.colour](signOf(run, style))));
     }
     // A proof (`breach`) or a named precaution already says what happened. Otherwise each run's own
-    // explanation is shown.
+    // explanation is shown, as `seen`.
     const explainsItself = mistake.breach !== undefined || mistake.kind === 'precaution';
     if (!namesScenarios) {
       return drawMistake(

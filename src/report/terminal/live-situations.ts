@@ -82,7 +82,8 @@ export const liveSituationsOf = (
   });
   const answerNamed = (name: string) =>
     [...situationRows, ...table].find(({ question }) => question === name);
-  // The remaining rows of the scorecard have no work of their own, such as "without any fault".
+  // The remaining rows of the scorecard have no work of their own, such as "there is no fault at
+  // all".
   const failures = table
     .filter((row) => !('id' in row) && ![words.race, OTHER_SCENARIOS].includes(row.question))
     .flatMap((row) => rowOf(row.question, [], row, isPlanned));

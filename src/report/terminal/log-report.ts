@@ -81,7 +81,7 @@ const HOW_TO_PICK =
   'Give a message, in quotes, to --enter (got the lock), --exit (gave it back) or --holds (still has it). Write {key} for the name of the lock, and {who} for the worker.';
 
 /**
- * The words for the lock event (`change`) that a message is already read as. Any other event means
+ * The words for the `change` that the test already reads from a message. Any other change means
  * that the worker does not have the lock.
  */
 const READ_AS: Readonly<Record<string, string>> = {
@@ -147,8 +147,8 @@ const linesWithSign = (text: string, sign: string, style: Style): string[] => {
 };
 
 /**
- * A section for each finding, with the log lines that it quotes. `total` may exceed the number of
- * findings, because a check keeps only its first ones.
+ * A section for each finding, with the log lines that it quotes. `total` includes the findings that
+ * the checks have not kept.
  */
 const findingLines = (
   findings: readonly Finding[],

@@ -259,13 +259,15 @@ export class Progress implements Disposable {
   #draw(): void {
     if (!hasSize(this.#stream)) return;
     const draw = this.#overall?.draw;
-    // A command's own display costs more to draw, and this process also times the faults.
+    // A command's own display is drawn only once a second, because it is costly, and this process
+    // also has to inject the faults on time.
     const second = Math.floor(nanosToMillis(this.clock.now()) / 1_000);
     if (draw && second === this.#secondDrawn) return;
     this.#secondDrawn = second;
     const { columns, rows } = this.#stream;
-    // Lines that have scrolled off the screen cannot be cleared. The spinner takes two columns, and
-    // two more stay free for the `^C` that a terminal echoes, which must not wrap.
+    // Lines that have scrolled off the screen cannot be cleared, so the display must fit its
+    // height. The spinner takes two columns, and two more stay free for the `^C` that a terminal
+    // echoes, which must not wrap.
     const room = { width: Math.max(1, columns - 5), height: rows > 0 ? rows - 1 : DEFAULT_HEIGHT };
     const lines = draw ? draw(room, this.#notableSteps()) : this.#linesOfRuns(room);
     this.#spinner ??= ora({

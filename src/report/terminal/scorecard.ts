@@ -131,9 +131,8 @@ const RUN_ALL_FIRST =
   'Next, run all scenarios: only some were run here, and others may fail too. Accept the limits after that full run.';
 
 /**
- * Explains how to accept the limits. After a partial run it asks for a full run first, because a
- * baseline from a partial run would fail the next full one. The options are never wrapped, so that
- * they can be copied.
+ * After a partial run this asks for a full run first, because a baseline from a partial run would
+ * fail the next full one. The options are never wrapped, so that they can be copied.
  */
 const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): string[] => {
   if (!hasOnlyLimits(groups)) return [];

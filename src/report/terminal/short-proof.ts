@@ -13,7 +13,10 @@ import { wrap } from '../text/wrap.ts';
 import { drawDifferenceTable } from './difference.ts';
 
 const INDENT = '     ';
-/** A longer proof keeps the lines around its delayed, failed and marked queries. */
+/**
+ * A longer proof keeps the lines around its delayed, failed and marked queries. A query is marked
+ * if it has `decides`.
+ */
 const MAX_LINES = 10;
 const MAX_DIFFERENCES = 4;
 
@@ -25,8 +28,8 @@ const shortened = (query: string, room: number, style: Style): string => {
   const text = style.text(query);
   if (widthOf(text) <= room) return text;
   const gap = style.text(' … ');
-  // The proof may have shortened the query already. The start then ends at its first gap, or at
-  // the second in `SELECT … FROM orders`, so that the table stays.
+  // The proof may already have replaced parts of the query by `…`. `start` then ends at the first
+  // of those, or at the second in `SELECT … FROM orders`, so that the table stays.
   const [start = ''] = text
     .split(gap)
     .map((part, _, [, next]) => (part === 'SELECT' ? part + gap + next : part));

@@ -1,6 +1,7 @@
 /**
  * Lays out the SUMMARY table that the terminal shows after several runs. Each scenario and lock has
- * one row, with its verdict, its time and what happened. Its trials share that row.
+ * one row, with its verdict, its time and what happened. The repetitions of `--trials` share that
+ * row.
  */
 import type { RunResult } from '../../model/verdict.ts';
 import { asTrials, byScenarioAndLock } from '../outcome/trials.ts';

@@ -83,8 +83,8 @@ export const renderTerminal = (
 };
 
 /**
- * Draws only the time around the overlap of two holders that WHY explains. `--verbose` draws
- * everything.
+ * Draws only the time around the overlap of two holders that the section WHY explains. `--verbose`
+ * draws everything.
  */
 const timelineLines = (
   timeline: Timeline,
@@ -153,8 +153,8 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
 };
 
 /**
- * WHY already says what was seen, so a mistake is added only if it says more: advice for a custom
- * lock, or the proof for a built-in lock.
+ * The section WHY already says what was seen, so a mistake is added only if it says more: advice
+ * for a custom lock, or the proof for a built-in lock.
  */
 const mistakeLines = (result: RunResult, style: Style): readonly string[] => {
   const isCustom = isCustomLock(result);

@@ -45,7 +45,7 @@ export const offersOnBugs = (
   const open = findings.filter(isOpen);
   if (bugs.length + open.length === 0) return [];
   const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
-  // Ignoring `data:race` would let every new race pass too.
+  // Do not offer to ignore `data:race`, since that would let every new race pass too.
   names.delete('data:race');
   // This bug breaks the data even when calls are made one after another. Ignoring it would not
   // help, because nothing else can be tested then.

@@ -50,7 +50,7 @@ export interface TestState {
   readonly elapsed: Millis;
 }
 
-/** How much work, in its usual time, had been done at a moment. */
+/** `done` adds up the usual durations of the work that was finished by the time `at`. */
 interface Checkpoint {
   readonly at: Millis;
   readonly done: Millis;
@@ -73,7 +73,10 @@ const SAMPLE_SHARE = 0.15;
 const SAMPLE_SIZE = 10;
 /** No estimate is shorter, since the servers must still be removed. */
 const SHORTEST_ESTIMATE: Millis = 5_000;
-/** An estimate is withdrawn if nothing is finished for this long, unless some work is longer. */
+/**
+ * An estimate is withdrawn if nothing is finished for this long, or for twice the longest remaining
+ * piece of work if that is more.
+ */
 const LONGEST_LULL: Millis = 20_000;
 
 /** Work that is running is half done, on average. */

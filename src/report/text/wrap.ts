@@ -25,7 +25,6 @@ export const wrap = (text: string, width: number, indent: string): string[] => {
   return line === '' ? lines : [...lines, indent + line];
 };
 
-/** The indent of a sentence that goes below its name. */
 const BELOW = ' '.repeat(6);
 
 /**
@@ -39,7 +38,7 @@ export const wrapUnderColumns = (text: string, width: number): string =>
       // The column where the sentence begins: after the indent, and after a number (`1. `) or a
       // name that two spaces follow.
       const start = /^ *(?:\d+\. |\S(?:.*?\S)?? {2,})?/.exec(line)?.[0].length ?? 0;
-      // A single word is a URL, and stays whole, so that it can be copied.
+      // A line of a single word, such as a URL, stays whole so that it can be copied.
       if (widthOf(line) <= width || !line.trim().includes(' ')) return [line];
       // After a long name, the sentence stands below.
       if (start > width / 2) {

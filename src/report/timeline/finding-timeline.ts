@@ -1,7 +1,7 @@
 /**
  * Reads from a run's history what the HTML report shows beside the proof of one finding: who held
  * the lock, and, for a trial of the data, when each instance handled its request and sent its
- * queries. The history of such a run has many trials, and only that of the finding is read.
+ * queries. The history of such a run has many trials, and only that of the finding is shown.
  */
 
 import { doneAt } from '../../history/call-effects.ts';
@@ -165,7 +165,7 @@ const windowOf = ({ from, to, breach, evidence }: Finding): TimeSpan | undefined
 const inOrder = (holds: readonly ShownHold[]): ShownHold[] =>
   holds.toSorted((one, other) => one.from - other.from);
 
-/** `bytes` is the whole history. Without one, there are no holds and no trial. */
+/** `bytes` is the whole history. If it is empty, there are no holds and no trial. */
 export const findingTimelineOf = async (
   finding: Finding,
   bytes: AsyncIterable<Uint8Array>,

@@ -10,7 +10,10 @@ import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 
-/** A span (`<-- cut … -->`), or a moment: then `to` equals `from`. */
+/**
+ * A `span` is a lasting fault. The other kinds are moments, whose `to` equals `from`. `back` is the
+ * restart after a kill.
+ */
 export interface NemesisMark {
   readonly kind: 'span' | 'kill' | 'back' | 'promoted';
   readonly label: string;
@@ -77,7 +80,8 @@ export class NemesisMarks {
 
   #addMark(fault: FaultSpan, at: Nanos): void {
     const { words, judged, provedAt, injectAt: from } = fault;
-    // The test checks that each fault took effect. If that check failed, `provedAt` stays infinite.
+    // `judged` means that the test has checked whether the fault took effect. If it did not,
+    // `provedAt` stays infinite.
     const isUnproved = judged && !Number.isFinite(provedAt);
     const label = isUnproved ? `${words} (not proved)` : words;
     if (isKill(fault)) this.#addMoment('kill', label, from);

@@ -49,10 +49,11 @@ export const timelineOf = async (
   // The numbers of the lines that show the run's main overlap.
   const overlap = decisiveOverlap(checks)?.lines;
   const [first, last] = overlap ? [Math.min(...overlap), Math.max(...overlap)] : [0, 0];
-  // The file is read once, so lines are collected for both cases. To draw the whole history:
+  // The file is read only once, and its length is not known in advance. So lines are collected both
+  // for the whole history and for a window.
   const whole = new KeptLines(maxLines);
-  // The whole history with the proxy's lines. They are needed if the key's value was `overwritten`,
-  // because only the proxy shows a renewal of that kind.
+  // The whole history with the proxy's lines. They are needed if a holder renews by overwriting the
+  // key's value, which only the proxy's `overwritten` lines show.
   const withProxy = new KeptLines(maxLines);
   let needsProxy = false;
   // To draw a window: its own lines, and the earlier lines that still matter.

@@ -137,8 +137,8 @@ const holdOfAdvisoryLock = (lock: CallLock, until: Nanos, { traffic }: RunState)
 };
 
 /**
- * Older profiles do not say whether a request takes a lock, so it may. They are recognised by their
- * queries, none of which has a purpose.
+ * An older profile does not say whether a request takes a lock, so assume that it does. Such a
+ * profile is recognised by its queries, none of which has a purpose.
  */
 const mayTakeLock = (profile: CallProfile): boolean =>
   profilesIn(profile).some(

@@ -125,8 +125,8 @@ export const buildTimeline = (
   const overlapSpans = overlapping.map((pair) => overlapSpanOf(...pair, to));
   const overlaps = grouped(overlapSpans, ({ key }) => key);
   const nodes = grouped(nodeKeysIn(shownEvents, run.holds.grants), ({ key }) => key);
-  // A program that does its own work gets a new contender name for each job, so its names are not
-  // known in advance.
+  // A self-driven program gets a new contender name for each job, so its names are not known in
+  // advance.
   const doesOwnWork = begin?.work;
   const expectedNames = doesOwnWork ? [] : (begin?.contenders ?? []);
   const contenders = [

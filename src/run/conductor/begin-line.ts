@@ -34,8 +34,9 @@ export const beginLineOf = (
 ): Begin => {
   const { scenario, workload, topology, story, expectation, reference } = plan;
   const { grants, needs } = ARRANGEMENTS[topology];
-  // A contender notices its own pauses. But the user's program runs in a separate process, whose
-  // pauses show only in its processor time, and not every system lets us read that.
+  // A contender notices its own pauses, and records them as gaps. But the user's program runs in a
+  // separate process, whose pauses show only in its processor time, and not every system lets us
+  // read that.
   const recordsAllPauses = workload.program?.source.kind !== 'program' || hasProcessorTime();
   const begin: Begin = {
     type: 'begin',

@@ -129,8 +129,8 @@ export class Conductor implements Disposable {
   }
 
   /**
-   * The caller removes the servers. Contenders have ended and faults are healed, also after an
-   * error.
+   * When this ends, even with an error, the contenders have ended and the faults are healed. The
+   * servers are still running, and the caller removes them.
    * @throws InfrastructureError, InterruptedError: the history then has no `end` line, and can
    *   still be judged.
    */
@@ -291,7 +291,8 @@ export class Conductor implements Disposable {
 
   #endAtRepeatedStall(): Disposable | undefined {
     const { knownBugs, clock } = this.#options;
-    // A run without overtime expects its stall, or has a deadline of the user's.
+    // A run without overtime is never cut short, because it expects its stall, or must wait for a
+    // deadline that the user has set.
     if (!knownBugs || this.#history.begin.overtime === undefined) return undefined;
     const storyEnd = new AbortController();
     const endRun = (reason: unknown): void => {
@@ -359,10 +360,12 @@ export class Conductor implements Disposable {
     const { plan, folder, deployment, environment, origin, signal, progress, pool } = this.#options;
     const { story, topology, workload } = plan;
     const contenders = contenderNames(story.workload.contenders);
-    // A user's program that exits is restarted, as a supervisor would do, if it had a reason to
-    // exit. It has a reason while it waits for the lock, and once a fault has begun. It also has
-    // one if the story makes its work outlast the lease, or has trials: the lease may then be over
-    // at the release, and redis-py raises an exception.
+    // A user's program that exits is restarted, as a process manager would do, but only if it had a
+    // reason to exit:
+    // - It was waiting for the lock.
+    // - A fault has begun.
+    // - The story has trials, or work that outlasts the lease. The lease may then be over at the
+    //   release, which makes redis-py raise an exception.
     const mayEnd = (wasAcquiring: boolean): boolean =>
       wasAcquiring || this.#history.tally.faulted || isLongWork(story) || hasTrials(story);
     return Testbed.open({
@@ -431,7 +434,8 @@ export class Conductor implements Disposable {
 }
 
 /**
- * Longer than a busy machine takes to answer, and, unless the lease is very short, shorter than the
- * three leases after which a pending attempt counts against the lock.
+ * How long the harness may take to answer. That is longer than a busy machine needs. Unless the
+ * lease is very short, it is also less than the three leases after which a pending attempt counts
+ * against the lock.
  */
 const harnessPatience = (ttl: Millis): Millis => Math.max(2_000, Math.min(5_000, 2 * ttl));

@@ -6,7 +6,6 @@
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 
-/** The positions of the first and the last line of a part of the history. */
 interface Part {
   readonly first: number;
   readonly last: number;
@@ -26,8 +25,8 @@ const BULKY_TYPES: ReadonlySet<HistoryEvent['type']> = new Set([
 ] as const);
 
 /**
- * The step that this line shows to be under way. The end of a call does not count, because it may
- * come during a later step.
+ * The step that this line shows to be under way. Such a line is a *mark* of that step. The end of a
+ * call does not count, because it may come during a later step.
  */
 const stepUnderWayAt = (event: HistoryEvent): string | undefined => {
   if (event.type === 'call') return event.state === 'begins' ? event.step : undefined;

@@ -68,7 +68,9 @@ export interface ExecuteOptions {
   readonly trial?: number;
   /** Default: never. */
   readonly keep?: Keep;
-  /** Gets the servers that are left running. Default: the user reads how to remove them. */
+  /**
+   * Gets the servers that are left running. Default: a message tells the user how to remove them.
+   */
   readonly onKept?: (servers: Runtime) => void;
   /** Called with each bug of our own that the run has met. The result reports it too. */
   readonly onInternalError?: OnInternalError;
@@ -175,7 +177,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   }).catch(collectIn(runErrors));
 
   const run: ResultSource = { plan, folder, deployment, seed, trial, conductor };
-  // The handle shares these three with the rest of this function.
+  // The handle and the rest of this function both use the next three variables.
   let isRunning = true;
   let skipsJudging = false;
   let ending: RunEnding = {};
@@ -222,7 +224,8 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   const removalErrors: unknown[] = [];
   if (runtime && keepsServers) onKept(runtime);
   else if (runtime) await removeServers(runtime, progress).catch(collectIn(removalErrors));
-  // The keys go last, because a delayed query may still write one until Toxiproxy has ended.
+  // The keys on the user's own servers are removed last, because a delayed query may still write
+  // one until Toxiproxy has ended.
   await removeKeys(redisServersOf(deployment), conductor.allKeys).catch(collectIn(removalErrors));
   const isRemoved = removalErrors.length === 0;
   const summary = keepsServers ? 'kept' : removalInWords(isRemoved);

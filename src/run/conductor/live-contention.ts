@@ -55,8 +55,8 @@ export class LiveContention {
   }
 
   /**
-   * Whether it is worth waiting for contention. That is never so for a job queue, which reports no
-   * attempts, nor for an optimistic lock, which has no holder.
+   * Whether contention has not been seen yet, and is worth waiting for. That is never so for a job
+   * queue, which reports no attempts, nor for an optimistic lock, which has no holder.
    */
   get isMissing(): boolean {
     if (this.#unusedModes.size > 0) return true;

@@ -70,8 +70,8 @@ export class Observer implements Disposable {
     if (event.type === 'fault' && (event.phase === 'proved' || event.phase === 'healed')) {
       this.look(`${event.step} ${event.phase}`);
     }
-    // If a key is blocking everybody, it must be read now, because it may be gone once the
-    // contenders have stopped.
+    // `missed` and `stuck` mean that a wait was in vain. If a key is blocking everybody, it must be
+    // read now, because it may be gone once the contenders have stopped.
     if (event.type === 'milestone' && ['promoted', 'missed', 'stuck'].includes(event.what)) {
       this.look(event.what);
     }

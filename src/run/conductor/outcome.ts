@@ -11,8 +11,8 @@ import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn } from './machine-limits.ts';
 
 /**
- * An error in the run cuts it short. An error in the removal changes only the exit code, since the
- * history was complete by then.
+ * An error in the run cuts it short. An error in the removal of the servers leaves the verdict as
+ * it is, since the history was complete by then.
  */
 export const outcomeOf = (
   judged: Judged,

@@ -13,8 +13,8 @@ import type { Cluster } from '../../servers/cluster.ts';
 
 const INTERVAL: Millis = 20;
 /**
- * How often the entry of a new waiter is looked for. The search can be short, because the waiter's
- * first query writes the entry.
+ * How many times the entry of a new waiter is looked for. The search can be short, because the
+ * waiter's first query writes the entry.
  */
 const MOST_LOOKS = 50;
 

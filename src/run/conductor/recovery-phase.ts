@@ -4,8 +4,8 @@
  *
  * 1. `observe` waits for further grants, for an old leader to step down, for unfinished jobs, for
  *    all permits of a semaphore, and for each instance to answer the roll call.
- * 2. `examineIdle` makes the roll call's experiment if an instance is still idle. That kills
- *    instances, so nothing else can be observed afterwards.
+ * 2. `examineIdle` runs the roll call's experiment, which kills instances to find out why one is
+ *    still idle. Nothing else can be observed afterwards.
  */
 
 import { MUTEX } from '../../model/contract.ts';
@@ -107,13 +107,17 @@ export class RecoveryPhase {
   async #needsExperiment(): Promise<boolean> {
     if (!this.#rollCall) return false;
     if (this.#hasRecovered) return !(await this.#rollCall.awaitAnswers());
-    // Nobody has worked again. That stall needs no explanation if it is expected, or breaks a limit
-    // that the user has stated. Those are the runs without overtime.
+    // Nobody has worked again. In a run without overtime, that stall needs no explanation: it is
+    // expected, or breaks a limit that the user has stated.
     const needsExplanation = this.#context.history.begin.overtime !== undefined;
     return needsExplanation && !(await this.#isStallProved({ hasWaitedLong: true }));
   }
 
-  /** Whether the history since the latest step began proves a bug that blocks the lock. */
+  /**
+   * Whether the history since the latest step began proves a bug that blocks the lock. A key
+   * without an expiry proves one only with `hasWaitedLong`, since until then another contender may
+   * still take it over.
+   */
   async #isStallProved({ hasWaitedLong }: { readonly hasWaitedLong: boolean }): Promise<boolean> {
     const { history, observationsWritten } = this.#context;
     const latestStep = history.schedule.entries.findLast(({ at }) => 'triggered' in at);

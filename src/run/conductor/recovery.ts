@@ -47,7 +47,8 @@ export interface RecoveryOptions {
 }
 
 /**
- * Waits for the wanted number of grants, and records whether they came in time.
+ * Waits for the wanted number of grants, and records whether they came in time, which includes any
+ * overtime.
  * @returns whether they did
  */
 export const awaitRecovery = async ({

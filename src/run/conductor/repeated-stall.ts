@@ -65,8 +65,8 @@ export const knownBugBehind = async (
     .flatMap(({ name, findings }) => (isSafetyCheck(name) ? [] : findings))
     .flatMap(({ breach, to: end = to }) => (breach ? { name: breach.name, end } : []));
   if (bugs.some(({ name }) => !knownBugs.has(name))) return undefined;
-  // Only the roll call's experiment could prove these bugs, so no forecast shows them. An idle
-  // instance is taken as their sign.
+  // Only the roll call's experiment could prove these bugs, so no forecast shows them. If one of
+  // them is known, an idle instance is taken to have it too.
   const rollCallBreaches = hasIdleInstance ? ROLL_CALL_BREACHES : [];
   const bugDuringStall = bugs.find(({ end }) => end >= from);
   return bugDuringStall?.name ?? rollCallBreaches.find((name) => knownBugs.has(name));

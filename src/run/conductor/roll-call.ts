@@ -3,10 +3,12 @@
  * work again. That the lock is granted again is not enough, because one worker may hang for ever
  * while the others hide it.
  *
- * Most instances answer by themselves. An instance that stays idle may be a standby, or may just
- * have got no job, so it gets an experiment:
+ * An instance "answers" by doing a piece of work, and is "idle" until then. Most answer by
+ * themselves. An instance that stays idle may be a standby, or may just have got no job, so it gets
+ * an experiment:
  *
- * 1. The other instances are killed, and the survivor has the lock and all work to itself.
+ * 1. The other instances are killed, and the idle one, the "survivor", has the lock and all work to
+ *    itself.
  * 2. If it stays idle for long, a fresh instance is started, does one piece of work, and is killed.
  *    This shows that there is work. It also restores what instances set up at their start, such as
  *    a schedule that a server has lost. The survivor then gets a second chance.
@@ -62,7 +64,7 @@ export interface RollCallOptions {
 
 /**
  * Whether a fault still lasts that may keep a healthy instance from working, such as a partition.
- * A dead server or a dead instance does not, since the others have recovered from that.
+ * The effects below do not, since the instances can recover while they last, as from a dead server.
  */
 const isHindered = ({ faults }: RunState): boolean =>
   faults.lasting.some(({ kind }) => {
@@ -78,7 +80,11 @@ export class RollCall {
   readonly #startedAt = new Map<string, Nanos>();
   readonly #killed: string[] = [];
 
-  /** Must be created before the story begins. */
+  /**
+   * Create it before the story begins, so that it sees every start. recovery-phase.ts then calls
+   * `begin`, `awaitAnswers` if the lock has recovered, and `experiment` if an instance is still
+   * idle.
+   */
   constructor(options: RollCallOptions) {
     this.#options = options;
     this.#run = options.watch.run;
@@ -87,7 +93,10 @@ export class RollCall {
     });
   }
 
-  /** Call it when the recovery begins. Work from now on counts as an answer. */
+  /**
+   * Work from now on counts as an answer. If the roll call is left out, no instance is idle, so the
+   * later calls do nothing.
+   */
   begin(): void {
     this.#options.watch.look();
     if (isHindered(this.#run)) return;
@@ -98,7 +107,6 @@ export class RollCall {
     else this.#record({ step: 'skipped', instances: [], why });
   }
 
-  /** The instances that must work again. */
   #survivors(): string[] {
     const { faults, turns } = this.#run;
     const faultsEndedAt = faults.all.at(-1)?.healAt ?? 0;
@@ -204,7 +212,10 @@ export class RollCall {
     return this.#until(() => spared.some((name) => !this.#idle.includes(name)), limit);
   }
 
-  /** Steps 2 and 3 of the experiment. It ends as soon as the survivor answers. */
+  /**
+   * Steps 2 and 3 of the experiment. The fresh instance is a restart of one that step 1 has killed.
+   * The comparison ends as soon as the survivor answers.
+   */
   async #compareWithFresh(survivor: string): Promise<void> {
     const { progress } = this.#options;
     const takeoverTime = takeoverTimeOf(this.#run);
@@ -223,7 +234,6 @@ export class RollCall {
     if (!(await this.#until(hasWorked, takeoverTime + START_LIMIT))) return;
     // A leader's log shows nothing after the election, so there is no further work to wait for.
     if (showsOnlyElections(this.#run)) return;
-    // Wait until the successor has done more than the survivor ever did, or has stopped working.
     while (!this.#run.rollCall.outworks(survivor, workOfSuccessor())) {
       const count = workOfSuccessor().length;
       if (!(await this.#until(() => workOfSuccessor().length > count, takeoverTime))) return;

@@ -14,12 +14,15 @@ import { OVERTIME } from '../../model/tolerances.ts';
 import type { Trial } from '../../model/trial.ts';
 import type { Workload } from '../workload.ts';
 
-/** For starting, healing and stopping. Each has a shorter limit of its own. */
+/**
+ * The time for a run's start, its final healing and its stop together. Each of the three also has a
+ * shorter limit of its own.
+ */
 const START_AND_STOP_LIMIT: Millis = 120_000;
 
 /**
- * This is less than the sum of the limits of a trial's waits, because the first wait that times out
- * ends the steps.
+ * The time for one trial. Its waits have limits that add up to more, but only one can run out,
+ * because that ends the steps.
  */
 const TRIAL_LIMIT: Millis = 90_000;
 /** How many leases a trial may wait for, in addition to its limit. */
@@ -86,7 +89,7 @@ export const deadlineOf = (
   );
 };
 
-/** Aborts with `signal`, or with an InfrastructureError after `limit`. Ends when disposed of. */
+/** Gives a signal that aborts with `signal`, or with an InfrastructureError after `limit`. */
 export const withDeadline = (
   limit: Millis,
   signal: AbortSignal,

@@ -68,7 +68,7 @@ export class Companions {
 
   /**
    * Call it after the last step. If the holder has died, another contender first gets a moment to
-   * ask for its permit.
+   * ask for its permit, while the companions still fill the semaphore.
    */
   async finish(): Promise<void> {
     const { watch, signal } = this.#options;
@@ -82,8 +82,9 @@ export class Companions {
   }
 
   /**
-   * Lets the companions in beside this holder. Resolves when all are inside, or the holder has
-   * left. If neither happens in time, the step is recorded as missed.
+   * Opens the companions' acquire gates, and closes their exit gates so that they stay beside this
+   * holder. Resolves when all are inside, or the holder has left. If neither happens in time, the
+   * step is recorded as missed.
    */
   async join(step: string, holder: string): Promise<void> {
     const { watch, log, signal } = this.#options;
@@ -92,7 +93,7 @@ export class Companions {
     await this.#setExitGates('closed');
     // The holder may have left during that wait.
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
-    // The companions that are still awaited. There are none once the holder has left or died.
+    // Nobody is awaited once the holder has left or died.
     const outside = (): string[] =>
       this.#holder === holder && !this.#isHolderDead
         ? this.#names.filter((name) => !this.#isInside(name))

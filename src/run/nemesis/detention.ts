@@ -6,7 +6,8 @@
  * triggered the step, the gates of the others open again.
  *
  * For each step of a scenario, the nemesis calls `prepare`, then `stopClosingGates` once the
- * trigger has come or was missed, and then `detain` if it came.
+ * trigger has come or was missed, and then `detain` if it came. If the step goes on without its
+ * trigger, it calls `cancel` or `releaseAll` instead.
  */
 
 import { within } from '../../model/deadline.ts';
@@ -25,7 +26,7 @@ export interface DetentionOptions {
   readonly contenders: ContenderControl;
   readonly watch: Watch;
   readonly signal: AbortSignal;
-  /** Resolves when the observations of the servers that are under way stand in the history. */
+  /** Resolves when all pending readings of the lock's keys have been written to the history. */
   readonly observationsWritten: () => Promise<void>;
   /** Called with the reason if a detained holder has left before anything was tested. */
   readonly reportUntested: (step: string, why: string) => void;
@@ -102,16 +103,15 @@ export class Detention {
     return when.by === undefined ? this.#askers : [when.by];
   }
 
-  /** Call when the step was triggered or missed: from then on no more exit gates close for it. */
   stopClosingGates(): void {
     this.#previousHolders = undefined;
   }
 
   /**
-   * Keeps this holder inside, and opens the exit gates of all others. The holder is released when
-   * the exit that `until` names (`another-exit`, or `exit of c2`) has happened. With
-   * `until: 'done'` it stays until `release` is called. Either way, its gate opens by itself after
-   * `atMost`.
+   * Leaves this holder's exit gate closed, opens those of all others, and returns without waiting.
+   * The holder is released when the exit that `until` names (`another-exit`, or `exit of c2`) has
+   * happened. With `until: 'done'` it stays until `release` is called. Either way, its gate opens
+   * by itself after `atMost`.
    */
   async detain(step: string, holder: string, { until, atMost }: Detain): Promise<void> {
     const { watch, signal, observationsWritten } = this.#options;
@@ -159,7 +159,7 @@ export class Detention {
     return this.#open(this.#askers);
   }
 
-  /** Resolves when the detained holder has been released. */
+  /** Resolves when the latest holder that was detained until another's exit has been released. */
   ended(): Promise<void> {
     return this.#released;
   }

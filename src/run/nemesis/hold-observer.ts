@@ -26,7 +26,7 @@ interface ObservedHold {
    * itself or died. Events after the end do not count for this hold.
    */
   end: 'released' | 'left' | undefined;
-  /** Contenders that held the lock at the same time. */
+  /** Contenders that were inside at the same time, although the lock's contract forbids that. */
   readonly overlapped: Set<string>;
   /** Other contenders that have left the critical section during this hold. */
   readonly exits: Set<string>;
@@ -191,8 +191,8 @@ export class HoldObserver {
   }
 
   /**
-   * Whether the holder may be released: the awaited exit has come, or can no longer come, or the
-   * hold has ended.
+   * Whether the holder may be released: the awaited exit has come, or nobody else has an attempt
+   * left, or the hold has ended.
    */
   isOver(holder: string, until: DetainedUntil): boolean {
     const hold = this.#holdOf(holder);
@@ -200,7 +200,7 @@ export class HoldObserver {
     return hold.end !== undefined || includesAwaited(hold.exits, until) || this.#allOthersFinished;
   }
 
-  /** Whether all askers but the holder and the companions are out of attempts. */
+  /** The companions and the holder (the 1) are not counted. */
   get #allOthersFinished(): boolean {
     return (
       this.#outOfAttempts.size ===
@@ -209,8 +209,8 @@ export class HoldObserver {
   }
 
   /**
-   * Remembers the holder's present hold. The returned function says, in words, if the holder's gate
-   * has opened before the fault landed.
+   * Remembers the holder's present hold. Call the returned function when the fault lands. It gives
+   * a message for the user if the holder has been released by then.
    */
   endedBeforeFault(holder: string): () => string | undefined {
     const hold = this.#holds.get(holder);
@@ -218,7 +218,6 @@ export class HoldObserver {
       hold?.end === 'released' ? `${holder} had left before the fault landed` : undefined;
   }
 
-  /** Why the detention tested nothing. Undefined if it tested the lock. */
   whyUntested(holder: string, until: DetainedUntil): string | undefined {
     const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.

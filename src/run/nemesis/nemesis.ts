@@ -4,7 +4,10 @@
  * runs a trial, or opens and closes gates. A fault must be proved before the next step.
  *
  * A step is armed before it begins. From then on events count towards its trigger, so that none is
- * missed between two steps.
+ * lost between two steps.
+ *
+ * The milestone `missed` tells the judge that a step has not tested what it should. Writing it does
+ * not stop the story: after a fault that merely came too late, the next step still runs.
  */
 
 import { ActiveEffects } from '../../faults/active-effects.ts';
@@ -53,7 +56,7 @@ type InjectStep = Extract<Step, { readonly inject: unknown }>;
 type StepStart =
   // `event` is absent if the step begins at a time, or without its trigger.
   | { readonly kind: 'begins'; readonly event?: HistoryEvent | undefined }
-  // The story ends here.
+  // The trigger has not come, so no further step is played.
   | { readonly kind: 'missed' };
 
 type HealStep = Extract<Step, { readonly heal: unknown }>;
@@ -129,9 +132,8 @@ export class Nemesis {
   readonly #activeEffects = new ActiveEffects();
   /** Acquires that failed since the step was armed, or since the last grant. */
   #refusals = 0;
-  /** Whether a contender has been waiting inside an acquire since then. */
+  /** Whether an acquire has had to wait since the step was armed, or since the last grant. */
   #hasWaited = false;
-  /** How often any contender has entered. */
   #enters = 0;
 
   constructor(options: NemesisOptions) {
@@ -167,7 +169,8 @@ export class Nemesis {
    * @throws UsageError if the lock turns out not to support this story
    */
   async run(start: Nanos): Promise<boolean> {
-    // Waiting for a `gate` trigger closes all acquire gates. They open again after that step.
+    // For a `gate` trigger, triggers.ts closes all acquire gates. This loop opens them again after
+    // that step.
     let areGatesClosed = false;
     let succeeded = true;
     const { steps } = this.#options.story;
@@ -257,7 +260,10 @@ export class Nemesis {
     };
   }
 
-  /** Runs a step, and arms the next. */
+  /**
+   * Runs a step, and arms the next.
+   * @returns whether the story can go on
+   */
   async #step(step: Step, next: Step | undefined, start: Nanos): Promise<boolean> {
     const outcome = await this.#awaitTrigger(step, start);
     if (outcome.kind === 'missed') return false;
@@ -269,7 +275,6 @@ export class Nemesis {
     if (next && armsNextFirst) await this.#arm(next);
     // `until: 'done'` keeps the holder inside for just this step's action.
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
-    // A holder that left before the fault landed has tested nothing.
     const holderCheck =
       detained === undefined ? undefined : this.#detention.watchHolder?.(step.name, detained);
     const checkHolderIsInside = holderCheck ?? (() => {});
@@ -390,7 +395,7 @@ export class Nemesis {
   }
 
   /**
-   * Does the step's action. It calls `checkHolderIsInside` at the moment when the step begins to
+   * Does the step's action. It calls `reportIfHolderLeft` at the moment when the step begins to
    * test the lock, after which the holder may leave.
    * @returns whether the story can go on
    */

@@ -22,7 +22,10 @@ export class Promotions {
   readonly #options: PromotionsOptions;
   /** The last known primary. If the servers name another, it has been promoted. */
   #primary: string | undefined;
-  /** The primary before the last promotion. */
+  /**
+   * The primary before the last promotion. A demotion is awaited for this server, so a step that
+   * awaits the promotion must come first.
+   */
   #formerPrimary: string | undefined;
 
   constructor(options: PromotionsOptions) {

@@ -94,7 +94,7 @@ const isMatch = (event: HistoryEvent, trigger: EventTrigger, context: TriggerCon
 
 /**
  * Closes all acquire gates, and resolves when every contender waits there: then nobody holds the
- * lock, and no query is under way.
+ * lock, and no query is under way. `Nemesis.run` opens the gates again after the step.
  */
 const gatherAtAcquireGate = async (
   { contenders, watch, signal, atGate }: TriggerContext,
@@ -140,7 +140,7 @@ const waitForKey = async (
   await until(limit, `${key} ${state} on ${String(selector)}`, seen, signal, KEY_INTERVAL[state]);
 };
 
-/** Resolves shortly before the next period of periodic work begins. */
+/** Resolves `trigger.before` ms before a period begins, or at once if the work has no periods. */
 const waitForPeriod = async (
   trigger: Extract<Trigger, { on: 'period' }>,
   context: TriggerContext,
@@ -171,8 +171,9 @@ const waitForEvent = (
 };
 
 /**
- * Resolves when the trigger fires: with its event if it is one, else with undefined.
- * @throws TooLateError if it does not fire within `limit`
+ * Resolves when the trigger fires. An `event` trigger gives its event, or the one for which
+ * `rulesOutTrigger` is true, so the caller must tell them apart. Other triggers give undefined.
+ * @throws TooLateError if an `event`, `key` or `gate` trigger does not fire within `limit`
  */
 export const waitFor = async (
   trigger: Trigger,

@@ -18,8 +18,8 @@ type LockOptions = Readonly<Record<string, string>>;
 
 export interface Overrides {
   /**
-   * How a built-in scenario was chosen: by its name, or with all others. Absent for any other
-   * scenario.
+   * Whether the user has named this built-in scenario, or has asked for all of them. It is absent
+   * if the scenario is not built in.
    */
   readonly chosen?: 'by-name' | 'with-all';
   readonly contenders?: number;
@@ -36,7 +36,6 @@ export interface Overrides {
   readonly reference?: Reference | null;
   /** Added to the thresholds of the story. */
   readonly thresholds?: readonly string[];
-  /** The number of external servers. */
   readonly externalServers?: number;
   /**
    * A further topology on which the lock may run this time, such as one Redis for a lock that is
@@ -116,7 +115,10 @@ export const checkLease = (
   }
 };
 
-/** @throws UsageError for a threshold that cannot be parsed */
+/**
+ * Each threshold is parsed here only to reject a malformed one before the run.
+ * @throws UsageError
+ */
 export const withThresholds = (story: Story, added: readonly string[] | undefined): Story => {
   const thresholds = [...(story.thresholds ?? []), ...(added ?? [])];
   for (const threshold of thresholds) parseThreshold(threshold);

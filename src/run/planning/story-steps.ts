@@ -58,7 +58,10 @@ export const injects = (step: Step, effect: keyof FaultEffects): boolean =>
 export const hasFault = (story: Story, effect: keyof FaultEffects): boolean =>
   faultsOf(story).some(({ kind }) => effect in effectsOf(kind));
 
-/** Whether the lock is granted while replication is cut, and a replica without it is promoted. */
+/**
+ * Whether the lock is granted while replication is cut, and a replica that lacks its key is
+ * promoted. If `faultsMeetLiveLock` is false, the lock may be free during those faults.
+ */
 export const losesLockInFailover = (story: Story): boolean =>
   story.coverage.faultsMeetLiveLock !== false &&
   hasFault(story, 'cutsReplication') &&
@@ -67,10 +70,7 @@ export const losesLockInFailover = (story: Story): boolean =>
 export const waitsFor = ({ when }: Step, type: TriggerEvent): boolean =>
   when.on === 'event' && when.type === type;
 
-/**
- * Whether the trigger waits until a contender has been answered several times. `done` stands for
- * any outcome of an operation.
- */
+/** Whether the trigger waits until a number of operations have ended, with any outcome (`done`). */
 export const countsAnswers = (when: Trigger): boolean =>
   when.on === 'event' && when.type === 'done' && when.count !== undefined;
 

@@ -79,7 +79,10 @@ export class Link {
   readonly to: string;
   /** True if it leads from one contender or from all to a server, and not from server to server. */
   readonly ofContenders: boolean;
-  /** The address for clients on this machine. Only contenders' links are published. */
+  /**
+   * The address for clients on this machine. Only contenders' links are meant to be reached from
+   * here.
+   */
   readonly address: Endpoint;
   readonly #toxiproxyLink: ToxiproxyProxy;
   /** The toxics that faults currently want on this link, by name. */
@@ -106,7 +109,10 @@ export class Link {
     this.#outage = new Outage(toxiproxyLink);
   }
 
-  /** Lets the link be taken down. Must be called once, before the first connection. */
+  /**
+   * Installs the fixed toxics that `outage` and `slow_close` need. start-cluster.ts calls it once,
+   * before the first connection.
+   */
   async prepareOutages(): Promise<void> {
     if (this.ofContenders) await this.#outage.install();
   }
@@ -123,7 +129,7 @@ export class Link {
       return name;
     }
     const { type, direction: stream, attributes } = toxic;
-    // Reuse a latency that an earlier fault has left at 0 ms (see `#placed`).
+    // Reuse a latency that an earlier fault has left at 0 ms (see `#inToxiproxy`).
     const idle = [...this.#placed.values()].find(
       (placed) => this.#isIdle(placed) && placed.type === type && placed.stream === stream,
     );

@@ -29,9 +29,10 @@ const ENDLESS_DELAY: Millis = 3_600_000;
  * the client has left. (Our own proxy keeps such connections of the programs under test waiting, so
  * those do not get here.)
  *
- * `limit_data` allows a connection `bytes` minus the bytes it has sent, in 64 bits that overflow.
- * With the lowest number, a connection that has sent data is not limited. One that has sent nothing
- * may send nothing, and is closed when the link is up again.
+ * Toxiproxy computes a connection's allowance as `bytes` minus the bytes that it has sent. This is
+ * the lowest 64-bit number, so for a connection that has sent anything, the result wraps around to
+ * a huge allowance. One that has sent nothing may send nothing, and is closed when the link is up
+ * again.
  */
 const ONLY_OLD_CONNECTIONS = -(2n ** 63n);
 /** A `limit_data` value so high that it limits no connection. */
@@ -125,7 +126,10 @@ export class Outage {
     for (const stream of DIRECTIONS) await addBuffer(this.#toxiproxyLink, stream);
   }
 
-  /** Switches the toxics. `wanted` is called only when earlier changes are done. */
+  /**
+   * Switches the toxics. `wanted` is called only when earlier changes are done, so that the latest
+   * state is applied.
+   */
   change(wanted: () => WantedOutages): Promise<void> {
     return this.#oneAtATime(() => this.#change(outageToxics(wanted())));
   }
@@ -135,8 +139,9 @@ export class Outage {
     const changed = toxics.filter(
       ({ body }) => !isDeepStrictEqual(this.#confirmed.get(body.name), body),
     );
-    // Release from the receiver's end backwards. The receiver of released data may have left, and a
-    // toxic that still stands in the data's way would then never answer again.
+    // Release from the receiver's end backwards. The receiver of released data may have left, and
+    // if the data then ran into a toxic that is still on, Toxiproxy would never answer our update
+    // of that toxic.
     const released = changed.filter(({ holds }) => !holds).reverse();
     for (const { body } of released) await this.#update(body);
     // Switch these on in parallel, so that a busy machine does not make a short outage a long one.

@@ -70,8 +70,8 @@ export class TlsWatch {
   }
 
   /**
-   * A client that only checks whether the port is open leaves before the server's greeting, which
-   * must then give no sign.
+   * A client that only checks whether the port is open leaves before MySQL's greeting. That
+   * greeting must not be reported as `not-offered`.
    */
   onClientEnd(): void {
     this.#expected = 'nothing';

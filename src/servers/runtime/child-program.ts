@@ -86,7 +86,8 @@ export class ChildProgram implements AsyncDisposable {
     return new Promise<Answer>((resolve, reject) => {
       this.#pending.set(id, { resolve: (answer) => resolve(answer as Answer), reject });
       this.#keepAlive(true);
-      // If the child ends before it answers, the `close` handler rejects the call.
+      // The empty callback ignores a failure to send. If the child ends before it answers, the
+      // `close` handler rejects the call.
       if (this.#child.connected) {
         this.#child.send({ id, order } satisfies ChildCall, () => {});
       } else {

@@ -20,8 +20,8 @@ const LISTENING_STATE = '0A';
 const STANDARD_STREAMS = 3;
 
 /**
- * Decodes an address of /proc/net/tcp: `0100007F:1F90` is `127.0.0.1:8080`. An IPv4 address inside
- * an IPv6 one is at its end.
+ * Decodes an address of /proc/net/tcp: `0100007F:1F90` is `127.0.0.1:8080`. Of an IPv6 address,
+ * only the last four bytes are read, which is right only if it wraps an IPv4 one.
  */
 const decodeAddress = (address: string): string => {
   const [host = '', port = ''] = address.split(':');
@@ -65,7 +65,7 @@ const SOCKET = /^ *\d+: (\S+) (\S+) (\S+)/gm;
 /** The line of an established connection (state 01): remote address and inode. */
 const CONNECTION = /^ *\d+: \S+ (\S+) 01(?: +\S+){5} +(\d+)/gm;
 
-/** Remote addresses by inode, for each table. */
+/** A cache of the remote addresses by inode, for each table. */
 const peers = { tcp: new Map<string, string>(), tcp6: new Map<string, string>() };
 const peerOf = (socket: string): string | undefined =>
   peers.tcp.get(socket) ?? peers.tcp6.get(socket);

@@ -26,14 +26,13 @@ export interface Leftover extends OwnerMark {
 }
 
 /**
- * Whether it was left running on purpose, and no command is still using it. That is so if its owner
- * has ended, or is the server host: the process that `up --on` leaves beside the servers, for their
- * clients and for faults.
+ * Whether the leftover belongs to a kept run whose command has finished. Its owner is then dead, or
+ * is the *server host*: the background process that `up --on` leaves running to serve clients and
+ * to inject faults.
  */
 export const isLeftToUser = ({ kept, owner }: Leftover): boolean =>
   kept && (ownerState(owner) === 'dead' || serverHostPidOf(owner) !== undefined);
 
-/** The owner's process id if it is a live server host, and otherwise undefined. */
 const serverHostPidOf = (owner: string): number | undefined => {
   const pid = pidOf(owner);
   const isHost =

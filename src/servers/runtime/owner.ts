@@ -16,9 +16,9 @@ export type OwnerState = 'alive' | 'dead' | 'unknown';
 const OWNER = /^(.+)-([0-9a-f]{12})-(\d+)-(\w+)$/;
 
 /**
- * Identifies this boot and this PID namespace, within which process ids are comparable. The kernel
- * reuses a namespace's number only when all its processes have ended, so a process that is not
- * found there is dead.
+ * Identifies this boot and this PID namespace, within which process ids are comparable. If the
+ * kernel reuses a namespace's number, that does no harm, since all processes of the earlier
+ * namespace have ended by then.
  */
 const thisPidNamespace = (): string => {
   const [boot, namespace] =
@@ -84,7 +84,6 @@ export interface OwnerMark {
 
 export const markFor = (project: string): string => `${project}-${thisOwner()}`;
 
-/** Parses a mark that `markFor` made. Undefined if the word is not a mark. */
 export const readMark = (word: string): OwnerMark | undefined => {
   const [, project, owner] = /^(redlock-chaos-[0-9a-z]+)-(.+)$/.exec(word) ?? [];
   return project !== undefined && owner !== undefined && OWNER.test(owner)

@@ -20,7 +20,7 @@ import { processTable } from './process-table.ts';
 
 export const FAMILY_VARIABLE = 'REDLOCK_CHAOS_FAMILY';
 
-/** A program that forks faster than it is stopped must not hold up the command. */
+/** Limits the searches for new members, since a program may fork faster than we can stop it. */
 const MOST_SEARCHES = 20;
 
 export interface Family {
@@ -53,13 +53,16 @@ export const newMark = (): string => {
 };
 
 /**
- * A shell command that copies the mark from the variable into this process's limit on file locks.
- * Without `prlimit`, the variable remains the only mark.
+ * A shell command that copies the mark from the variable into the file lock limit of the process
+ * `pid`. Without `prlimit`, the variable remains the only mark.
  */
 export const markingCommand = (pid: string): string =>
   `prlimit --pid ${pid} --locks="$${FAMILY_VARIABLE}:" 2>/dev/null`;
 
-/** Puts the mark into the limit of this process. Call it before this process starts another. */
+/**
+ * Copies the mark into this process's limit on file locks. Call it before starting a child, which
+ * then inherits the limit.
+ */
 export const markOwnProcess = (): void => {
   spawnSync('/bin/sh', ['-c', markingCommand(String(process.pid))], { stdio: 'ignore' });
 };
@@ -107,7 +110,7 @@ const straysOf = ({ mark, group }: Family, since: number): number[] => {
   });
 };
 
-/** Signals each process, and ignores failures: a process may have ended, or have become root's. */
+/** Signals each process, and ignores failures: a process may have ended, or may now run as root. */
 export const signalAll = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids) {
     try {

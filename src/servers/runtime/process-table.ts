@@ -22,7 +22,10 @@ export interface ProcessTable {
    * process has ended.
    */
   startOf(pid: number): string | undefined;
-  /** One letter: R running, S sleeping, T stopped, … Undefined if the process has ended. */
+  /**
+   * One letter: R running, S sleeping, T stopped, Z zombie, … Undefined if there is no such
+   * process.
+   */
   stateOf(pid: number): string | undefined;
   /** The state of each process in the group. Slow: it reads all processes. */
   statesOfGroup(group: number): string[];

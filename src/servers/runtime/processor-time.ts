@@ -41,7 +41,6 @@ const threadsOf = (pid: number): number[] => {
   }
 };
 
-/** All child processes, their children, and so on. */
 export const descendantsOf = (pid: number): number[] =>
   threadsOf(pid)
     .flatMap((thread) =>
@@ -71,7 +70,7 @@ class ProcessMeter implements Disposable {
   readonly #pid: number;
   /** The descriptor of the process's `stat` file, which has its state and its number of threads. */
   #stat: number | undefined;
-  /** Descriptors by thread id. */
+  /** The descriptor of each thread's `schedstat` file, by thread id. */
   readonly #threads = new Map<number, number>();
 
   constructor(pid: number) {

@@ -13,8 +13,8 @@ import { installHint, SETUP } from './install-hint.ts';
 import { versionOf } from './program-version.ts';
 
 /**
- * A folder of our cache. `bin` has downloaded programs, `data` has databases to copy, and
- * `own-locks` has the locks that our tests have built.
+ * A folder of our cache. `bin` has downloaded programs, `data` has initialised databases that
+ * servers copy at their start, and `own-locks` has the locks that our tests have built.
  */
 export const cacheFolder = (part: 'bin' | 'data' | 'own-locks'): string =>
   join(process.env['XDG_CACHE_HOME'] || join(homedir(), '.cache'), 'redlock-chaos', part);
@@ -96,7 +96,6 @@ export const findProgram = (name: string): string => {
   );
 };
 
-/** The program of a server. */
 export interface Program {
   /** Its path, or its image. */
   readonly where: string;
@@ -120,7 +119,9 @@ export const ownProgram = async (name: string): Promise<Program> => {
   return { where, version, remedy: 'Install a newer one, or use --infra docker.' };
 };
 
-/** Files that Docker and Podman put into each container. */
+/**
+ * Docker or Podman creates one of these files in each container, so they show that we run in one.
+ */
 const CONTAINER_MARKS = ['/.dockerenv', '/run/.containerenv'];
 
 let hasUserNamespaces = false;

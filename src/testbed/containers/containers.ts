@@ -33,8 +33,8 @@ const CALLS_DOCKER =
 const NEEDS_SHELL = /[;&|<>$`(*\n]|^\s*\w+=/;
 
 /**
- * A setup needs the application's runtime, so it runs in the first service unless it calls Docker
- * itself. An image may have no shell, so a simple command gets none.
+ * A setup needs the application's code and tools, so it runs in a container of the first role,
+ * unless it calls Docker itself. An image may have no shell, so a simple command gets none.
  * @returns the script to run on this machine, and advice for a failure if we have wrapped the
  * user's command
  */
@@ -65,7 +65,10 @@ export interface InstanceAccess {
   readonly work: Variables;
 }
 
-/** The values of `--env`, in which a server's placeholder stands for its own name and port. */
+/**
+ * The values of `--env`, in which a server's placeholder stands for that server's host name and
+ * port within the stack.
+ */
 const variablesOf = (
   { environment }: UsersProgram,
   { resources, work }: InstanceAccess,
@@ -130,9 +133,11 @@ export class Containers {
     const container = await this.#application.openInstance(
       {
         role: role.name,
-        // Its number within its role: `c3` is the first instance of the second role.
+        // Its number within its role: with two instances for each role, `c3` is the first instance
+        // of the second role.
         number: Number(instance.slice(1)) - roleIndex * INSTANCES_PER_ROLE,
-        // The first host name of a server is that of its service.
+        // Maps each server's service name, which is its first host name, to the address at which
+        // this instance reaches it.
         servers: new Map(
           servers.announced?.map(({ hostNames: [name = ''], link }) => [name, link]),
         ),

@@ -28,8 +28,8 @@ export class ActiveHold {
   #isOpen = true;
 
   /**
-   * Writes `enter`. `op` is the number of the acquire. `holder` is undefined if the lock reports
-   * nothing about its holder. `shared` marks a reader of a read-write lock.
+   * Writes `enter`. `op` is the acquire's operation number in the history. `holder` is undefined if
+   * the lock reports nothing about its holder. `shared` marks a reader of a read-write lock.
    */
   constructor(
     recorder: Recorder,
@@ -68,7 +68,7 @@ export class ActiveHold {
     const end = (): void => {
       // A program that reports a lost lock waits for our answer, so it can be recorded as still in
       // the critical section. But if this process has just been paused (`standsStill`), the report
-      // may be old.
+      // may be old, and proves nothing.
       if (!this.#recorder.standsStill) void this.#recorder.recordIfInside?.();
       stay.abort();
     };

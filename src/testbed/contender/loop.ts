@@ -50,7 +50,10 @@ export interface LoopOptions {
   readonly fenced: boolean;
   readonly random: () => number;
   readonly gates: Gates;
-  /** Resolves when the recovery begins. From then on attempts are not limited. */
+  /**
+   * Resolves when the recovery begins. From then on `behaviour.attempts` no longer limits the
+   * attempts.
+   */
   readonly recovery: Promise<void>;
   readonly recorder: Recorder;
   /**
@@ -63,7 +66,7 @@ export interface LoopOptions {
 }
 
 interface GrantedLock {
-  /** The number of the acquire. */
+  /** The acquire's operation number in the history. */
   readonly op: number;
   readonly token: string;
   /** Undefined if the resource does not check fencing tokens. */
@@ -87,7 +90,10 @@ export class Loop {
   #lastOp = 0;
   #hasAwaitedRecovery = false;
   #isRecovering = false;
-  /** A write in the transaction that holds the lock. The release shows whether it was stored. */
+  /**
+   * A write in the transaction that holds the lock, with the value that it has replaced. The
+   * release shows whether it was stored.
+   */
   #uncommitted: { readonly op: number; readonly replaced: string } | undefined;
 
   constructor(options: LoopOptions) {
@@ -164,7 +170,10 @@ export class Loop {
     return answer.outcome === 'done';
   }
 
-  /** Waits for the recovery, once all attempts are used up. */
+  /**
+   * Waits for the recovery, once all attempts are used up. The history shows that as a wait at the
+   * acquire gate.
+   */
   async #awaitRecovery(): Promise<void> {
     const { recorder, recovery } = this.#options;
     if (this.#hasAwaitedRecovery) return;
@@ -243,7 +252,8 @@ export class Loop {
       this.#keepExtending(grant.token, stay),
       lease?.follow(ttl, stay.signal),
     ]);
-    // The hold includes the time for the read, and as much for the write.
+    // The read and the write count towards the hold time, so the wait between them is shorter by
+    // that much.
     const writeTime = Math.min(nanosToMillis(readEnded - readStarted), LONGEST_WRITE);
     await this.#stay(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();

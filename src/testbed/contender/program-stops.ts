@@ -18,11 +18,13 @@ import {
 
 /** The time between two measurements. */
 export const LOOK_EVERY: Millis = 100;
-/** Shorter stops are not recorded. */
 const SHORTEST_STOP: Nanos = millisToNanos(50);
-/** The list of its processes is updated once in so many measurements. */
+/** The program's processes are listed anew once in this many measurements. */
 const SEARCH_EVERY = 10;
-/** The system reports a wait only after its end, so older measurements are needed. */
+/**
+ * The kernel reports a wait for a CPU only after its end. We keep a minute of measurements, to look
+ * up the CPU time at the start of that wait.
+ */
 const MEASUREMENTS_KEPT = 600;
 
 /** `cpu` is the CPU time that the program got during the stop. */

@@ -30,9 +30,9 @@ import { runService } from './run-service.ts';
 
 const RECONNECT_INTERVAL: Millis = 50;
 /**
- * A program that keeps ending while its server is down is started more slowly after this many
- * starts: at most STARTS_EACH_LEASE times during one lease, since faults last longer with a longer
- * lease.
+ * After this many incarnations, a custom lock starts at most STARTS_EACH_LEASE times during one
+ * lease. A program may keep ending while its server is down, and must not use up its incarnations.
+ * The pause depends on the lease, since the length of a fault does too.
  */
 const QUICK_STARTS = 10;
 const STARTS_EACH_LEASE = 20;
@@ -78,7 +78,8 @@ export const runContender = async (original: Assignment, run: Run): Promise<void
   // A lock that takes `orders` acquires and releases when our loop tells it to.
   const doesOwnWork = customLock && steeringOf(customLock.traits) !== 'orders';
   if (doesOwnWork) {
-    // Usually the `go` message starts the recording of pauses, but this program starts before `go`.
+    // Usually recording begins with the conductor's `go` message, but this program may start before
+    // that message.
     run.watchPauses();
     ready();
     await first.gates.pass('acquire');
@@ -118,7 +119,8 @@ const runLoops = async (
     await pause(workload.ttl / STARTS_EACH_LEASE, run.stop.signal).catch(() => {});
   }
   const connect = (): Promise<Lock> => connectLock(assignment, run, clock);
-  // At the start of a run all servers are reachable. Later, faults may prevent a connection.
+  // Only a late or restarted contender retries, since a fault may be in its way. At the start of a
+  // run, all servers are reachable.
   await using lock =
     late || assignment.incarnation > 1
       ? await connectWithRetries(connect, first, run)
@@ -256,7 +258,10 @@ const runOwnWork = async (
   await Promise.race([work.ended, pause(LONGEST_TIMER, stop.signal).catch(() => {})]);
 };
 
-/** Reports that the custom lock's program has ended. The conductor starts a new incarnation. */
+/**
+ * Reports that the custom lock's program has ended. The conductor decides whether to start a new
+ * incarnation.
+ */
 export const reportEnd = (
   { message, wasAcquiring, lastLines }: EndedError,
   run: Run,

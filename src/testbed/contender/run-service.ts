@@ -17,7 +17,6 @@ import { EndedError } from '../drivers/driver.ts';
 import type { Assignment } from './protocol.ts';
 import { type LoadContext, loadPaceOf, sendLoad } from './service-load.ts';
 
-/** The pause before a rerun. */
 export const RERUN_PAUSE: Millis = 200;
 /**
  * After this many reruns, a service whose work is done only once, such as a migration, is rerun
@@ -100,7 +99,6 @@ export const slowDownRestarts = async (
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
-/** Whether a rerun follows this exit. */
 const isNormalExit = (
   { code }: EndedError,
   isFirstExit: boolean,
@@ -109,8 +107,9 @@ const isNormalExit = (
 ): boolean => {
   const exitsAfterEachJob = traits?.service?.application?.runsOnce === true;
   if (traits) return exitsAfterEachJob;
-  // In the preflight, a command may fail just because another instance has, or had, the lock. Only
-  // the very first start of a single instance has no such excuse.
+  // There are no traits, so this is the preflight. Here a command may fail just because another
+  // instance has, or had, the lock. Only the very first start of a single instance has no such
+  // excuse.
   const isFirstStartAlone =
     isFirstExit && name === 'c1' && incarnation === 1 && workload.contenders === 1;
   return code === 0 || !isFirstStartAlone;
@@ -164,7 +163,8 @@ export const runService = async (
   // opens.
   const isHeldBackByProxy = steeringOf(customLock.traits) === 'gates';
   if (startsLate || (worksWithoutLoad && !isHeldBackByProxy)) await gates.pass('acquire');
-  // If the work is rare, or done only once, an earlier start would let the scenario miss it.
+  // `started` resolves when the scenario begins. If the work is rare, or done only once, the
+  // scenario would miss it after an earlier start.
   if (worksWithoutLoad && application && startsWithStory(application)) await started;
   if (application) await slowDownRestarts(assignment, stop);
   await runRepeatedly(assignment, customLock, { ...context, ready });

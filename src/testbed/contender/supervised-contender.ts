@@ -2,8 +2,8 @@
  * One contender inside the supervisor, with its instance of the user's program.
  *
  * A fault cannot signal the supervisor, since that would hit all contenders. So a signal arrives as
- * a message and goes to the program, and this class imitates it: after SIGSTOP it handles nothing
- * until SIGCONT, and after SIGKILL it writes nothing more.
+ * a message and goes to the program, and this class behaves as if it had got the signal too: after
+ * SIGSTOP it handles nothing until SIGCONT, and after SIGKILL it writes nothing more.
  */
 
 import { appendFileSync, readFileSync } from 'node:fs';
@@ -52,7 +52,8 @@ export class SupervisedContender {
   }
 
   receive(message: ToSupervised): void {
-    // Even a dead contender needs this message, since `end` waits for its container to end.
+    // Even a dead contender needs this message, since the method `end` waits for its container to
+    // end.
     if (message.type === 'container-ended') this.#family.container?.onEnd(message.end);
     if (message.type === 'container-ended' || this.#isDead) return;
     if (message.type === 'signal') {

@@ -36,7 +36,7 @@ export const addressInWords = (address: DatabaseAddress): string => {
  * Resolves links, so that paths can be compared. On many systems `/var/run` is a link to `/run`.
  */
 export const realPathOf = (path: string): string => {
-  if (path.startsWith('@')) return path; // an abstract socket
+  if (path.startsWith('@')) return path; // Linux's abstract sockets have no file
   try {
     return realpathSync(path);
   } catch {
@@ -44,7 +44,7 @@ export const realPathOf = (path: string): string => {
   }
 };
 
-/** Empty if the name is unknown. */
+/** Empty if the host name cannot be resolved. */
 const ipAddressesOf = async (host: string): Promise<string[]> =>
   isIP(host)
     ? [host]

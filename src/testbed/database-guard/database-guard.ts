@@ -1,6 +1,9 @@
 /**
  * Keeps the commands of one run away from SQL databases that the test did not start. An application
  * that ignores DATABASE_URL would otherwise have its developer's database migrated and filled.
+ *
+ * Each command runs under a *guard* (native/guard.c), which asks our `GuardServer` about each
+ * connection. This class tells that server what is allowed.
  */
 
 import { rmSync, statSync } from 'node:fs';
@@ -75,14 +78,14 @@ export class DatabaseGuard implements Disposable {
   readonly #sqlServer: OwnSqlServer | undefined;
   readonly #allowed: readonly DatabaseAddress[];
   /**
-   * The addresses from SQL URLs and from `--allow-database`. `#allowed` also has each plain
-   * `host:port` in a command, which may be any kind of server.
+   * The databases that the user has named, by an SQL URL or with `--allow-database`. They are a
+   * part of `#allowed`, which also has each plain `host:port` in a command, whatever kind of server
+   * that is.
    */
   readonly #declaredDatabases: readonly DatabaseAddress[];
   readonly #usedDatabases = new Set<string>();
-  /** The addresses of the run's servers and proxies. */
   readonly #own: DatabaseAddress[] = [];
-  /** Both are undefined if no guard can run here. */
+  /** This and `#server` are undefined if no guard runs. */
   #guardCommand: InstanceAssignment['databaseGuard'];
   #server: GuardServer | undefined;
   #failure: Promise<BypassError> | undefined;
@@ -171,7 +174,7 @@ export class DatabaseGuard implements Disposable {
     this.#options.onRefusal(await this.#failure);
   }
 
-  /** How to lead the application to the test's database. */
+  /** A hint that tells the user how to point the application at the test's database. */
   get advice(): string {
     return adviceFor(this.#sqlServer);
   }
@@ -207,8 +210,8 @@ export class DatabaseGuard implements Disposable {
   }
 
   /**
-   * Allows the addresses of the cluster. In Docker, no process of ours listens there, so /proc
-   * would not show that they are ours.
+   * Allows the addresses of the cluster. The guard's server otherwise recognises our addresses by
+   * the process that listens there, but in Docker that is no process of ours.
    */
   addServersOf(cluster: Cluster): void {
     // A node's direct addresses include those of its container, which are ours. Those on localhost

@@ -1,4 +1,7 @@
-/** Finds native/guard.c's program, and knows whether this machine lets it do its work. */
+/**
+ * Finds the guard's executable, which is built from native/guard.c, and checks whether it can run
+ * on this machine.
+ */
 
 import { execFile } from 'node:child_process';
 import { accessSync, chmodSync, constants, copyFileSync, existsSync } from 'node:fs';
@@ -16,7 +19,10 @@ export class UnguardableError extends BypassError {}
 /** Resolves to the reason why no guard can be used, as a clause. */
 let obstacle: Promise<string | undefined> | undefined;
 
-/** Some package managers drop the permission to execute a file. `folder` then gets a copy. */
+/**
+ * The path of the guard's executable. Some package managers drop the permission to execute a file,
+ * and then an executable copy is made in `folder`.
+ */
 export const guardProgramIn = (folder: string): string => {
   const program = guardPath(OWN_ARCHITECTURE);
   try {
@@ -48,7 +54,10 @@ export const whyNoGuard = (folder: string): Promise<string | undefined> => {
   return obstacle;
 };
 
-/** If `await using` meets a second error while it cleans up, it throws both in one. */
+/**
+ * If `await using` meets a second error while it cleans up, it throws one SuppressedError that
+ * wraps both.
+ */
 const errorsIn = (thrown: unknown): unknown[] =>
   thrown instanceof Error && 'suppressed' in thrown && 'error' in thrown
     ? [thrown.suppressed, thrown.error].flatMap(errorsIn)

@@ -73,7 +73,10 @@ const productOfAbstract = (name: string): SqlProduct | undefined => {
   return /mysql|mariadb/.test(name) ? 'MySQL' : undefined;
 };
 
-/** A sandbox may have a network of its own, where an address means something else. */
+/**
+ * A sandboxed process may have its own network namespace. Addresses mean something else there, so
+ * its connections are not watched.
+ */
 const sharesNetwork = (pid: number): boolean =>
   readlinkSync(`/proc/${pid}/ns/net`) === readlinkSync('/proc/self/ns/net');
 
@@ -86,7 +89,10 @@ export class GuardServer implements Disposable {
   readonly #server = createServer((socket) => this.#serve(socket));
   readonly #sockets = new Set<Socket>();
   readonly #connections = new Set<WatchedConnection>();
-  /** A search of /proc takes milliseconds, so its results are kept. */
+  /**
+   * Who listens at each address: the test, or somebody else. It is cached, since a search of /proc
+   * takes milliseconds.
+   */
   readonly #owners = new Map<string, ReturnType<typeof ownerOf>>();
   /** The real destination for each address to which a process has been redirected. */
   readonly #redirects = new Map<string, string>();
@@ -152,7 +158,7 @@ export class GuardServer implements Disposable {
         guard.connections.get(id)?.[Symbol.dispose]();
         return undefined;
       default:
-        // The only other message of a guard is `hello`.
+        // The only other message of a guard is `hello`, which names its command, such as `--setup`.
         guard.name = String(data);
         return undefined;
     }
@@ -229,7 +235,7 @@ export class GuardServer implements Disposable {
       return { kind: 'redirect', data: encodedLike(data, entrance) };
     } catch (error) {
       connection[Symbol.dispose]();
-      // For an error of the system, Node.js has the negative errno.
+      // Node.js reports an errno as a negative number, and the guard needs the positive one.
       const { errno = -constants.errno.ECONNREFUSED } = error as NodeJS.ErrnoException;
       return { kind: 'fail', number: -errno };
     }

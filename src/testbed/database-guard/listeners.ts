@@ -52,10 +52,11 @@ const openFilesOf = (pid: number): string[] =>
   );
 
 /**
- * @param project The name of the run, which its temporary folders have too. A server of `--server`
- *   may have gone into the background, and is then recognised by its files.
+ * Tells who listens at the destination.
+ * @param project The name of the run. A server of `--server` that has gone into the background no
+ * longer descends from us, but its open files have this name in their paths.
  * @returns `nobody` also for another machine, and for a port that the kernel passes on to a
- *   container
+ * container
  */
 export const ownerOf = (destination: Destination, project: string): 'test' | 'other' | 'nobody' => {
   const sockets = listenersAt(destination).map((inode) => `socket:[${inode}]`);

@@ -44,7 +44,10 @@ export interface UnguardedStart {
   /** A clause, such as `this is not Linux`. */
   readonly reason: string;
   readonly commands: readonly string[];
-  /** False if the application runs in containers, which can reach nothing outside the test. */
+  /**
+   * Whether the project's code runs on this machine, so that its settings matter. False if the
+   * application runs in containers, which can reach nothing outside the test.
+   */
   readonly runsProject: boolean;
   /** The databases that the user has allowed, or has passed to the test. */
   readonly allowed: readonly DatabaseAddress[];
@@ -92,8 +95,8 @@ export class OtherDatabases {
   }
 
   /**
-   * Asks the user if the project's settings name another database that exists. Only the first call
-   * of a command does that.
+   * If the project's settings name another database that exists, asks the user to confirm that it
+   * is unused. Later calls get the result of the first.
    * @throws BypassError unless the user agrees
    */
   agreeOn(start: UnguardedStart): Promise<void> {

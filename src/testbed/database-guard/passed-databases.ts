@@ -101,7 +101,8 @@ const filesIn = (text: string): DatabaseAddress[] =>
   text
     .split(/[\s"'=()?;]+/)
     .map((word) => word.replace(/^(jdbc:)?(sqlite[\w+]*|file):(\/\/)?/, ''))
-    // SQLAlchemy writes a relative path with three slashes.
+    // Each path is also tried without its first slash, since SQLAlchemy's `sqlite:///shop.db` is a
+    // relative path.
     .flatMap((path) => [path, path.replace(/^\//, '')])
     .filter((path) => /\.(\w+|s\.PGSQL\.\d+)$/.test(path) && existsSync(path))
     .map((path) => ({ path }));
@@ -127,7 +128,10 @@ export const passedDatabases = ({
   ];
 };
 
-/** Reads a value of `--allow-database`. A word such as `shop.db` may be a host or a file. */
+/**
+ * Reads a value of `--allow-database`. A word such as `shop.db` may be a host or a file, so both
+ * are allowed. A number is a port on localhost.
+ */
 export const allowedDatabasesIn = (text: string): DatabaseAddress[] => [
   { path: text },
   ...[hostAddressIn(/^\d+$/.test(text) ? `:${text}` : text) ?? []].flat(),

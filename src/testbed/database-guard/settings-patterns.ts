@@ -21,7 +21,10 @@ const ARGUMENT_REACH = 300;
  */
 const CLIENT_UNDER_SUDO = /\bsudo\b.*\b(psql|createdb|dropdb|pg_restore|mysql|mariadb)\b/g;
 
-/** `${DB_HOST:localhost}` becomes `localhost`, since the test sets few such variables. */
+/**
+ * `${DB_HOST:localhost}` becomes `localhost`, since the default usually applies: the test sets few
+ * such variables.
+ */
 const withDefaults = (text: string): string => text.replace(/\$\{[\w.]+:-?([^}]*)\}/g, '$1');
 
 const COMMENT_LINE = /^\s*(#|\/\/|\*)/;
@@ -150,7 +153,6 @@ const inConnectionStrings = (text: string): DatabaseAddress[] => [
   ),
 ];
 
-/** The databases that one file or command names. */
 export const databasesInSettings = (settings: string): DatabaseAddress[] => {
   const text = withDefaults(searchableTextOf(settings));
   const blocks = inBlocks(text);

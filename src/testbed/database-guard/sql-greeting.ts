@@ -42,17 +42,25 @@ const isPostgres = ({ client }: Opening): boolean => {
 };
 
 /**
- * The server speaks first: packet 0, with protocol 10 and its version, or the X Protocol's hello.
+ * The server speaks first. Its greeting has a length of three bytes whose last is `00`, the packet
+ * number `00`, the protocol `0a`, and a version such as `8.4`. The second pattern is the hello of
+ * MySQL's X Protocol.
  */
 const isMysql = ({ server }: Opening): boolean =>
   (startsWith(server.subarray(2), '00000a') && /^\d+\./.test(server.toString('latin1', 5, 9))) ||
   startsWith(server, '050000000b08051a00');
 
-/** A PRELOGIN packet, whose first option is the version. */
+/**
+ * A PRELOGIN packet (`12`) that is complete (`01`). Its first option, in byte 8, is the version
+ * (0).
+ */
 const isSqlServer = ({ client }: Opening): boolean =>
   offersInTls(client, 'tds/8.0') || (startsWith(client, '1201') && client[8] === 0);
 
-/** A CONNECT packet without a checksum, whose version is between 256 and 511. */
+/**
+ * From byte 2 come an empty checksum (`0000`) and the type CONNECT (`01`). From byte 6 come another
+ * empty checksum and the high byte of the version (`01`).
+ */
 const isOracle = ({ client }: Opening): boolean =>
   startsWith(client.subarray(2), '000001') && startsWith(client.subarray(6), '000001');
 

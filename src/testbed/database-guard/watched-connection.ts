@@ -12,9 +12,9 @@ import type { Destination } from './database-address.ts';
 import { OPENING_SIZE, type SqlProduct, sqlProductOf } from './sql-greeting.ts';
 
 /**
- * The process stands still until it learns whether the server accepts it, even in a `connect` that
- * should not block. After this time its `connect` succeeds anyway, and a later failure reaches it
- * as a reset of the connection.
+ * The guard keeps the process waiting until we know whether the server accepts it, even in a
+ * `connect` that should not block. After this time its `connect` succeeds anyway, and a later
+ * failure reaches it as a reset of the connection.
  */
 const LONGEST_WAIT: Millis = 500;
 
@@ -22,11 +22,14 @@ export interface WatchOptions {
   readonly destination: Destination;
   /** Where to listen if the destination is a Unix socket. */
   readonly socketPath: string;
-  /** Is asked before the server gets the bytes with which the client would begin its login. */
+  /**
+   * Decides whether a connection that has turned out to be SQL may go on. It is called before the
+   * server gets the bytes that have shown that.
+   */
   readonly mayLogIn: () => boolean;
   /**
-   * Is called when a login has been refused. The server's side is closed by then, and the client's
-   * side closes when this has resolved.
+   * Is called when `mayLogIn` has returned false. The server's side is closed by then, and the
+   * client's side closes when this has resolved.
    */
   readonly onStopped: (product: SqlProduct) => Promise<void>;
   readonly onClose: () => void;

@@ -51,7 +51,10 @@ const COMPOSE_OPTIONS = valueOptions(
 const COMMAND_OPTIONS = valueOptions('env/e user/u workdir/w entrypoint index pull env-file');
 
 const SETTINGS = ['user', 'workdir', 'entrypoint'];
-/** These choose a terminal, a replica or an image, all of which the test has chosen. */
+/**
+ * These options are ignored. They concern the terminal, the replica, the image or the clean-up,
+ * which the test decides itself.
+ */
 const SKIPPED_OPTION =
   /^(?:[Titq]|rm|no-deps|no-tty|tty|interactive|build|quiet.*|remove-orphans|index|pull)$/i;
 
@@ -170,7 +173,7 @@ const commandLineOf = (typed: readonly string[], { usesProxy }: GuardContext): C
     program: group === 'compose' && !isCompose ? `${name} compose` : name,
     verb,
     rest,
-    // sudo clears DOCKER_HOST.
+    // sudo clears DOCKER_HOST, which is what leads a client to the engine proxy.
     isProxied: usesProxy(name) && !isSudo && !choosesEngine,
   };
 };

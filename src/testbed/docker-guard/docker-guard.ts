@@ -6,7 +6,8 @@
  *
  * A stand-in, which is first on their PATH, passes its arguments to this class, and so that command
  * runs in the test's copy of `db`. Whatever goes to the real `docker`, or around the stand-in,
- * passes the engine proxy. A refusal ends the test, since a script may hide it.
+ * passes the engine proxy. A refusal ends the test, since the user's script might ignore the failed
+ * command.
  */
 
 import { once } from 'node:events';
@@ -31,7 +32,10 @@ import { commandInCopyFor } from './command-line.ts';
 import { EngineProxy } from './engine-proxy.ts';
 import { NOT_RUN, type StandInAnswer, type StandInCall } from './stand-in-protocol.ts';
 
-/** The instance whose network a new container shares. */
+/**
+ * This variable names the instance whose network a new container shares. `guarded` sets it, and the
+ * stand-in sends it back with its environment.
+ */
 const BESIDE_VARIABLE = 'REDLOCK_CHAOS_BESIDE';
 const DOCKER = ['docker', 'docker-compose'];
 const CLIENTS = [...DOCKER, 'podman', 'podman-compose', 'nerdctl'];
@@ -62,7 +66,10 @@ const isPodman = (program: string): boolean => {
   return (isWrapper ? readFileSync(path, 'utf8') : basename(realpathSync(path))).includes('podman');
 };
 
-/** A program that is not installed gets no stand-in, since a script may ask `command -v docker`. */
+/**
+ * A program that is not installed gets no stand-in, since a script may ask `command -v docker`.
+ * With a stack, Docker always gets one, since we run its commands in the copy ourselves.
+ */
 const writeStandIns = (folder: string, socket: string, hasStack: boolean): void => {
   const { file, options } = programOf('src/testbed/docker-guard/stand-in');
   const standInFor = (name: string): string =>
@@ -76,7 +83,8 @@ const writeStandIns = (folder: string, socket: string, hasStack: boolean): void 
   const sudo = lookForProgram('sudo');
   if (sudo === undefined) return;
   const clients = CLIENTS.flatMap((name) => [name, `*/${name}`]).join('|');
-  // The first word that is neither an option nor the value of one is the program.
+  // The first word that is neither an option nor the value of one is the program. After `-u` or
+  // `-g`, `prefix` makes the value look like an option, so that it is skipped.
   const script = `prefix=
 for word; do
   case $prefix$word in

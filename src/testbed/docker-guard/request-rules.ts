@@ -184,8 +184,8 @@ export class RequestRules {
   }
 
   /**
-   * The service of the stack to which a container belongs, if any. Its labels tell if it is named
-   * by its id, as in `docker exec $(docker ps -qf name=db)`.
+   * The service of the stack to which a container belongs, if any. Its labels are needed when the
+   * command names it by its id, as in `docker exec $(docker ps -qf name=db)`.
    */
   async #serviceOf(container: string): Promise<string | undefined> {
     if (!this.#services) return undefined;

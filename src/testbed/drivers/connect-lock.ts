@@ -38,8 +38,8 @@ const ATTEMPT_PER_CONTENDER: Millis = 10;
 const SHORTEST_ATTEMPT: Millis = 100;
 const LONGEST_ATTEMPT: Millis = 1_000;
 /**
- * The length of an attempt if the test cannot read the lock on the servers. They are asked only at
- * the end of each attempt, and must not be asked often.
+ * The length of an attempt if the test cannot read the lock on the servers. It is long because each
+ * attempt ends with a knock at the servers, which may block a client that knocks often.
  */
 const UNSEEN_ATTEMPT: Millis = 500;
 /** What all askers of a process share. */
@@ -100,7 +100,8 @@ const openDriver = async (
   const { workload, incarnation, servers } = contender;
   // Host names that the servers announce to clients must lead to this contender's links.
   const { hosts } = await openHostNames(servers.announced ?? [], source, open);
-  // A lock with a fixed lease is asked for the same ttl as in the preflight.
+  // A lock with a fixed lease is asked for the same ttl as in the preflight, since it may have
+  // computed its lease from that.
   const ttl = traits ? leaseToRequest(traits, workload.ttl) : workload.ttl;
   const start = (): Promise<LockDriver> =>
     startDriver(lock, contender, { hosts, addresses, messageKey: traits?.word, ttl });
@@ -125,7 +126,8 @@ const connect = async (
   // another name than the one whose key the preflight has found.
   const key = isVisible && !roles?.[contender.name]?.otherName ? traits?.key : undefined;
   const hasWarmedUp = contender.incarnation === 1 && !skipsWarmUp(contender, lock);
-  // It is no use waiting for a key that stays on the servers when the lock is free.
+  // Wait until the key of the warm-up is gone, unless this lock's key stays on the servers even
+  // when it is free.
   if (key !== undefined && hasWarmedUp && !traits?.staysWhenFree) {
     await awaitFreedKey(lookup, key, clock);
   }

@@ -126,8 +126,8 @@ export class ObservedCustomLock implements Lock {
 
   async lockRequested(signal: AbortSignal): Promise<void> {
     await this.#options.driver.wantsLock(signal);
-    // A lock without a lease belongs to a session, which must let go of its key first. We can wait
-    // for that only if the lock `asks` for our go-ahead before each attempt.
+    // A lock without a lease belongs to a session, whose key from the previous hold must be gone
+    // before the next attempt. We can delay that attempt only if the lock `asks` for our go-ahead.
     if (!this.#options.hasLease && this.#options.traits().asks) await this.#awaitKeyRemoval(signal);
   }
 
@@ -179,7 +179,8 @@ export class ObservedCustomLock implements Lock {
     signal: AbortSignal,
   ): Promise<{ readonly answers: readonly NodeAnswer[] }> {
     const { key, refusals, clock, longestAttempt = 0 } = this.#options;
-    // An attempt lasts twice as long as the wait so far, within these two limits.
+    // An attempt lasts twice as long as the wait so far, but at most `longestAttempt`, and in any
+    // case the `attemptLength` of the options.
     const attemptLength = Math.max(
       this.#options.attemptLength,
       Math.min(longestAttempt, 2 * nanosToMillis(clock.now() - this.#acquireStarted)),
@@ -210,8 +211,8 @@ export class ObservedCustomLock implements Lock {
   }
 
   /**
-   * The driver reports only that it has the lock. Its token, its lease and the servers that granted
-   * it are read from its key afterwards.
+   * The driver may report only that it has the lock. Its token, its lease and the servers that
+   * granted it are read from its key afterwards.
    */
   async #describeGrant({
     token,

@@ -88,7 +88,10 @@ export class KeyLookup implements AsyncDisposable {
     this.#options = options;
   }
 
-  /** Waits until all servers answer, or the limit is over. A silent one shows in later lookups. */
+  /**
+   * Waits until all servers answer, or the limit is over. A silent server is no error, and only
+   * makes later lookups incomplete.
+   */
   async connected(limit: Millis): Promise<void> {
     await Promise.all(this.#servers.map(({ server }) => server.answered(limit).catch(() => {})));
   }
@@ -103,13 +106,13 @@ export class KeyLookup implements AsyncDisposable {
         hasValue(state) && state.value === token ? [state] : [],
       );
       const leases = keysWithValue.flatMap(({ pttl }) => {
-        // The server tells no time. A session's key then counts as endless, and any other is
-        // skipped.
+        // The server reports no time to live. A session's key then counts as endless, and any other
+        // is skipped.
         if (pttl === undefined) return sessions ? [Number.POSITIVE_INFINITY] : [];
         return [pttl === FOR_EVER || ignoresTtl ? Number.POSITIVE_INFINITY : pttl];
       });
       // The lock is held for as long as a quorum of servers has the key: with a quorum of 3, for
-      // the third longest time. If fewer servers tell a time, the shortest counts.
+      // the third longest time. If fewer servers report a time, the shortest counts.
       const leaseLeft = millisToNanos(
         leases.toSorted((one, other) => other - one)[Math.min(quorum, leases.length) - 1] ?? 0,
       );

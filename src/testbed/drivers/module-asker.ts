@@ -48,7 +48,6 @@ export class ModuleAsker implements AskerDriver {
   unreadable: string | undefined;
   /** Its `acquire` has looked at `shared`, so it is a read-write lock. */
   hasReadShared = false;
-  /** This asker is a reader. */
   readonly #shared: boolean;
 
   constructor(lock: OwnLock, key: string, shared = false) {
@@ -58,8 +57,8 @@ export class ModuleAsker implements AskerDriver {
     if (lock.extend) {
       this.extend = async () => {
         const answer = await lock.extend?.(this.#grant);
-        // Only `false` and 0 are refusals, since many libraries return nothing on success. A script
-        // answers 0 if the token is no longer its own.
+        // Only `false` and 0 are refusals, since many libraries return nothing on success. A Lua
+        // script on Redis usually returns 0 if the key no longer has the holder's token.
         if (answer === false || answer === 0) throw new Error(`extend returned ${answer}`);
       };
     }

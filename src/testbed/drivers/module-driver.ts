@@ -48,7 +48,8 @@ export const importFile = async (file: string): Promise<ModuleExports> => {
 export const loadModule = async (file: string): Promise<OwnLockModule> => {
   const exported = await importFile(file);
   const { default: connect, on } = exported;
-  // A semaphore exports `permits`. The result is a string, such as `permits=0`, if that is invalid.
+  // A semaphore exports `permits`. If its value is invalid, `statedClaim` returns it as text, such
+  // as `permits=0`.
   const claim = statedClaim({ ...exported });
   if (typeof claim === 'string') {
     throw new UsageError(`${file}: it exports ${claim}, and that is no number of permits`);
@@ -81,7 +82,7 @@ const unloadable = (file: string, error: unknown): UsageError => {
 };
 
 interface ModuleUse {
-  /** It is a reader. */
+  /** The contender is a reader of a read-write lock. */
   readonly shared?: boolean;
   /**
    * Set if each acquire takes the lock twice, to test that it is reentrant. It says when the inner
@@ -112,7 +113,8 @@ export class ModuleDriver implements LockDriver {
     const unreadable = this.#askers.get(1)?.unreadable;
     const readWrite = this.#askers.get(1)?.hasReadShared || undefined;
     const contract = { ...this.#contract, ...(readWrite && { readWrite }) };
-    // A reentrant lock object takes all its callers for one holder.
+    // `innerRelease` is set for a reentrant lock, whose lock object would take several askers for
+    // one holder.
     const allowsSeveralAskers = askers >= 2 && !this.#use.innerRelease;
     // A function supports cancelling if it declares a second parameter, for the signal. In the
     // `acquire` of a read-write lock, that parameter may be there only for `shared`.

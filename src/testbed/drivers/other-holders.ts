@@ -1,8 +1,8 @@
 /**
- * Keeps a contender from taking another's key for its own. After a grant, it reads the lock's key
- * from the servers to learn its token and its lease. If it was paused in between, the key may
- * already be the next holder's. So this class follows the run's history file, and remembers the
- * tokens that were granted to others.
+ * Keeps a contender from taking another's key for its own. After a grant, the contender reads the
+ * lock's key from the servers to learn its token and its lease. If it was paused in between, the
+ * key may already be the next holder's. So this class follows the run's history file, and remembers
+ * the tokens that were granted to others.
  */
 
 import { Tail } from '../../history/tail.ts';

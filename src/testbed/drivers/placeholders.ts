@@ -64,7 +64,7 @@ export const templatesOf = (userVariables: Variables, hasUsersServers: boolean):
   const files: Record<string, Templates['files'][string]> = {};
   for (const [name, value] of Object.entries(userVariables)) {
     // `--env NAME` passes on a variable of the user's shell. That may be a secret with any
-    // characters, so it is no template, unless it has `{listen}`. It reaches the program unchanged.
+    // characters, so it reaches the program unchanged, unless it has `{listen}`.
     const isPassedByName = process.env[name] === value;
     if (isPassedByName && !hasPlaceholder(value, LISTEN)) continue;
     const file = value.startsWith('@') ? fileOf(value.slice(1)) : undefined;
@@ -144,7 +144,7 @@ const serverValues = (
   const values: Values = new Map(
     serverPlaceholders(names, hasDefault)
       .map((name, index) => [name, parts[index] ?? ''] as const)
-      .reverse(), // the last entry wins, so a server that is called `host` overrides the default
+      .reverse(), // in a Map the last entry wins, so after reversing, a server called `host` overrides the default
   );
   // Some scenarios of `--on etcd` start only one member. There `{etcd-2}` stands for that one.
   const hasOneMember = on !== 'other' && names.length === 1;

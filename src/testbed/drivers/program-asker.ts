@@ -26,7 +26,6 @@ type QueuedMessage = Exclude<ProgramMessage, { readonly type: 'renewed' | 'unrel
 
 export class ProgramAsker implements AskerDriver {
   readonly #program: AskersProgram;
-  /** Messages that were not handled yet. */
   readonly #messages: QueuedMessage[] = [];
   /** Emits `change` for each message, and when the program ends. */
   readonly #changes = new EventEmitter();
@@ -42,7 +41,7 @@ export class ProgramAsker implements AskerDriver {
   #onRenewal: (() => void) | undefined;
   /** Gets a `lost` or `renewed` that comes after the release. */
   #onLateReport: ((said: 'lost' | 'renewed') => void) | undefined;
-  /** It has reported that its current release was cancelled, and has released again. */
+  /** The program has printed `unreleased` during this release, and was told to `leave` again. */
   #hasRepeatedRelease = false;
 
   constructor(program: AskersProgram) {
@@ -54,7 +53,10 @@ export class ProgramAsker implements AskerDriver {
     return this.#latestTry !== undefined;
   }
 
-  /** It is acquiring the lock, or has said `refused` and not been sent `go` since. */
+  /**
+   * True from the start of `acquire` until the program enters, or gives up with a new `try`. It
+   * stays true after `refused`, since a program may exit because it was refused.
+   */
   get isAcquiring(): boolean {
     return this.#isAcquiring;
   }
@@ -102,7 +104,10 @@ export class ProgramAsker implements AskerDriver {
     this.#program.send([word, ...(asker === undefined ? [] : [asker]), ...more].join(' '));
   }
 
-  /** Lets it begin an operation, which `cancel` cancels. */
+  /**
+   * Tells the program to acquire (`go`) or release (`leave`), and sends it the line `cancel` if the
+   * signal aborts.
+   */
   #begin(word: 'go' | 'leave', cancel: AbortSignal | undefined): void {
     if (cancel?.aborted) this.#send(word, 'cancel');
     else this.#send(word);

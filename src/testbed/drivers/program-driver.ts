@@ -47,7 +47,7 @@ export class ProgramDriver implements LockDriver {
   readonly #closed: Promise<void>;
   readonly #askers = new Map<number, ProgramAsker>();
   #messageKey: string | undefined;
-  /** Runs while a line may be the first message. Any further line cancels it. */
+  /** Accepts a line as the first message after `SILENCE`, unless another line comes before. */
   #silenceTimer: NodeJS.Timeout | undefined;
   /** The last lines of other output, for error messages. */
   #tail = new OutputTail();
@@ -156,8 +156,8 @@ export class ProgramDriver implements LockDriver {
         this.#messageKey = message.key;
         this.#receive(message, line);
       };
-      // No log line has the name in LOCK_KEY as its key, or `as=2`. Several askers also print their
-      // messages in a row, so no silence would follow.
+      // No log line has the name in LOCK_KEY as its key, or a detail such as `as=2`. Several askers
+      // also print their messages in a row, so no silence would follow.
       if (
         message.key === this.#options.lockName ||
         (message.type === 'try' && message.asker !== undefined)
@@ -223,8 +223,8 @@ export class ProgramDriver implements LockDriver {
 
   /**
    * Handles an `enter` that came without our `go`. The program does not wait for a line while it
-   * holds the lock, so it has taken our `leave` for the next `go`. The preflight, in which no key
-   * is given, reports that itself. Any other run ends.
+   * holds the lock, so it has taken our `leave` for the next `go`. In the preflight, which gives no
+   * `messageKey`, that is only noted in the traits. In any other run, the program counts as ended.
    */
   #enteredUnasked(key: string): void {
     this.#entersUnasked = true;
@@ -234,8 +234,8 @@ export class ProgramDriver implements LockDriver {
   }
 
   /**
-   * An `enter` has a detail such as `fencing=none`. A preflight reports that itself, and any other
-   * run ends.
+   * Handles an `enter` with a detail such as `fencing=none`. In the preflight, that is only noted
+   * in the traits. In any other run, the program counts as ended.
    */
   #enteredUnreadably(key: string, detail: string): void {
     this.#unreadable ??= detail;

@@ -39,8 +39,8 @@ type UnnamedMessage =
   | { readonly type: 'unreleased'; readonly key: string };
 
 /**
- * `key` is the lock's name, here `orders`. `unreleased` follows a cancelled release. `asker` is the
- * number in `as=2`.
+ * `key` is the lock's name, such as `orders`. `unreleased` follows a cancelled release. `asker` is
+ * the number in `as=2`.
  */
 export type ProgramMessage = UnnamedMessage & { readonly asker?: number };
 
@@ -100,7 +100,7 @@ const enterMessage = (key: string, rest: string): EnterMessage => {
   const invalidName = ['fencing', 'validity'].find(
     (name) => details.has(name) && !(name in numbers),
   );
-  // Reads `permits=` and `shared`. The result is a string, such as `permits=0`, if that is invalid.
+  // Reads `permits=` and `shared`. An invalid detail is returned as text, such as `permits=0`.
   const claim = statedClaim({
     ...Object.fromEntries(details),
     ...(/(?:^|\s)shared(?:\s|$)/i.test(rest) && { shared: true }),

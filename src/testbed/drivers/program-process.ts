@@ -40,9 +40,9 @@ export interface ProgramEnd {
 const START_VARIABLE = 'REDLOCK_CHAOS_START';
 /**
  * The shells report on descriptor 4: first the program's process id, and at its end the signal that
- * has killed it, if one did. That is the leader's own complaint, such as `Killed`, so the leader's
- * standard error goes to descriptor 4. Descriptor 3 saves the real one for the program. Bash names
- * the signal only outside its POSIX mode.
+ * has killed it, if one did. A shell prints a line such as `Killed` when its child dies of a
+ * signal, so the first shell's standard error goes to descriptor 4. Descriptor 3 saves the real one
+ * for the program. Bash names the signal only outside its POSIX mode.
  *
  * Each descriptor is closed by an `exec` without a program. For `exec PROGRAM 4>&-`, the bash 3.2
  * of macOS saves a copy, which the program's children would keep open after its end.
@@ -135,8 +135,8 @@ export class ProgramProcess {
   #endOf(program: string, code: number, leadersSignal: string | null): ProgramEnd {
     const [first, leadersComplaint] = this.#report.split('\n');
     if (first === MISSING) return { how: `there is no program ${program}` };
-    // An exit code of 137 may be the program's own. It means SIGKILL only if the leader has
-    // complained too.
+    // An exit code of 137 may be the program's own. It means SIGKILL only if the shell has also
+    // printed a line such as `Killed`.
     const reportedSignal =
       leadersComplaint &&
       Object.entries(constants.signals).find(

@@ -24,8 +24,8 @@ const QUOTED_BYTES = 2_000;
 export interface ServiceProcessOptions {
   readonly command: readonly string[];
   /**
-   * Set if the instance is a container, which has a command and variables of its own. It gets these
-   * variables too, unless its service sets them.
+   * Set only if the instance is a container, which ignores `command` and `environment`. The
+   * container gets these variables, unless the compose file sets them.
    */
   readonly containerDefaults?: Readonly<Record<string, string>> | undefined;
   readonly load: string | undefined;
@@ -38,7 +38,8 @@ export interface ServiceProcessOptions {
   readonly environment: Readonly<Record<string, string>>;
   readonly guard?: ProgramStart['guard'];
   /**
-   * The service writes to this file itself. So its lines are there at once, also on a busy machine.
+   * The path of the output file. The service writes to it directly, so its lines are there at once,
+   * also on a busy machine.
    */
   readonly output: string;
 }
@@ -61,7 +62,6 @@ export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
 
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
-  /** The descriptor of the output file. */
   readonly #output: number;
   readonly #family: ProgramFamily;
   /** Rejects when the service ends. */

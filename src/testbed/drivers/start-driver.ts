@@ -68,7 +68,8 @@ export const startDriver = async (
     output: 'pipe',
   });
   return new ProgramDriver(program, {
-    // For another lock name, the driver must find the name in the messages anew.
+    // A contender that locks another name may print another key than in the preflight, so its
+    // driver must find the key anew.
     messageKey: behaviour.otherName ? undefined : messageKey,
     lockName,
     hasNoReaders: !isPreflight && !readWrite,
@@ -82,7 +83,7 @@ export interface Work extends AsyncDisposable {
   readonly ended: Promise<unknown>;
 }
 
-/** No message has this key, so that everything the program prints is its own output. */
+/** No message has this key, so that everything the program prints goes to the log. */
 const UNMATCHED_KEY = '';
 
 /** Starts a program that takes its locks by itself, and reports its holds in the work log. */

@@ -36,13 +36,16 @@ export const skipsWarmUp = (
       lock.traits?.keepsLock ||
       // This contender locks another name, which must not be used before the scenario does.
       workload.roles?.[name]?.otherName ||
-      // The scenario asks for a cold start. That needs servers that the test can read, since
-      // otherwise only a grant shows that they are ready.
+      // The scenario asks for a cold start. If the test cannot read the servers, the lock is warmed
+      // up anyway, since only a grant shows that they are ready.
       (workload.cold && isVisibleOnServers(lock)),
   );
 };
 
-/** The failure of a run has these words if an instance has hung in its warm-up. */
+/**
+ * Other code looks for these words in a run's failure, to recognise an instance that has hung in
+ * its warm-up.
+ */
 export const FIRST_ACQUIRE = 'acquiring its lock for the first time';
 
 /** Acquires the lock and releases it. Resolves to false if the lock was refused. */
@@ -67,8 +70,8 @@ const warmUpAskers = async (
 };
 
 /**
- * Starts a driver, and warms up each of its askers. A program may end when it is refused the lock,
- * and is then started again.
+ * Starts a driver, and warms up each of its askers. The contenders take turns, through a mutex in
+ * the file system. A program may end when it is refused the lock, and is then started again.
  */
 export const startWarm = async (
   start: () => Promise<LockDriver>,

@@ -38,7 +38,6 @@ const shortened = (key: string): string =>
     ? key
     : `${key.slice(0, LONGEST_KEY - DIGEST_LENGTH - 1)}~${createHash('sha256').update(key).digest('hex').slice(0, DIGEST_LENGTH)}`;
 
-/** A body is JSON or a form. */
 const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>> => {
   const isForm = String(headers['content-type']).includes('x-www-form-urlencoded');
   return {
@@ -46,7 +45,9 @@ const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>
   };
 };
 
-/** `place` is a value of `--call-key`, such as `body.order.id`, `query.id` or `header.X-Order`. */
+/**
+ * `fieldPath` is a value of `--call-key`, such as `body.order.id`, `query.id` or `header.X-Order`.
+ */
 const valueAt = (call: ApiRequest, place: string): unknown => {
   const [part, ...names] = place.split('.');
   if (part === 'query') return call.query.get(names.join('.'));
@@ -99,7 +100,7 @@ export const keyReaderOf = ({ call: route, callKey }: ServiceOptions): KeyOfCall
 export interface SeenCall {
   /** Such as `POST /charge`. */
   readonly route: string;
-  /** The places that `--call-key` can name. */
+  /** The field paths that `--call-key` can name. */
   readonly fields: readonly string[];
 }
 

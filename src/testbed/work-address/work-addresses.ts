@@ -65,7 +65,7 @@ export class WorkAddresses implements Disposable {
    * instance's server, and returns that of the proxy.
    */
   proxyFor: ((instance: string, server: Address) => Promise<Address>) | undefined;
-  /** Gets every call, and must answer it. */
+  /** Gets every call, and must answer it. Code that watches the calls replaces this default. */
   onCall = (call: Call): void => call.answer('{}');
   /** The first routes that were called, for hints to the user. */
   readonly seen = new Map<string, SeenCall>();
@@ -74,7 +74,8 @@ export class WorkAddresses implements Disposable {
   /** A client has put a value, such as its lock's key, into the URL without percent-encoding it. */
   hasUnencodedKey = false;
   /**
-   * What is wrong with the first header that could not be read. The owner of `onCall` sets this.
+   * What is wrong with the first header that could not be read. The code that has replaced `onCall`
+   * reads the headers, and sets this.
    */
   wrongHeader: string | undefined;
 

@@ -43,8 +43,8 @@ const lockPerKey = ({ isQueue }: LockTraits): WorkloadTraits => ({
 });
 
 /**
- * An application that is judged by its work alone. The preflight has measured its lease by killing
- * a holder, so it does not matter what kind of lease its servers offer.
+ * The traits of an application that is judged by its work alone. The preflight has measured its
+ * lease by killing a holder, so it does not matter what kind of lease its servers offer.
  */
 const ofMeasuredApplication = (
   traits: LockTraits,
@@ -91,8 +91,8 @@ const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean
   (callsWork === true && hasTrials(story));
 
 /**
- * A service whose lock is known, or a program that reports its jobs in the events file
- * (REDLOCK_CHAOS_EVENTS). Its lease is read from the servers, like that of any other lock.
+ * The traits of a service whose lock is known, or a program that reports its jobs in the events
+ * file (REDLOCK_CHAOS_EVENTS). Its lease is read from the servers, like that of any other lock.
  */
 const ofProgramWithReadLock = (
   lock: LockDefinition,

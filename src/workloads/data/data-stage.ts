@@ -47,8 +47,8 @@ export interface DirectedRun {
 
 export interface Director {
   /**
-   * The run ends when this resolves, which it must when the run's `signal` aborts. It is not called
-   * if the application fails while it is learned.
+   * Plays the trials, and ends the run by resolving. It must resolve when `signal` aborts. It is
+   * not called if the application fails while it is learned.
    */
   direct(run: DirectedRun, signal: AbortSignal): Promise<void>;
   /** Gets a remark that the user should read, perhaps more than once. */
@@ -133,7 +133,10 @@ class Instances implements AsyncDisposable {
     return { ...learned, profile: { ...learned.profile, ...workTraits, ...deafRoleTraits } };
   }
 
-  /** `learnLoop` starts one instance alone. It is never idle, so SIGTERM is not tried on it. */
+  /**
+   * `learnLoop` starts one instance by itself. That instance is never idle, so the check for roles
+   * that ignore SIGTERM (`deaf`) must not try the signal on it.
+   */
   async #learnLoop(step: string) {
     const learned = await learnLoop(this.#bed, step);
     return { learned, deaf: await learnDeafRoles(this.#bed, { mayEnd: false }) };

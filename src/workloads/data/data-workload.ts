@@ -29,8 +29,9 @@ import { openDataStage, type RunCompany } from './data-stage.ts';
 const TRIAL_LIMIT: Millis = 4 * LONGEST_SETTLE;
 
 /**
- * Any query may matter to the data, so the proxy records all. `isPreflight` makes it store keys,
- * but no values. No lock is known, so the other lists are empty.
+ * Any query may matter to the data, so the proxy records all. `isPreflight` is set in every run,
+ * because it makes the proxy store keys without their values. No lock is known, so the other lists
+ * are empty.
  */
 const KEYS: WorkloadKeys = {
   contended: [],

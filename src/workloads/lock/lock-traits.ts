@@ -61,8 +61,7 @@ export const leaseOf = (
     ...(showsTtl && { ttl }),
     ...(!showsTtl && (expires || hasSessions) && { session: ttl }),
     ...(isRenewed && { renewed: true }),
-    // A lease may be hidden in the key's value. The judge then gets the one that the test has asked
-    // for.
+    // The judge cannot read a hidden lease, so it gets the one that the test has asked for.
     ...(customLock && hasHiddenLease(customLock) && { askedTtl: ttl }),
   };
 };

@@ -1,6 +1,7 @@
 /**
- * Reads the code of a Playwright or Cypress suite, to see whether it would send requests past the
- * test. `init` runs nothing of the project, so it can only look for the usual patterns.
+ * Reads the code of a Playwright or Cypress suite, to see whether it would send requests to any
+ * address but the test's. `init` runs nothing of the project, so it can only look for the usual
+ * patterns.
  */
 import { posix } from 'node:path';
 import { captures, firstFew } from './client.ts';
@@ -8,7 +9,9 @@ import { readText, type TextFile, unreadableAmong } from './client-files.ts';
 import { isLocal, originOf } from './url-parts.ts';
 
 export const SCRIPT = /\.[cm]?[jt]sx?$/;
-/** Strings are matched too, since they may have `//` or `/*`. */
+/**
+ * Strings are captured and put back, so that a `//` or `/*` inside one is not taken for a comment.
+ */
 const STRING_OR_COMMENT = /(\\.|"[^"\n]*"|'[^'\n]*'|`[^`]*`)|\/\/[^\n]*|\/\*.*?\*\//gs;
 const URL_STRING = /["'`](https?:\/\/[^\s"'`]+)/g;
 /**
@@ -17,7 +20,10 @@ const URL_STRING = /["'`](https?:\/\/[^\s"'`]+)/g;
 const BEFORE_USED_ADDRESS =
   /(\b(goto|visit|request|fetch|origin|get|post|put|patch|delete)\(|(url|uri|host|api|endpoint|base|server|origin)["']?\s*[:=]|\?\?|\|\|)\s*f?$/i;
 const VARIABLE = /(?:process\.env(?:\.|\[["'])|(?:environ(?:\[|\.get\()|getenv\()["'])(\w+)/g;
-/** What stands between a variable and its default, in JavaScript or in Python. */
+/**
+ * Matches the code before a variable's default, such as `process.env.API ?? `, and captures the
+ * variable's name. It knows Python's forms too.
+ */
 const BEFORE_DEFAULT_ADDRESS =
   /(?:process\.env(?:\.|\[["'])|(?:environ\.get|getenv)\(["'])(\w+)["'\])]*\s*(?:\?\?|\|\||,|or)\s*$/;
 /** The number of characters before an address that are searched for its use or its variable. */
@@ -126,7 +132,7 @@ export const addressChanges = (
   ].filter((change) => change !== '');
 };
 
-/** A front end with a development server of its own is not part of what the test starts. */
+/** Warns if the front end has its own development server, because the test does not start that. */
 export const frontEndAdvice = (folder: string): string[] => {
   const manifest = readText(posix.join(folder, 'package.json')) ?? '';
   const advice =

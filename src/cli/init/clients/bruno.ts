@@ -1,4 +1,4 @@
-/** Finds Bruno collections, whose files are either in its own language or in YAML. */
+/** Finds Bruno collections, whose files are either in Bruno's own language (`.bru`) or in YAML. */
 import { posix } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';

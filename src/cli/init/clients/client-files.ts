@@ -9,7 +9,6 @@ import { decodeText } from '../../../model/text-encoding.ts';
 const FOREIGN_FOLDER =
   /^(\.(?!(postman|bruno)$).*|node_modules|bower_components|vendor|venv|site-packages|__pycache__|playwright-report|test-results)$/;
 const BUILD_FOLDER = /^(dist|_?build|target|tmp|deps|coverage)$/;
-/** Bytes. */
 export const LARGEST_FILE = 32 * 2 ** 20;
 
 export interface TextFile {

@@ -1,6 +1,7 @@
 /**
- * Turns a collection of requests, in Postman, Bruno or Hurl, into a client. It sets the variables
- * of the address, and then checks that every request would really go to the test.
+ * Turns a collection of requests, in Postman, Bruno or Hurl, into a client. The client's command
+ * sets the variables in the most frequent origin, such as `{{baseUrl}}`, to the test's address.
+ * This file then checks that every request would really go to the test.
  */
 import { posix } from 'node:path';
 import {

@@ -89,7 +89,8 @@ const addressingOf = (code: string): Addressing => {
   const fixedUrls = baseUrls.filter((value) => !FROM_VARIABLE.test(value)).map(firstUrlIn);
   const isFixed = !recordPort && fixedUrls.length > 0;
   const basePath = pathOf(fixedUrls[0] ?? '').replace(/^\/$/, '');
-  // The user is told to read BASE_URL instead, so that variable must keep the present path.
+  // `baseUrlChanges` tells the user to replace the fixed address by BASE_URL, so that variable must
+  // keep the address's path.
   if (isFixed && basePath) variables.set('BASE_URL', `{url}${basePath}`);
   return { variables, recordPort, origins: recordPort ? literals.map(originOf) : [], isFixed };
 };

@@ -92,7 +92,7 @@ export const postmanClients = (paths: readonly string[]): Client[] => {
         environments: environmentsNear(folder),
         assigned: assignedByScripts(scripts),
         changes: json ? scriptChanges(path, scripts) : [unreadable(path)],
-        // A variable of the collection would override --global-var.
+        // newman also has --global-var, but a variable of the collection would override that.
         variableOption: '--env-var',
         command: (options) => ['npx newman run', pathWord(path), ...options].join(' '),
       },

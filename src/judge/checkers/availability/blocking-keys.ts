@@ -3,7 +3,7 @@
  * the key of a killed holder stays until its lease ends, and an election among the servers starts
  * that lease anew. The liveness check asks this before it blames a lock for a time without grants.
  *
- * Each reason needs evidence in the history, and each has an end.
+ * Every such excuse needs evidence in the history, and lasts only for a limited time.
  */
 
 import type { RunState } from '../../../history/run-state.ts';
@@ -13,7 +13,7 @@ import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { SERVER_DELAY } from '../../../model/tolerances.ts';
 import type { Handlers } from '../checker.ts';
 
-/** The time of something that has not happened yet. It is earlier than any real time. */
+/** Stands for an event that has not occurred, so that any time counted from it is long over. */
 const LONG_AGO = Number.NEGATIVE_INFINITY;
 
 export class BlockingKeys {
@@ -68,14 +68,15 @@ export class BlockingKeys {
     if (!isHarmlessRestart) this.#orphanedAt = at;
     const { lock, servers } = this.#run;
     const isSessionReadFromServers = lock.session !== undefined && lock.evidence === 'grants';
-    // A server that restarts with its sessions counts them anew, as a new leader does.
+    // A server that keeps its sessions over a restart starts their timeouts again, as a new leader
+    // does.
     const restartsSessions = losesKeys === true && isSessionReadFromServers;
     const hitsServer = nodes.length > 0;
     if (hitsServer && (servers.isReplicatedQuorum || restartsSessions)) {
       this.#leaseRestarts.push(at);
     }
-    // A clock that goes back prolongs every lease. The healing steps it back. In a consensus
-    // cluster, every phase of the fault counts.
+    // A clock that goes back prolongs every lease. That happens when a step of the clock is healed.
+    // In a consensus cluster, every phase of the fault counts.
     if (movesNodeClock && (phase === 'healed' || servers.isReplicatedQuorum)) {
       this.#prolongedUntil = Number.POSITIVE_INFINITY;
     }

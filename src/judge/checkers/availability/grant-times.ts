@@ -105,8 +105,9 @@ export class GrantTimes {
 
   #milestone({ what, node, at }: EventOf<'milestone'>): void {
     if (what !== 'promoted') return;
-    // If the new primary granted a lock before this line, the promotion was noticed late, and its
-    // time is unknown. In a consensus cluster every node grants, so an earlier grant shows nothing.
+    // If the new primary granted a lock before this line, the promotion was noticed late, so the
+    // wait after it cannot be measured. In a consensus cluster every node grants, so an earlier
+    // grant shows nothing.
     const hasGranted = this.#lastGrant?.answers.some(
       (answer) => answer.node === node && answer.said === 'granted',
     );
@@ -122,7 +123,7 @@ export class GrantTimes {
    */
   conclude(lastAt: Nanos) {
     if (this.#hasUnansweredAcquire) this.#measureWait(lastAt);
-    // A recovery without a grant counts until the last failed attempt.
+    // If no grant followed a healing, its recovery is measured until the last failed attempt.
     const failedAt = this.#lastFailureAt;
     const recoveries = [...this.#healings.values()].flatMap(
       ({ since, took }) => took ?? (failedAt > since ? failedAt - since : []),
@@ -146,7 +147,6 @@ export class GrantTimes {
     };
   }
 
-  /** The one figure that the report shows for this check. */
   #measured(): CheckResult['measured'] {
     const afterPromotion = this.#promotion?.took;
     const afterHealing = this.#lastHealing?.took;

@@ -24,7 +24,7 @@ interface OwnershipEvent extends Stamp {
   readonly token?: string;
 }
 
-/** The owner of a key by one grant. */
+/** One contender's ownership of a key, which begins with a grant. */
 interface Owner {
   readonly contender: string;
   readonly incarnation: string;
@@ -48,7 +48,6 @@ interface Attempt {
   readonly since: Nanos;
 }
 
-/** A key value without a grant: it was set by an attempt that failed or is still in progress. */
 interface StrayKey {
   readonly key: string;
   /**
@@ -129,7 +128,8 @@ export class KeyOwners {
     this.#ownersByIncarnation.set(incarnation, owned);
     owned.set(key, owner);
     const id = idOf(key, token);
-    // Keys of dead owners have expired. Otherwise this grant would have been impossible.
+    // Dead owners, which `died` has removed from `#ownersByIncarnation`, are dropped. Their keys
+    // must have expired, or this grant would have been impossible.
     const otherOwners =
       this.#owners
         .get(id)
@@ -222,7 +222,7 @@ export class KeyOwners {
     }
   }
 
-  /** Starts and stops tracking strays. */
+  /** Forgets the strays that this reading no longer shows, and adds the new ones. */
   observed({ key, from }: EventOf<'observed'>, values: readonly ObservedValue[]): void {
     const ids = new Set(values.map(({ value }) => idOf(key, value)));
     for (const [id, stray] of this.#strays) {
@@ -281,9 +281,9 @@ export class KeyOwners {
   }
 
   /**
-   * Whether a value that was set `age` before `from` certainly has no owner: it was never granted,
-   * every attempt of that time has an outcome, and no holder can have changed its own key to this
-   * value.
+   * Whether a value that was `age` old at this reading certainly has no owner: it was never
+   * granted, every attempt of that time has an outcome, and no holder can have changed its own key
+   * to this value.
    */
   isOwnerless({ key, from }: EventOf<'observed'>, value: string, age: Nanos): boolean {
     const id = idOf(key, value);

@@ -39,15 +39,15 @@ export const entryUnder = (
   entries.ofProcess(instance, at).find((entry) => turns.ofOwner(entry, at).length > 0);
 
 /**
- * When the lease of the entry that the failed work left on the servers ends. Undefined if the entry
- * was not left to expire, or delayed no work. `nextWorkAt`: when the same work was next begun.
+ * When the lease ends of an entry that failed work has left on the servers. Undefined if the entry
+ * was not left to expire, or delayed no work. `nextWorkAt` is when the same work was next begun.
  */
 const endOfLeftEntry = (
   failure: WorkFailure,
   nextWorkAt: Nanos,
   run: RunState,
 ): Nanos | undefined => {
-  // Only a lock that is taken and released for each piece of work is due to be released.
+  // A lock that is kept beyond its work on purpose need not be released after a failure.
   const isReleasedAfterWork = hasPhases(run.begin.foundLock);
   const entry = isReleasedAfterWork ? entryUnder(failure, run) : undefined;
   if (!entry) return undefined;

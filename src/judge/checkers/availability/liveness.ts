@@ -81,8 +81,8 @@ export class Liveness implements Checker {
   readonly #lostPermits: LostPermits;
   readonly #slowRecovery: SlowRecovery;
   /**
-   * The lines of the scenario's steps that timed out since the last grant. A failed recovery
-   * explains them.
+   * The lines of the scenario's steps that timed out since the last grant. They are added to the
+   * finding of a missed recovery, which explains them.
    */
   #missedSteps: number[] = [];
   readonly #deaths: EventOf<'death'>[] = [];
@@ -186,8 +186,8 @@ export class Liveness implements Checker {
   }
 
   /**
-   * Another possible reason for the missing grants. If too few servers were running, the lock was
-   * certainly unavailable, so nothing is in doubt.
+   * Another possible reason for the missing grants. It makes the run inconclusive. Too few running
+   * servers are no such reason: the lock was then certainly unavailable, even if that is no bug.
    */
   #excuse(
     wasMostlyHeld: boolean,

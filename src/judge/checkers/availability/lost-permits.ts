@@ -75,7 +75,8 @@ export class LostPermits {
       this.#blockingKeys.until,
       this.#blockingKeys.endAfter(this.#blockingKeys.faultAt),
     );
-    // A waiter may sleep for `BACKOFF` between two attempts, so a shorter time proves nothing.
+    // A waiter may sleep for `BACKOFF` between two attempts, so the refusals must go on for at
+    // least that long.
     if (refusal.at - Math.max(start.at, blockedUntil) < BACKOFF) return;
     const lost = plural(permits - this.#mostInside, 'permit', 'permits');
     this.finding = {

@@ -3,9 +3,10 @@
  * schedule on the server once, when an instance starts. After a restart without persistence, the
  * instances are healthy, but nothing is due any more.
  *
- * The roll call (run/conductor/roll-call.ts) tells this from an instance that hangs: the idle
- * survivor itself works again, as soon as another instance has been started. Like a job that a
- * restart has lost, that is reported as a limit, and fails no run.
+ * The roll call (run/conductor/roll-call.ts) tells this from an instance that hangs. It kills all
+ * instances but an idle one, the survivor, and later starts a fresh one. If the schedule was lost,
+ * the survivor then works again. Like a job that a restart has lost, that is reported as a limit,
+ * and fails no run.
  */
 
 import { dataLossIn } from '../../../history/jobs.ts';
@@ -35,7 +36,7 @@ export const lostSchedule = (run: RunState): Finding | undefined => {
     return undefined;
   }
   // A fresh instance also restores what the survivor should have restored by itself, such as a
-  // script. The server says so with an error, and then the stall remains a failure.
+  // script. In that case the survivor's queries got errors, and the stall remains a failure.
   const hadErrors = rollCall.traffic
     .sentBy(survivorWork.instance, othersKilled.at, freshStarted.at)
     .some(({ reply }) => reply?.error && !reply.refused);

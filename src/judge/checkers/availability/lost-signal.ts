@@ -15,9 +15,9 @@ import type { Checker, Handlers } from '../checker.ts';
 import { FirstFindings } from '../first-findings.ts';
 
 /**
- * A lock is lost when its lease ends during the hold, or when another contender is granted the
- * lock. The holder is told by a refused extension, or by a signal of the lock (`lossReported`),
- * which ends its hold.
+ * A lock is lost when its lease ends during the hold, when the servers lose its key, or when
+ * another contender is granted the lock. The holder is told by a refused extension, or by a signal
+ * of the lock (`lossReported`), which ends its hold.
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';
@@ -41,8 +41,8 @@ export class LostSignal implements Checker {
       const hold = this.#run.holds.latestGrantOf(event)?.hold;
       if (hold && !this.#toldAt.has(hold)) this.#toldAt.set(hold, event.at);
     },
-    // A successful extension revokes an earlier signal, unless the lock had already been granted to
-    // another contender.
+    // A successful extension cancels an earlier refusal, unless another contender had been granted
+    // the lock before that refusal.
     'ok extend': (event) => {
       const hold = this.#toldAt.size > 0 ? this.#run.holds.latestGrantOf(event)?.hold : undefined;
       if (hold && (this.#toldAt.get(hold) ?? 0) < this.#takenAt(hold)) this.#toldAt.delete(hold);
@@ -73,7 +73,6 @@ export class LostSignal implements Checker {
     const insideUntil = hold.lossReported ? hold.endAt : hold.certainAt;
     const leaseEnd = possibleLeaseEnd(hold.grant, insideUntil);
     const takenAt = this.#takenAt(hold);
-    // The servers may also lose the key while its lease is running, as in a failover.
     const keyVanishedAt = earlyLossOf(hold, this.#run)?.at ?? NEVER;
     const lostAt = Math.min(leaseEnd, takenAt, keyVanishedAt);
     const keptLockToTheEnd = lostAt >= insideUntil;

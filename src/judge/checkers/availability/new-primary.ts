@@ -25,7 +25,7 @@ export class NewPrimary {
   /** Undefined as soon as the new primary is used or hit by a fault. */
   unused: UnusedPrimary | undefined;
   readonly #run: RunState;
-  /** The node that granted the lock last, before any unused primary. */
+  /** The node that granted the lock last. It is not updated while there is an unused primary. */
   #grantingNode: string | undefined;
 
   constructor(run: RunState) {

@@ -31,7 +31,7 @@ export class PolledRefusals {
   #acquireShape: string | undefined;
   /** By instance: its acquires since it last entered. */
   readonly #attempts = new Map<string, number>();
-  /** A hold that begins before this time is prompt: it follows right after the latest exit. */
+  /** A hold that begins before this time is prompt. */
   #promptUntil: Nanos = Number.NEGATIVE_INFINITY;
   #holdCount = 0;
   #promptHoldCount = 0;
@@ -55,7 +55,7 @@ export class PolledRefusals {
     this.#holdsAfterShape.set(shape, holdsAfterShape);
   }
 
-  /** "Right after" a regular exit means within a quarter of that hold's length. */
+  /** A hold is prompt if it follows a regular exit within a quarter of the ended hold's length. */
   closed({ end, enterAt, endAt }: Hold): void {
     if (end === 'exit') this.#promptUntil = endAt + (endAt - enterAt) / 4;
   }

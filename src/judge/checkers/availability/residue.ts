@@ -7,7 +7,7 @@
  * - a contender died while acquiring, and its key lasts much longer than a lease; or
  * - the key has no TTL at the end of the run.
  *
- * A "stray" key, which nobody was ever granted, is reported but does not fail the check.
+ * Any other key that nobody was ever granted, a "stray", is reported but does not fail the check.
  */
 
 import { type Entry, lastWrite, wasTakenOver } from '../../../history/entries.ts';
@@ -99,7 +99,7 @@ export class Residue implements Checker {
   };
 
   #observed(observed: EventOf<'observed'>, line: number): void {
-    // Programs that run by themselves report no grants and releases, so no key has a known owner.
+    // Self-driven programs report no grants and releases, so no key has a known owner.
     if (this.#staysWhenFree || this.#run.lock.evidence === 'self-driven') return;
     const { key, from } = observed;
     const copies = copiesIn(observed);
@@ -266,9 +266,10 @@ export class Residue implements Checker {
    */
   #neverFreedFindings(): Finding[] {
     // If the run ends with the roll call's experiment, its judged part ends while the contenders
-    // are at work, so there is no last reading.
+    // are at work, so the last reading does not show the final state.
     if (this.#run.rollCall.isExperimenting) return [];
-    // Some waiters take over a key that has not changed for a while, so that it needs no TTL.
+    // Some waiters take over a key that has not changed for a while, so that it needs no TTL. One
+    // such takeover shows that this lock works that way.
     const hasNoTtl = (entry: Entry): boolean => lastWrite(entry, entry.to).ttl === undefined;
     if (this.#run.entries.all.some((entry) => wasTakenOver(entry) && hasNoTtl(entry))) return [];
     return [...this.#lastObserved].flatMap(([key, { copies, from, line }]) =>
@@ -316,7 +317,6 @@ const remainingLifeInWords = (pttl: Millis | undefined): string => {
   return pttl === FOR_EVER ? 'without an expiry' : `for another ${pttl} ms`;
 };
 
-/** The copies of the key on the servers that answered and have it. */
 const copiesIn = ({ nodes }: EventOf<'observed'>): ObservedCopy[] =>
   Object.entries(nodes).flatMap(([node, reading]) =>
     reading === null || 'error' in reading ? [] : [{ node, ...reading }],

@@ -40,7 +40,7 @@ export class SilentServers {
   readonly #attempts: Sample[] = [];
   /** Single queries to a server, as the proxy saw them. */
   readonly #queries: Sample[] = [];
-  /** By connection: when the query was sent that waits for its reply. */
+  /** By connection: when its unanswered query was sent. */
   readonly #pending = new Map<number, Nanos>();
   /** By contender and node: when the last reply passed the proxy. */
   readonly #heardAt = new Map<string, Nanos>();
@@ -65,7 +65,7 @@ export class SilentServers {
     },
   };
 
-  /** An attempt has failed. Silence is the reason if too few servers answered to grant the lock. */
+  /** Silence explains a failed attempt if too few servers answered to grant the lock. */
   #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
     // A timeout is no excuse on a node that a fault has hit since its last reply to this contender
@@ -119,7 +119,8 @@ export class SilentServers {
     ) {
       return NO_HANDSHAKE;
     }
-    // A lock that hangs after one timeout has no excuse, so the timeouts must go on.
+    // A lock that hangs after one timeout has no excuse, so its queries must have timed out in both
+    // halves of this time.
     const halfway = (from + to) / 2;
     const keptTimingOut =
       wereMostSilent(this.#queries, from, halfway) && wereMostSilent(this.#queries, halfway, to);

@@ -16,7 +16,10 @@ import type { BlockingKeys } from './blocking-keys.ts';
 
 const RECOVERS = 'it is slow, but it recovers';
 
-/** A wait that was too long, and has ended by itself. Its `text` continues a sentence. */
+/**
+ * A wait that was too long, and has ended by itself. Its `text` will follow words such as "Without
+ * any fault,".
+ */
 export interface SlowWait extends Pick<Finding, 'text' | 'why' | 'contenders' | 'lines'> {
   readonly from: Nanos;
   readonly to: Nanos;
@@ -73,8 +76,8 @@ export class SlowRecovery {
       if (!this.#overdue) return;
       const { at: from, line: firstLine } = this.#overdue;
       const text = `nobody worked for ${span(from, to)}, until ${writer} took the lock.`;
-      // A short wait is no slow recovery. A step also misses its deadline if the lock is in use,
-      // but never goes to the contender that the step waits for.
+      // After a short idle time, the lock was in use. The step then missed its deadline only
+      // because the lock never went to the contender that it waited for.
       if (to - from > BACKOFF) {
         this.#lateGrants.push({ text, contenders: [writer], from, to, lines: [firstLine, line] });
       }
@@ -85,7 +88,7 @@ export class SlowRecovery {
   /**
    * Call it after the last line.
    * @param stalls the slow waits that the lock's own attempts show. They are more exact than the
-   * late grants, and replace them
+   * waits that this class has measured, and replace them
    */
   conclude(stalls: readonly SlowWait[]): Finding | undefined {
     const waits = [...(stalls.length > 0 ? stalls : this.#lateGrants), ...slowInstances(this.#run)];

@@ -143,7 +143,7 @@ export class Stalls {
       milestone: (event, line) => this.#milestone(event, line),
       'fail acquire': (event, line) => this.#refused(event, line),
       'info acquire': (event, line) => this.#refused(event, line),
-      // Until its grant, the contender had waited in vain.
+      // A wait that ends with a grant may still have been too long.
       waited: (wait, line) => {
         if (wait.granted) this.#checkStandstill(wait, wait.to, line);
       },
@@ -188,7 +188,6 @@ export class Stalls {
 
   #answered(key: string, at: Nanos, line: number): void {
     const { holds } = this.#run;
-    // `endedOperation` is the acquire that the present line answers.
     if (holds.endedOperation && holds.isFree(key)) {
       this.#checkHanging(holds.endedOperation, at, line);
     }
@@ -230,8 +229,8 @@ export class Stalls {
 
   /**
    * Until when a lease that began at `leasedAt` may keep others out. Work that is due once in each
-   * period keeps the lock for the rest of that period, and timers fire only in the course of the
-   * next.
+   * period keeps the lock for the rest of that period, and its timers may fire at any time in the
+   * next. So only the period after that counts.
    */
   #blockedAfter(leasedAt: Nanos): Nanos {
     const { periods } = this.#run.holds;
@@ -299,7 +298,7 @@ export class Stalls {
 
   /**
    * Reports an acquire that was pending until `until`, if the lock was free for too much of that
-   * time.
+   * time. For an acquire without an answer, `lastLine` is the line of its start.
    */
   #checkHanging(
     { event: { writer, key, at }, line }: InvokedOperation,

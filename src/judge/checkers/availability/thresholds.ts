@@ -71,7 +71,7 @@ export class ThresholdsCheck implements Checker {
   #waited({ contender, from, to, granted }: AcquireWait): void {
     const ownWaits = this.#waitsByContender.get(contender) ?? new Distribution();
     this.#waitsByContender.set(contender, ownWaits);
-    // A wait that was not `granted` was broken off, and would have lasted longer.
+    // A wait that was not `granted` was broken off, so its length is added as a lower bound.
     for (const waits of [ownWaits, this.#waits]) waits.add(nanosToMillis(to - from), granted);
   }
 
@@ -127,7 +127,6 @@ export class ThresholdsCheck implements Checker {
   }
 }
 
-/** Such as `1 of 3 missed`. */
 const limitsInWords = ({
   limits,
   met,

@@ -98,8 +98,8 @@ export class ApplicationCoverage implements CoverageRule {
   /** The servers' successful replies to the instances. */
   readonly #replies: { readonly instance: string; readonly at: Nanos }[] = [];
   /**
-   * When the scenario's last step began. A leader stays beyond that, and so through the healing of
-   * the faults that the scenario has left in place.
+   * When the scenario's last step began. A fault that is healed only after this counts as lasting
+   * to the end, although a leader's hold goes on beyond that healing.
    */
   #lastStepAt: Nanos = 0;
 
@@ -109,7 +109,6 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   readonly on: Handlers = {
-    // The scenario has chosen this hold for its fault, and keeps the holder from leaving.
     kept: ({ op }) => {
       const hold = this.#run.holds.all.findLast((candidate) => candidate.op === op);
       if (hold) this.#detained.push(hold);
@@ -141,9 +140,11 @@ export class ApplicationCoverage implements CoverageRule {
       ({ injectAt, healedAt }) => injectAt < hold.endAt && healedAt > hold.enterAt,
     );
     const ownFaults = faultsDuring.filter((fault) => victimsOf(fault).includes(instanceOf(hold)));
-    // These scenarios need no rival. If the work is made to fail, the run ends only when the work
-    // has gone on. If an instance is delayed, the run ends only when that instance has asked for
-    // the lock. If the holder gets no answer, the only question is whether its job comes again.
+    // Three kinds of scenario need no rival:
+    // - The work is made to fail. The run then ends only when the work has gone on.
+    // - The holder gets no answer from the work address. The only question is whether its job comes
+    //   again.
+    // - An instance is delayed. The run then ends only when it has asked for the lock.
     const { outcome, isUnanswered } = this.#run.work.of(hold) ?? {};
     if (outcome === 'failed' || isUnanswered || this.#hasSlowInstance) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
@@ -267,9 +268,8 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * Whether a rival took over so soon that it must have been waiting. That is enough for an
-   * application that the test cannot keep inside, because it does not call the test's work address,
-   * and only if there was no fault other than latency.
+   * Whether a rival took over so soon that it must have been waiting. That is enough only if the
+   * test cannot keep the holder inside, and there was no fault other than latency.
    */
   #hasPromptHandover(tested: TestedHold): boolean {
     if (this.#mustOutlastLease(tested) || this.#callsWorkAddress) return false;
@@ -302,7 +302,8 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * Whether a whole refused attempt of a rival was recorded. The hold then needs no minimum length.
+   * Whether a whole refused attempt of a rival was recorded. The hold then need not last for
+   * `#takeoverInterval`.
    */
   #sawRefusal(hold: Hold, since: Nanos): boolean {
     const { turns, traffic } = this.#run;
@@ -446,9 +447,9 @@ export class ApplicationCoverage implements CoverageRule {
   }
 
   /**
-   * `finished` if the hold ended as planned, and `left` if its holder gave up early. A worker that
-   * gives up leaves its work `abandoned`. For a leader the signs are reversed: one that stays is
-   * abandoned at the end of the run, and one that steps down logs its exit.
+   * `finished` if the hold ended as planned, and `left` if its holder gave up early. `abandoned`
+   * means that the program did not report the end of its work. A worker has then given up. For a
+   * leader it is the other way round: it reports an end only if it steps down.
    */
   #endOf({ end, abandoned }: Hold): 'died' | 'left' | 'finished' {
     if (end === 'death') return 'died';

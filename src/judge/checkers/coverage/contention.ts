@@ -13,12 +13,12 @@ import { blockersOf, type Contract } from '../../../model/contract.ts';
 import type { EventOf } from '../../../model/event.ts';
 import { endedIncarnation, holderIncarnation } from '../../../model/incarnation.ts';
 
-/** What an attempt claims unless it is a reader's, which claims `shared` access. */
+/** A claim without `shared` is exclusive. */
 const EXCLUSIVE_CLAIM = {};
 
 /**
- * The latest blocking holds of a key. Two are kept, because a contender's own hold does not count
- * against its attempt.
+ * The last contender whose hold blocked a key, and the last before it. Both are needed, because a
+ * contender's own hold does not count against its attempt.
  */
 interface LastHolds {
   contender: string;

@@ -17,8 +17,8 @@ import type { Nanos } from '../../../model/time.ts';
 import { EVERYWHERE, LeftoverKeys } from './leftover-keys.ts';
 
 /**
- * Each attempt is compared with the holds that the fault hit. An older hold's keys are gone, and
- * comparing all would take quadratic time.
+ * Each attempt is compared with only this many of the latest holds that the fault hit. An older
+ * hold's keys are gone, and comparing all would take quadratic time.
  */
 const HOLDS_COMPARED = 16;
 
@@ -55,10 +55,6 @@ export class FaultOnLock {
   readonly #leavesEnoughServers: boolean;
   /** A lease that the fault can affect was running or granted while it acted. */
   #metLease = false;
-  /**
-   * For a fault of some contenders' network links: those contenders, until one of them uses the
-   * lock.
-   */
   #bystanders: readonly string[];
   /** The holds that later attempts can still test. */
   #hitHolds: HitHold[] = [];
@@ -174,9 +170,9 @@ export class FaultOnLock {
   }
 
   /**
-   * Whether `answerCount` of the attempt's answers were enough to decide it. For example, with five
-   * servers, three refusals prevent a majority (`refusalsToBlock`). So if the attempt has three
-   * further answers, those alone may have decided it.
+   * Whether the `answerCount` answers that count as evidence were needed to decide the attempt. For
+   * example, with five servers, three refusals prevent a majority (`refusalsToBlock`). If the
+   * attempt has three other answers, those alone may have decided it, and the result is false.
    */
   #wasDecided({ type, answers = [] }: Outcome, answerCount: number): boolean {
     const { areIndependent, refusalsToBlock } = this.#servers;
@@ -199,7 +195,10 @@ export class FaultOnLock {
     return keys.keptOut(this.#servers.refusalsToBlock ?? 1);
   }
 
-  /** The answers to this attempt that could have granted it. */
+  /**
+   * The grants and refusals that this attempt got from the servers. If none is recorded, its
+   * outcome stands for one answer of all servers.
+   */
   #serverAnswersTo(event: Outcome): readonly ServerAnswer[] {
     const { type, at, answers = [] } = event;
     if (answers.length === 0) {
@@ -258,7 +257,6 @@ const isRefusedFor = ({ grant }: Hold, node: string, at: Nanos): boolean =>
     grant.answers.length === 0 ||
     grant.answers.some((answer) => answer.node === node && answer.said === 'granted'));
 
-/** Notes the refusals that this hold's keys have caused. */
 const noteRefusals = (hold: Hold, keys: LeftoverKeys, answers: readonly ServerAnswer[]): void => {
   for (const { node, at, granted } of answers) {
     if (!granted && isRefusedFor(hold, node, at)) keys.refused(node, at);

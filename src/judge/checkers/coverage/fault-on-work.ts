@@ -17,7 +17,6 @@ import type { Nanos } from '../../../model/time.ts';
 import { NewWork } from './new-work.ts';
 import type { AnsweredRival } from './service-keys.ts';
 
-/** The run at the start of the fault. */
 interface RunAtFault {
   /** The scenario expects that no instance gets the lock. */
   readonly isOutage: boolean;
@@ -37,8 +36,8 @@ interface RunAtFault {
 export class FaultOnWork {
   readonly fault: FaultSpan;
   /**
-   * The fault can harm only the locks that existed at its start. Later ones are granted by the new
-   * clock, or by servers that it did not hit.
+   * The fault can harm only the locks that existed at its start. Later leases count by the stepped
+   * clock, or come from servers that it did not hit.
    */
   readonly #harmsOnlyExistingLocks: boolean;
   readonly #silencesServer: boolean;
@@ -63,6 +62,7 @@ export class FaultOnWork {
   readonly #newWork = new NewWork();
   /**
    * Keys whose last holder was hit, and left while the servers could have let another instance in.
+   * If a waiter then takes such a key, the fault has tested the lock.
    */
   readonly #leftKeys = new Set<string>();
   /** For each hold whose key the fault may have removed: the first query of a rival after it. */
@@ -114,8 +114,8 @@ export class FaultOnWork {
   /** An instance began new work, which shows that the servers were granting locks. */
   tookNewWork(hold: Hold): void {
     const { kind, provedAt, healAt } = this.fault;
-    // New work counts only while a clock fault lasts. A clock that is set right again revives the
-    // expired keys that nobody has read.
+    // After a step of a clock, new work counts only until the healing. A clock that is set right
+    // again revives the expired keys that nobody has read.
     if (hold.enterAt > provedAt && (!effectsOf(kind).movesNodeClock || hold.enterAt < healAt)) {
       this.#newWork.taken(hold);
     }

@@ -32,7 +32,6 @@ export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nan
 
 export class Handovers {
   readonly #keys = new Map<string, KeyHolders>();
-  /** The first keys of each instance. */
   readonly #keysOfInstance = new Map<string, string[]>();
   #handoverCount = 0;
   #promptCount = 0;

@@ -39,7 +39,6 @@ export const whyLateGrantIsUntested = ({
     const closed = traffic
       .connectionsOf(by, at, NEVER)
       .find((event) => event.connection === connection && event.state === 'closed');
-    // The client closed its connection without the reply, but had waited for longer than a lease.
     if (!reply && closed && closed.at - at > lease) {
       return `${by} gave up waiting for its grant after ${span(at, closed.at)}, before another instance had the key. That is longer than its lease, so nothing shows whether it would use a late grant. Run it again, or give the client a timeout below the lease.`;
     }

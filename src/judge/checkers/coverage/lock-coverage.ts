@@ -55,7 +55,8 @@ export class LockCoverage implements CoverageRule {
   readonly #spoiledRenewals: SpoiledRenewals;
   readonly #unreadyServers = new UnreadyServers();
   /**
-   * Steps before which the lock refused every acquire, so that their faults could hit no live lock.
+   * Steps before which the lock refused every acquire, so that nobody held it when their faults
+   * came.
    */
   readonly #refusedSteps = new Set<string>();
   #attemptCount = 0;
@@ -119,7 +120,7 @@ export class LockCoverage implements CoverageRule {
     for (const fault of this.#unsettledFaults) fault.noteGrant(grant);
   }
 
-  /** A lock without a ttl ends with its holder's session. */
+  /** Forgets the dead process's grants that have no ttl, since those end with its session. */
   #died(incarnation: string): void {
     for (const [name, grant] of this.#latestGrants.entries()) {
       if (holderIncarnation(grant) === incarnation && grant.leaseEnd === Number.POSITIVE_INFINITY) {
@@ -198,7 +199,7 @@ export class LockCoverage implements CoverageRule {
       begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other');
     if (isInvisibleOnServers) {
       // Nothing shows which server granted a later lock. So if the lock was refused before the
-      // fault, later holds say nothing about that fault.
+      // fault, later holds say nothing about that fault, and it is not followed any further.
       if (this.#refusedSteps.has(event.step)) return;
       this.#unreadyServers.injected(span, unfinished.holds);
     }

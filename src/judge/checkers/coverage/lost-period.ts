@@ -53,9 +53,9 @@ export class LostPeriod {
       this.#isPromoted ||= what === 'promoted';
     },
     'fail acquire': ({ at }) => this.#noteAttempt(at),
-    // A self-driven program reports no refusals, so its attempts are read from its queries. It also
-    // sends queries as it starts. The test sets one instance's timer to fire in the middle of the
-    // period, so only an acquire at about that time counts.
+    // A self-driven program reports no refusals, so its attempts are read from its queries. But it
+    // also sends queries as it starts. To leave those out, a query counts only right after the
+    // middle of the period, when the test lets one instance's timer fire.
     request: ({ at, shape }) => {
       if (!this.#run.begin.work || this.#period === undefined) return;
       const sinceTimer =

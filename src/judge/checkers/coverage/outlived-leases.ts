@@ -20,8 +20,8 @@ import { FirstFindings } from '../first-findings.ts';
 import { hasCountingOverlap } from '../hold-findings.ts';
 
 /**
- * How often the test reads a lock's own renewals from the servers, as a share of a lease. The known
- * end of a lease may be that much too early, unless it was read at the end of the hold.
+ * The test looks for a lock's own renewals on the servers at intervals of this share of a lease.
+ * The known end of a lease may be that much too early, unless it was read at the end of the hold.
  */
 const OBSERVATION_INTERVAL = 1 / 4;
 

@@ -64,8 +64,8 @@ export class PeriodCoverage implements CoverageRule {
   /**
    * The earliest time at which the job of the period around `at` can have begun. The timer of a
    * user's application need not follow the calendar, so its period may have begun a whole period
-   * earlier. That timer also stands still while a fault holds its instance back. For all other
-   * programs, the calendar decides.
+   * earlier. That timer also stands still while a fault holds its instance back. Other programs
+   * follow the calendar, which the caller allows for, so `at` is returned for them.
    */
   #scheduledSince(at: Nanos): Nanos {
     const { begin, faults } = this.#run;

@@ -66,8 +66,8 @@ export class ServiceKeys {
   }
 
   /**
-   * Whether the hold's own key refused the query. The end of a hold may be read late, so ask after
-   * the last line.
+   * Whether the rival was answered while the holder still had its key, and so must have been
+   * refused. The end of a hold may be read late, so ask after the last line.
    */
   wasKeptOut({ hold, answeredAt }: AnsweredRival): boolean {
     return answeredAt < Math.min(hold.endAt, this.#takenAt.get(hold) ?? hold.endAt);
@@ -88,7 +88,8 @@ export class ServiceKeys {
       const lease = hold.end === 'exit' && !hold.abandoned ? leaseOf(hold, this.#run) : undefined;
       return lease?.renewals.length === 0 ? hold.certainAt - lease.grantedAt : 0;
     };
-    // In a run with faults, the test makes holds longer.
+    // In a run with faults, the test makes holds longer, so their length says nothing about the
+    // service.
     const longest =
       faults.all.length > 0
         ? 0

@@ -43,7 +43,7 @@ const lossOfGrant = (hold: Hold, run: RunState): LossFinding | undefined => {
   const loss = earlyLossOf(hold, run);
   if (!grant || !loss) return undefined;
   const hasLeftInTime = lossReported && endAt - loss.at <= TIME_TO_LEAVE;
-  // The missing key may also be the holder's own release.
+  // Unless the holder was certainly still inside, its own release may have removed the key.
   const mayHaveLeftBefore = certainLine < loss.line || certainAt < loss.at;
   if (hasLeftInTime || mayHaveLeftBefore) return undefined;
   const how = loss.promoted
@@ -65,7 +65,7 @@ export const unmetLossesOfGrants = (
   before: readonly CheckResult[],
 ): readonly Finding[] => {
   const overlaps = findingsOfCheck('mutual-exclusion', before);
-  // In an overrun the lease had ended, so no lock was lost.
+  // An overrun follows from the regular end of a lease, and not from an early loss.
   const hasLossCausedOverlap = overlaps.some(
     (overlap) => overlap.counts && overlap.class !== 'overrun',
   );

@@ -99,7 +99,7 @@ export class WorkCoverage implements CoverageRule {
   #opened(hold: Hold): void {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
-    // Where instances choose their keys, new work is no evidence.
+    // A new key shows contention only if a queue has handed it out.
     const isNew = !this.#instancesChooseKeys && !this.#seenKeys.has(hold.key);
     if (isNew) {
       this.#seenKeys.add(hold.key);

@@ -28,9 +28,9 @@ const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly Faul
   );
 
 /**
- * The faults after which this hold may be relying on a lock that has ended. That applies if its
- * instance stayed at work through the fault, as a leader does, and it then has one lease to notice
- * its loss. An instance that left in time must ask for the lock again, so it has no such excuse.
+ * The faults after which this hold may be relying on a lock that has ended. An instance that stayed
+ * at work through a fault, as a leader does, has one lease after the healing to notice its loss. An
+ * instance that left in time must ask for the lock again, so it has no such excuse.
  */
 const faultsLeavingStale = ({ contender, enterAt }: Hold, run: RunState): readonly FaultSpan[] => {
   const { session } = run.lock;
@@ -108,7 +108,8 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   // The recorded changes of the key decide. Everything below is inferred from times.
   if (hasWatchedLease(earlier, run)) return classOfService(earlier, later, run);
   if (isOfSlowStart(later, run) || followsLongWork(later, run)) return 'overrun';
-  // A lock without a lease may have ended with its connection, between the grant and the work.
+  // The holder that entered later may have got the lock first, and have been held up until that
+  // lock, which has no lease, ended with its connection.
   if (run.lock.session === undefined && holdUpsAt(later, earlier.enterAt, run).length > 0) {
     return 'overrun';
   }
@@ -119,8 +120,8 @@ export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): O
   //   which does not prove that it always happens.
   // - A lease that is not renewed may end after half its length. It counts from the claim of the
   //   job, which may come long before the work.
-  // - After a fault that takes locks away, the longer limit applies, because that fault is the
-  //   likelier cause.
+  // - After a fault that takes locks away, `earliestExpiry` applies in both cases, because that
+  //   fault is the likelier cause.
   const { session, renews, earliestExpiry } = run.lock;
   const mayBeTakenAway = run.faults
     .between(earlier.enterLine, later.enterLine)

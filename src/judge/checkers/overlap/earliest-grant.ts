@@ -16,7 +16,8 @@ import { faultsHoldingUp } from '../hold-ups.ts';
 
 /**
  * Whether this fault may have held back the grant of the hold. An instance may reconnect, or do
- * other work, before it uses a delayed grant. It is allowed as long for that as the fault lasted.
+ * other work, before it uses a delayed grant. So after a fault of 5 s, the hold may begin up to 5 s
+ * after the healing.
  */
 const mayHaveDelayedGrant = (
   { kind, injectAt, provedAt, healAt, healedAt }: FaultSpan,
@@ -45,13 +46,14 @@ const mayHaveDelayedGrant = (
 /**
  * The earliest time at which the lock can have been granted for this hold. Normally the grant came
  * with the last reply to the holder's process. But if a fault or a pause ended just before the hold
- * began, the grant may be as old as the start of that delay. It is never older than the call of the
- * lock.
+ * began, the grant may be as old as the start of that delay. It is never older than the start of
+ * the acquire.
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const { contender, enterAt, grant } = hold;
   const instance = processOf(contender);
-  // After a pause, a process gets as long again to enter, up to `BUSY_DELAY`.
+  // A pause matters if the hold began soon after it: within the pause's own length, and within
+  // `BUSY_DELAY`.
   const isJustBeforeHold = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
   // If holds are calls to the work address, a pause of the conductor also makes them begin late.
@@ -66,7 +68,7 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const askedAt = grant?.askedAt ?? Number.NEGATIVE_INFINITY;
   const answeredAt = run.answeredBefore.get(hold) ?? enterAt;
   const earliest = Math.min(
-    // A reply from before the call of the lock cannot have been the grant.
+    // A reply from before the acquire cannot have been the grant.
     answeredAt < askedAt ? enterAt : answeredAt,
     ...pauses.map(({ from }) => from),
     ...faults.map(({ injectAt }) => injectAt),

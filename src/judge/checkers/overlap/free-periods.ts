@@ -32,7 +32,8 @@ export const leaseBefore = (hold: Hold, run: RunState): Nanos | undefined => {
 
 /**
  * Whether this holder may have had an earlier lease than the key that the test attributed to it.
- * Servers that count in whole seconds may show only half of that lease.
+ * Servers that count in whole seconds may show only half of that lease, so a free period of half a
+ * lease is enough.
  */
 export const mayHaveHadLease = (hold: Hold, run: RunState): boolean =>
   lastFreePeriodStart(hold, (run.lock.lease ?? NEVER) / 2, hold.grant?.askedAt ?? 0, run) !==

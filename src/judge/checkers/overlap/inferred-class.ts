@@ -67,7 +67,7 @@ const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
 
 /**
  * Whether a lease of this age may have expired. `timeout` was measured by the wait of the next
- * holder, who may ask only seldom. So the real lease is taken to be at least half as long.
+ * holder, who may ask only seldom. So the real lease may be as short as half of it.
  */
 export const mayHaveExpired = (age: Nanos, timeout: Nanos): boolean =>
   age > leastRemaining(timeout);

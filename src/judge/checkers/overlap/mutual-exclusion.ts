@@ -46,7 +46,10 @@ interface ReportedOverlaps {
 export class MutualExclusion implements Checker {
   readonly name = 'mutual-exclusion';
   readonly #run: RunState;
-  /** The scenario expects a holder to outlive its lease, so such an overlap needs no excuse. */
+  /**
+   * The scenario expects a holder to outlive its lease, so such an overlap always counts, and no
+   * excuse is sought.
+   */
   readonly #overrunExpected: boolean;
   readonly #countsByKind: Record<OverlapKind, number> = {
     undetermined: 0,
@@ -227,7 +230,7 @@ export class MutualExclusion implements Checker {
 
   /**
    * The hold without a recorded end, if it may explain the overlap. Only the first to enter can do
-   * so, unless the programs run by themselves and only report their holds.
+   * so, unless the programs are self-driven.
    */
   #unfinishedHoldOf(holds: readonly Hold[]): Hold | undefined {
     const firstLine = Math.min(...holds.map(({ enterLine }) => enterLine));

@@ -2,7 +2,8 @@
  * Classifies an overlap. The first of these classes that applies to either holder is chosen:
  * `undetermined`, `expired-grant`, `overrun`, `chained` and `split-brain`.
  *
- * This file handles locks whose grants are recorded. `CLASSIFIERS` passes other locks on.
+ * This file handles locks whose grants are recorded. `CLASSIFIERS` chooses the classifier for each
+ * kind of evidence.
  */
 
 import { longestOf } from '../../../history/fault-spans.ts';
@@ -43,9 +44,9 @@ import { classOfService } from './service-overlaps.ts';
  * Sorts two holds by the lines of their grants, or by their `enter` lines if they have no grant.
  */
 export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [Hold, Hold] => {
-  // A program that entered only after its lease had expired was granted the lock first. A program
-  // that never had a lease is the intruder, however long it had waited. `leaseBefore` finds such an
-  // expired lease, and the position 0 sorts its holder first.
+  // A program that entered only after its lease had expired was granted the lock first, and gets
+  // the position 0. A program that never had a lease is sorted by its `enter`, however long it had
+  // waited.
   const position = (hold: Hold): number =>
     leaseBefore(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0;
   return position(one) <= position(other) ? [one, other] : [other, one];
@@ -70,8 +71,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
   const earlier = earlierHold.grant;
   const later = laterHold.grant;
   if (!earlier || !later) return classWithoutGrant(earlierHold, laterHold, run);
-  // If both grants show the same key, one holder has none. It is an intruder, unless it may have
-  // had an earlier lease and entered late.
+  // If both grants show the same key, one holder has none. It entered without the lock, unless it
+  // may have had an earlier lease and entered late.
   if (isOneKey(earlierHold, earlier, later, run)) {
     return [earlierHold, laterHold].some((hold) => mayHaveHadLease(hold, run))
       ? 'undetermined'
@@ -183,8 +184,8 @@ const endWithoutLease = (hold: Hold, earlier: Grant, later: Grant, run: RunState
   const { hiddenLease = NEVER, session } = run.lock;
   const closedAt = connectionEndOf(earlier, later, run);
   if (closedAt !== undefined) return Math.min(closedAt, later.okAt);
-  // When the earlier holder's key was last seen. A fault may come before the test first reads the
-  // key. For a lock with a session, the grant then counts as that sighting.
+  // A fault may come before the test first reads the key. For a lock with a session, the grant then
+  // counts as that sighting.
   const sighting = lastSightingOf(hold);
   const isSessionGrant = !sighting && session !== undefined && grantingNodes(earlier).length > 0;
   const seenAt = isSessionGrant ? earlier.okAt : sighting?.at;
@@ -246,8 +247,8 @@ const hasSessionEnded = (
   // Without a fault, no session ends within half of its length.
   if (!isHit && later.okAt - earlier.start <= leastRemaining(session)) return false;
   if (isLost) return true;
-  // On a busy machine the next observation may come after the holder has left. Then the later grant
-  // shows that a held-up session had ended.
+  // On a busy machine, the next reading may come only after the holder has left. If that holder was
+  // held up, the later grant is then taken as the sign that its session had ended.
   const isHeldUp =
     isHit || longestOf(serverFreezes(run), earlier.start, later.okAt) > renewalInterval(session);
   return isHeldUp && seenAt < later.okAt && earlier.token !== later.token;

@@ -93,8 +93,8 @@ const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   if (lease === undefined) {
     return { hold, leaseStart: grant?.okAt ?? enterAt, leaseEnd: lostAt, until: certainAt };
   }
-  // `lapseOf` is the end of a lease that only the lock knows. A holder without a grant entered
-  // after its lease had expired, and `leaseBefore` is the start of that lease.
+  // A holder without a grant entered after its lease had expired, so it was late only until it
+  // entered.
   const leaseEnd = grant
     ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run))
     : (leaseBefore(hold, run) ?? enterAt) + lease;
@@ -152,16 +152,16 @@ const detentionExcuse = (
   const { lease, session = NEVER } = run.lock;
   // Some scenarios keep a holder inside on purpose, to see whether it leaves by itself when it
   // cannot reach its servers. They expect the reference lock to fail, and mark that as avoidable.
+  // The detention is then no excuse.
   const reference = run.begin.reference?.expectation;
   const isCutOff = run.faults.disturbing(hold.contender, 'servers', leaseEnd, leaseEnd).length > 0;
   if (isCutOff && reference?.kind === 'violations' && reference.avoidable) return undefined;
-  // The time in which the test kept the holder from leaving. It ends at `NEVER` if the test never
-  // let it go.
+  // A detention ends at `NEVER` if the test never let the holder go.
   const { detained } = run.turns.of(hold);
   const detainedFor =
     detained && detained.to < NEVER ? lengthWithin(detained, leaseStart, until) : 0;
-  // A lock without a ttl must have lasted for half of its session, or else it did not simply run
-  // out.
+  // A lock without a ttl that ended within half of its session did not simply run out, so the
+  // detention does not explain its end.
   const endsUnrenewed =
     !renews(run) && (lease !== undefined || leaseEnd - leaseStart > leastRemaining(session));
   return endsUnrenewed && detainedFor > 0 && detainedFor + SHORTEST_GAP >= until - leaseEnd

@@ -26,8 +26,8 @@ import { classOfUnseen } from './inferred-class.ts';
 import type { HoldPair } from './overlapping-holds.ts';
 
 /**
- * How long after an event these witnesses may write its line. The other witnesses write their lines
- * in order, so no times are needed.
+ * How long after an event these witnesses may write its line. For these, even with a tolerance of
+ * 0, the times must confirm an overlap. For the others, the order of the lines is enough.
  */
 const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELAY, requests: 0 };
 
@@ -71,7 +71,7 @@ export const isCertainOverlap = (
   );
 };
 
-/** The hold whose lease had run its course when both were inside, if any. */
+/** The hold whose lease had run out when both were inside, if any. */
 export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const bothInsideAt = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
@@ -83,10 +83,6 @@ export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefi
   });
 };
 
-/**
- * `overrun` if a lease had ended, `chained` if another instance removed a key, and else
- * `split-brain`.
- */
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // If the servers showed neither lease, the class can only be inferred from times.
   if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);

@@ -71,7 +71,8 @@ const firstNeededPeriod = (jobs: readonly Hold[], periods: RunPeriods): number =
 
 /**
  * The first period whose tick can have been due: no schedule existed while the servers were empty.
- * `laterJobs` show when in a period the timer fires. A delay only moves that towards its end.
+ * `laterJobs` show when in a period the timer fires. A delay can only make that seem later, which
+ * is in the scheduler's favour.
  */
 const firstDuePeriod = (
   emptyAt: Nanos,
@@ -98,7 +99,8 @@ const periodOfFirstQuery = ({ begin, traffic, readyAt }: RunState, periods: RunP
 
 /**
  * The earliest period that the opening jobs may make up for. They get just as many periods as they
- * need, so that none is left over to excuse a later repeat.
+ * need, so that none is left over to excuse a later repeat. Infinite if they cannot be taken for a
+ * backlog.
  */
 export const firstCaughtUpPeriod = (
   openingJobs: readonly Hold[],
@@ -113,9 +115,9 @@ export const firstCaughtUpPeriod = (
   // backlog.
   const hasBacklogEnded =
     (readyAt > 0 && laterJobs.length > 0) || openingJobs.every(({ enterAt }) => enterAt < readyAt);
-  // In two cases the jobs get all the periods that they need. A single instance may also run a job
-  // when it starts. And servers that were never seen empty may store a schedule of any age, so the
-  // number of due ticks is not known.
+  // In two cases the number of due ticks sets no limit. If one instance did all these jobs, it may
+  // simply run an extra job when it starts. And servers that were never seen empty may store a
+  // schedule of any age.
   if (hasBacklogEnded && (isOfOneInstance(openingJobs) || emptyAt === undefined)) return needed;
   if (emptyAt === undefined) return Number.POSITIVE_INFINITY;
   const due = firstDuePeriod(emptyAt, laterJobs, periods);
@@ -125,9 +127,9 @@ export const firstCaughtUpPeriod = (
 
 /**
  * The earliest period that the jobs may make up for, if a fault or a busy machine has slowed the
- * backlog down. It has certainly ended only when the scheduler rests for almost a period. A later
- * job may also be a repeat, so only ticks that can have been due are counted. Infinite if the
- * opening jobs are all that the backlog can have had.
+ * backlog down. Such a backlog lasts until the scheduler rests for almost a period. Its later jobs
+ * may be real repeats, so it gets only the ticks that can have been due. Infinite if nothing shows
+ * a backlog beyond the opening jobs.
  */
 export const firstPeriodOfSlowBacklog = (
   holds: readonly Hold[],

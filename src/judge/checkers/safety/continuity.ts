@@ -43,10 +43,7 @@ export class ContinuityCheck implements Checker {
   readonly name = 'continuity';
   readonly #run: RunState;
   readonly #hasTtl: boolean;
-  /**
-   * For each grant, the line of its program's latest report of a renewal. The next reported renewal
-   * began after it.
-   */
+  /** For each grant, the line of its program's latest report of a renewal. */
   readonly #reportLines = new Map<Grant, number>();
   readonly #findings = new FirstFindings();
   #extensionCount = 0;
@@ -123,7 +120,8 @@ export class ContinuityCheck implements Checker {
     }
     const invoked = holds.endedOperation;
     // The line after which the extension certainly began. If a program only reports its renewals,
-    // that is its previous report, since it may be stopped between a valid renewal and its report.
+    // that is its previous report. The present one may be much later than the renewal, if the
+    // program was paused in between.
     const beganAfter = invoked?.event.reported
       ? (this.#reportLines.get(grant) ?? grant.okLine)
       : (invoked?.line ?? 0);

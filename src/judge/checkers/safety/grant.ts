@@ -48,9 +48,9 @@ export class GrantCheck implements Checker {
 
   #judge(grant: Grant): void {
     if (this.#ttl === undefined) return;
-    // If the process was paused during its acquire, the lock decided at an unknown time during that
-    // pause. If the lease was over at the latest possible time but not at the earliest, the grant
-    // cannot be judged.
+    // If the process was paused during its acquire, it is unknown whether the lock accepted the
+    // grant before or after that pause. If the lease was over at the latest possible time but not
+    // at the earliest, the grant cannot be judged.
     const leaseLeft = timeLeft(decisionOf(grant, 'latest'));
     if (leaseLeft <= 0 && timeLeft(decisionOf(grant, 'earliest')) > 0) {
       this.#undeterminedCount += 1;

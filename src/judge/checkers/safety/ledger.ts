@@ -52,9 +52,8 @@ interface Write {
 }
 
 /**
- * Each write has a basis, the value that its writer had read, and the value that it replaced. If
- * they differ, the write was stale, and the updates in between are lost. The chain of replaced
- * values gives the ledger's own order, so that neither clocks nor the order of answers matter.
+ * The chain of replaced values gives the ledger's own order, so that neither clocks nor the order
+ * of answers matter.
  */
 export class LedgerCheck implements Checker {
   readonly name = 'ledger';
@@ -77,7 +76,10 @@ export class LedgerCheck implements Checker {
   >();
   /** Writes whose state is still `open`. */
   #unsettled: Write[] = [];
-  /** Stale writes that wait until the write they replaced is settled, by its value. */
+  /**
+   * Stale writes that cannot be judged until a write that they overwrote is settled. The key is the
+   * value of that write.
+   */
   readonly #waitingStaleWrites = new Map<string, Write[]>();
   readonly #tornReads: TornReads;
   readonly #findings = new FirstFindings();
@@ -182,7 +184,7 @@ export class LedgerCheck implements Checker {
     const writerIncarnation = holderIncarnation(hold);
     const ofHolder = (write: Write): boolean =>
       write.writerIncarnation === writerIncarnation && write.key === hold.key;
-    // Writes of an earlier hold whose `enter` or `exit` is missing.
+    // Writes of an earlier hold whose `enter` or `exit` is missing are settled without this hold.
     this.#settle((write) => ofHolder(write) && write.line < hold.enterLine);
     // If the release commits the write, its answer comes only after the `exit`.
     const isPending = (write: Write): boolean =>
@@ -210,7 +212,7 @@ export class LedgerCheck implements Checker {
 
   #settleWrite(write: Write, hold: Hold | undefined): void {
     // If the holder is a separate program, the test writes on its behalf, and the program may have
-    // left by then.
+    // left by then. So the certain part of the hold must reach the write.
     const isCertain =
       write.okLine !== undefined &&
       (hold ? hold.end === 'exit' && hold.certainLine >= write.line : !write.duringHold);
@@ -336,7 +338,6 @@ export class LedgerCheck implements Checker {
     return hasWrites ? 'pass' : 'info';
   }
 
-  /** Such as `40 stored, 2 lost`. */
   #summary(tornReadCount: number): string {
     const { acknowledged, lost, forgotten, fencedOff, rolledBack } = this.#counts;
     const parts = [`${acknowledged - lost - forgotten} stored`];
@@ -352,8 +353,8 @@ export class LedgerCheck implements Checker {
     // Writes that are still open are indeterminate.
     this.#settle(() => true);
     const { acknowledged, fencedOff, rolledBack } = this.#counts;
-    // A change during a read counts only beside an overlap. Without one, the writer had left or
-    // died before its write arrived.
+    // A torn read, in which the data changed during a reader's hold, counts only beside an overlap.
+    // Without one, the writer had left or died before its write arrived.
     const torn = hasCountingOverlap(before) ? this.#tornReads.findings : [];
     const hasWrites = acknowledged + fencedOff + rolledBack > 0;
     return {

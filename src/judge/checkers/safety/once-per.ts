@@ -82,7 +82,7 @@ export class OncePer implements Checker {
     const periods = this.#periods;
     const opening = openingJobsOf(holdsOfKey, this.#run, periods);
     const later = holdsOfKey.slice(opening.length);
-    // A single job that came after the start is a regular one.
+    // A single opening job is a regular one, unless it came before all instances had started.
     const hasBacklog = opening.length > 1 || (opening[0]?.enterAt ?? 0) < this.#run.readyAt;
     const regular = hasBacklog ? later : holdsOfKey;
     const [first = 0, second = first] = regular.map(({ enterAt }) => enterAt);
@@ -114,8 +114,8 @@ export class OncePer implements Checker {
     const wasHeldUp = faultsHoldingUp(instance, this.#run).some(
       ({ injectAt, healedAt }) => injectAt < since && healedAt > start,
     );
-    // A self-driven program loads code between its first grant and its first job. The evidence is a
-    // query just before the period began.
+    // The first job of a self-driven program may begin well after its grant, because code has to be
+    // loaded. The evidence is a query just before the period began.
     const isColdStart =
       this.#run.begin.work === true &&
       hold === this.#holds[0] &&
@@ -277,8 +277,8 @@ export class OncePer implements Checker {
     const { work } = this.#run;
     const effective = new Set(withEffect(work.attempts));
     return jobs.filter(({ hold }) => {
-      // Undefined unless the programs have work of their own. `interrupted`: the instance hung up
-      // or died during that work.
+      // Only self-driven programs have attempts. One that is `interrupted` counts as finished,
+      // unless the test broke it off.
       const attempt = work.of(hold);
       return (
         hold.end === 'exit' &&

@@ -16,10 +16,7 @@ import { plural } from '../../../model/phrases.ts';
 import type { Finding } from '../../../model/verdict.ts';
 import type { Checker } from '../checker.ts';
 
-/**
- * Explains why two overlapping calls did no harm. `holds` has one hold for each call. Undefined if
- * both calls could take effect.
- */
+/** Explains why two overlapping calls did no harm. Undefined if both calls could take effect. */
 export const absorptionOf = (holds: readonly Hold[], { work }: RunState): string | undefined => {
   const [one, other] = holds.map((hold) => work.of(hold));
   if (!one || !other) return undefined;

@@ -16,8 +16,8 @@ import {
 } from '../../../model/tolerances.ts';
 
 /**
- * Whether a query may ask for the lock. The topic `burst` marks a protocol that the proxy cannot
- * read.
+ * Whether a query may concern the lock, for example by acquiring or releasing it. A `burst` counts,
+ * because the proxy cannot tell what it says.
  */
 export const isAttempt = ({ topic }: Exchange): boolean => topic === 'lock' || topic === 'burst';
 

@@ -1,9 +1,8 @@
 /**
  * Finds bugs that show without any fault, in the experiments `health` (a holder works for a long
  * time) and `release` (a rival asks for the lock after a release). A correct lock that renews its
- * lease stays with its holder. Once its release has returned, it is free and sends no more signals.
- *
- * The rules judge by behaviour, so they work on any server.
+ * lease stays with its holder. Once its release has returned, it is free, and reports no further
+ * renewal or loss.
  */
 
 import type { Round } from '../../../history/rounds.ts';
@@ -96,7 +95,7 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
   // while after its session has ended (`lockDelay`).
   if (keptOutFor < BACKOFF + millisToNanos(run.begin.lockDelay ?? 0)) return undefined;
-  // `isAttempt` matches any query about the lock. After the holder has left, that is its release.
+  // The holder's last query about the lock after it has left is its release.
   const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
   return {
     name: 'residue:still-held',

@@ -42,7 +42,7 @@ export function* keepNamesApart(run: RunState): Generator<Accusation | undefined
   // A lock that already fails the control has a different bug.
   if (!control || key === undefined || intrusionIn(control, key, run).length > 0) return;
   // The age before which the holder's lock cannot have expired. A lease that the lock keeps in its
-  // key's value (`hiddenLease`) is trusted for half of its length.
+  // key's value (`hiddenLease`) counts only half, since its last renewal may be half a lease old.
   const shortestLease = Math.min(
     run.lock.earliestExpiry,
     leastRemaining(run.lock.hiddenLease ?? NEVER),

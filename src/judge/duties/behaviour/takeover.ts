@@ -96,7 +96,6 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
 const takeoversOf = (kind: RoundKind, run: RunState): Takeover[] =>
   run.rounds.of(kind).flatMap((round) => takeoverIn(round, run));
 
-/** The lines that show a takeover in a report: the death, and then the rival's entry or wait. */
 const linesOf = (
   { holder, firstAttempt, lastAttempt, minDelay, maxDelay }: Takeover,
   remark: string,
@@ -171,7 +170,7 @@ const growingLease = (
       ...linesOf(slowest, 'just after it entered'),
       ...linesOf(afterMuch, circumstanceOf(afterMuch)),
     ],
-    // The proof already shows the deaths, so no fault is to be added.
+    // `findingOf` would add the kills to the proof, which already shows the deaths.
     faultsSince: NEVER,
   };
 };

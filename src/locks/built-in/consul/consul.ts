@@ -44,8 +44,8 @@ interface ConsulLockMistakes {
 }
 
 /**
- * A session lives at least for its TTL, and at most twice as long. So half of the wanted lease is
- * the TTL.
+ * Consul keeps a session for at least its TTL, and at most twice as long. With half of the lease as
+ * its TTL, the session never outlasts the lease.
  */
 const ttlFor = (lease: Millis): Millis => lease / 2;
 
@@ -69,7 +69,6 @@ class ConsulLock {
     };
   }
 
-  /** Until when the session is certainly valid after this query. */
   #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
     return sentAt + millisToNanos(this.#ttl);
   }
@@ -116,7 +115,8 @@ class ConsulLock {
         answers,
       };
     }
-    // The key may be locked all the same. Destroying the session releases it.
+    // If the reply was lost, the key may be locked all the same. Destroying the session releases
+    // it.
     const isSessionEnded = (await this.#client.destroySession(token)).failure === undefined;
     const reason = reply.source.detail ?? 'no answer';
     return {

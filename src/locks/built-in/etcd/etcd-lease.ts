@@ -19,8 +19,8 @@ export class EtcdLeases {
   }
 
   /**
-   * Creates a lease. etcd chooses the id if none is given. To be safe, count its time from the
-   * reply's `sentAt`.
+   * Creates a lease. etcd chooses the id if none is given. The caller should count the lease from
+   * `sentAt`, since it cannot have begun before the query was sent.
    */
   grant(id?: string): Promise<HttpReply<{ readonly ID: string }>> {
     return this.#client.askAny('lease/grant', {

@@ -52,7 +52,6 @@ interface EtcdLockMistakes {
   readonly skipsCheck?: true;
 }
 
-/** The time between two renewals of the lease while waiting. */
 const renewEvery = (ttl: Millis): Millis => ttl / 3;
 
 /** The ID of a contender's lease is also its token for the release. */

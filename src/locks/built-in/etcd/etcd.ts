@@ -78,7 +78,8 @@ const connect = async (context: LockContext): Promise<Lock> => {
       const lease = await leases.grant();
       if (lease.failure !== undefined) return refusal(lease, 'no lease');
       const token = lease.value.ID;
-      // A create revision of 0 means that the key does not exist.
+      // A create revision of 0 means that the key does not exist. Unlike `askAny`, `ask` does not
+      // retry on another member, where the transaction could fail on its own key.
       const reply = await client.ask<Txn>('kv/txn', {
         compare: [{ key: toBase64(key), target: 'CREATE', result: 'EQUAL', create_revision: '0' }],
         success: [{ request_put: { key: toBase64(key), value: toBase64(token), lease: token } }],

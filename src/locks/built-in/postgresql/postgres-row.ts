@@ -30,7 +30,8 @@ const acquireSql = (key: string, begin: string): string =>
   `begin; ${makeRow(key)}; commit; ${begin} select 1 from redlock_chaos.resource where name = ${quoted(key)} for update skip locked`;
 const READ = 'select value from redlock_chaos.resource where name = $1';
 /**
- * `replaced` gets the value before this update, even if another transaction has just changed it.
+ * Returns the value that it has overwritten, even if another transaction has just changed it. The
+ * column `replaced` carries that value, since RETURNING gives the updated row.
  */
 const WRITE =
   'update redlock_chaos.resource set value = $2, replaced = value where name = $1 returning replaced as value';

@@ -30,9 +30,9 @@ const connectWith = async (
 ): Promise<Lock> => {
   const node = await PostgresNode.connect(context);
   /**
-   * The current grant. `connection` identifies our own connection (`node.session`), and changes
-   * when we reconnect. `token` identifies the server's session, which other clients share behind a
-   * pool.
+   * The current grant. `connection` is `node.session`, which despite its name identifies our own
+   * connection, and changes when we reconnect. `token` identifies the session on the server, which
+   * a pool may share among several connections.
    */
   let held: { readonly connection: string; readonly token: string } | undefined;
   const isHeld = (token: string): boolean =>
@@ -51,7 +51,7 @@ const connectWith = async (
       if (fencing === undefined) {
         return { outcome: 'refused', reason: 'held by another', answers: [node.said('refused')] };
       }
-      // The connection closed right after the answer.
+      // The connection closed right after the answer, and the lock ended with it.
       if (connection === undefined) return { ...lockEndedRefusal(), answers: [node.said('error')] };
       const token = String(reply.rows[0]?.['session']);
       held = { connection, token };

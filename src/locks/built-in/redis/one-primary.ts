@@ -85,8 +85,8 @@ export const onePrimaryLock = async (
         await node.compareAndDelete(key, token);
         return { outcome: 'refused', reason: objection, answers };
       }
-      // The SET may have been applied. Without this release, all contenders would have to wait for
-      // the ttl.
+      // The SET got no answer, so it may have been applied. Without this release, all contenders
+      // would have to wait for the ttl.
       await node.compareAndDelete(key, token);
       return { outcome: 'unknown', reason: answer.detail ?? answer.said, answers };
     },

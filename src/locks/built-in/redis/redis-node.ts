@@ -46,13 +46,9 @@ const dropSilentConnections = (redis: Redis): void => {
   redis.on('close', () => clearTimeout(timer));
 };
 
-/**
- * Compare-and-delete: deletes the key only if it belongs to the owner.
- * https://redis.io/docs/latest/develop/use/patterns/distributed-locks/
- */
+/** The script is from https://redis.io/docs/latest/develop/use/patterns/distributed-locks/ */
 const RELEASE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end`;
 
-/** Compare-and-expire: extends the key only if it belongs to the owner. */
 const EXTEND = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end`;
 
 /** Extends the key if it belongs to the owner, and sets it again if it is missing. */
@@ -132,7 +128,7 @@ export class RedisNode {
   }
 
   /**
-   * Loads the script for SET. It is lost when the server restarts.
+   * Loads the script for `setByScript`. The server forgets it when it restarts.
    * @returns its SHA
    */
   async loadSet(): Promise<string> {

@@ -32,7 +32,10 @@ export interface RedlockRules {
    * `one cluster`: a Redis Cluster as the only node.
    */
   readonly nodes: 'configured' | 'reachable' | 'one cluster';
-  /** The clock that measures the remaining validity after the quorum; `unchecked`: none. */
+  /**
+   * The clock with which the lock checks that some of the lease is left once a quorum has granted
+   * it. `unchecked` skips that check.
+   */
   readonly validity: 'monotonic' | 'wall' | 'unchecked';
   /** On which nodes a failed attempt deletes its keys; `blindly`: without checking their owner. */
   readonly rollback: 'everywhere' | 'everywhere, blindly' | 'where granted' | 'nowhere';
@@ -47,7 +50,6 @@ export interface RedlockRules {
   readonly extendedBy?: number;
 }
 
-/** The published algorithm. */
 export const REFERENCE: RedlockRules = {
   quorum: (nodes) => Math.floor(nodes / 2) + 1,
   nodes: 'configured',
@@ -253,7 +255,6 @@ const unconfirmedOutcome = (
     : { outcome: 'refused', reason, answers };
 };
 
-/** `differences` has the rules that differ from the published algorithm. */
 export const defineRedlock = (
   about: Pick<LockDefinition, 'name' | 'sentence' | 'broken'>,
   differences: Partial<RedlockRules> = {},

@@ -23,8 +23,8 @@ const RETRY_DELAY: Millis = 20;
 /** How many keep-alive queries are sent within one session timeout. */
 const PINGS_PER_TIMEOUT = 6;
 /**
- * Queries that the leader must answer, so they prove that the session is valid. A server without a
- * leader answers others, even pings, for seconds.
+ * Only the leader can answer these queries, so an answer proves that the session is valid. A server
+ * that has lost its leader goes on answering other queries, even pings, for seconds.
  */
 const LEADER_QUERIES: readonly ZookeeperQuery[0][] = ['create', 'delete', 'sync'];
 /** After this part of the session timeout without an answer, another server is tried. */
@@ -56,7 +56,7 @@ export class ZookeeperSession implements AsyncDisposable {
   #expiryTimer: NodeJS.Timeout | undefined;
   readonly #maintenance: Promise<void>;
 
-  /** When the last query was sent that the leader has answered. */
+  /** When we sent the latest query that the leader has answered. */
   confirmedAt: Nanos = 0;
 
   private constructor(context: LockContext, limit: Millis) {
@@ -183,7 +183,10 @@ export class ZookeeperSession implements AsyncDisposable {
     return answer;
   }
 
-  /** Records that the session was valid at `sentAt`, and moves the time at which `alive` aborts. */
+  /**
+   * Records that the session was valid at `sentAt`, and moves the time at which `alive` aborts. If
+   * it has aborted already, later holders get a new signal.
+   */
   #confirm(sentAt: Nanos): void {
     this.confirmedAt = Math.max(this.confirmedAt, sentAt);
     if (this.#alive.signal.aborted) this.#alive = new AbortController();

@@ -87,7 +87,8 @@ class WaitQueue {
   readonly #mistakes: ZookeeperLockMistakes;
   readonly #stop = new AbortController();
   /**
-   * Aborts when the session that holds the lock may have expired. A later session does not hold it.
+   * The `alive` signal of the session at the last grant. It is kept because the session's own
+   * signal may be replaced by that of a new session, which does not hold the lock.
    */
   #alive = AbortSignal.abort();
 
@@ -124,7 +125,6 @@ class WaitQueue {
     return this.#create(queuePath, prefix);
   }
 
-  /** The names of the znodes in the queue, in their order. */
   async #queuedNames(queuePath: string): Promise<string[]> {
     const answer = await this.#session.ask('children', text(queuePath), NO_WATCH);
     // The answer is a count, followed by that many names.
@@ -198,7 +198,7 @@ class WaitQueue {
     const reportsLoss =
       !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
     // Through `leaveSignal`, the holder is told to stop its work when the session may have expired.
-    // It is this process and no separate program, so it never leaves unnoticed.
+    // The holder runs in this process, and not in a separate program, so it never leaves unnoticed.
     const holder: HolderStatus = { program: false, leaveSignal: alive, hasLeft: async () => false };
     return {
       outcome: 'granted',

@@ -1,6 +1,6 @@
 /**
  * Browser code of the HTML report: draws the timeline of a run on a canvas. uPlot provides only the
- * axes, zooming and the cursor.
+ * axes, zooming and the cursor. colors.ts says what each kind of bar means.
  */
 import type uPlot from 'uplot';
 import type { Bar, Picture, PictureLane } from '../picture.ts';
@@ -12,7 +12,7 @@ const LANE_HEIGHT = 24;
 const AXIS_HEIGHT = 38;
 /** Bars are at least one pixel wide. Of several bars of a kind within one pixel, one is drawn. */
 const MIN_BAR_WIDTH = 1;
-/** The deciding write has no duration, but is drawn wider so that it stands out. */
+/** The write that does the harm has no duration, but is drawn wider so that it stands out. */
 const DECIDING_WRITE_WIDTH = 3;
 /** These kinds of bar are drawn first, below the others. */
 const BACKGROUND_KINDS = ['gate', 'waiting', 'key', 'span'];
@@ -37,10 +37,7 @@ export const seconds = (at: number): string => `${(at / 1_000).toFixed(3)} s`;
 const periodInWords = (from: number, to: number): string =>
   `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
 
-/**
- * Cuts off the beginning, because similar names, such as those of Kubernetes pods, differ at the
- * end.
- */
+/** Similar names, such as those of Kubernetes pods, differ at the end. */
 const shortened = (name: string, room: number): string =>
   name.length > room ? `…${name.slice(1 - Math.floor(room))}` : name;
 

@@ -26,8 +26,8 @@ export const faultSchema = z.discriminatedUnion(
 );
 
 /**
- * Checks the faults in all three places where a story can have them. The story is not validated
- * yet.
+ * Checks the faults in all three places where a story can have them. The story is raw input, so any
+ * field may be missing or have a wrong type.
  */
 const mistakesOfFaults = (story: Readonly<Record<string, unknown>>): FileMistake[] => {
   const check = (path: FileMistake['path'], fault: unknown): FileMistake[] =>
@@ -66,7 +66,7 @@ const mistakesOfStory = (topology: TopologyKind, story: unknown): FileMistake[] 
     : [];
 
 /**
- * All mistakes of a scenario, except in names of locks and servers, which depend on the command.
+ * All mistakes of a scenario, except in names of locks and servers, which wrong-names.ts checks.
  */
 export const mistakesIn = (value: unknown): FileMistake[] => [
   ...findMistakes(scenarioSchema, value, keyLocationOf),
@@ -75,7 +75,7 @@ export const mistakesIn = (value: unknown): FileMistake[] => [
   ),
 ];
 
-/** The default lease. A failover takes seconds, and a lease that ends sooner would show nothing. */
+/** A failover takes seconds, and a lease that ends sooner would show nothing. */
 const ttlFor = (topology: TopologyKind): Millis => {
   const hasFailover = hasAbility(topology, 'succession');
   return hasFailover ? 10_000 : 2_000;
@@ -121,8 +121,8 @@ const completeStory = (
 };
 
 /**
- * The first correct built-in lock for these servers, with fencing tokens if the story needs them.
- * The list is empty if there is none.
+ * The default for `locks`: the first correct built-in lock for these servers, if there is one. It
+ * must have fencing tokens if the story needs them.
  */
 const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] => {
   const lock = SOUND_LOCKS.find(
@@ -150,7 +150,7 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
   return JSON.parse(JSON.stringify(completed)) as Scenario;
 };
 
-/** Fills in the defaults of a valid scenario. */
+/** `value` must have passed `mistakesIn`. */
 export const completeScenario = (value: unknown): Scenario => complete(scenarioSchema.parse(value));
 
 /**

@@ -35,7 +35,7 @@ interface Exports {
 }
 
 const exportOf = async (path: string): Promise<unknown> => {
-  const { tsImport } = await import('tsx/esm/api'); // a compiler: loaded on demand
+  const { tsImport } = await import('tsx/esm/api'); // loaded only now, since YAML needs no compiler
   const exported = (await tsImport(pathToFileURL(resolve(path)).href, import.meta.url)) as Exports;
   // Without `"type": "module"` in package.json, the file is loaded as CommonJS, and its exports are
   // the default export.
@@ -116,8 +116,8 @@ const read = async (path: string): Promise<LoadedFile> => {
 export interface ScenarioFile {
   readonly scenarios: readonly Scenario[];
   /**
-   * Lists the file's wrong names of locks, servers and faults. They do no harm in a scenario or
-   * story that is not run, so the caller decides.
+   * An error that lists the file's wrong names of locks, servers and faults. They do no harm in a
+   * story that is not run, so the caller decides whether to throw it.
    */
   readonly wrongNames: UsageError | undefined;
 }

@@ -114,7 +114,10 @@ const errorMapFor =
     }
   };
 
-/** An issue of the value itself, and not of something in it, such as a key. */
+/**
+ * Whether the issue rejects the value as a whole. zod reports an unknown key at the path of its
+ * map, but we count it as something inside the value.
+ */
 const isAboutWholeValue = ({ path, code }: Issue): boolean =>
   path.length === 0 && code !== 'unrecognized_keys';
 
@@ -144,8 +147,8 @@ const mistakesOfUnion = ({
   const types = issues.flatMap((issue) =>
     issue.code === 'invalid_type' ? [TYPES[issue.expected] ?? issue.expected] : [],
   );
-  // If the type is right but a limit or pattern is broken, as by -1 for a duration, that issue says
-  // more than the list. A likely misspelling says more than either.
+  // The most helpful message wins. That is a likely misspelling, then a broken limit or pattern
+  // (such as -1 for a duration), and last the list of accepted values.
   const limitIssue =
     similarValue(input, known) === undefined
       ? issues.find(({ code }) => !code.startsWith('invalid_') || code === 'invalid_format')

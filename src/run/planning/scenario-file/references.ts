@@ -68,7 +68,7 @@ const suggestionFor = (name: string, known: readonly string[]): string => {
 
 export const defaultStepName = (index: number): string => `step-${index + 1}`;
 
-/** `earlier`: the names of the steps before this one. */
+/** Finds a `heal` of no earlier step, a `key` on an event that has none, and a repeated name. */
 const mistakesOfStep = (
   step: Readonly<Record<string, unknown>>,
   name: unknown,

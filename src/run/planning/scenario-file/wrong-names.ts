@@ -82,15 +82,18 @@ const nodesFor = (topology: TopologyKind, story: unknown, compose: ComposeFile):
 };
 
 /**
- * The selectors in the story's `nodes` fields. With `inTurn`, "this server" and "the others" need
- * no check, because they are replaced by names later.
+ * The selectors in the story's `nodes` fields. A story with `inTurn` is repeated for each server.
+ * Its `TURN_WORDS` ("this server" and "the others") are then replaced by names, so they need no
+ * check.
  */
 const selectorsIn = (story: unknown): NamesWithPaths => {
   const placeholders = at(story, 'inTurn') ? TURN_WORDS : [];
   return valuesOf(story, 'nodes').filter(([, selector]) => !placeholders.includes(selector));
 };
 
-/** A hint for an unknown selector that was probably meant as a word, such as `primry`. */
+/**
+ * A hint for an unknown selector that was probably meant as a word, such as `primry` for `primary`.
+ */
 const hintAboutWord = (selector: string, nodes: readonly StoryNode[]): string | undefined => {
   if (TURN_WORDS.includes(selector)) return 'That word needs `inTurn: true`';
   // The names of servers differ only in their last digit, so a guess among them would not help.

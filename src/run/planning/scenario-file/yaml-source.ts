@@ -25,7 +25,8 @@ type Path = readonly PropertyKey[];
 export interface YamlSource {
   readonly value: unknown;
   /**
-   * Syntax errors. Warnings of the parser, such as a tag that asks for code, count as errors too.
+   * Syntax errors. Warnings of the parser, as for an unknown tag, count too. If there is any error,
+   * `value` is undefined.
    */
   readonly errors: readonly { readonly position: Position; readonly message: string }[];
   /**
@@ -110,7 +111,9 @@ const problemsIn = (document: Document): Problem[] => [
   ...aliasesWithoutAnchor(document),
 ];
 
-/** @throws ReferenceError for a file that grows too large by its aliases */
+/**
+ * @throws ReferenceError from the parser, if expanding the aliases would make the value too large
+ */
 export const readYamlSource = (written: string): YamlSource => {
   // In YAML a carriage return alone ends a line too. The parser does not know that.
   const text = written.replaceAll(/\r(?!\n)/g, '\n');

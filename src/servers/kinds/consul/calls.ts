@@ -19,7 +19,10 @@ export interface ConsulCall {
   /** The method and the endpoint, such as `PUT kv`. */
   readonly name: string;
   readonly text: string;
-  /** For example, `PUT kv acquire`. */
+  /**
+   * The name with its lock parameters, such as `PUT kv acquire`. `text` has the key and the values
+   * too.
+   */
   readonly shape: string;
   readonly keys: readonly string[];
   readonly writes: readonly ConsulWrite[];
@@ -38,7 +41,10 @@ const fieldOf = (object: unknown, name: string): unknown =>
   Object.entries(object ?? {}).find(([fieldName]) => fieldName.toLowerCase() === name)?.[1];
 const textOf = (object: unknown, name: string): string => String(fieldOf(object, name) ?? '');
 
-/** Shortens a session's id. Its beginning is enough to tell it from the others. */
+/**
+ * Shortens a session's id, or another parameter's value, for display. The beginning of an id is
+ * enough to tell it from the others.
+ */
 export const shortId = (session: string): string => session.slice(0, 8);
 
 const keyCall = (method: string, key: string, parameters: URLSearchParams): ConsulCall => {

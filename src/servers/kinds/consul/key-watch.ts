@@ -137,7 +137,8 @@ export class ConsulWatch implements KeyWatch {
       if (Session === undefined || this.#holders.has(entry.Key)) continue;
       const holder = { ...entry, Session, since: 0 };
       this.#holders.set(entry.Key, holder);
-      // Nobody knows which query acquired a key that was held before the watch began.
+      // Nobody knows which query acquired a key that was held before the watch began, so its line
+      // has no author.
       if (isFirstReading) this.#write(holder, 'created', {});
       else this.#report(holder, 'acquired');
     }
@@ -159,7 +160,8 @@ export class ConsulWatch implements KeyWatch {
       key,
       session,
       isRemoval,
-      // A getter, because the acquire may be identified while this change waits for its author.
+      // This is a getter because a loss may be reported before the callback below has set `since`
+      // for the acquire.
       get since() {
         return holder.since;
       },

@@ -28,7 +28,7 @@ export interface HolderChange extends ReportedChange, Holding {
   readonly isRemoval: boolean;
 }
 
-/** The watch reports a write within this time of its reply. */
+/** We assume that the watch reports a write within this time of its reply. */
 const WATCH_LAG: Millis = 5_000;
 const MAX_SESSIONS = 10_000;
 /**
@@ -37,7 +37,10 @@ const MAX_SESSIONS = 10_000;
  */
 const MAX_UNSEEN = 10_000;
 
-/** The time up to which the watch has certainly reported all writes. */
+/**
+ * The time up to which the watch has reported all writes. It is a bigint so that it compares with
+ * `ConsulSuspect.position`.
+ */
 export const reportedUpTo = (): bigint => BigInt(Math.floor(now() - WATCH_LAG));
 
 /** Whether a write, if it succeeds, takes the key from that session. */
@@ -56,7 +59,8 @@ export class ConsulSuspect implements Suspect<HolderChange> {
   readonly writes: readonly ConsulWrite[];
   /**
    * When Consul answered with status 200; undefined until then. `Attribution` orders writes by this
-   * field, and a time must do, because Consul's replies to writes have no index.
+   * field, which is usually the server's number for the write. Consul's replies have none, so the
+   * time stands in for it.
    */
   position: bigint | undefined;
 
@@ -168,7 +172,7 @@ export class ConsulWrites {
         : (jsonIn(body) as { readonly ID?: string } | undefined)?.ID;
     const ttl = call.name === 'PUT session/renew' ? this.#sessions.get(id ?? '')?.ttl : call.ttl;
     if (id === undefined || ttl === undefined || passedAt === undefined) return;
-    this.#sessions.delete(id); // so that it becomes the newest entry
+    this.#sessions.delete(id); // so that it is evicted last
     this.#sessions.set(id, { ttl, lastsUntil: passedAt + ttl });
     const [oldest = id] = this.#sessions.keys();
     if (this.#sessions.size > MAX_SESSIONS) this.#sessions.delete(oldest);

@@ -35,11 +35,14 @@ export interface EtcdCall {
   readonly name: string;
   /** What follows the name in the call's description, such as its key. */
   readonly detail: string;
-  /** What distinguishes it from other calls of that name, whatever its keys. */
+  /** What follows the name in the call's shape. Only a transaction has it. */
   readonly variant?: string;
   readonly ranges?: readonly KeyRange[];
   readonly writes?: readonly EtcdWrite[];
-  /** The lease that it grants, renews, revokes or asks about. 0 lets the server choose. */
+  /**
+   * The lease that it grants, renews, revokes or asks about. In a grant, 0 lets the server choose
+   * the id.
+   */
   readonly lease?: bigint;
   /** True if the call waits for a change. */
   readonly listens?: true;

@@ -9,7 +9,7 @@ import { fromBase64 } from '../../../model/base64.ts';
 export interface Fields {
   /** A field of type `bytes`, as text. */
   text(name: string, number: number): string;
-  /** An integer or a boolean. */
+  /** An integer, or a boolean as 0 or 1. */
   integer(name: string, number: number): bigint;
   /** A field with nested messages. One that is not repeated gives a list of at most one. */
   messages(name: string, number: number): readonly Fields[];

@@ -39,9 +39,7 @@ export class GrpcFrames {
   readonly #partialMessages = new Map<number, Buffer>();
   /** A header block that continues in a later frame. */
   #block = NO_BYTES;
-  /** The bytes of an incomplete frame. */
   #rest = NO_BYTES;
-  /** How many bytes of the client's preface are still to be skipped. */
   #skip: number;
 
   constructor(sender: 'client' | 'server') {

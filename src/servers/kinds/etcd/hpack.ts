@@ -6,7 +6,8 @@
 
 /**
  * The symbols of the Huffman code in appendix B, by the length of their code in bits. The code is
- * canonical, so this order defines it. Symbols with longer codes are not printable.
+ * canonical: the symbols of one length have consecutive codes, so the codes need not be listed.
+ * Symbols with longer codes are not printable.
  */
 const SYMBOLS: Readonly<Record<number, string>> = {
   5: '012aceiost',
@@ -54,8 +55,9 @@ const STATIC_TABLE: Readonly<Record<number, Header>> = {
   5: [':path', '/index.html'],
 };
 /**
- * An encoder never refers to an entry that it has evicted, so keeping too many is harmless. 2,048
- * entries are enough to fill a table of 64 KiB.
+ * The decoder ignores the table size that the encoder announces. An encoder never refers to an
+ * entry that it has evicted, so keeping too many is harmless. 2,048 entries are enough to fill a
+ * table of 64 KiB.
  */
 const MAX_ENTRIES = 2_048;
 
@@ -73,7 +75,8 @@ export class HeaderDecoder {
   }
 
   /**
-   * Decodes one header block. Of the static table's names, only `:path` is known.
+   * Decodes one header block. Of HPACK's predefined headers (the static table), only `:path` is
+   * needed, and the others get an empty name.
    * @throws RangeError if the block is malformed
    */
   decode(block: Buffer): ReadonlyMap<string, string> {

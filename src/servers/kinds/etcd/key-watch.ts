@@ -71,7 +71,7 @@ const apiOf = ({ host, port }: Address): string => `http://${host}:${port}/v3`;
  */
 const shutdownOf = ({ host, port }: Address): Disposable & { readonly signal: AbortSignal } => {
   const shutdown = new AbortController();
-  const idle = connect({ host, port }).on('error', () => {}); // `close` follows
+  const idle = connect({ host, port }).on('error', () => {}); // `close` follows every error
   idle.on('close', () => shutdown.abort()).resume();
   idle.write('GET /version HTTP/1.1\r\nHost: etcd\r\n\r\n');
   return { signal: shutdown.signal, [Symbol.dispose]: () => void idle.destroy() };
@@ -100,7 +100,9 @@ export class EtcdWatch implements KeyWatch {
     this.attached = Promise.all(attempts).then(() => {});
   }
 
-  /** Lists all keys. The read is linearizable, so a member that is behind gives no listing. */
+  /**
+   * Lists all keys, oldest first. The read is linearizable, so it never returns an outdated state.
+   */
   async #list(member: Address): Promise<Listing> {
     const body = { ...EVERY_KEY, sort_target: 'CREATE', sort_order: 'ASCEND' };
     const response = await sendRequest(`${apiOf(member)}/kv/range`, {

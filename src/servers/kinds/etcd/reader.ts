@@ -115,7 +115,8 @@ export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader =>
   return {
     queriesIn(chunk, newQuery) {
       firstBytes += chunk.toString('latin1', 0, 2 - firstBytes.length);
-      // After a single `P` the choice is still open, so both readers get that byte.
+      // After a single `P` the choice is still open, so both readers need that byte. The next line
+      // gives it to the gRPC reader.
       if (firstBytes === 'P') gateway.queriesIn(chunk, newQuery);
       return chosen().queriesIn(chunk, newQuery);
     },

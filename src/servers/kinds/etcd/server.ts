@@ -18,7 +18,7 @@ import type { Server, ServerProcess } from '../../server.ts';
 const LEASE_LIMIT: Millis = 200;
 const SECOND: Millis = 1_000;
 
-/** The range of all keys. (In replies, etcd leaves out fields that are 0, such as `count`.) */
+/** etcd's notation for the range of all keys. */
 const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0'), serializable: true };
 
 export const ETCD_API: MetricsApi = {
@@ -28,7 +28,8 @@ export const ETCD_API: MetricsApi = {
     body: JSON.stringify({ key: toBase64('\0'), serializable: true, count_only: true }),
   },
   metrics: '/metrics',
-  // The probe asks for a hash of the data. No lock does that, so the counter counts only probes.
+  // To see whether a query has arrived, a probe asks for a hash of the data, and the test reads
+  // etcd's count of such calls (`probeCounters`). No lock asks for a hash, so only probes count.
   probeRequest: { method: 'POST', path: '/v3/maintenance/hash', body: '{}' },
   probeCounters: [
     'grpc_server_started_total{grpc_method="Hash",grpc_service="etcdserverpb.Maintenance",grpc_type="unary"}',
@@ -69,7 +70,7 @@ export class EtcdServer extends MetricsServer implements Server, ElectingMember 
 
   /**
    * Calls the gateway, with a path such as `kv/range`.
-   * @throws InfrastructureError, as `ask` does
+   * @throws InfrastructureError
    */
   async call(
     path: string,

@@ -111,7 +111,7 @@ export class EtcdStream {
       };
     }
     const { call, query, settle } = pending;
-    // The reply is parsed only if it may tell something about a key or a lease.
+    // `EtcdWrites` tracks nothing for such a call, so its reply is neither parsed nor passed on.
     const namesNoKeyOrLease = call.ranges === undefined && call.lease === undefined;
     if (namesNoKeyOrLease) {
       return { request: query.id, text: 'OK' };

@@ -80,7 +80,8 @@ class EtcdSuspect implements Suspect<EtcdChange> {
     // key again only if the call is abandoned.
     if (write.kind === 'enqueue') return isRemoval && !this.isAbandoned ? 'did-not' : 'may';
     const isOtherKind = isRemoval !== (write.kind === 'delete');
-    // A put without `lease` keeps the key's present one.
+    // `write.lease` is undefined for a put that keeps the key's present lease, so any lease fits
+    // it.
     const hasOtherLease = write.kind === 'put' && (write.lease ?? lease) !== lease;
     if (isOtherKind || hasOtherLease) return 'did-not';
     if (!this.reply) return 'may';
@@ -144,7 +145,8 @@ export class EtcdWrites {
    */
   #noteLease({ name, lease }: EtcdCall, { passedAt }: SentQuery, reply: Fields): void {
     if (lease === undefined || passedAt === undefined || name === 'LeaseTimeToLive') return;
-    // etcd refuses to revoke a lease that has expired, so a revoked one did not expire.
+    // Only successful calls get here. etcd refuses to revoke an expired lease, so this one's keys
+    // cannot have been removed by an expiry.
     if (name === 'LeaseRevoke') {
       this.#remember(lease, { ttl: this.ttlOf(lease), lastsUntil: Number.POSITIVE_INFINITY });
     } else {

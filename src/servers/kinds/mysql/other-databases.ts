@@ -90,8 +90,8 @@ export class OtherDatabases implements Disposable {
   readonly #caches = new Map<string, RowCache>();
 
   /**
-   * Takes over `connection`, and switches it from one database to the next. Being in a database
-   * does not keep the application from dropping it.
+   * Takes over `connection`, and switches it from one database to the next. It can stay open, since
+   * MySQL lets the application drop a database that another session has selected.
    */
   constructor(connection: KeptConnection<Session>) {
     this.#connection = connection;
@@ -116,8 +116,8 @@ export class OtherDatabases implements Disposable {
   }
 
   /**
-   * A database that cannot be read is undefined in the result, and is added to `unread`.
-   * `chooseTables` gives the checksums of the tables to read.
+   * A database that cannot be read is undefined in the result, and is added to `unread`. That
+   * includes one with too many rows, for which `checkRowCount` throws.
    */
   async read(
     names: readonly string[],

@@ -22,7 +22,9 @@ const GET_LOCK = /^select (?:(?:coalesce|ifnull) ?\( ?)?get_lock ?\(/i;
 const NULL = 0xfb;
 
 /**
- * A prepared statement's rows are binary. In a text row, each value follows a byte with its length.
+ * Whether the row's first value is 0 or NULL, which is how GET_LOCK refuses. A prepared statement's
+ * rows are binary. A text row has the length before each value, so 0 is the byte 1 and the
+ * character `0`.
  */
 const beginsWithZeroOrNull = (row: Buffer, columns: number, isBinary: boolean): boolean => {
   if (!isBinary) {
@@ -109,7 +111,8 @@ export class Outcome {
     if (this.#error !== undefined) return { text: `error ${this.#error}`, error: true };
     if (this.#isLockRefused) return { text: 'not granted', refused: true };
     const { shape, writes } = this.#statement;
-    // A SELECT … FOR UPDATE only locks, so nothing of it waits for the commit.
+    // `writes` is true for a SELECT … FOR UPDATE too. That takes its locks at once, so its reply
+    // must not be marked as `deferred` until the commit.
     const onlyReads =
       shape.startsWith('SELECT') || (shape.startsWith('WITH') && this.#hasResultSet);
     const isWrite = (writes && !onlyReads) || shape.startsWith('REPLACE');

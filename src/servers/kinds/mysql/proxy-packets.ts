@@ -1,10 +1,11 @@
 /**
  * Reads the packets of a MySQL connection for the proxy.
  *
- * A packet has a length of three bytes, a sequence number, and a body. The response to a command is
- * an OK packet, an error, or a result set: the number of columns, their definitions, the rows, and
- * a closing packet. The server commits a statement before it sends the last packet, but it may send
- * rows earlier. So the proxy must find the end of each response.
+ * A packet has a length of three bytes, a sequence number, and a body, which begins at the offset
+ * `HEADER`. The response to a command is an OK packet, an error, or a result set: the number of
+ * columns, their definitions, the rows, and a closing packet. The server commits a statement before
+ * it sends the last packet, but it may send rows earlier. So the proxy must find the end of each
+ * response.
  */
 import { HEADER, sizeOf } from '../../links/mysql-greeting.ts';
 import type { MessageBuffer } from '../postgresql/proxy/wire.ts';
@@ -71,7 +72,10 @@ const offsetAfterNumber = (packet: Buffer, at: number): number =>
 export const affectedRowsIn = (packet: Buffer): Buffer =>
   packet.subarray(HEADER + 1, offsetAfterNumber(packet, HEADER + 1));
 
-/** Where an OK or EOF packet has its status flags. */
+/**
+ * Where an OK or EOF packet has its status flags. In an EOF packet they follow the count of
+ * warnings, and in an OK packet the count of rows and the last insert id.
+ */
 export const statusOffsetIn = (packet: Buffer): number =>
   packet[HEADER] === EOF && packet.length === EOF_SIZE
     ? HEADER + 3
@@ -96,11 +100,12 @@ export type PacketKind = 'status' | 'head' | 'row' | 'continuation' | 'error' | 
 
 /** Follows the response to one command, packet by packet. */
 export class Response {
-  /** Whether an EOF packet follows a list of definitions. Newer clients ask to omit it. */
   readonly #hasEof: boolean;
-  /** Rows follow the `columns` of a result set, but nothing follows a PREPARE's `definitions`. */
+  /**
+   * What comes next. `columns` and `definitions` are both lists of definitions. The first belongs
+   * to a result set and is followed by rows, while the second ends the response to a PREPARE.
+   */
   #expected: ResponseForm | 'definitions' | 'columns' | 'nothing';
-  /** How many packets of the current list of definitions are still to come. */
   #missing = 0;
   #isContinued = false;
   /** The number of columns of the latest result set. */

@@ -93,7 +93,7 @@ const standardName = (name: string): string =>
     ? name
     : `"${name.replaceAll('``', '`').replaceAll('"', '""')}"`;
 
-/** Removes MySQL's own quoting, and then describes the statement as one of PostgreSQL. */
+/** Removes MySQL's own quoting, and then reuses the SQL parser of the PostgreSQL proxy. */
 export const describeMysql = (sql: string): SqlStatement =>
   describeStatement(
     sql.replace(QUOTED, (_, name?: string, comment?: string) => {
@@ -109,7 +109,10 @@ const topicOf = (kind: SqlStatement['kind']): Query['topic'] => {
   return kind === 'setup' ? 'other' : 'lock';
 };
 
-/** The SQL of a query or a PREPARE. MySQL 8 puts the number of query attributes before it. */
+/**
+ * The SQL of a query or a PREPARE. MySQL 8 may put two bytes before it, of which the first is 0 for
+ * "no query attributes".
+ */
 const sqlIn = (packet: Buffer): string =>
   packet.toString('utf8', HEADER + (packet[HEADER + 1] === 0 ? 3 : 1));
 
@@ -135,7 +138,10 @@ class MysqlProtocol implements Protocol {
   readonly #queue: Pending[] = [];
   /** The capabilities that neither side has ruled out so far. */
   #capabilities = ~0;
-  /** False on a compressed or encrypted connection. Undefined until the client's first packet. */
+  /**
+   * False if the connection is compressed, or has TLS that the proxy cannot terminate. Undefined
+   * until the client's first packet has decided that.
+   */
   #isReadable: boolean | undefined;
   #greeting: Buffer = Buffer.alloc(0);
   /** Defined if the proxy terminates the client's TLS. */
@@ -189,7 +195,8 @@ class MysqlProtocol implements Protocol {
 
   #terminateTls(sslPacket: Buffer): void {
     const { node, toServer } = this.#context;
-    // A client begins its handshake without waiting for an answer.
+    // A client begins its TLS handshake without waiting for an answer, so part of it may be here
+    // already.
     const handshake = this.unread('client').subarray(sslPacket.length);
     this.#context.replaceSockets?.(handshake, async (sockets, link) => {
       const decrypted = await this.#tls.decrypt(node, link, sockets, sslPacket);
@@ -226,7 +233,7 @@ class MysqlProtocol implements Protocol {
     else this.#beginQuery(packet, command);
   }
 
-  /** Creates a query. A packet that is no command is taken as part of the login. */
+  /** A packet that is no command is taken as part of the login. */
   #beginQuery(packet: Buffer, command: number | undefined): void {
     const statement = this.#statementIn(packet, command);
     const preparing = command === PREPARE ? withComments(describeMysql, sqlIn(packet)) : undefined;
@@ -316,7 +323,10 @@ class MysqlProtocol implements Protocol {
     return this.#queue.find((pending) => pending.id === id)?.statement.comments;
   }
 
-  /** The server itself raises the error, so it comes after the responses to earlier commands. */
+  /**
+   * Replaces the statement by a SIGNAL. The server itself then raises the error, so it comes after
+   * the responses to earlier commands.
+   */
   reject(_: Query, bytes: Buffer, message: string): Buffer {
     const isStatement = RESPONSE_FORMS[bytes[HEADER] ?? 0] === 'results';
     if (!this.#isReadable || !isStatement || isFull(bytes)) return bytes;

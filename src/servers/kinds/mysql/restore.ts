@@ -24,7 +24,8 @@ const TRIGGERS =
 
 /**
  * The tables that hold the application's data.
- * @throws UnrestorableData if rewriting them would have side effects, or the data is elsewhere
+ * @throws UnrestorableData if rewriting them would have side effects, or if there are none, which
+ * suggests that the data is elsewhere
  */
 export const restorableTablesOf = async (session: Session): Promise<Table[]> => {
   const allTables = await tablesOf(session);
@@ -40,14 +41,15 @@ export const restorableTablesOf = async (session: Session): Promise<Table[]> => 
 };
 
 /**
- * Locks all rows of a table, and the gaps between them. Only MySQL 8 and later run what is in the
- * comment, which older versions would refuse. With `count(*)`, MySQL would lock nothing.
+ * Locks all rows of a table, and the gaps between them. Older versions lack NOWAIT, so it stands in
+ * an SQL comment that only MySQL 8 and later execute. With `count(*)`, MySQL would lock nothing.
  */
 const lockWithoutWaiting = (table: string): string =>
   `select sum(1) from ${quotedName(table)} use index () for update /*!80001 nowait */`;
 
 /**
- * Deletes the rows that were added since the save, and inserts those that were removed.
+ * Deletes the rows that were added since the save, and inserts those that were removed. An updated
+ * row counts as both.
  * @returns false if the keys do not identify the rows, so that the table must be rewritten
  */
 const writeDifference = async (
@@ -106,9 +108,10 @@ export const restoreRows = async (
     );
     const rowWaitSeconds = isOverdue ? 1 : 0;
     await inShortTransaction(session, rowWaitSeconds, async () => {
-      // An attempt is overdue if the earlier ones have met the application's locks for too long. It
-      // then waits for each row instead of locking the tables in advance. Unlocked rows may change
-      // after a read, so it reads none, and rewrites the tables whole.
+      // `betweenTransactions` repeats an attempt that meets the application's locks, and marks it
+      // as overdue when that has gone on for too long. Such an attempt waits for each row instead
+      // of locking the tables in advance. Unlocked rows may change after a read, so it reads none,
+      // and rewrites the tables whole.
       const locked = isOverdue ? [] : changed;
       for (const { name } of locked) await session.query(lockWithoutWaiting(name));
       const current = await readRows(locked);

@@ -45,7 +45,8 @@ export const quotedName = (name: string): string => `\`${name.replaceAll('`', '`
 
 /**
  * Selects a column in a form that can be inserted again without loss. The server prints a FLOAT
- * with only six digits, and the client would turn a geometry or a vector into an object.
+ * with only six digits unless `+ 0e0` makes it a DOUBLE, and the client would turn a geometry or a
+ * vector into an object.
  */
 const exactValue = (column: string, type: string): string => {
   if (type === 'float' || type === 'double') return `concat(${column} + 0e0)`;
@@ -123,7 +124,10 @@ export class RowCache {
     return tables;
   }
 
-  /** Says that the tables probably have these rows now, as after a restore. */
+  /**
+   * Fills the cache, as after a restore. Outdated rows do no harm, since `read` compares the
+   * checksums.
+   */
   expect(tables: DatabaseRows): void {
     for (const [name, rows] of tables) this.#latest.set(name, rows);
   }

@@ -5,7 +5,7 @@
  * our standalone Redis servers. It runs as a local process.
  *
  * The scripts are templates as in a compose file: the runtime fills in `${NAME}`, and a literal `$`
- * must be written as `$$`.
+ * must be written as `$$`. (As the replacement of `replaceAll`, that is `'$$$$'`.)
  */
 import { basename } from 'node:path';
 import { UsageError } from '../../../model/errors.ts';
@@ -120,7 +120,6 @@ const fillPlaceholders = (
     ...placeholdersOf('', own),
     ['folder', FOLDER],
   ]);
-  // The result is a template of the compose file, in which `$$` stands for a dollar sign.
   return withPlaceholders(command.split('$').join('$$'), (name) => values.get(name));
 };
 
@@ -131,9 +130,9 @@ const shell = (): string =>
   ) ?? 'sh';
 
 /**
- * Plans a process that runs a shell script with the user's environment. `place` is the Redis that
- * it replaces, whose port and network namespace it takes over. If `userCommand` is `server`, its
- * processes may go on in the background, while a `task` ends with its shell.
+ * Plans a process that runs a shell script with the user's environment. It takes over the port and
+ * the network namespace of the Redis that it replaces. If `userCommand` is `server`, its processes
+ * may go on in the background, while a `task` ends with its shell.
  */
 const nodeOf = (
   name: string,

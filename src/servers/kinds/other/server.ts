@@ -3,6 +3,9 @@
  *
  * The server counts as up when it answers a knock. A silent server counts as up when its process
  * runs and accepts connections.
+ *
+ * `KnockedServer` has the knocking that two classes share: `OtherServer` knocks directly, and
+ * `OtherProbe` through a link.
  */
 
 import { abortedAfter } from '../../../model/deadline.ts';
@@ -38,8 +41,8 @@ const CONNECT_LIMIT: Millis = 2_000;
 
 /**
  * A server that has accepted connections for this long without an answer is considered silent.
- * Mistaking a slow one for silent does no harm, except in Docker, where no `KnockResponder` can
- * answer in its place.
+ * Locally, mistaking a slow one for silent does no harm. In Docker no `KnockResponder` can answer
+ * in its place, so the wait is longer.
  */
 const SILENT_AFTER = { local: 2_000, docker: 20_000 } as const satisfies Record<
   Runtime['mode'],
@@ -62,7 +65,10 @@ export class KnockedServer implements Connection {
     this.address = address;
   }
 
-  /** Whether the server speaks first. Then its greeting does not count as an answer. */
+  /**
+   * Whether the server speaks first. Then its greeting does not count as an answer. Only
+   * `OtherProbe` finds that out.
+   */
   protected async greets(): Promise<boolean> {
     return false;
   }
@@ -206,8 +212,8 @@ export class OtherServer extends KnockedServer implements Server {
 }
 
 /**
- * Knocks through a link. Each knock uses a new connection, because a server may close one after a
- * query that it does not know.
+ * Each knock uses a new connection, because a server may close one after a query that it does not
+ * know.
  */
 export class OtherProbe extends KnockedServer implements Probe {
   readonly #server: OtherServer;

@@ -36,8 +36,8 @@ type ForeignLocks = ReadonlyMap<string, ForeignLock>;
 export const ADVISORY_ID = `case objsubid when 1 then (classid::bigint << 32 | objid::bigint)::text else classid::int || ', ' || objid::int end`;
 export const IS_ADVISORY = "locktype = 'advisory' and granted and mode = 'ExclusiveLock'";
 /**
- * Selects the locks that transactions, also nested ones, hold on their own ids. A row that a
- * transaction has locked has that id in `xmax`.
+ * An SQL condition on `pg_locks` that finds the ids of open transactions, including nested ones,
+ * since each holds a lock on its own id. A row that a transaction has locked has that id in `xmax`.
  */
 export const IS_TRANSACTION = "locktype = 'transactionid' and granted and mode = 'ExclusiveLock'";
 
@@ -84,10 +84,7 @@ const selectRecords = (table: Table, clause: string): string =>
  */
 export const LOCK_TIMEOUT = "lock_timeout = '50ms'";
 
-/**
- * Whether PostgreSQL has refused the statement itself. The SQLSTATE classes 08 and 57 are about the
- * connection and the server instead.
- */
+/** The SQLSTATE classes 08 and 57 are errors of the connection and of the server. */
 const isRefusal = (error: unknown): boolean => {
   const { severity, code = '' } = ((error as Error).cause ?? {}) as {
     readonly severity?: string;
@@ -157,7 +154,10 @@ export const findForeignLocks = async (runQuery: RunQuery): Promise<ForeignLocks
   return readLocks(runQuery, tables, [ADVISORY_LOCKS, ...rows]);
 };
 
-/** Finds recently written rows, which may be locks although they have no expiry time. */
+/**
+ * Finds recently written rows, which may be locks although they have no expiry time. A table needs
+ * a unique index (`known_by`) to identify them.
+ */
 export const findRecords = async (runQuery: RunQuery): Promise<ForeignLocks> => {
   const tables = (await readTables(runQuery)).filter((table) => table.known_by.length > 0);
   return readLocks(

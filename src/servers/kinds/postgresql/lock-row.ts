@@ -47,8 +47,9 @@ const digestOf = (value: unknown): string =>
 
 /**
  * Replaces values by hashes, since a lease may share its row with business data. A hash still shows
- * each rewrite. A time within a value, as in a JSON column, stays readable beside the hash, since
- * it may be the end of the lease. `timeTextsIn` finds such times if they are close to the present.
+ * when a value changes. A time within a value, as in a JSON column, stays readable beside the hash,
+ * since it may be the end of the lease. `timeTextsIn` finds such times if they are close to the
+ * present.
  */
 const concealed = (fields: readonly Field[]): Field[] => {
   const now = clockFrom('0').wall();
@@ -122,10 +123,11 @@ export const readLockRow = (
   const isFree = (): boolean => {
     if (stateFields.some(saysFree)) return true;
     // If no column has the end of a lease, a held row is expected to have some other time, such as
-    // `locked_at`.
+    // `locked_at`. So the lock is free if all its timestamps are null.
     if (!hasLeaseEndColumn && areCleared(fieldsOfType(/^timestamp/))) return true;
     if (ownerFields.length > 0) return areCleared(ownerFields);
-    // No column is named like an owner, so any text column may be the one that names the holder.
+    // No column is named like an owner, so any text column may be the one that names the holder,
+    // and all must be empty.
     if (!hasLeaseEndColumn && areCleared(fieldsOfType(/^(?:text|character|uuid)/))) return true;
     // Fall back on the rule for all kinds of server: the lock is free if a field such as
     // `expires_at` is empty or 0. That does not depend on the present time, so we pass 0 for it.

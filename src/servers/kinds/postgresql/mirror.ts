@@ -4,8 +4,9 @@
  *
  * PostgreSQL marks each version of a row with the transaction that wrote it. An update of the
  * mirror has the server count each table's rows, and list the versions whose transactions had not
- * ended at the previous update. That scan looks at no values. If no transaction has ended since,
- * even the scan is left out.
+ * ended at the previous update. The list shows what was written, and the count whether rows have
+ * vanished. That scan looks at no values. If no transaction has ended since, even the scan is left
+ * out.
  */
 
 import { createHash } from 'node:crypto';
@@ -18,7 +19,10 @@ import type { DatabaseState, TableState } from './table-state.ts';
 /** The user's objects have oids from this one on. */
 const FIRST_USER_OID = 16_384;
 
-/** A text that changes whenever one of these rows of the catalog does. */
+/**
+ * SQL for a text that changes whenever one of these rows of the catalog does, since each write
+ * gives a row a new `xmin`.
+ */
 const stampOf = (rows: string): string =>
   `(select count(*) || ':' || coalesce(sum(xmin::text::bigint), 0) from ${rows})`;
 
@@ -48,7 +52,10 @@ interface Moment {
   readonly serverVersion: number;
 }
 
-/** `$1` is the age of the oldest transaction whose versions count as recent. */
+/**
+ * `$1` is the age of the oldest transaction that was open at the previous update. Without a
+ * previous update it is null, and no version is listed.
+ */
 const scanSql = ({ id }: Relation, index: number): string =>
   `select ${index}, pg_relation_filenode('${id.replaceAll("'", "''")}'), count(*)::float8,
     string_agg(ctid::text || xmin::text, ' ') filter (where age(xmin) <= $1) from only ${id}`;

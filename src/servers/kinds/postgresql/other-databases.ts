@@ -35,11 +35,15 @@ export class OtherDatabases {
   readonly #target: StoreTarget;
   /** By oid, since a database may be dropped and created again under its name. */
   readonly #mirrors = new Map<number, Mirror>();
-  /** The oids of the databases with too many rows, which would take long to count each time. */
+  /**
+   * The oids of the databases with too many rows, for which the mirror has thrown UnrestorableData.
+   * Counting their rows again would take long.
+   */
   readonly #tooLarge = new Set<number>();
   /**
-   * The size at which the maintenance database had no tables. Nearly every server has it, so it is
-   * not worth a connection until it grows, which it does with the first row of a table.
+   * The size at which the maintenance database was last seen without tables. It is not read again
+   * until its size changes, as it does with the first row of a table. That saves a connection on
+   * nearly every server.
    */
   #emptySize: string | undefined;
 

@@ -35,8 +35,8 @@ export interface SavedData {
 const SMALL_TABLE = 100;
 
 /**
- * Turns off foreign keys and triggers for the transaction. On our own server the user lacks the
- * right to do so, and calls a function that docker-compose.yml defines.
+ * Turns off foreign keys and triggers for the transaction. On our own server the database account
+ * lacks the right to do so, and calls a function that docker-compose.yml defines.
  */
 const WITHOUT_TRIGGERS = `do $$ begin
   if to_regproc('redlock_chaos_no_triggers') is null then set local session_replication_role = replica; else perform redlock_chaos_no_triggers(); end if;
@@ -44,7 +44,8 @@ end $$`;
 
 /**
  * Finds the tables that a long transaction has written or locked, as a leader does that holds its
- * row for good. Waiting for those would slow down every restore.
+ * row for good. Waiting for those would slow down every restore, so only the first attempt tries to
+ * lock them.
  */
 const LONG_HELD = `select format('%I.%I', nspname, relname) as id
   from ${USERS_RELATIONS} join pg_locks on relation = c.oid join pg_stat_activity using (pid)
@@ -61,8 +62,8 @@ const tablesToLock = async (
       ({ id, isView, mayLock }) => !isView && mayLock && !longHeld.some((table) => table.id === id),
     )
     .map(({ id }) => `only ${id}`);
-  // A job that never rests lets us in only if we lock its tables in the same order as it does. That
-  // order is unknown, so every second attempt tries the reverse.
+  // If a job writes without a pause, we get all its tables only by locking them in the same order
+  // as it does. That order is unknown, so every second attempt tries the reverse.
   return failures % 2 === 1 ? tables.toReversed() : tables;
 };
 
@@ -74,7 +75,8 @@ const checkViews = async (
 ): Promise<void> => {
   const ids = refreshed.map(({ id }) => id).filter((id) => checksums.has(id));
   if (ids.length === 0) return;
-  // A refresh may have filled or emptied a view, which is then read in another way.
+  // The views are listed again, because a refresh may have changed whether a view is populated, and
+  // so how it must be read.
   const views = partsOf(await relationsOf(client)).filter(({ id }) => ids.includes(id));
   const { byPart } = await checksumsOf(client, views);
   const different = ids.find((id) => byPart.get(id) !== checksums.get(id));

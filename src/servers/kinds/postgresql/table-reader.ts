@@ -37,7 +37,10 @@ const hasSameVersions = (one: Chunk, other: Chunk): boolean =>
     return version?.xmin === xmin && version.text === text;
   });
 
-/** The chunks in which rows have come or gone. Trials mostly change the same rows again. */
+/**
+ * The chunks in which rows have come or gone. Trials mostly change the same rows again, so
+ * `readChanges` looks there first for versions that have gone.
+ */
 const busyChunks = new WeakSet<Chunk>();
 
 const markChangedAsBusy = (earlier: Chunks, chunks: Chunks): void => {
@@ -88,7 +91,7 @@ export class TableReader {
       chunks = this.#withVersions(earlier, rows);
     }
     markChangedAsBusy(earlier, chunks);
-    // The busy chunks are searched first, which usually saves a second scan of the whole table.
+    // If the busy chunks explain the whole surplus, the rest of the table need not be scanned.
     for (const isBusy of [true, false]) {
       if (rowCountOf({ chunks }) === rowCount) break;
       const chunksToSearch = new Map(

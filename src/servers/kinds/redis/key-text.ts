@@ -24,7 +24,7 @@ const textOfString = (bytes: Buffer): string => {
 const scoreOf = (bytes: Buffer): number | string =>
   bytes.includes('inf') ? bytes.toString() : Number(bytes.toString());
 
-/** In `reply`, each name is followed by its value. */
+/** Turns `[name, value, name, value, …]` into JSON with sorted names. */
 const objectOf = (
   reply: readonly Buffer[],
   parse: (bytes: Buffer) => number | string = textOfBytes,
@@ -38,11 +38,12 @@ const objectOf = (
 };
 
 /**
- * Returns null if the key has gone. An empty collection counts as gone, because Redis keeps only a
- * stream without members.
+ * Returns null if the key has gone. An empty collection counts as gone, because Redis deletes a
+ * collection with its last member. Only a stream can exist while it is empty.
  */
 const readValue = async (client: Redis, key: Buffer, type: string): Promise<string | null> => {
-  // The command must be in upper case. Otherwise ioredis decodes the names of a hash's fields.
+  // The command must be in upper case. Otherwise ioredis turns the reply to HGETALL into an object,
+  // and decodes its field names as text.
   const membersBy = async (command: string, ...range: string[]): Promise<Buffer[] | null> => {
     const reply = (await client.callBuffer(command, key, ...range)) as Buffer[];
     return reply.length > 0 ? reply : null;

@@ -65,8 +65,9 @@ export class Sentinel {
   }
 
   /**
-   * Whether it sees all replicas in sync and all other sentinels alive. The counts of Sentinel
-   * (num-slaves, CKQUORUM) prove nothing: they include configured servers that do not run.
+   * Whether it sees all replicas in sync and all other sentinels alive. A healthy server has only
+   * its role in `flags`, without an addition such as `s_down`. Sentinel's own counts (num-slaves,
+   * CKQUORUM) prove nothing: they include configured servers that do not run.
    */
   async seesEveryone(replicas: number, peers: number): Promise<boolean> {
     const [primary, seenReplicas, seenPeers] = await Promise.all([

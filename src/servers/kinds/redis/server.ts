@@ -32,11 +32,10 @@ import { RedisKeyEvents } from './key-events.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 /**
- * A script that keeps the CPU busy for a few milliseconds on a current machine. It ends in time
- * even if Redis is throttled.
+ * A script that keeps the CPU busy for a few milliseconds on a current machine. It is short enough
+ * not to time out when a fault throttles Redis.
  */
 const BUSY_SCRIPT = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
-/** PTTL's reply for a missing key. */
 const GONE = -2;
 /** A script that runs one command in the database ARGV[1]. */
 const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
@@ -130,7 +129,7 @@ export class RedisServer extends RedisConnection implements Server {
   }
 
   async #observeIn(db: number, key: string): Promise<ObservedKey> {
-    // `string` is null for a missing key, and undefined for a key of another type.
+    // `stringValue` is null for a missing key, and undefined for a key of another type.
     const [string, pttl] = await Promise.all([
       this.#read(db, 'GET', key).catch((error: unknown) => {
         if (!messageOf(error).includes('WRONGTYPE')) throw error;
@@ -203,7 +202,7 @@ export class RedisServer extends RedisConnection implements Server {
     return times.includes(FOR_EVER) ? FOR_EVER : Math.max(0, ...times);
   }
 
-  /** The contents of a hash, list or set as a flat list. Undefined for other types. */
+  /** The contents of a hash, list, set or sorted set as a flat list. Undefined for other types. */
   async #elementsOf(db: number, key: string, type: string): Promise<readonly string[] | undefined> {
     const [command, ...words] = READ_COMMANDS[type] ?? [];
     return command === undefined

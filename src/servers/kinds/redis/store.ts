@@ -30,14 +30,17 @@ interface Dump {
 /** Keys are arbitrary bytes, and this encoding turns them into strings without loss. */
 const KEY_ENCODING = 'latin1';
 
-/** In one pipeline with all keys, the last commands could time out while they wait. */
+/**
+ * Keys are read in pipelines of this size. With all keys in one, the last commands could time out
+ * while they wait.
+ */
 const BATCH_SIZE = 1_000;
 
 const keyOf = (part: string): Buffer =>
   Buffer.from(part.slice(part.indexOf(':') + 1), KEY_ENCODING);
 
 /**
- * Reads the keys of each database in `info` in a pipeline, and returns them by `database:name`.
+ * Reads the keys of each database that this INFO output lists, and returns them by `database:name`.
  * `read` gives undefined for a key that has gone in the meantime.
  */
 const readEach = async <T>(
@@ -64,7 +67,8 @@ const readEach = async <T>(
 
 const dumpKey = async (client: Redis, key: Buffer): Promise<Dump | undefined> => {
   const [ttl, value] = await Promise.all([client.pttl(key), client.dumpBuffer(key)]);
-  // RESTORE takes 0 for "no expiry", so a key in its last millisecond must get at least 1.
+  // RESTORE takes 0 for "no expiry", so 1 ms is added, or a key in its last millisecond would live
+  // for ever.
   return value ? { value, ttl: ttl < 0 ? 0 : ttl + 1 } : undefined;
 };
 

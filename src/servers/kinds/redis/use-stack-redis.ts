@@ -12,7 +12,7 @@ import { addressInStack } from '../../runtime/stack/isolate.ts';
 import type { Stack, StackServer } from '../../runtime/stack/stack.ts';
 
 /**
- * The Redis on which the lock of the stack's application may be. Undefined unless the stack has an
+ * The stack's only Redis, which may have the application's lock. Undefined unless the stack has an
  * application, one Redis, at most one SQL database, and no other server, since that is all that
  * `--on single --data` can stand for.
  */
@@ -40,7 +40,8 @@ export const useStackRedis = (plan: ClusterPlan, stack: Stack, redis: StackServe
     stack,
     stackService: database.name,
   };
-  // A stack's servers publish no port, so the test reaches each through Toxiproxy, without faults.
+  // A stack's servers publish no port, so even the admin link must go through Toxiproxy. It uses a
+  // "forward", on which no fault acts.
   const forwardTo = (server: StackServer, { name, port }: NodePlan) => ({
     name: `admin>${name}`,
     port,

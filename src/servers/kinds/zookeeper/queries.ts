@@ -174,7 +174,7 @@ export interface ZookeeperResult {
   readonly children?: number;
 }
 
-/** The size of a znode's Stat, in 32-bit numbers. */
+/** A znode's Stat has 68 bytes, which are skipped by reading this many 32-bit integers. */
 const STAT_NUMBERS = 17;
 
 /**

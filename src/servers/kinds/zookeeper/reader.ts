@@ -115,7 +115,8 @@ export class ZookeeperReader implements MessageReader {
   }
 
   #topicOf({ name, operations }: ZookeeperQuery): Topic {
-    // A follower answers a ping by itself, so some clients keep their session with a sync.
+    // A follower answers a ping without asking the leader, so some clients use a `sync` of the root
+    // as their heartbeat.
     if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
     // Closing a session names no path, but releases the session's locks.
     return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path))
@@ -192,7 +193,7 @@ export class ZookeeperReader implements MessageReader {
     const id = fields.long();
     const inReplyTo = this.#handshakeId === undefined ? {} : { request: this.#handshakeId };
     this.#session = { id, timeout };
-    // The server grants no time to a session that has expired.
+    // A timeout of 0 is how the server says that the session has expired.
     if (timeout <= 0) return { ...inReplyTo, text: 'SessionExpired', error: true };
     return {
       ...inReplyTo,

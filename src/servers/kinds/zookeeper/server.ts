@@ -1,7 +1,7 @@
 /**
  * The admin link to one ZooKeeper server, and its probe. `ZookeeperServer` uses the four-letter
  * admin commands (`srvr`, `mntr`, `dump`, `cons`) to read who holds a lock, whether the server
- * leads, and whether it has restarted.
+ * leads, and whether it has restarted. The inherited method `word` sends such a command.
  */
 
 import { until } from '../../../model/deadline.ts';
@@ -122,7 +122,6 @@ export class ZookeeperServer extends FourLetterConnection implements Server {
     return new Map((await this.#ephemeralZnodes()).map(({ path, session }) => [path, session]));
   }
 
-  /** The holder: the first znode in the queue. */
   async #holderOf(key: string): Promise<EphemeralZnode | undefined> {
     const lock = pathOfLock(key);
     const queue = (await this.#ephemeralZnodes()).filter(({ path }) => lockOf(path) === lock);

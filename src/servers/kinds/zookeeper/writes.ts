@@ -32,9 +32,10 @@ export interface ZnodeChange extends ReportedChange {
   /** The session that owns the znode, or 0 if it is not ephemeral. Undefined if that is unknown. */
   readonly owner: bigint | undefined;
   /**
-   * The change's zxid is above `after` (an inherited field), and at most `upTo`. It is undefined
-   * until the server has told it. It is also undefined if the same write has hit the same path
-   * twice in that range, since a zxid then proves nothing.
+   * The change's zxid is above `after` (an inherited field), and at most `upTo`. `upTo` is
+   * undefined until the server has answered the watch's inquiry (see znode-changes.ts). It is also
+   * undefined if the same write has hit the same path twice in that range, since a zxid then proves
+   * nothing.
    */
   readonly upTo: bigint | undefined;
 }
@@ -116,7 +117,7 @@ export class ZookeeperWrites {
   /**
    * Whether the session `owner` may have expired by the time `at`. Only the leader of the servers
    * expires sessions. `lag` is how long another server may answer a client without the leader
-   * hearing of it, so the expiry may come that much earlier.
+   * hearing of it, so the expiry may come that much earlier than the replies suggest.
    */
   mayHaveExpired(owner: bigint | undefined, at: Millis, lag: Millis): boolean {
     if (owner === undefined) return true;

@@ -4,8 +4,7 @@
  *
  * A notification has only a type and a path. So after each one, this class asks the server about
  * the znode (an inquiry). The reply has the owning session and a zxid (transaction id), with which
- * `ZookeeperWrites` can match the change to one of the queries that the proxy has seen. An
- * ephemeral znode has an owning session, and is removed when that session ends.
+ * `ZookeeperWrites` can match the change to one of the queries that the proxy has seen.
  */
 import type { ChangeKind } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -83,7 +82,7 @@ export class ZnodeChanges {
   #inquiries: Inquiry[] = [];
   /** False until `begin` has listed the existing znodes. */
   #isOn = false;
-  /** The paths that have changed while `begin` lists the znodes, and must be read again. */
+  /** The paths that have changed while `begin` lists the znodes. */
   readonly #stale = new Set<string>();
 
   constructor(connection: ZookeeperConnection, context: KindContext, writes: ZookeeperWrites) {
@@ -179,7 +178,9 @@ export class ZnodeChanges {
 
   /**
    * Asks the server about a znode that has changed. The reply has its owner, and a zxid that is not
-   * below the change's. Notifications of all changes up to that zxid precede the reply.
+   * below the change's. Notifications of all changes up to that zxid precede the reply. So the
+   * connection's latest zxid (`seen`), before the inquiry and after its reply, bounds that of the
+   * change.
    */
   #inquire(subject: string, path: string, znode: Znode): Inquiry {
     const inquiry: Inquiry = { subject, after: this.#connection.seen };

@@ -15,13 +15,14 @@ const clock = clockFrom('0');
 export const now = (): Millis => nanosToMillis(clock.now());
 
 /**
- * How long a change waits for replies that may decide its author. The judge allows a change to be
- * recorded somewhat later than this.
+ * How long a change waits for replies that may decide its author. It is below the delay that the
+ * judge tolerates in the record of a change.
  */
 const MAX_WAIT: Millis = 150;
 /**
- * The reply to a query older than this is probably lost, so a change waits less for it. If a
- * network fault has only delayed the query, its reply comes together with the change.
+ * The reply to a query older than this is probably lost, so a change waits less for it. The short
+ * wait is enough if a network fault has only delayed the query, since its reply then comes together
+ * with the change.
  */
 const OVERDUE_AFTER: Millis = 1_000;
 const MAX_WAIT_IF_OVERDUE: Millis = 50;
@@ -148,7 +149,8 @@ export class Attribution<
       const { attributed, maxWait } = this.#examine(next);
       const timeLeft = next.at + maxWait - now();
       if (mayWait && maxWait > 0 && timeLeft > 0) {
-        // After a stall of this process, replies that have arrived meanwhile are read first.
+        // After a stall of this process, replies may be waiting in the sockets. `setImmediate` lets
+        // them be read before the change is decided.
         this.#timer = setTimeout(() => setImmediate(() => this.review()), timeLeft + 1).unref();
         return;
       }

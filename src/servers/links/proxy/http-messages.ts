@@ -44,7 +44,6 @@ export class HttpMessages {
   #line = '';
   #start: HttpMessage['start'] = ['', ''];
   #headers = new Map<string, string>();
-  /** The bytes that are missing from the body or the chunk. */
   #missing = 0;
   #body: Buffer[] = [];
   /** The size of the body so far, including bytes that were not kept. */
@@ -84,7 +83,8 @@ export class HttpMessages {
     if (this.#missing > 0) return undefined;
     if (this.#state === 'body') return this.#complete('start');
     this.#state = 'chunk-end';
-    // A server acts on a JSON value without waiting for the last chunk.
+    // A server acts on a complete JSON value without waiting for the last chunk, so the value is
+    // reported at once.
     return jsonIn(Buffer.concat(this.#body).toString()) === undefined
       ? undefined
       : this.#complete('chunk-end');

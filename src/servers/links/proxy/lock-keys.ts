@@ -7,6 +7,8 @@
  * 1. It only matches (`has`).
  * 2. A query may have locked it, so its queries and changes are recorded (`follows`).
  * 3. A query has acquired it, so its values are recorded too (`showsValueOf`).
+ *
+ * An exact key is at level 3 from the start.
  */
 import { RecentMap } from './recent-map.ts';
 
@@ -34,7 +36,9 @@ export interface LockKeySpec {
 }
 
 const EVERY_KEY = '*';
-/** A history has no room for the queries of more keys than this. */
+/**
+ * The most keys that are followed. The history would reach its size limit before more were needed.
+ */
 const KEYS_REMEMBERED = 200_000;
 /** The shapes of writes that have a condition, or may have one because they run a script. */
 const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
@@ -103,7 +107,6 @@ export class LockKeys {
     return this.#narrowPatterns.some((parts) => matches(parts, key));
   }
 
-  /** Whether its queries and changes are recorded. */
   follows(key: string): boolean {
     // The preflight looks for the shapes that acquire, and later runs get them as `acquires`. A run
     // with neither follows every matching key.
@@ -113,19 +116,18 @@ export class LockKeys {
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
   }
 
-  /** Whether the key's values may be recorded. */
   showsValueOf(key: string): boolean {
     return !this.#hidesValues && (this.exact.includes(key) || this.#followed.get(key) === true);
   }
 
   /**
-   * Whether it is a key of the lock, or is named after one, such as `orders:queue`. A match of `*`
-   * does not count.
+   * Whether it is a key of the lock, or is named after one, such as `orders:queue`. Merely matching
+   * `*` is not enough.
    */
   isNamedAfterLock(name: string): boolean {
     return (
       this.#stems.some((stem) => name.includes(stem)) ||
-      // Values are shown only for keys that are known to be the lock's.
+      // An acquired key is the lock's even if it matches only `*`.
       this.showsValueOf(name) ||
       (this.follows(name) && this.#matchesNarrowly(name))
     );
@@ -179,7 +181,6 @@ export class LockKeys {
     }
   }
 
-  /** `listener` is called when a key begins to be followed. */
   onFollow(listener: (key: string) => void): void {
     this.#listeners.push(listener);
   }

@@ -25,8 +25,8 @@ const REPLIES_REMEMBERED = 10_000;
 
 /**
  * The counters of a new window. `omitted` counts the unrelated queries that got no line in the
- * history. `lateSince` is the time of the earliest reply whose change came late, and infinite if
- * none did.
+ * history, which under load is nearly all of them. `lateSince` is the time of the earliest reply
+ * whose change came late, and infinite if none did.
  */
 const windowFrom = (from: Nanos) => ({
   from,
@@ -46,7 +46,7 @@ export class Overload {
 
   /** Must be called with each line that the proxy writes. */
   see(line: ConversationLine, now: Nanos): void {
-    // Most unrelated queries get no line. The next query that does says how many were omitted.
+    // A recorded query says how many were omitted before it.
     if (line.type === 'request') this.#window.omitted += line.omitted ?? 0;
     if (line.type === 'reply' && line.request !== undefined) this.#repliedAt.set(line.request, now);
     if (line.type !== 'change' || line.request === undefined) return;

@@ -5,6 +5,9 @@
  * replies. These are written to the history and queued in a `Lane`, one for each direction. A lane
  * forwards them unless a trap holds them back. If the protocol cannot parse the data, the rest is
  * recorded only as bursts of bytes.
+ *
+ * While a trap holds an implicit commit, the server's bytes go to a `HeldCommit` instead, and reach
+ * the protocol only when that is over.
  */
 import { Socket } from 'node:net';
 import type { Clock } from '../../../model/time.ts';
@@ -246,8 +249,8 @@ export class ProxiedConnection {
       if (side === 'client') reader.fromClient(chunk);
       else reader.fromServer(chunk);
     } catch {
-      // An error on either side ends the parsing of queries, so `#isParsed.client` is true only at
-      // the first error.
+      // The line is written only for the first error, which always ends the parsing of the client's
+      // side.
       if (this.#isParsed.client) this.#log.add({ type: 'unreadable', ...this.name });
       this.#stopParsing(side);
       this.#stopParsing('client');
@@ -325,7 +328,6 @@ export class ProxiedConnection {
     this.#lanes.server.pass();
   }
 
-  /** The errors that can be injected as the reply to this query. */
   errorsFor(query: Query): readonly ServerError[] {
     return (this.#isParsed.client && this.#protocol.errorsFor?.(query)) || [];
   }

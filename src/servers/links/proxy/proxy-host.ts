@@ -43,9 +43,11 @@ class ProxyHost implements ProxyCalls {
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
   readonly #lastIds = { connection: 0, query: 0 };
-  /** The number of bytes that each contender sent on connections that are gone. */
   readonly #sentEarlier = new Map<string, number>();
-  /** The TLS signs that were posted to the main thread, such as `redis-1 hello`. */
+  /**
+   * What the main thread has already been told about TLS, as a node and a `TlsSign`:
+   * `redis-1 hello`.
+   */
   readonly #postedSigns = new Set<string>();
   #servers: readonly ProxiedServer[] = [];
   #answers: Answers | undefined;
@@ -84,7 +86,8 @@ class ProxyHost implements ProxyCalls {
   }
 
   proxyWork(by: string, server: Address, call: string | undefined): Promise<Address> {
-    // No link lies in between, so no fault of the network reaches these calls.
+    // This link exists only as a name. The calls bypass Toxiproxy, so no network fault reaches
+    // them.
     const link = `${by}>${WORK_NODE}`;
     return this.#listen(
       { by, node: WORK_NODE, link, linkAddress: server, host: server.host, isEncrypted: false },

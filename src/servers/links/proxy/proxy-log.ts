@@ -1,6 +1,7 @@
 /**
  * Appends the records of the proxy to the run's history. It shortens long texts, and stops at a
- * size limit. Lines are collected until `flush`, so that several share one write.
+ * size limit. Lines are collected until `flush` or the next microtask, so that several share one
+ * write.
  *
  * It also records when the proxy itself has stalled or is overloaded, so that the judge does not
  * blame the lock for that delay.
@@ -23,7 +24,7 @@ const LONGEST_TEXT = 160;
  */
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
-/** A longer time without activity means that the thread stood still, since the timer was due. */
+/** The timer fires every `TICK`, so a pause longer than this means that the thread stood still. */
 const STALL: Nanos = millisToNanos(TICK + 50);
 
 /** Cuts a text to `most` characters, the last of which is then `…`. */
@@ -129,7 +130,6 @@ export class ProxyLog {
   /**
    * Writes a `gap` line if the thread has stalled. Its `cpu` is 0, because Node.js 20 does not
    * report the CPU time of a thread.
-   * @returns the current time
    */
   #noticeStall(): Nanos {
     const from = this.#lastActive;

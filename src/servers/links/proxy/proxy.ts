@@ -20,7 +20,8 @@ export interface ProxyOptions extends Omit<ProxyPlan, 'routes'> {
   readonly links: readonly ProxiedLink[];
   /**
    * Makes the proxy listen on 127.0.0.1. By default it listens on the host of each link if that is
-   * a loopback address, so that a program that ignores the host reaches no server.
+   * a loopback address. A program that takes only the port, and assumes localhost, then reaches no
+   * server.
    */
   readonly onLocalhost?: boolean | undefined;
   /** Called soon after the proxy has written lines to the history. */
@@ -141,10 +142,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     if (!this.#closed) await this.#call(method, ...parameters);
   }
 
-  /**
-   * Resolves a trap's `sprung` promise: with the query that it has caught, or with undefined if it
-   * has ended without one.
-   */
+  /** `query` is undefined if the trap has ended without catching one. */
   #settleTrap(trap: number, query: TrappedQuery | undefined): void {
     this.#unsprung.get(trap)?.(query);
     this.#unsprung.delete(trap);
@@ -167,7 +165,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     const proxyOf = (address: Endpoint): Endpoint => {
       const isItsRoute = ({ by, linkAddress: { host, port } }: Route) =>
         by === contender && host === address.host && port === address.port;
-      // An address without a route stays as it is.
+      // Without a route, the index is -1, and nothing overrides the address.
       return { ...address, ...this.#addresses[this.#routes.findIndex(isItsRoute)] };
     };
     return {

@@ -2,8 +2,10 @@
  * The traps of one run. A trap waits for a matching query of one contender, and holds back that
  * query, its reply or its commit. For example: "hold the reply to c1's second `SET NX`".
  *
- * Once it has sprung, the fault ends it with `lift` (forward everything) or `fail` (reply with an
- * error), and may `close` its connections first.
+ * A trap that holds the query springs as soon as it has caught it. One that holds the reply or the
+ * commit first waits until the server has run the query. Once it has sprung, the fault ends it with
+ * `lift` (forward everything) or `fail` (reply with an error), and may `close` its connections
+ * first.
  *
  * A trap's `scope` says what else waits once it has caught its query:
  * - `connection`: only what follows on that connection, in the same direction.
@@ -38,7 +40,10 @@ interface CaughtQuery {
   readonly connection: ProxiedConnection;
   readonly chunk: Chunk<Query>;
   readonly query: TrappedQuery;
-  /** The chunks that came with the query or before it, and may still pass. */
+  /**
+   * The chunks that may still go to the server: those before the query, and the query itself unless
+   * the trap holds it.
+   */
   readonly passing: Set<Chunk<unknown>>;
   /** Set if the query runs, and the trap holds its commit. */
   readonly commit: HeldCommit | undefined;
@@ -172,7 +177,7 @@ export class Traps implements ConnectionTraps {
       if (!caught || caught.passing.has(chunk)) continue;
       if (spec.scope === 'machine' && connection.name.by === spec.contender) return true;
       // For a single connection it is enough to hold one chunk, since all later ones queue behind
-      // it.
+      // it. If the trap holds the reply, `passing` has let the query through above.
       const isInScope =
         spec.scope === 'contender'
           ? covers(spec, connection.name)
@@ -224,14 +229,16 @@ export class Traps implements ConnectionTraps {
     this.lift(id);
   }
 
-  /** Answers the held query with an error that has this message, and lifts the trap. */
+  /**
+   * Answers the held query with an error that has this message, and lifts the trap. A trap that
+   * holds a reply or a commit is only lifted.
+   */
   reject(id: number, message: string): void {
     const { spec, caught } = this.#traps.get(id) ?? {};
     if (spec?.holds === 'request') caught?.connection.reject(caught.chunk, message);
     this.lift(id);
   }
 
-  /** Removes the trap, and forwards what it held. */
   lift(id: number): void {
     const trap = this.#traps.get(id);
     clearTimeout(trap?.timer);

@@ -45,7 +45,9 @@ export interface ClusterRequirements {
   readonly processControls?: boolean;
 }
 
-/** The links of the n-th contender use the ports of the shared links plus n times this. */
+/**
+ * The links of the n-th contender in `apart` use the ports of the shared links plus n times this.
+ */
 const PORTS_PER_CONTENDER = 100;
 
 const BYTES_PER_UNIT: Readonly<Record<string, number>> = { k: 2 ** 10, m: 2 ** 20, g: 2 ** 30 };
@@ -77,8 +79,8 @@ export const servicePlan = (
 });
 
 /**
- * Toxiproxy's command without `-config FILE`. We create the proxies ourselves, since namespaces may
- * have been merged.
+ * Toxiproxy's command without `-config FILE`. We create the links through its API, since namespaces
+ * may have been merged.
  */
 const withoutConfig = (command: readonly string[]): string[] =>
   command.filter((word, index) => word !== '-config' && command[index - 1] !== '-config');
@@ -102,7 +104,8 @@ const mergeNamespaces = (
   groupName: string,
 ): NamespacePlan => {
   const [first] = names;
-  // A damaged file may name `constructor`, which every object has.
+  // `hasOwn` keeps a namespace named `constructor` from matching the property that every object
+  // inherits.
   const owner =
     first !== undefined && Object.hasOwn(file.services, first) ? file.services[first] : undefined;
   if (first === undefined || owner === undefined) {
@@ -187,8 +190,8 @@ const withOwnLinks = (
 };
 
 /**
- * The scenario's settings as command-line options. If a setting occurs twice, redis-server uses the
- * last.
+ * These follow the compose file's own options, and so override them: redis-server uses the last
+ * value of a setting.
  */
 const settingsOf = (role: NodeRole, name: string, servers: Servers): string[] => {
   const settings = {

@@ -31,7 +31,7 @@ const execute = promisify(execFile);
 
 const IMPORT_LIMIT: Millis = 60_000;
 
-/** Docker's and Podman's names of architectures, from Node's. */
+/** For each of Node's names of an architecture, the names that Docker and Podman report. */
 const ARCHITECTURES: Readonly<Record<string, readonly string[]>> = {
   x64: ['x86_64', 'amd64'],
   arm64: ['aarch64', 'arm64'],
@@ -49,7 +49,10 @@ export interface ImageRecipe {
    * The argument is the program's own path on this machine.
    */
   folders?(program: string): Readonly<Record<string, string>>;
-  /** Libraries that it loads at runtime. Their own libraries are copied too. */
+  /**
+   * Further binaries whose shared libraries the image needs, such as one that the program loads at
+   * runtime. The binaries themselves are not copied.
+   */
   loads?(program: string): readonly string[];
   /** The environment variable with the version, in public images. */
   readonly versionVariable?: string;
@@ -87,7 +90,6 @@ const checkPlatform = async (docker: Docker): Promise<void> => {
   }
 };
 
-/** @throws InfrastructureError if the program is not installed */
 const requireProgram = (name: string): string => {
   try {
     return findProgram(name);
@@ -232,7 +234,8 @@ interface BuildOptions {
 }
 
 /**
- * Builds the images, and replaces earlier ones of the same name.
+ * Builds the images, and replaces earlier ones of the same name. A missing program is reported
+ * before any image is built.
  * @throws UsageError, InfrastructureError
  */
 export const buildImages = async (

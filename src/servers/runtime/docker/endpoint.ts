@@ -52,7 +52,6 @@ const readFile = (path: string): Buffer | undefined => {
   }
 };
 
-/** Reads ca.pem, cert.pem and key.pem, each if it exists; undefined if none does. */
 const readMaterial = (folder: string): Omit<TlsMaterial, 'rejectUnauthorized'> | undefined => {
   const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
     readFile(join(folder, `${name}.pem`)),
@@ -121,8 +120,8 @@ export const findEndpoint = (environment = process.env): EngineEndpoint => {
   const folder = cliFolder();
   const context = DOCKER_HOST ? 'default' : DOCKER_CONTEXT || readCliConfig().currentContext;
   if (context && context !== 'default') return endpointOfContext(context, folder);
-  // These variables belong to DOCKER_HOST; a context has its own TLS settings. Any value means yes,
-  // as in docker/cli, cli/flags/options.go.
+  // These variables belong to DOCKER_HOST; a context has its own TLS settings. Any value that is
+  // not empty turns a switch on, even `0`, as in docker/cli, cli/flags/options.go.
   const tls = DOCKER_TLS || DOCKER_TLS_VERIFY;
   const material = tls
     ? {

@@ -16,14 +16,14 @@ import { type EngineEndpoint, findEndpoint } from './endpoint.ts';
 import { SshAgent } from './ssh.ts';
 
 const PING_LIMIT: Millis = 5_000;
-/** A login takes a while, and longer on a busy machine. */
+/** An SSH login takes a while, and longer on a busy machine. */
 const SSH_PING_LIMIT: Millis = 15_000;
 const RESTART_LIMIT: Millis = 20_000;
 const POLL_INTERVAL: Millis = 100;
 
 /**
- * Creates the client. dockerode is imported only here, since it loads slowly and most commands need
- * no engine. It accepts an agent, though its types do not say so.
+ * dockerode is imported only here, since it loads slowly and most commands need no engine. It
+ * accepts an agent, though its types do not say so.
  */
 const clientFor = async (endpoint: EngineEndpoint): Promise<Docker> => {
   const { default: Docker } = await import('dockerode');
@@ -74,7 +74,7 @@ const adviceFor = (endpoint: EngineEndpoint, cause: unknown): string => {
   if (endpoint.kind === 'tcp' && statusOf(cause) === 400) {
     return 'It wants TLS: set DOCKER_TLS_VERIFY=1 and DOCKER_CERT_PATH.';
   }
-  // Over TCP, ENOENT means that a file in DOCKER_CERT_PATH is missing.
+  // dockerode reads the files in DOCKER_CERT_PATH too, and throws ENOENT if one is missing.
   if (endpoint.kind === 'tcp' && /SSL|TLS|CERT|ENOENT/.test(code)) {
     return 'Set DOCKER_CERT_PATH to the folder of its ca.pem, cert.pem and key.pem.';
   }

@@ -36,7 +36,6 @@ export interface ChosenImage {
 const baseNameOf = (name: string): string =>
   /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
 
-/** Whether the user has set one of the variables in this template. */
 const namedByUser = (template: string): boolean =>
   [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) =>
     Boolean(userValue(variable)),
@@ -87,7 +86,7 @@ export const lastingName = async (docker: Docker, { name, id }: ChosenImage): Pr
   return RepoDigests?.find((digest) => !digest.includes(OWN_PREFIX)) ?? id;
 };
 
-/** The newest local image that can replace a public one. */
+/** The newest image that `images build` has made as a substitute for this public one. */
 const findBuiltImage = async (
   docker: Docker,
   publicName: string,

@@ -84,7 +84,6 @@ const listVolumes = async (docker: Docker, label: string): Promise<EngineResourc
 /** The functions that list each kind of resource, in the order in which they must be removed. */
 const LISTERS = [listContainers, listNetworks, listVolumes];
 
-/** A run that has something in the engine. */
 export interface EngineRun {
   readonly project: string;
   readonly owner: string;

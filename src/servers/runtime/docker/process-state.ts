@@ -12,8 +12,8 @@ import { call, statusOf } from './call.ts';
 const FREEZE_LIMIT: Millis = 5_000;
 
 /**
- * Pauses a container with the engine's freezer. With cgroups v1 that may fail on a busy machine
- * (runc #4388), and is then asked for again.
+ * Pauses a container as `docker pause` does, through the kernel's cgroup freezer. With cgroups v1
+ * that may fail on a busy machine (runc #4388), so we retry.
  */
 export const freeze = (name: string, container: Container): Promise<true> =>
   until(FREEZE_LIMIT, `${name} freezing`, async () => {
@@ -46,7 +46,7 @@ const containerState = async (container: Container, name: string): Promise<Proce
 /**
  * The state letters of all processes in the container, where `T` means stopped. `inspect` does not
  * show SIGSTOP, but `top` does. It runs `ps` on the engine's machine, so it also works with a
- * remote engine.
+ * remote engine. `psColumns` is this engine's way to ask for the id and the state.
  */
 const statesOf = async (
   container: Container,

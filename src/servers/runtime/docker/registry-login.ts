@@ -13,7 +13,7 @@ import { type Logins, logins, readCliConfig } from './cli-config.ts';
 /** The user may have to unlock a keychain first. */
 const HELPER_LIMIT: Millis = 60_000;
 
-/** The key of a login to Docker Hub. */
+/** The name under which `docker` stores the login for Docker Hub. */
 const HUB = 'https://index.docker.io/v1/';
 
 /** A login, with the field names of the engine's API. It is sent only to the engine. */

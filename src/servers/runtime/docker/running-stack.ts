@@ -114,8 +114,8 @@ export class RunningStack implements AsyncDisposable {
   }
 
   /**
-   * The IP address of a server. If it is on two networks, this is the address that this machine can
-   * reach.
+   * The IP address of a server. Its address on the run's ordinary network is preferred, since this
+   * machine cannot reach the closed network.
    */
   async ipAddressOf(server: string): Promise<string | undefined> {
     // The idle container of the server's namespace has its addresses.
@@ -123,7 +123,10 @@ export class RunningStack implements AsyncDisposable {
     return (Networks[this.#file.name] ?? Networks[closedNetworkOf(this.#file.name)])?.IPAddress;
   }
 
-  /** Removes the container and the volumes of a dead server, which `start` creates anew. */
+  /**
+   * Removes the volumes of a dead server, together with its container and those of the setups that
+   * share the volumes. `start` creates the server anew.
+   */
   emptyDisk(server: string): Promise<void> {
     return this.#enqueue(async () => {
       const { volumes, setups } = diskOf(this.#stack, this.#file, server);
@@ -217,7 +220,8 @@ export class RunningStack implements AsyncDisposable {
     const copies = this.#pathCopies.get(service) ?? [];
     for (const copy of copies) {
       if (!('volume' in copy) || this.#filled.volumes.has(copy.volume)) continue;
-      // A server may refuse settings and keys that others can write.
+      // On Docker Desktop, the copier makes a copy writable for all users, but only for the team's
+      // own code. A server may refuse settings and keys that others can write.
       const isForOwnCode = runsOwnCode(this.#stack, service);
       const volume = volumeName(this.#file.name, copy.volume);
       await this.#copier.copyFolder({ source: copy.source, volume, isForOwnCode }, signal);
@@ -342,8 +346,8 @@ export class RunningStack implements AsyncDisposable {
     const started = servicesOf(this.#stack).map(([, settings]) => settings);
     const isOptional = this.#stack.support.includes(service) && !needsHealthOf(started, service);
     const hasFailed = Health.Status === 'unhealthy' && Status !== 'restarting';
-    // We do not wait for the team's own code, such as a scheduler, which inherits the check of the
-    // web service's image.
+    // We do not wait for an optional service whose check has failed, or that runs the team's own
+    // code. A scheduler, for example, merely inherits the check of the web service's image.
     if (isOptional && (hasFailed || runsOwnCode(this.#stack, service))) return undefined;
     const output = Health.Log?.at(-1)?.Output.trim().split('\n').at(-1);
     const reason = `does not pass its health check${output ? ` (${output})` : ''}`;
@@ -359,7 +363,7 @@ export class RunningStack implements AsyncDisposable {
   /** Ends Compose, so that it creates nothing more. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#ended.abort(new InfrastructureError('the run is over'));
-    // An empty change waits for all earlier changes.
+    // Waits until the queue is empty.
     await this.#enqueue(() => {});
   }
 }

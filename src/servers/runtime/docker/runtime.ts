@@ -40,9 +40,9 @@ import { RunningStack } from './running-stack.ts';
 import { ServerProcesses } from './server-processes.ts';
 
 /**
- * `Internal` alone leaves the bridge an address, through which containers reach every port that
- * this machine has open. Docker publishes no port from such a network, so the namespace with our
- * Toxiproxy joins it as a second network.
+ * With `Internal` alone, the bridge keeps an address through which containers reach every open port
+ * of this machine. `inhibit_ipv4` removes that address. Docker publishes no port from such a
+ * network, so the namespace with our Toxiproxy joins it as a second network.
  */
 const CLOSED_NETWORK = {
   Internal: true,
@@ -70,7 +70,7 @@ export class DockerRuntime implements Runtime {
   readonly #members = new Members();
   readonly #namespaces: Namespaces;
   readonly #processes: ServerProcesses;
-  /** The plans of the servers that we started ourselves, by name. */
+  /** The plans of the servers that are not in the user's stack, by name. */
   readonly #ownServicePlans = new Map<string, ServicePlan>();
   /** The content of the preload library, by the image's name in the compose file. */
   readonly #preloads = new Map<string, Buffer>();
@@ -167,7 +167,8 @@ export class DockerRuntime implements Runtime {
       setupWait,
     );
     for (const name of this.#stack.services) {
-      // The container of a role is only a template, and never runs.
+      // The container of a role is only a template, and never runs. Every image is pulled here if
+      // it is missing, since the rewritten file forbids Compose to pull.
       if (!isRole(stack, name)) this.#members.add(name, this.#stack.container(name));
       await this.#resources.image({ image: imageOf(stack.project, name) }, signal);
     }
@@ -184,7 +185,6 @@ export class DockerRuntime implements Runtime {
     await this.#stack.up(signal);
   }
 
-  /** Creates the stack's network, and connects this namespace to it. */
   async #joinClosedNetwork(namespace: string, signal: AbortSignal): Promise<void> {
     const settings = {
       ...CLOSED_NETWORK,
@@ -261,7 +261,6 @@ export class DockerRuntime implements Runtime {
     return this.#processes.state(node);
   }
 
-  /** Resolves a path in the server's working folder. */
   #path(node: string, path: string): string {
     return posix.join(this.#ownServicePlans.get(node)?.workingDir ?? '/', path);
   }

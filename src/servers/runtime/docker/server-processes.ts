@@ -30,8 +30,8 @@ export class ServerProcesses {
   readonly #docker: Docker;
   readonly #members: Members;
   /**
-   * Servers that the engine had to pause, since SIGSTOP would have reached only one of their
-   * processes.
+   * Servers that were to get SIGSTOP, but were frozen with `docker pause` instead. `resume` must
+   * undo that in the same way.
    */
   readonly #frozen = new Set<string>();
   readonly #processControls = new Map<string, Map<ProcessControl, Millis>>();
@@ -75,8 +75,9 @@ export class ServerProcesses {
     const container = this.#members.get(node);
     if (this.#frozen.has(node)) return;
     const isInStack = this.#members.serviceOfNode.has(node);
-    // SIGSTOP reaches only the first process, so a server with several is frozen instead. So is
-    // every server of a stack, where a health check may add a process at any time.
+    // `stop` asks for SIGSTOP. That signal reaches only the first process, so a server with several
+    // is frozen instead. So is every server of a stack, where a health check may add a process at
+    // any time.
     const needsFreezer =
       how === 'stop' &&
       (isInStack || (await hasSeveralProcesses(container, node, await this.#psColumnsOfEngine())));

@@ -38,13 +38,12 @@ export interface LocalProcessOptions {
   readonly stopSignal?: NodeJS.Signals;
 }
 
-/** Programs whose path in an image differs from their name on the PATH. */
 const PROGRAMS: Readonly<Record<string, string>> = { '/toxiproxy': 'toxiproxy-server' };
 
 /**
  * A shell script that bind-mounts pairs of its arguments, and then runs the rest as a command. `$0`
- * has one word for each pair. Each mount runs in a subshell: dash starts programs with vfork, and
- * if the program is stopped at that moment, no signal reaches the shell.
+ * only counts the pairs: it is `+ +` for two. Each mount runs in a subshell: dash starts programs
+ * with vfork, and if the program is stopped at that moment, no signal reaches the shell.
  */
 const WITH_MOUNTS = 'for _ in $0; do (mount --bind "$1" "$2") || exit; shift 2; done; exec "$@"';
 
@@ -136,7 +135,7 @@ export class LocalProcess {
           isLog(descriptor) ? log : 'ignore',
         ),
       });
-      this.#child.once('error', () => {}); // shows as `exited`, and in the log
+      this.#child.once('error', () => {}); // `state` reports a failed start as `exited`
       if (kept) this.#child.unref();
     } finally {
       closeSync(log);
@@ -157,8 +156,9 @@ export class LocalProcess {
   }
 
   /**
-   * Sends the signal to the server's main process. Once our own child has ended, the rest of its
-   * process group is killed.
+   * Sends the signal to the server's main process. If that is our child and no daemon, the rest of
+   * its process group is killed afterwards. Unlike the method `kill`, it leaves other processes
+   * alone.
    * @returns true once the server has ended, or false if it was not running
    */
   async end(signal: NodeJS.Signals = 'SIGTERM'): Promise<boolean> {

@@ -92,8 +92,8 @@ export class LocalRuntime implements Runtime {
   async prepare(nodes: readonly NodePlan[]): Promise<void> {
     if (!nodes.some(({ processControls }) => processControls)) return;
     this.#preload = join(this.#folder, 'preload.so');
-    // The library gets a link here, since the path of this package may have blanks, which
-    // LD_PRELOAD cannot have.
+    // LD_PRELOAD cannot take a path with spaces, which this package's path may have. So it gets a
+    // symbolic link.
     symlinkSync(ownPreload(), this.#preload);
   }
 
@@ -287,7 +287,7 @@ export class LocalRuntime implements Runtime {
     this.#disposed = true;
     for (const throttle of this.#throttles.values()) throttle[Symbol.dispose]();
     await Promise.all([...this.#processes.values()].map((process) => process.end('SIGKILL')));
-    // This also ends their child processes.
+    // `removeFolder` first ends all processes that the servers have left running.
     await removeFolder(this.#folder);
     await this.#network[Symbol.asyncDispose]();
   }

@@ -59,7 +59,8 @@ const fileIn = (project: Project, service: Service, path: string): string | unde
 };
 
 const postgresLogin = (setting: ReadSetting): Login => {
-  // Bitnami's image makes its named user an ordinary one, and has this variable for the superuser.
+  // In Bitnami's image, the user in POSTGRESQL_USERNAME is no superuser. These variables give the
+  // password of the superuser `postgres`.
   const adminPassword = setting('POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD');
   const user = setting('POSTGRES_USER', 'POSTGRESQL_USERNAME', 'POSTGRESQL_USER');
   return {
@@ -69,15 +70,16 @@ const postgresLogin = (setting: ReadSetting): Login => {
   };
 };
 
-/** The variables of MySQL's and MariaDB's images that keep others from logging in as root. */
+/** The variables of MySQL's and MariaDB's images that keep the test from logging in as root. */
 const HIDES_ROOT =
   /^(?:MYSQL|MARIADB)_(?:RANDOM_ROOT_PASSWORD|ONETIME_PASSWORD|ROOT_HOST)(?:_FILE)?$/;
 const ROOT_PASSWORD = /^(?:MYSQL|MARIADB)_ROOT_PASSWORD(?:_FILE)?$/;
 
 /**
- * A server's service as the test's copy runs it. The test needs MySQL's root, which sees all
- * databases and all waits for a lock. So root may connect from anywhere, and gets a known password
- * in place of a random one. That breaks no application, since none can have the random password.
+ * Changes the variables of a MySQL service for the run's copy. The test needs MySQL's root, which
+ * sees all databases and all waits for a lock. So root may connect from anywhere, and gets a known
+ * password in place of a random one. That breaks no application, since none can have the random
+ * password.
  */
 export const withAdminLogin = (service: Service, { product }: StackServer): Service => {
   if (product !== 'mysql') return service;
@@ -156,7 +158,7 @@ const redisPassword = (
 
 /**
  * The database that the application's variables name on this server. Variables for a test database
- * or a shadow database do not count.
+ * or Prisma's shadow database do not count.
  */
 const databaseOfApplication = ({ project, application }: Stack, server: StackServer) => {
   const databases = application

@@ -27,7 +27,10 @@ const MAX_SERVERS = 5;
 export interface ApplicationChoice {
   /** The values of `--service`, such as `web` or `web:8000`. May be empty. */
   readonly services: readonly string[];
-  /** The services that placeholders in `--env` name. May be empty. */
+  /**
+   * The services that the user has named as servers, by a placeholder such as `{db}` in `--env`.
+   * May be empty.
+   */
   readonly servers: readonly string[];
   /**
    * The variables of `--env`. They count in place of the file's when we look at what the roles
@@ -55,8 +58,8 @@ const reachedFrom = (names: readonly string[], next: (name: string) => string[])
 };
 
 /**
- * Whether the application may use this service through an address in its own configuration files.
- * That is likely if the compose file shows no other reason for the service to be there.
+ * Whether the service is not for tests, serves no other non-role service, and is no replica. Then
+ * the application probably uses it, through an address in its own configuration files.
  */
 const isUnclaimed = (survey: Survey, name: string): boolean => {
   const { project, available } = survey;
@@ -86,7 +89,8 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const used = reachedFrom(roles, (name) =>
     actsForRoles(name) ? servicesUsedBy(project, name) : [],
   );
-  // Among servers of one kind, we guess only if none is known to be used.
+  // If any of these servers is known to be used, we do not guess. The `named` ones are added at the
+  // end.
   const usedOrUnclaimed = (names: readonly string[]): string[] =>
     names.some((name) => used.includes(name) || named.includes(name))
       ? names.filter((name) => used.includes(name))
@@ -117,8 +121,8 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
       if (!available.includes(other) || hasPurpose(survey, other, 'tool')) return false;
       const isDeclared = servicesDeclaredBy(project, name).includes(other);
       if (isDeclared) return !isRouter(other);
-      // Only an address names `other`. That of a front end or of a reverse proxy is usually for
-      // hyperlinks, and not for connections.
+      // `other` appears only in an address, and not in `depends_on` or `links`. The address of a
+      // front end or a reverse proxy is usually for hyperlinks, and not for connections.
       const isFrontEnd = servicesDeclaredBy(project, other).some((used) => roles.includes(used));
       return !isFrontEnd && !hasPurpose(survey, other, 'proxy');
     });
@@ -190,8 +194,8 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   const application = chooseRoles(project, purposes, choice.services);
   const roles = application.map(({ name }) => name);
   const server = roles.find((name) => choice.servers.includes(name) || productOf(project, name));
-  // This is an error only if an option is involved. A label may make a role of a service that looks
-  // like a server.
+  // A role that is also a server is an error only if `--service` or `--env` has caused the
+  // conflict. A label may make a role of a service that merely looks like a server.
   if (server !== undefined && (choice.services.length > 0 || choice.servers.includes(server))) {
     throw new UsageError(
       `${project.file}: ${server} is a server, and cannot be tested as a service`,

@@ -1,7 +1,8 @@
 /**
- * Finds the ways in which an application's compose file keeps the test from seeing or serving it.
- * For example, an address outside the stack cannot be reached, since the test's network is closed.
- * Each caveat is a sentence for the user. It names variables, and never shows their values.
+ * Finds the ways in which an application's compose file keeps the test from seeing its queries, or
+ * keeps the application from working in the test. For example, an address outside the stack cannot
+ * be reached, since the test's network is closed. Each caveat is a sentence for the user. It names
+ * variables, and never shows their values.
  */
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';

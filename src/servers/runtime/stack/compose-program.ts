@@ -23,8 +23,8 @@ const outputOf = ([program, ...words]: Command) =>
 let foundCommand: Command | undefined;
 
 /**
- * The command for Compose 2 or later, or undefined. Version 1 cannot write JSON, and is recognised
- * by calling itself `docker-compose`.
+ * The command for Compose 2 or later, or undefined. Version 1 cannot write JSON, and its version
+ * text says `docker-compose` in place of `Docker Compose`.
  */
 export const lookForCompose = (): Command | undefined => {
   foundCommand ??= CANDIDATES.map(

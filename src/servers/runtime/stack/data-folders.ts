@@ -11,7 +11,7 @@ import { type Stack, servicesOf } from './stack.ts';
 
 /**
  * Paths at which images keep what a server writes. People seldom mark their scripts and settings as
- * read-only, so only the path can tell data from those.
+ * read-only, so a writable mount alone is no sign of data.
  */
 const DATA_PATH =
   /^\/(var\/(lib|opt)|bitnami)\/|(data(dir|log|store)?|(?<![a-z])(logs?|storage|store))(?![a-z])/i;
@@ -31,9 +31,9 @@ const mountsOf = (stack: Stack, folder: string): { name: string; mount: Mount }[
   );
 
 /**
- * The service whose data is in this folder, if any. The application and the setups read their code
- * and their input from folders of any name, so their mounts never count. Nor does the mount of a
- * support service which shares a folder with the application, as nginx does.
+ * The application and the setups read their code and their input from folders of any name, so their
+ * mounts never count. Nor does the mount of a support service which shares a folder with the
+ * application, as nginx does.
  */
 const keeperOf = (stack: Stack, folder: string): string | undefined => {
   const mounts = mountsOf(stack, folder);

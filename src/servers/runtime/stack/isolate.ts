@@ -104,7 +104,8 @@ export const isolateStack = (
   });
 
   const idleContainerFor = (name: string, service: Service): Settings => ({
-    // A server may announce its host name, which would be the container's id.
+    // A server may announce its host name to clients. Without this, that name would be the
+    // container's id.
     hostname: name,
     ...networkSettingsOf(name, service),
     ...runSettingsOf(namespaceOwnerOf(name)),

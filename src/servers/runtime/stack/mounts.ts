@@ -14,7 +14,10 @@ import { kindAt, statOf, unescaped } from './host-paths.ts';
 import type { Mount, Project, Service } from './project.ts';
 import { type Stack, servicesOf } from './stack.ts';
 
-/** Bytes. A larger file is an input, such as a dump, and not a setting that a server rewrites. */
+/**
+ * In bytes. A larger file is mounted read-only, since we take it for an input such as a dump, and
+ * not for settings that a server rewrites.
+ */
 const LARGEST_COPIED_FILE = 16 * 2 ** 20;
 /** Paths at which the engine mounts files of its own, which would hide a copy. */
 const ENGINE_PATH = /^\/(etc\/(hosts|hostname|resolv\.conf)$|(dev|proc|sys)\/)/;
@@ -134,8 +137,8 @@ export const namedVolumesIn = (mounts: readonly Mount[]): string[] =>
   mounts.flatMap(({ type, source }) => (type === 'volume' && source ? [source] : []));
 
 /**
- * Whether a command can leave something that is on no server: in a support service, such as a
- * queue or a bucket, or as a file in a volume that another container reads.
+ * Whether a command, such as the setup, can leave state that a dump of the servers would miss: in a
+ * support service, such as a queue or a bucket, or as a file in a volume.
  */
 export const hasStateOutsideServers = (stack: Stack): boolean => {
   const writableVolumesOf = (name: string): string[] =>

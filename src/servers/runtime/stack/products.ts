@@ -73,7 +73,8 @@ const INTERMEDIARY =
 /** Whether the service is a connection pooler, such as PgBouncer, or a Redis Sentinel. */
 export const isIntermediary = (project: Project, name: string): boolean => {
   const { image, command } = programOf(project, name);
-  // An application's command may mention its pooler, as in `wait-for pgbouncer:6432`.
+  // The command is searched only for a Sentinel, since an application's command may mention its
+  // pooler, as in `wait-for pgbouncer:6432`.
   const runsSentinel = /^\S*(redis|valkey)-sentinel|--sentinel\b/.test(command);
   return runsSentinel || INTERMEDIARY.test(`${name} ${image}`);
 };
@@ -85,7 +86,7 @@ const productOfImage = (image: string): Product | undefined => {
 };
 
 /**
- * Recognises a server whose image says nothing. Its variables are not enough, because an
+ * Recognises a server whose image has an unknown name. Its variables are not enough, because an
  * application often shares one `env_file` with its database.
  */
 const productOfSettings = (name: string, service: Service): Product | undefined =>

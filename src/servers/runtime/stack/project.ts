@@ -169,9 +169,6 @@ export const isAwaitedToExit = ({ services }: Project, name: string): boolean =>
     ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
   );
 
-/**
- * Whether one of these services starts only when the service `name` has passed its health check.
- */
 export const needsHealthOf = (services: readonly Service[], name: string): boolean =>
   services.some(({ depends_on }) => depends_on[name]?.condition === 'service_healthy');
 

@@ -41,7 +41,7 @@ const TOOL_WORD =
   /^(tests?|testing|e2e|specs?|rspec|pytest|cypress|playwright|lint(er)?|shell|console|cli|docs|storybook|backups?|(celery)?flower|webpack(er)?|vite|tailwind(css)?|assets|css|makemigrations|rollback|locust|k6)$/;
 const TOOL_COMMAND =
   /\b(pytest|rspec|jest|vitest|phpunit|eslint|rubocop|flake8|mypy|flower|mkdocs|sphinx-\w+|storybook|webpack(er)?-dev-server|shakapacker-dev-server|tailwindcss|(npm|yarn|pnpm|go|mvnw?|gradlew?|rails|manage\.py|mix)( run)? (test|lint)|build(:\w+)? (-- )?--watch)\b/;
-/** A container that only waits for somebody to enter it. */
+/** A command that only keeps the container running, so that a person can open a shell in it. */
 const IDLE_COMMAND =
   /(^|\s)((\/usr)?(\/bin\/)?((ba|z|a)?sh|true)|sleep \w+|tail -[fF] \/dev\/null)$/;
 
@@ -85,7 +85,8 @@ const purposeOfNameAndCommand = (
 ): Purpose | undefined => {
   const step = lastStepOf(program.command);
   if (hasWord(name, TOOL_WORD) || TOOL_COMMAND.test(step)) return 'tool';
-  // What the command plainly does counts for more than the name.
+  // Except for tools, the command counts for more than the name, so the other names are checked
+  // later.
   if (SCHEDULER_COMMAND.test(step)) return 'scheduler';
   if (WEB_COMMAND.test(step) || WORKER_COMMAND.test(step)) return undefined;
   // An application may migrate and then serve, as in `./shop --migrate`. So options do not count,

@@ -54,7 +54,9 @@ const isWorker = (project: Project, name: string): boolean => {
   return hasWord(name, WORKER_WORD) || (WORKER_COMMAND.test(command) && !WEB_COMMAND.test(command));
 };
 
-/** How much a service looks like the one that serves HTTP. */
+/**
+ * How much a service looks like the one that serves HTTP. A port label outweighs everything else.
+ */
 const webScoreOf = (project: Project, name: string): number => {
   const service = project.services[name] as Service;
   const signs: readonly (readonly [applies: boolean, weight: number])[] = [
@@ -76,8 +78,8 @@ const buildKeyOf = (project: Project, name: string): string => {
 };
 
 /**
- * Leaves out the project's own services that keep no data, such as a front end. The variables alone
- * cannot tell, since a front end often shares one `env_file` with the back end.
+ * Leaves out the project's own services that use no database, such as a front end. The variables
+ * alone cannot tell, since a front end often shares one `env_file` with the back end.
  */
 const backEndsAmong = (project: Project, purposes: Purposes, names: readonly string[]) => {
   const holdsData = (name: string): boolean =>

@@ -28,12 +28,15 @@ const SETUP_NAME = /(^|[-_.])(init|setup|bootstrap|migrat)|(init|setup)$/i;
 export interface StackServer {
   readonly name: string;
   /**
-   * The port for clients, inside its container. Undefined if the file has none: then its image is
-   * asked.
+   * The port for clients, inside its container. If the file names none, it is undefined until a
+   * later step reads the port that the image exposes.
    */
   readonly port: number | undefined;
   readonly hostNames: readonly string[];
-  /** Where the user's own stack listens on this machine, if it runs. */
+  /**
+   * The ports of this machine on which the user's own container of this service listens, if it
+   * runs.
+   */
   readonly publishedPorts: readonly number[];
   /** Absent if the test does not know the server's protocol. */
   readonly product?: Product;
@@ -185,8 +188,8 @@ export const stackInWords = (stack: Stack): string => {
     testing: application.map(({ name }, index) =>
       index === 0 && application.length > 1 ? `${name} (which gets the requests)` : name,
     ),
-    // `init` describes an application's stack before its images have been asked for their ports, so
-    // a missing port is no error there.
+    // `init` describes an application's stack before the ports have been read from its images, so a
+    // missing port is no error there.
     'faults hit': servers.map((server) =>
       application.length > 0 && server.port === undefined
         ? server.name

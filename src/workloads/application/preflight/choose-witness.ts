@@ -40,8 +40,8 @@ import { type InstanceActivity, type ServiceContext, watchService } from './watc
 const MOST_LINES = 5_000;
 const NEXT_HOLD_LIMIT: Millis = 65_000;
 /**
- * If a key may be released by another instance than the one that took it, that happens within this
- * many holds.
+ * We watch this many holds for a *handover*, in which one instance takes the key and another
+ * releases it.
  */
 const HANDOVER_HOLDS = 12;
 const HANDOVER_LIMIT: Millis = 15_000;
@@ -68,7 +68,7 @@ export const actsAsApplication = async (bed: PreflightBed): Promise<boolean> => 
 };
 
 type Choice =
-  // The queries are about one family of keys on Redis, and have shown all traits already.
+  // The witness is the queries to Redis, which have already shown all traits of the lock.
   | { readonly lockSeenInQueries: LockTraits }
   // Only the witness is known. The lock has yet to be read from the servers, or measured.
   | { readonly service: ServiceTraits; readonly mayServersShowLock: boolean };
@@ -164,17 +164,18 @@ const observeOnRedis = async (
   const { log, busiestKey: recurringKey } = traits.service ?? {};
   const logNamesKeys = log !== undefined;
   const hasLog = showsHolds(activity.log);
-  // The log is used alone in two cases. It names these keys, but none of them recurs, so there is
-  // no key to direct the instances to. Or it names other things, and the user has chosen its
-  // messages with `--enter`.
+  // The queries are ignored in favour of the log in two cases:
+  // - The log names this family's keys, but no key recurs, so the test cannot make the instances
+  //   compete for one.
+  // - The log names other things, and the user has chosen its messages with `--enter`.
   const prefersLogAlone = logNamesKeys ? recurringKey === undefined : options.enter !== undefined;
   if (hasLog && prefersLogAlone) return undefined;
   // Unless the log or `--key` says which lock is meant, the user must choose among several.
   const isLockNamed = logNamesKeys || options.key !== undefined;
   const otherLocks = isLockNamed ? [] : otherLockFamiliesOf(family, activity.uses);
-  // The period serves to rule out keys that are taken too often to be the job's lock. That is not
-  // needed if the log names the keys. And under `--load`, it is the test that makes the service ask
-  // several times in a period.
+  // The period serves to rule out keys that are taken too often to be the job's lock. That check is
+  // skipped if the log names the keys. It is also skipped with `--load`, which itself makes the
+  // service ask several times in a period.
   const period = logNamesKeys || options.load !== undefined ? undefined : contract?.oncePer;
   const isPossibleLock = (candidate: KeyFamily): boolean =>
     whyNoPeriodicJob(candidate, period) === undefined;

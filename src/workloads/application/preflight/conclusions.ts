@@ -27,7 +27,10 @@ const LEASE_MARGIN: Millis = 500;
 const FOLLOWER_INTERVAL: Millis = 2_000;
 
 export type LongWork =
-  /** The rival entered. `alone`: how long the holder had worked before the rival started. */
+  /**
+   * The rival entered, `lostAfter` after the holder. `alone`: how long the holder had worked before
+   * the rival started.
+   */
   | { readonly lostAfter: Millis; readonly alone: Millis }
   /** The holder gave up its call to the work address, which ended the hold. */
   | { readonly hangsUpAfter: Millis }
@@ -106,10 +109,11 @@ const leaseOf = (takeover: Millis, results: ExperimentResults): Lease => {
     showsLease(takeover, results) && !seenLock?.endsWithConnection ? takeover : null;
   // If the key was seen to expire, its time to live is more exact than the time of the takeover.
   const ownTtl = hasExpired ? (seenLock?.lease ?? null) : leaseByTakeover;
-  // Without long work, only a leader has shown that it keeps its lock.
+  // Without long work, renewal is known only of a leader, which has kept its lock all along.
   if (!longWork) return { ownTtl, ...(isLeader(results) && { renews: true }) };
   // The holder kept its lock. If it needed no query for that, the lock has no lease, and the
-  // takeover was late only because the heir slept.
+  // takeover was late only because the heir slept. `renews` is set even then, and means that a
+  // working holder keeps its lock.
   if ('wasSilent' in longWork) {
     return { ownTtl: longWork.wasSilent && !hasExpired ? null : ownTtl, renews: true };
   }

@@ -15,7 +15,8 @@ export const AGREEING_SHARE = 0.75;
 
 /**
  * Whether the hold began under the key of a dead holder, which its instance had asked for in vain.
- * A lock that ignores its own timeout does that. With a living holder, it would be an overlap.
+ * That happens if the application works anyway after its acquire has timed out. The case of a
+ * living holder is handled as an overlap.
  */
 const ignoredRefusal = (hold: HeldTurn, { sightings }: Candidate, run: RunState): boolean => {
   const acquires = new Set(sightings.map(({ entry }) => entry.created.exchange?.shape));
@@ -46,7 +47,8 @@ export const isConfirmed = (candidate: Candidate, run: RunState): boolean => {
   // If different work has had the same key, that key must guard all work.
   const hasCommonKey = keys.size > 1 && new Set(keys.values()).size === 1;
   const [commonKey] = hasCommonKey ? keys.values() : [];
-  // The holds that count against the key. A hold that can say nothing about it is left out.
+  // The holds without the key. Each lowers the share of agreeing holds, and a single one that
+  // `contradicts` refutes the key. A hold that can say nothing about the key is left out.
   const holdsWithoutKey = held.flatMap((hold) => {
     const key = commonKey ?? keys.get(hold.key);
     const earlierHolds = held.filter(

@@ -94,7 +94,8 @@ export const describeFromFacts = async (
   await checkUsesProxies(session);
   const anyKey = undefined;
   const servers = await session.bed.servers.serversInUse(anyKey);
-  // Trying SIGTERM may end an instance, so it comes last.
+  // `withIgnoredSigterm` may send the signal to find out, and so end an instance. That is why it
+  // comes last.
   const allFacts = runsInContainers(session.program)
     ? await withIgnoredSigterm(session, facts)
     : facts;

@@ -27,8 +27,8 @@ export interface SeenLock {
    */
   readonly lease: Millis | undefined;
   /**
-   * When its time to live first ran out under a dead holder. Until that happens, the time to live
-   * may only be there to remove abandoned keys.
+   * The moment at which its key first expired under a dead holder. Until that happens, the time to
+   * live may only be there to remove abandoned keys.
    */
   readonly expiredAt: Nanos | undefined;
   readonly endsWithConnection: boolean;
@@ -62,7 +62,7 @@ export const tenureOf = ({ sightings }: Candidate): Tenure => {
     ([{ hold, entry }]) => entry.to - hold.to < releaseLimitOf(entry),
   );
   const coversSeveral = grants.length < AGREEING_SHARE * sightings.length;
-  // If grants cover several holds each, one prompt release is not enough to count as `work`.
+  // If grants cover several holds each, one prompt release is not enough for the tenure `work`.
   const fewestReleases = coversSeveral ? 2 : 1;
   if (released.length >= Math.max(fewestReleases, AGREEING_SHARE * finished.length)) return 'work';
   return coversSeveral || finished.length === 0 ? 'term' : 'period';
@@ -107,7 +107,7 @@ export const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
   const recurs = (work: string): boolean =>
     run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const queries = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
-  // A queue hands out ever new keys, which no rival asks for.
+  // A queue hands out ever new keys: no rival asks for them, and less than half of the work recurs.
   const isQueue =
     serverKeys.length > 1 &&
     !sightings.some((sighting) => isContested(sighting, run)) &&

@@ -124,7 +124,8 @@ export class ApplicationExperiments {
       worksOnce: false,
       pace: hasPace ? await this.#watchPace() : undefined,
     };
-    // The runs will report an overlap without a fault, and no experiment could tell more.
+    // Two holds have overlapped without a fault. The runs will report that, and no experiment could
+    // tell more.
     if (beforeKill.pace?.overlaps) return measured(await this.#withSeenLock(beforeKill));
 
     const victim = await this.#keepNextHolder();
@@ -140,7 +141,10 @@ export class ApplicationExperiments {
     return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
   }
 
-  /** Both instances start together. Nobody works after the heir, so it also does the long work. */
+  /**
+   * For work that is done only once, so both instances start together. Nobody works after the heir,
+   * so the heir also does the long work.
+   */
   async measureOneTimeWork(): Promise<ExperimentResults> {
     const { bed, witness, service, options } = this.#options;
     const beforeKill = { service, worksOnce: true };
@@ -280,8 +284,8 @@ export class ApplicationExperiments {
 
   async #killAndAwaitHeir(victim: Enter, before: ExperimentResults): Promise<Enter | undefined> {
     const { bed, scout, askedTtl, options, onForecast } = this.#options;
-    // The scout looks by itself only at work that is entered a second time. That does not happen
-    // with one-time work, or with a leader.
+    // The scout searches for the lock's row by itself only when the same work begins a second time.
+    // That never happens with one-time work or a leader, so we ask it now.
     if (before.worksOnce || before.service.log?.leader) await scout.look(victim);
     bed.mark();
     await bed.contenders.kill(instanceOf(victim), 'the preflight killed it');
@@ -308,7 +312,10 @@ export class ApplicationExperiments {
     return this.#nextEnter(progressText, isHeir, limit - USUAL_TAKEOVER);
   }
 
-  /** @returns the lease that the kill suggests, which decides how long the long work must last */
+  /**
+   * Starts the killed instance again, as the rival for the long work.
+   * @returns the lease that the kill suggests, which decides how long the long work must last
+   */
   async #restartAsRival(victim: Enter, afterKill: ExperimentResults): Promise<LeaseTiming> {
     const { ownTtl, application } = conclude(this.#withRerunsAndSleep(afterKill));
     await this.#start(instanceOf(victim));

@@ -31,14 +31,14 @@ import {
 } from './lock-candidates.ts';
 
 /**
- * A faulty lock may also check and write in two queries. It is then a plain key that rivals read,
- * and that has a lease or is removed. Lists and sets do not count, since all instances use those
- * anyway.
+ * A lock is normally taken with one conditional query, but a faulty one may check and write in two.
+ * It is then a plain key that rivals read, and that has a lease or is removed. Lists and sets do
+ * not count, since all instances use those anyway.
  */
 const mayBeLock = (sighting: Sighting, run: RunState): boolean => {
   const { created, ended } = sighting.entry;
   const hasEnd = firstExpiryOf(sighting.entry) !== undefined || ended?.what === 'deleted';
-  // `entry` would name a field or a member, and `adds` marks a write such as INCR or RPUSH.
+  // `created.entry` is set for a field or a member, and `adds` marks a write such as INCR or RPUSH.
   const isPlainKey = created.entry === undefined && !created.adds;
   return isTakenAsLock(sighting) || (isPlainKey && hasEnd && isContested(sighting, run));
 };
@@ -83,9 +83,10 @@ const scoresOf = (candidate: Candidate, run: RunState): number[] => {
     Number(candidate.naming !== undefined),
     Number(sightings.some((sighting) => isContested(sighting, run))),
     Number(sightings.every(isNamedAfterWork)),
-    // Of nested locks, the outer one was taken first.
+    // Of nested locks, the outer one wins, which was taken longest before the work.
     upperMedian(sightings.map(({ hold, entry }) => hold.from - entry.created.earliestAt)) ?? 0,
-    // Of several times in a database row, the earliest is taken for the end of the lease.
+    // If a database row has several timestamps, the earliest is taken for the end of the lease. So
+    // the shorter lease wins.
     -(leaseOf(candidate) ?? 0),
   ];
 };

@@ -51,8 +51,8 @@ export const rivalQueriesFor = (
 };
 
 /**
- * Whether the query did not get the key when it was sent. It has changed nothing, has only joined
- * the queue, or was blocked until the key was free.
+ * Whether the query failed to get the key at once: it has changed nothing, has only joined the
+ * queue, or was blocked until the key was free.
  */
 const wasTurnedAway = ({ at, changes }: Exchange, key: string): boolean =>
   changes.every(

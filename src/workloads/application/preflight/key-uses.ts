@@ -44,7 +44,7 @@ interface OpenUse {
   hasExpired: boolean;
 }
 
-/** @param last the query that removed the key, or tried to */
+/** @param removal the query that removed the key, or tried to */
 const finishedUse = ({ created, acquire, changes, queries }: OpenUse, removal: Query): KeyUse => {
   const renewals = changes.filter(
     ({ what, at }) => what === 'renewed' && at - created.at > ONE_OPERATION,
@@ -138,7 +138,9 @@ class UseCollector {
 
   #begin(created: EventOf<'change'>, acquire: Query): void {
     const isNamed = this.#pattern !== undefined && matchesPattern(this.#pattern, created.key);
-    // The lease may be set by a later change, so one is assumed here. `looksLikeLock` checks it.
+    // `mayExclude` tells whether a query can refuse an existing key, and needs to know whether the
+    // key has a lease. A later query may still set one, so we assume it here, and `looksLikeLock`
+    // checks it.
     const mayGetLease = true;
     if (!isNamed && !mayExclude(acquire.shape, mayGetLease)) return;
     this.#open.set(created.key, { created, acquire, changes: [], queries: [], hasExpired: false });

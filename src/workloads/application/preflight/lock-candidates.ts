@@ -46,7 +46,8 @@ const sightingsOf = (hold: HeldTurn, { entries }: RunState): Sighting[] => {
     .ofProcess(hold.process, hold.from, hold.from + RECORDING_LAG)
     .filter(({ created }) => created.earliestAt <= hold.from + OUTPUT_DELAY);
   // If recording began during a leader's hold, its lock is listed without the query that created
-  // it, and perhaps without an owner. Such entries are taken from the moment of its death.
+  // it, and perhaps without an owner. So a killed holder also gets all such entries that existed
+  // when it died.
   const listedAtDeath = hold.died
     ? [hold.process, UNKNOWN_OWNER]
         .flatMap((owner) => entries.ofProcess(owner, hold.to))
@@ -74,9 +75,10 @@ export const overlaps = ({ hold }: Sighting, { turns }: RunState): boolean =>
 /**
  * Drops the entries that do not guard their work. An entry that lasts through the work is kept.
  *
- * One that ends early may be a lock with a bug, and then two holds overlap. It is kept only if they
- * do, and if its key has lasted or caused an overlap for at least half of the work that it was seen
- * with. Otherwise the key guards something else.
+ * One that ends early may be a lock with a bug, and then two holds overlap. So a sighting is
+ * *plausible* if it lasts or overlaps. An entry that ends early is kept only if it is plausible,
+ * and its key is plausible for at least half of the work that it was seen with. Otherwise the key
+ * guards something else.
  */
 const guardingAmong = (sightings: readonly Sighting[], run: RunState): Sighting[] => {
   const plausible = sightings.filter(

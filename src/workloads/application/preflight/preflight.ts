@@ -74,7 +74,8 @@ const examineApplication = async (
     if (facts) return await describeFromFacts(session, facts);
   }
 
-  // The experiments assume one holder at a time.
+  // The experiments assume one holder at a time. A lock with several holders can only be read from
+  // the servers, for which each holder must report what it claims.
   const hasSeveralHolders = contract?.permits || contract?.readWrite;
   if (hasSeveralHolders) throw needsClaims();
   say(`${name} is judged by its work: ${witnessInWords(service)}.`);

@@ -127,8 +127,8 @@ const leaseIn = async (
   contract: Contract,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'askedTtl'>> => {
   const expiring = [...keys.keys()].filter((key) => expires(keys, key));
-  // An ordinary lock is one of the keys that go away at the release. But a key stays while it has
-  // other holders, or for the rest of its period.
+  // An ordinary lock is one of the keys that go away at the release. That does not identify a
+  // leader's key, one with other holders, or one that stays for the rest of its period.
   const isRemovedAtRelease = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
   const lockKeys = isRemovedAtRelease ? await removedKeys(bed, expiring) : expiring;
   // `roundedLease` gives undefined for a lease that is about the one that was asked for.
@@ -223,7 +223,7 @@ export const readLock = async (
   // The user's options come last, and so win.
   const contract: Contract = Object.assign({}, ...claims, context.contract);
   // The lock's key is searched for only if it has one holder at a time. With several holders, later
-  // runs could not tell attempts and releases from the queries for it.
+  // runs could not tell which of its queries are attempts and which are releases.
   const isExclusive = hasOneHolder(contract);
   const [lease, foundLock] = await Promise.all([
     leaseIn(context, reading, contract),

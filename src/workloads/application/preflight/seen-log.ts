@@ -36,9 +36,9 @@ export interface SeenLog {
   readonly sample: readonly string[];
   /** When the hold began that has not ended yet, in Unix milliseconds. */
   readonly insideSince: Millis | undefined;
-  /** A holder has said again that it is inside. */
+  /** A holder has logged that it has the lock twice, without an end in between. */
   readonly repeatsEntry: boolean;
-  /** Its messages are those of a known kind of leader. */
+  /** The log's wording is that of a known library for leader election. */
   readonly isOfLeader: boolean;
   /** Each line has a time in milliseconds. */
   readonly hasTimes: boolean;
@@ -67,7 +67,7 @@ const readLockMessages = async (
   });
   return {
     messages,
-    // The wording is recognised by the known libraries (`sources`) whose messages it matches.
+    // `sources` are the known libraries whose messages match this log.
     isOfLeader: logFormat?.wording.sources.some(({ kind }) => kind === 'leader') === true,
   };
 };
@@ -77,7 +77,6 @@ const readLockMessages = async (
  */
 const saysInside = (type: LockMessage['type']): boolean => type === 'enter' || type === 'holds';
 
-/** Pairs each message that begins a hold with the one that ends it. */
 const pairMessages = (
   messages: readonly (LockMessage & { readonly loggedAt: Millis })[],
   isOfLeader: boolean,

@@ -184,8 +184,8 @@ const proposedCall = (calls: readonly SeenCall[]): string => {
 };
 
 /**
- * The work address stands in for an API. Two different orders may both call `POST /charge`, so the
- * user must say where the key is.
+ * For an application that uses the work address as an API. Two different orders may both call
+ * `POST /charge`, so the user must say which part of a call names its work.
  */
 export const whichCall = (name: string, calls: readonly SeenCall[]): UsageError =>
   new UsageError(

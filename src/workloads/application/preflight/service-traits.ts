@@ -30,7 +30,7 @@ import type { SeenLog } from './seen-log.ts';
 const RECURRING_USES = 3;
 /** How long the preflight waits for one of several keys to recur. */
 const RECURRENCE_WAIT = millisToNanos(3_000);
-/** The wait if the preflight has seen only one key, or fewer than three uses. */
+/** Replaces `RECURRENCE_WAIT` if the preflight has seen only one key, or fewer than three uses. */
 const LONG_RECURRENCE_WAIT = millisToNanos(10_000);
 /**
  * A lease is rounded to this, since a server reports only what is left a moment after the grant.
@@ -131,8 +131,8 @@ const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefi
 };
 
 /**
- * Why the queries for this lock cannot show when the service works, or undefined if they can. The
- * text completes a sentence that begins with the service's name.
+ * Why the holds of this lock cannot be observed, or undefined if they can. The text completes a
+ * sentence that begins with the service's name.
  */
 export const whyNoWitness = (
   { pattern, uses }: KeyFamily,
@@ -180,7 +180,8 @@ export const serviceOnRedis = (
   // If one shape both acquires and releases, a later run could not tell the two apart.
   const showsReleases = releases.length > 0 && !releases.some((shape) => acquires.includes(shape));
   const busiest = busiestOf(uses.filter(({ from }) => from >= (loadedAt ?? 0)));
-  // A queue's script chooses the job, so the query does not name its key.
+  // If no acquire names the key that it takes, a script on the server has chosen the job, as in a
+  // queue.
   const isQueue = !uses.some(({ acquire, key }) => namesKey(acquire, key));
   // The scenarios make the instances compete for this key.
   const busiestKey =
@@ -188,7 +189,7 @@ export const serviceOnRedis = (
   return {
     // The name of the lock in reports.
     word: pattern,
-    // These four apply only to a lock that the test calls itself.
+    // `key`, `extends`, `sameValue` and `fenced` apply only to a lock that the test calls itself.
     key: '',
     extends: false,
     sameValue: false,

@@ -46,7 +46,8 @@ const STARTING_CPU_SHARE = 0.1;
 /** A possible leader that has stayed inside for this long is taken to be one. */
 const SHORTEST_TERM: Millis = 3_000;
 /**
- * The error for a client of an API lists its calls. Further calls get this long to join that list.
+ * If the program uses the work address as an API, the error lists its calls for the user to choose
+ * from. After the first call, further ones are collected for this long.
  */
 const CALLS_WAIT: Millis = 1_500;
 /** Only this many lines are kept. They are the latest ones, since the first may all be a banner. */
@@ -139,7 +140,6 @@ const isApi = ({ bed, argumentsAndVariables, options }: ServiceContext): boolean
   );
 };
 
-/** How often the instance's command has ended, and was started again. */
 const rerunsIn = (bed: PreflightBed): number =>
   bed.events.filter(({ type }) => type === 'rerun').length;
 
@@ -212,7 +212,7 @@ class WatchDeadline {
     const { bed, options, writesEvents } = this.#context;
     const { now } = bed;
     const isStartLate = nanosToMillis(now - this.#began) > startLimitOf(options);
-    // A program that is known to write the events file gets the whole time for a start.
+    // A program that is known to write the events file has all of `--start-timeout` to show a hold.
     if (writesEvents) return isStartLate;
     if (this.#readyAt === undefined && nanosToMillis(now - this.#lastCpuSample.at) > 1_000) {
       this.#checkReadiness(now, lineCount);
@@ -347,7 +347,10 @@ const readHolds = async (context: ServiceContext, output: Output) => {
   };
 };
 
-/** @throws UsageError if it shows no hold, or calls an API whose key is not known */
+/**
+ * Lets the instance begin its work, and returns once it has shown enough holds.
+ * @throws UsageError if it shows no hold, or uses the work address as an API without `--call`
+ */
 export const watchService = async (context: ServiceContext): Promise<InstanceActivity> => {
   const { bed, name, options } = context;
   using output = new Output(bed);

@@ -26,8 +26,9 @@ import type { ServiceContext } from './watch-service.ts';
 const LONGEST_APPROACH = { once: 8, periodic: 4 };
 
 /**
- * Whether the same work comes again by itself, unlike a job. Work on a key is left out once an
- * experiment has kept a holder of it inside, since that may cause a repetition.
+ * Whether some key was worked on twice, which a job should not be. Work on a key does not count
+ * after an experiment has detained a holder of it (`kept`), since that may have caused the
+ * repetition.
  */
 const hasRecurringKeys = ({ work }: RunState, events: readonly HistoryEvent[]): boolean => {
   const kept = events.filter((event) => event.type === 'kept');

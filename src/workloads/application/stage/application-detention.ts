@@ -23,7 +23,8 @@ interface Detained {
   /** The first of these to fire releases the holder. */
   readonly timers: NodeJS.Timeout[];
   /**
-   * With `done`, the holder stays even if another instance enters. Any other value lets it go then.
+   * With `done`, the holder stays even if another instance enters. With any other value, it is let
+   * go `OVERLAP_TIME` after that.
    */
   readonly until: Detain['until'];
 }

@@ -42,7 +42,10 @@ interface StageOptions {
   readonly signal: AbortSignal;
 }
 
-/** Why an idle instance cannot be given work at the end of a run. Undefined if it can. */
+/**
+ * The roll call needs each instance to get work at the end of a run. This says why that cannot be
+ * arranged, and is undefined if it can.
+ */
 const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): string | undefined => {
   if (application.worksOnce) return 'its work is done only once';
   if (application.interval > RARE_WORK) return 'its work is too rare';
@@ -109,7 +112,8 @@ export const applicationStage = ({
       const settle = async (): Promise<void> => {
         if (watch.run.begin.jobs) showProgress('waiting for unfinished jobs');
         await settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
-        // The roll call may kill a leader next, which would leave its term without any proof.
+        // The roll call may kill a leader next, so the history must first record that it has led
+        // until now.
         witness.confirmLeaders();
       };
       // The steps aim at whichever key the next holder has, so none is named.

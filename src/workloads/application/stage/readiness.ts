@@ -33,7 +33,10 @@ const RESTING_SHARE = 0.04;
  */
 const ANNOUNCEMENT_LIMIT: Millis = 30_000;
 
-/** `afterTurns` waits for this many intervals between holds, and at least for this time. */
+/**
+ * `afterTurns` gives up after this many intervals between holds, but not before
+ * `LEAST_TIME_FOR_TURNS`.
+ */
 const INTERVALS_FOR_TURNS = 4;
 const LEAST_TIME_FOR_TURNS = 4_000;
 /** Jobs that have piled up during the start are done within this time. */
@@ -59,7 +62,10 @@ export class Readiness {
   readonly #haveWorked = new Set<string>();
   /** When each instance first reached a server. */
   readonly #connectedAt = new Map<string, Nanos>();
-  /** The CPU time of the first holder when it entered. */
+  /**
+   * The CPU time that the first holder had used when it entered, which estimates what a start
+   * costs. Undefined until some instance has entered.
+   */
   #cpuTimeOfStart: Millis | undefined;
 
   constructor(options: ReadinessOptions) {
@@ -84,7 +90,7 @@ export class Readiness {
 
   /**
    * Resolves when these instances are ready.
-   * @param hasLoad the work begins only when all instances are ready
+   * @param hasLoad the work comes from `--load`, which begins only when all instances are ready
    * @throws InfrastructureError if an instance ends, or is not ready in time
    */
   async waitFor(
@@ -102,8 +108,8 @@ export class Readiness {
       await pause(LOOK_INTERVAL, signal);
       const [failure] = contenders.failures;
       if (failure !== undefined) throw new CrashError(`instance ${failure}`, contenders.lastLines);
-      // Normally an idle instance counts as ready only after some instance has worked. But `--load`
-      // begins only when all are ready, so there is no work to wait for then.
+      // Normally an idle instance counts as ready only after some instance has worked. With
+      // `--load`, there is no work to wait for yet.
       const mayBeReady = hasLoad || this.#cpuTimeOfStart !== undefined;
       starting = starting.filter(
         (instance, index) =>

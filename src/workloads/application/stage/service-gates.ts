@@ -38,7 +38,8 @@ const SPARE_LEASE = 0.1;
 const SESSION_SHARE = 0.3;
 /**
  * If a fault has stopped a holder and another instance enters, the steps learn of that only after
- * this time. The first holder is thus resumed later, since a log cannot prove a shorter overlap.
+ * this time. So they resume the first holder later, which makes the overlap long enough for a log
+ * to prove it.
  */
 const OVERLAP_TIME: Millis = 120;
 
@@ -81,7 +82,7 @@ export class ServiceGates implements Disposable {
   readonly #operationByQuery = new Map<number, 'acquire' | 'release'>();
   /** The IDs of the queries whose reply has been delivered. */
   readonly #answered = new Set<number>();
-  /** The keys that a server has created, by their queries, until the reply is delivered. */
+  /** The creation of each key whose reply has not been delivered yet, by the ID of its query. */
   readonly #withheldGrants = new Map<number, EventOf<'change'>>();
 
   constructor(options: ServiceGatesOptions) {
@@ -135,7 +136,6 @@ export class ServiceGates implements Disposable {
     );
   }
 
-  /** Removes the traps of these instances, which lets their queries through. */
   async #lift(instances: readonly string[]): Promise<void> {
     const traps = instances.flatMap((instance) => this.#traps.get(instance) ?? []);
     for (const instance of instances) this.#traps.delete(instance);
@@ -253,8 +253,8 @@ export class ServiceGates implements Disposable {
   }
 
   /**
-   * Shows a query or reply as the start or end of an acquire or a release. An attempt that is
-   * answered counts as refused, until its `enter` follows.
+   * Shows a query or reply as the start or end of an acquire or a release. Every reply to an
+   * attempt is shown as `fail`. If it was a grant, `#entered` shows an `ok` too.
    */
   #showAsOperation(event: EventOf<'request' | 'reply'>): void {
     const { key } = this;
@@ -308,7 +308,8 @@ export class ServiceGates implements Disposable {
 
   /**
    * Stops the holder's processes, unless too little of its lease is left for that.
-   * @returns false if the holder had left before it stood still. Its next hold is tried then.
+   * @returns whether the holder is still inside, stopped or not. If it has left, its next hold is
+   * tried.
    */
   async #detain(instance: string, writer: string, atMost: Millis): Promise<boolean> {
     const { contenders, witness } = this.#options;

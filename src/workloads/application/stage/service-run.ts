@@ -98,8 +98,8 @@ export const openServiceRun = async (
         doing: progress,
       });
       // By default, the steps are about the key that was used most in the preflight. The key of the
-      // first query is certain to be asked for, so it is taken instead if no `--load` asks for the
-      // usual key, or if a step waits for the key to appear on the servers.
+      // first query is certain to be asked for, so it is taken instead if there is no `--load`, or
+      // if a step waits for the key to appear on the servers.
       const needsFirstKey =
         options.load === undefined || story.steps.some(({ when }) => when.on === 'key');
       if (firstKey !== undefined && needsFirstKey) gates.key = firstKey;

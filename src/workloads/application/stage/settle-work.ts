@@ -26,10 +26,7 @@ const LOOK_INTERVAL: Millis = 250;
 interface SettleOptions {
   readonly history: Pick<LiveHistory, 'watch' | 'clock' | 'writer'>;
   readonly contenders: ContenderControl;
-  /**
-   * The run consists of trials. Their jobs are awaited only if a promise forbids losing them, since
-   * nothing reports the unfinished jobs of a trial otherwise.
-   */
+  /** The run consists of trials. */
   readonly isTrial: boolean;
   readonly signal: AbortSignal;
 }
@@ -55,7 +52,8 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
 
 /**
  * Whether a job that has taken effect may yet come again, since its instance never got the answer.
- * A dead worker's job has until its deadline, and a worker that lives gets the time of a back-off.
+ * If the test has made the work fail (`work.failures`), the worker lives, and gets the time of a
+ * back-off to retry. Otherwise the job has until its deadline.
  */
 const mayComeAgain = ({ tries }: QueuedJob, now: Nanos, { work, begin }: RunState): boolean => {
   const unanswered = tries.findLast(({ isUnanswered }) => isUnanswered);
@@ -97,7 +95,8 @@ export const settleWork = async ({
   while (jobsOf(run).some((job) => mayComeAgain(job, clock.now(), run))) {
     await pause(LOOK_INTERVAL, signal);
   }
-  // There is no need to wait for jobs whose loss would not be reported.
+  // There is no need to wait for jobs whose loss would not be reported. Without any promise, a
+  // scenario still reports it, but a trial does not.
   const isLossTolerated = (isTrial || jobs.promise) && !forbidsLoss(jobs.promise);
   // But no promise allows all work to stop, as it does behind the stuck lock of a migration. So the
   // run still waits if no job has been done at all.

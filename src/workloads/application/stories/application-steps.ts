@@ -23,7 +23,10 @@ import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
  * wait for, and the time to prove that a fault has taken effect.
  */
 export const STEP_SLACK = 30_000;
-/** If work is due less often than this, stories avoid waiting for it a third time. */
+/**
+ * If work is due less often than this, stories save time: for example, their recovery waits for no
+ * further hold.
+ */
 export const SHORT_PERIOD = 10_000;
 /**
  * Faults that make instances late begin this long before their timers fire, so that they are proved
@@ -32,9 +35,8 @@ export const SHORT_PERIOD = 10_000;
 const BEFORE_TIMERS = 3_000;
 
 /**
- * How long a holder may be kept inside without a fault. It must leave before its client's timeout,
- * and before its lease ends unless that is renewed. Otherwise the test itself would cause a
- * failure.
+ * How long the test may keep a holder inside. It must leave before its client's timeout, and before
+ * its lease ends unless that is renewed. Otherwise the test itself would cause a failure.
  */
 export const safeHoldTimeOf = (application: Application): number => {
   const { renews, hangsUpAfter = Number.POSITIVE_INFINITY, period } = application;
@@ -163,7 +165,10 @@ export interface AroundFault extends Omit<Outline, 'steps'> {
   readonly headStart?: 'within-lease' | 'to-the-end';
 }
 
-/** Proving and healing a cut would use up a shorter lease. */
+/**
+ * A holder with a shorter lease is not cut off for a head start, since proving and healing the cut
+ * would use the lease up.
+ */
 const LEAST_LEASE_FOR_CUT = 2_000;
 
 /** How long the holder can be cut off without losing its lease. */
@@ -180,8 +185,8 @@ const headStartOf = (application: Application, hasTakenOver: boolean): number =>
 
 /**
  * A story in which a holder is kept inside through a fault, but not beyond its lease. Normally that
- * is the next instance to enter. `holder` has another trigger, for a story that waits for an
- * instance which takes over from a killed one.
+ * is the next instance to enter. A story that first kills a holder passes in `holder` the trigger
+ * that waits for its successor.
  */
 export const faultDuringHold = (
   application: Application,
@@ -217,8 +222,8 @@ export const faultDuringHold = (
 };
 
 /**
- * Steps that wait until just before the next period begins. An instance that is held back for most
- * of a long period might give up, or might not even have started.
+ * Steps that wait until just before the next period begins. If instances were held back any sooner,
+ * they might not have started yet, or might give up during the long wait.
  */
 export const beforeTimers = ({ interval }: Application): Step[] => [
   { name: 'started', when: after(SHORT_PERIOD), let: [] },

@@ -151,7 +151,8 @@ const killHolder: StoryBuilder = (application) => {
       unhealed: true,
     });
   }
-  // The preflight has seen no takeover. This recovery demands one, which turns that into a finding.
+  // The preflight has seen no takeover. This recovery demands one, so that the run reports its
+  // absence as a finding.
   return {
     ...storyOf(application, { steps: [kill], expect }),
     recovery: { grants: 1, within: takeoverLimit, unhealed: true },
@@ -285,7 +286,8 @@ const latency: StoryBuilder = (application) => {
     watchForRival(holdTime),
     LET_OVERLAP_SHOW,
   ];
-  // Work that is done only once must not begin before the links are slow.
+  // Work that is done only once has a single hold, which the steps above could miss while they slow
+  // the links down. So its holder is detained first, and the links are slowed during that hold.
   if (application.worksOnce) {
     return faultDuringHold(application, slow, {
       expect: holds('the lease is longer than the delays'),
@@ -428,7 +430,8 @@ const failover: StoryBuilder = (application, topology) => {
   const isRedlock = topology === 'independent';
   if (!hasFailover(topology) && !isRedlock) return undefined;
   const replicates = hasAbility(topology, 'replication');
-  // A lock that never ends would stay on the replicas for good, if they were cut off during a hold.
+  // If the lock never expires, replication is cut only after a hold has ended. The replicas would
+  // otherwise keep that hold's lock for good.
   const isEndless = application.takeover === null && !application.isLeader;
   const cut: Step = {
     name: 'cut',

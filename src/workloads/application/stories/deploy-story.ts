@@ -70,7 +70,8 @@ export const deployStory = (
   } as const;
   const steps: Step[] = [
     // The next holder gets SIGTERM. Its work lasts for `holdTime` if it is to end within the grace
-    // period, and otherwise until after SIGKILL.
+    // period, and otherwise until after SIGKILL. The step `gone` sends that: healing this fault
+    // waits `exitWithin` for the instance to exit, and then kills it.
     {
       ...onHolder(application, 'sigterm', endsWithinGrace ? holdTime : untilKill + STEP_SLACK),
       inject,

@@ -68,7 +68,7 @@ export const hasApplicationStory = (scenario: Scenario, lock: LockDefinition): b
  * The application's own story, or undefined if the scenario's usual story is to be adapted.
  * @param chosen whether the user has named this built-in scenario, or runs all of them. Undefined
  *   for a scenario that is not built in.
- * @throws UsageError if the application cannot be tested with this scenario
+ * @throws UnfitError if the application cannot be tested with this scenario
  */
 const applicationStoryOf = (
   scenario: Scenario,
@@ -92,9 +92,10 @@ const applicationStoryOf = (
 
 /**
  * Plans a run with the application's own story. That story was written for what the preflight has
- * measured, so it needs no adapter. An application is always expected to show no violation.
+ * measured, so it needs no adapter. An application is expected to show no violation. The story's
+ * own `expect` only serves as the reference, which says how a correct lock would fare.
  * @returns undefined if the scenario's usual story is to be adapted instead
- * @throws UsageError if the application cannot be tested with this scenario
+ * @throws UnfitError if the application cannot be tested with this scenario
  */
 export const planOwnStory = (
   scenario: Scenario,

@@ -33,8 +33,8 @@ export const forSteering = (story: Story, lock: LockProfile): Story => {
 };
 
 /**
- * Lengthens the limits, since the program's own work takes time. The recovery waits for fewer
- * grants, since a few prove as much as many.
+ * Lengthens the limits, since the program's own work takes time. The recovery waits for at most two
+ * grants per contender, since a few prove as much as many.
  * @param holdsOf how many holds a step may have to wait for
  */
 const withTimeForWork = (story: Story, usualHold: Millis, holdsOf: (step: Step) => number): Story =>
@@ -135,9 +135,9 @@ const forUnsteered = (story: Story, { usualHold }: LockProfile): Story => {
 };
 
 /**
- * Adapts a story that sends SIGTERM to a holder. If its work is to end before SIGKILL, it must get
- * that time even if another instance enters. If the work is cut short, the story waits for the next
- * holder instead.
+ * Adapts a story that sends SIGTERM to a holder. If its work is to end before SIGKILL, the holder
+ * gets the time to finish it, even if another instance enters. If the work is cut short, the story
+ * waits for the next holder instead.
  */
 const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readonly Step[] => {
   const sigterm = steps.find((step) => injects(step, 'terminates'));
@@ -185,8 +185,9 @@ const unsteeredTrigger = (step: Step, hasHolder: boolean): Trigger => {
 
 /**
  * A story may end with a step that lets a waiting instance start. Normally the detained holder then
- * keeps the story, and its faults, going. Without that, the faults would be healed before the
- * instance has started. So a step is added that only waits for a holder to leave.
+ * keeps the story, and its faults, going. This program's holder cannot be detained, so the faults
+ * would be healed before the instance has started. An added step prevents that by waiting for a
+ * holder to leave.
  */
 const withTimeToStart = (steps: readonly Step[], usualHold: Millis): readonly Step[] =>
   letsIn(steps.at(-1)) && steps.some(({ detain }) => detain)

@@ -126,8 +126,8 @@ export const waiterStory = (
     ...takeoverSteps(application),
   ];
   // The fault may hit a holder by accident. A waiter may hold another key, or may get this one if
-  // work that the test cannot prolong ends early. The overlap of a paused holder is no bug.
-  // Entering without a place in the queue still is one.
+  // work that the test cannot prolong ends early. An overlap is tolerated then, since a paused
+  // holder cannot avoid it. Entering without a place in the queue is still a bug.
   const mayEndEarly = Number.isFinite(longestHold);
   const mayHitHolder = hasSeveralKeys || mayEndEarly;
   const expect = mayHitHolder

@@ -1,5 +1,6 @@
 /**
- * The moves of a trial for an application that calls the work address.
+ * The moves of a trial for an application that calls the work address. They are called in this
+ * order: `prepare`, `play`, `trapped`, `duringFault`, `afterFault` and `aftermath`.
  *
  * The test cannot tell an instance to take the lock, and can only detain a holder. So each trial
  * begins by detaining the next holder. The victim is that holder, or an instance that waits for it.
@@ -104,9 +105,9 @@ export class ApplicationMoves implements Moves {
       );
     }
     if (requestedLength !== undefined) return;
-    // The holder is let go, unless `prepare` has done that. A victim that releases then needs one
-    // more hold. Any other gets two: a waiter that blocks has sent its queries already, and repeats
-    // them only after its next hold.
+    // The holder is let go, unless `prepare` has done that. In the phase `releasing`, the trial
+    // then waits for one more hold of the victim. In other phases it waits for two, since a waiter
+    // that blocks has sent its queries already, and repeats them only after its next hold.
     if (phase !== 'acquiring') await detainer.release(this.#keptHold);
     await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
   }
@@ -245,8 +246,8 @@ export class ApplicationMoves implements Moves {
       await awaitTwoRenewals(this.#stage, this.#keptHold);
     } else if (isRenewing && hitOneQuery && cast.hasEntry(this.#victim)) {
       // The victim still has its lock, and should renew it again. If it does not, a rival takes
-      // over and is kept inside, which shows how often a holder normally renews. `endWaits` cancels
-      // the wait for that rival.
+      // over and is kept inside, so that the history shows how often a holder normally renews.
+      // `endWaits` cancels the wait for that rival.
       instances.keepEntering(aftermath.patience).catch(() => {});
       await awaitNextRenewal(this.#stage, this.#keptHold);
       cast.endWaits();

@@ -92,8 +92,8 @@ export class Instances {
     // A key that blocks everyone for longer is proof of a bug.
     const proofTime = aftermath.patience + 2 * this.attemptInterval;
     const promptHold = await this.keepEntering(proofTime);
-    // If a suspect key will never go, a short margin is enough. Otherwise an instance may still
-    // take over.
+    // `limit` includes the time that has just been waited. If a suspect key will never go, a short
+    // margin is enough. Otherwise an instance may still take over.
     const limit = suspectKeys.some(staysForGood)
       ? proofTime + nanosToMillis(BUSY_DELAY)
       : Math.max(proofTime, this.patience);

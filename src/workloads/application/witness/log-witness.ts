@@ -57,7 +57,6 @@ export class LogWitness implements Disposable {
    * by the log alone, which reveals work that goes on after its release.
    */
   readonly #logsEndOfWork: boolean;
-  /** When each instance sent its last query. */
   readonly #lastQueryAt = new Map<string, Nanos>();
   /** Instances whose log has said whether they lead. */
   readonly #announced = new Set<string>();
@@ -161,8 +160,9 @@ export class LogWitness implements Disposable {
       if (ownHold) holds.abandon(ownHold);
       holds.enter(instance, key, who, at);
     } else if (ownHold) {
-      // If the lock's queries are not known, the instance's last query is taken for the release.
-      // Its reply, and so this message, may have been delayed.
+      // If the lock's queries are not known, the hold ends with the instance's last query, which is
+      // taken for the release. The message's own time may be too late, since the reply to the
+      // release may have been delayed.
       const releasedAt =
         !locks && type === 'released' ? (this.#lastQueryAt.get(instance) ?? at) : at;
       // A query from before the hold cannot be its release.

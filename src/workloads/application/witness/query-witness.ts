@@ -11,10 +11,7 @@ import { isLockKey, type ServiceLocks } from '../../../model/service.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import type { ServiceHold, ServiceHolds } from './service-holds.ts';
 
-/**
- * A grant may be recorded after its release. So this many releases that found no hold are kept, to
- * be matched with a late grant.
- */
+/** The greatest length of `#earlyReleases`. */
 const RELEASES_REMEMBERED = 200;
 /**
  * A release this soon after an attempt cleans up after that attempt, and does not end an earlier
@@ -61,7 +58,9 @@ export class QueryWitness {
    * servers.
    */
   readonly #votes = new Map<string, readonly Vote[]>();
-  /** Releases that found no hold. The change that granted their key may be written after them. */
+  /**
+   * Releases that found no hold. Their grant may yet be recorded, and is then matched with them.
+   */
   readonly #earlyReleases: EventOf<'request'>[] = [];
   /**
    * Holds during which a connection of their instance closed, so that their release may have failed
@@ -155,8 +154,8 @@ export class QueryWitness {
   }
 
   /**
-   * Whether this vote completes a majority. Attempts may share their value, so each server counts
-   * once, and only until its key goes.
+   * Records the vote, and returns whether it is the one that completes a majority. Several attempts
+   * may use the same value, so each server counts once, and only while it has the key.
    */
   #completesQuorum(vote: Vote, at: Nanos): boolean {
     if (this.#quorum === 1) return true;

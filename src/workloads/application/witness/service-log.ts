@@ -98,7 +98,10 @@ export const recogniseLog = async (
   return reading?.format === 'records' && reading.fieldMaps.length > 0 ? reading : undefined;
 };
 
-/** For example, a line with the time 12:00:00.000 that is read at 14:00:00.005 is 5 ms old. */
+/**
+ * Takes the nearest multiple of `ZONE_STEP` for a difference of time zones. For example, a line
+ * with the time 12:00:00.000 that is read at 14:00:00.005 is 5 ms old.
+ */
 const ageOf = (loggedAt: Millis, wall: Millis): Millis => {
   const difference = wall - loggedAt;
   return Math.max(0, difference - Math.round(difference / ZONE_STEP) * ZONE_STEP);

@@ -105,6 +105,7 @@ export const openWitness = async ({
     logWitness?.poll();
     watch.look();
     // Node.js runs timers before it reads sockets, so a caller's hang-up may still be unread here.
+    // `setImmediate` lets it be read before an overlap is confirmed.
     if (seesEveryEnd) setImmediate(() => isOpen && holds.confirmOverlaps(lookedAt));
   };
   const confirmLeaders = (): void => {

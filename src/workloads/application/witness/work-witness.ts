@@ -111,8 +111,8 @@ export class WorkWitness implements Disposable {
   }
 
   /**
-   * Fails the instance's present work, or keeps its answer from it. Returns undefined if the
-   * instance is not working.
+   * Makes the instance's present work fail. With `status` or `reset`, its later calls for that key
+   * fail too, until the result is disposed of. Returns undefined if the instance is not working.
    */
   readonly fail: FailWork = (instance, how) => {
     const open = this.#options.holds.of(instance);
@@ -170,7 +170,10 @@ export class WorkWitness implements Disposable {
     onChange();
   }
 
-  /** Ends the hold as done, and gives its calls no answer. */
+  /**
+   * Ends the hold as done, but does not tell the caller: `lost-answer` resets its connections, and
+   * `no-answer` leaves them open.
+   */
   #finishUnanswered(hold: ServiceHold, how: 'lost-answer' | 'no-answer'): void {
     const { holds, clock, onChange } = this.#options;
     const isFenced = this.#isStale(hold.key, this.#work.get(hold)?.token);

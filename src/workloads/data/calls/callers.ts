@@ -68,7 +68,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     const { options, signal } = bed;
     const clients = new Clients({ options, shellOf, now: () => bed.now, signal });
     const limit = startLimitOf(options);
-    /** For each instance, its `lifeOf` when it was last seen to be ready. */
+    /** For each instance, how often it had ended (`lifeOf`) when it was last seen to be ready. */
     const readyLives = new Map<string, number>();
     const workerReady = async (worker: string): Promise<void> => {
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
@@ -85,7 +85,8 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         if (bed.workerOf(instance)) return workerReady(instance);
         // There is no port if the user has not used `{listen}`.
         const port = portOf(shellOf(instance));
-        // This is asked again after the port, since the history learns of a crash a moment later.
+        // This is checked both before and after the port is tried, since the history learns of a
+        // crash a moment late.
         const isSameProcess = (): boolean => readyLives.get(instance) === bed.lifeOf(instance);
         if (
           isSameProcess() &&

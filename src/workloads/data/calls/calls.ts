@@ -117,9 +117,15 @@ export class Calls implements Disposable {
   readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
   readonly #endings = new Endings();
   #pair = ONLY_PAIR;
-  /** The calls since the latest preparation share this object. The next one sets its `endedAt`. */
+  /**
+   * The calls since the latest preparation share this object. The next preparation sets its
+   * `endedAt`.
+   */
   #round: { readonly from: Nanos; endedAt?: Nanos } = { from: 0 };
-  /** Set if a call could not be sent, because it lacks a value from its preparation. */
+  /**
+   * Set if a call could not be sent, because it lacks a value from its preparation. `finish` throws
+   * it.
+   */
   #unprepared: PreparationError | undefined;
   /** When the test last let the application go on, after a held query or a fault. */
   #resumedAt: Nanos = 0;
@@ -185,7 +191,8 @@ export class Calls implements Disposable {
   }
 
   /**
-   * Call it when a hold or a fault ends. A job may go on then, long after its call has returned.
+   * Call it when a held query is let through or a fault ends. A job may go on then, long after its
+   * call has returned, so the wait for silence begins anew.
    */
   resume(): void {
     if (this.#bed.workers.length > 0) this.#resumedAt = this.#bed.now;
@@ -226,7 +233,8 @@ export class Calls implements Disposable {
    */
   async begin(step: string, call: PlannedCall, ignored?: string): Promise<AppCall> {
     const instance = this.instanceFor(call.instance);
-    // An instance that is busy with a call has started, and may not answer a test of that.
+    // An instance that is busy with a call is known to have started, and may be unable to answer
+    // the check for readiness.
     if (![...this.#underWay.values()].includes(instance)) await this.caller.ready(instance);
     return this.#launch(step, call, { ignored });
   }
@@ -284,7 +292,7 @@ export class Calls implements Disposable {
         returned = { at: bed.now, reply };
         this.#busyTimes.push({ from, to: returned.at });
         onReturn?.();
-        // After disposal the map is empty, and nothing more is written.
+        // After disposal `#underWay` is empty, so nothing more is written.
         if (this.#underWay.delete(abandoned)) {
           bed.write({ type: 'call', step, copy: instance, state: 'ends' });
         }

@@ -61,7 +61,7 @@ export class DataBed implements AsyncDisposable {
   /** It has the variables of the first instance, and reaches the servers directly. */
   readonly shell: Shell;
   readonly hasSetup: boolean;
-  /** Empty for a single command. */
+  /** Empty if the application is a single command. */
   readonly roles: RoleNames;
   /** The instances of all roles, including the `workers`. */
   readonly instances: readonly string[];
@@ -131,7 +131,7 @@ export class DataBed implements AsyncDisposable {
     });
   }
 
-  /** Call this when the instances have their assignments, which give them their addresses. */
+  /** Call this once the instances have been given their addresses, which the shell needs. */
   static open(options: DataBedOptions): Promise<DataBed> {
     // The shell is for the invariants and the stores, so it bypasses the proxy and all faults.
     return openTogether(
@@ -162,7 +162,7 @@ export class DataBed implements AsyncDisposable {
     return nanosToMillis(this.now - at);
   }
 
-  /** A number that changes whenever the instance has ended, and so must start again. */
+  /** How often the instance has ended. A change in this number shows that it must start again. */
   lifeOf(instance: string): number {
     return this.#ends.get(instance)?.length ?? 0;
   }

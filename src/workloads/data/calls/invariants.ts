@@ -96,7 +96,7 @@ export class Invariants {
   readonly settle: Millis;
   readonly #options: InvariantsOptions;
 
-  /** @throws UsageError if a query has no database */
+  /** @throws UsageError if `--verify-sql` is given, but the test has no SQL database */
   constructor(options: InvariantsOptions) {
     this.#options = options;
     this.settle = options.options.settle ?? DEFAULT_SETTLE;

@@ -56,8 +56,8 @@ export const jobStateIn = (sent: readonly Exchange[], places: readonly CallQuery
   const lastEnqueued = enqueued.at(-1);
   if (!lastEnqueued || workers.length === 0) return 'unknown';
 
-  // A worker may also find work that nobody has enqueued, so the last job must have ended after it
-  // was enqueued.
+  // A worker may also find work that web has not enqueued, so equal counts are not enough. Its last
+  // final write must also come after the last job was enqueued.
   const hasDoneAll = (worker: string): boolean => {
     const finalWrites = finalWritesOf(worker, sent, places);
     return (

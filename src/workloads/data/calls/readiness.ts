@@ -25,8 +25,9 @@ const QUIET_AFTER_START: Millis = 200;
 /** A worker's start is over when no new kind of query has come for this long, and it is idle. */
 const QUIET_AFTER_WORKER_START: Millis = 300;
 /**
- * After this time, a worker that polls without a pause counts as started although it is never idle.
- * So does an idle one that has yet to ask for a job, since it may never talk to a server.
+ * After this long without a new kind of query, two more kinds of worker count as started: one that
+ * polls so fast that it is never idle, and an idle one that has not asked for a job, since it may
+ * never talk to a server.
  */
 const LONGEST_PAUSE_IN_START: Millis = 2_000;
 const HANG_UP_LIMIT: Millis = 1_000;

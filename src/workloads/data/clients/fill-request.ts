@@ -24,8 +24,8 @@ type Escape = (value: string, before: string, after: string) => string;
 const unescaped: Escape = (value) => value;
 
 /**
- * A CSRF token often has a `+`, which would otherwise arrive as a space. A value that is not within
- * a `name=value` stands for whole fields, and has its escapes already.
+ * A CSRF token often has a `+`, which would otherwise arrive as a space. A reference outside any
+ * `name=value`, as in `a=1&${FIELDS}`, stands for whole fields, which are escaped already.
  */
 const inForm: Escape = (value, before, after) => {
   const isInField = before.lastIndexOf('=') > before.lastIndexOf('&') || /^[^&=]*=/.test(after);
@@ -47,7 +47,8 @@ const escapeOfBody = (contentType: string): Escape => {
 };
 
 /**
- * Node sends each character as one byte, so other letters are turned into their bytes in UTF-8.
+ * Node sends each character as one byte, so non-ASCII characters are turned into their bytes in
+ * UTF-8.
  * @throws PreparationError
  */
 const headerValue = (request: string, header: string, value: string): string => {

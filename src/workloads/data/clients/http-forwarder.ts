@@ -31,7 +31,10 @@ interface ForwarderOptions {
   readonly onRequest: (incoming: IncomingMessage, response: ServerResponse) => void;
   /** Is called for each connection that passes unread, with its upgrade request if it has one. */
   readonly onUnread?: (upgrade: RequestHead | undefined) => void;
-  /** A client that sends nothing for this long speaks a protocol in which the server begins. */
+  /**
+   * If a client sends nothing for this long, it is assumed to wait for the server to speak first,
+   * and its connection passes unread.
+   */
   readonly silenceLimit?: Millis;
 }
 
@@ -98,8 +101,9 @@ export class HttpForwarder implements Disposable {
   }
 
   /**
-   * Java's client offers to switch to HTTP/2 with every request. The offer is removed, so that its
-   * requests stay readable. Any other upgrade, such as a WebSocket, passes unread.
+   * Java's client offers to switch to HTTP/2 with every request. Such an offer, or one of TLS, is
+   * removed, so that the requests stay readable. Any other upgrade, such as a WebSocket, passes
+   * unread.
    */
   #upgrade(incoming: IncomingMessage, rest: Buffer): void {
     const client = incoming.socket.pause();

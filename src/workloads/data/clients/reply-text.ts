@@ -7,7 +7,10 @@ import zlib from 'node:zlib';
 import { decodeText } from '../../../model/text-encoding.ts';
 import type { HttpAnswer } from './reply.ts';
 
-/** In bytes. A refusal says so near its start, and a download must not fill the memory. */
+/**
+ * How many bytes of a body are kept. A refusal shows near the start, and a download must not fill
+ * the memory.
+ */
 export const KEPT_BODY = 1_000_000;
 /** A page must name its charset within this many bytes. */
 const START_OF_PAGE = 1_024;
@@ -62,7 +65,8 @@ const textOf = (bytes: Buffer, contentType = ''): string => {
   // Servers often declare a default charset, but send UTF-8. Text in another charset is hardly ever
   // valid UTF-8, so the bytes count for more than the header.
   const isPlainlyUtf8 = isUtf8(bytes) && !isAscii(bytes);
-  // The name `utf-16` leaves the order of the bytes to the byte order mark.
+  // `TextDecoder` takes `utf-16` for little-endian, so a big-endian byte order mark must overrule
+  // the charset.
   const hasBigEndianMark = bytes[0] === 0xfe && bytes[1] === 0xff;
   if (charset === undefined || isPlainlyUtf8 || hasBigEndianMark) return decodeText(bytes);
   try {

@@ -48,7 +48,10 @@ export interface CallReply {
   readonly inFull: string;
   /** The body of the last reply, if that is JSON. It has the user's data, and stays in memory. */
   readonly json?: string;
-  /** The body of a failure, which may have a stack trace. As a function, it cannot be stored. */
+  /**
+   * The body of a failure, which may have a stack trace. It is a function so that it is left out
+   * whenever the reply is stored as JSON.
+   */
   readonly errorBody?: () => string;
   /** Only the reply to a recorded request has this. */
   readonly looks?: ReplyLooks;

@@ -15,7 +15,9 @@ import { KEPT_BODY, replyTextOf } from './reply-text.ts';
  * or compressed in a way that Node lacks.
  */
 export const ASKS_FOR_UNREADABLE = /^(?:accept-encoding|upgrade|http2-settings)$/i;
-/** A user may have copied these headers from another client, whose body they then describe. */
+/**
+ * These headers are dropped, since a user may have copied them from a request with another body.
+ */
 const ABOUT_SENT_BODY = /^(?:content-length|expect)$/i;
 /**
  * A GET or a HEAD goes without these headers, since a 304 has no body for `--refused-if` to match.

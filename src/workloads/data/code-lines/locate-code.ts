@@ -1,4 +1,4 @@
-/** Plans the experiments that give a race its line of code. */
+/** Finds the line of code that sends the query which the proof of a race marks. */
 
 import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
@@ -57,7 +57,7 @@ export const locateCode = async (
   const marked = heldProfile.requests[position];
   if (!marked) return undefined;
   const locate = async (at: CallQuery | undefined): Promise<CodeLocation> => {
-    // A proved race must be reported, even if no further run can start.
+    // Errors are ignored, since a proved race must be reported even if no further run can start.
     const failed =
       at && !signal.aborted
         ? await runFor()

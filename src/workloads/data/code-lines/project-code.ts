@@ -40,8 +40,8 @@ export class ProjectCode {
       });
     }
     if (this.#files.has(path)) return [path];
-    // A frame without a runtime is from a query's comment, where Marginalia puts a slash in front
-    // of a relative path.
+    // A frame without a runtime comes from a comment in the SQL. Marginalia, which writes such
+    // comments for Rails, puts a slash in front of a relative path.
     return this.#endingWith(runtime ? path : path.replace(/^\//, ''));
   }
 

@@ -19,11 +19,14 @@ import { ProjectCode } from './project-code.ts';
 import { locationIn, type Reaction } from './read-location.ts';
 import { holdsAnything, mayBeRetried, mayHaveLeaked } from './recovery.ts';
 
-/** No excerpt is about this step, so no proof has its queries. */
+/**
+ * Labels these calls in the history. No excerpt covers this step, so their queries appear in no
+ * proof.
+ */
 const STEP = 'line-of-code';
 /**
- * How much later than usual an error page may come. A handler that has lost its error never
- * replies.
+ * How much later than usual an error page may come. A handler that does not catch the error may
+ * never reply.
  */
 const LATE_REPLY: Millis = 5_000;
 /** How long to wait for a log after the reply. Nothing shows that none will come. */
@@ -150,7 +153,11 @@ export class QueryFailer {
     return locationIn(await readReaction(), code);
   }
 
-  /** Only another call can show that no lock in the instance's memory has stayed taken. */
+  /**
+   * Whether the run can go on after the failure. It makes further calls, since only they can show
+   * that no lock in the instance's memory has stayed taken, and that the failed connection is back
+   * in its pool.
+   */
   async #hasRecovered(query: QueryToFail, call: AppCall, failed: Exchange): Promise<boolean> {
     const bed = this.#bed;
     const { profile } = query;

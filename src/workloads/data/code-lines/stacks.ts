@@ -47,7 +47,7 @@ const blocksIn = (lines: readonly string[], marker: string): Block[] => {
     if (frame.runtime === 'python') block.frames.unshift(frame);
     else block.frames.push(frame);
     between = [];
-    // Both share one array, so the lines that follow are added to `after` too.
+    // `block.after` and `between` are one array, so the lines that follow are added to both.
     block.after = between;
   }
   return blocks;
@@ -79,7 +79,10 @@ const pythonStack = ([first, ...later]: readonly Block[]): Stack => {
   return stack;
 };
 
-/** The JVM leaves out the outer frames that a cause shares with the exception above it. */
+/**
+ * The whole stack of the block at `index`. The JVM leaves out the outer frames that a cause shares
+ * with the exception above it, so they are copied from there.
+ */
 const stackAt = (blocks: readonly Block[], index: number): Stack => {
   const block = blocks[index];
   if (!block) return [];

@@ -11,7 +11,10 @@ import type { Vocabulary } from './vocabulary.ts';
 const INTO = '->';
 /** The column that has the generated parts of a key's name. */
 export const KEY_ID = 'id';
-/** A key's first part that looks like this is no token, so it stays even if no repeat has it. */
+/**
+ * If the first part of a key's name looks like this, as `cart` does, it is not generated. It is
+ * never replaced by `*`, even if no repeat has it.
+ */
 const NAMESPACE = /^[a-z]{3,}(?:[_.-][a-z]+)*$/;
 
 /** What one playing of some requests has done. */
@@ -22,7 +25,9 @@ export interface Effects {
 }
 
 export interface Leaf {
-  /** The parts of its path for which the pattern has a `*`. */
+  /**
+   * What the stars in its field's path stand for, such as `0` for the first leaf of `lines.*.sku`.
+   */
   readonly index: string;
   readonly value: string | null;
 }
@@ -86,7 +91,10 @@ const leavesByColumn = (values: TableRow, { patternOf }: Vocabulary): Map<string
   return grouped(leaves, ({ column }) => column);
 };
 
-/** The keys of one pattern form a table, and the rest of their names is their id. */
+/**
+ * The keys of one pattern form a table. For example, `cart:7f` becomes the row with the id `7f` in
+ * the table for `cart:*`.
+ */
 const withPattern = (change: RowChange, { patternOf }: Vocabulary): RowChange => {
   const parts = partsOfKey(change.table);
   const patterns = parts.map((part, at) =>

@@ -1,6 +1,7 @@
 /**
  * Finds out where the values of a place come from, which decides what their equality can mean. Two
- * equal tokens are never chance. The ids of two tables often are, and so are two flags.
+ * equal tokens are never chance. But the ids of two tables are often equal by chance, and so are
+ * two flags.
  */
 
 import { type Field, type Groups, type Repeat, splitColumn, valuesIn } from './fields.ts';
@@ -11,7 +12,7 @@ import { hasTime, type Period } from './times.ts';
 const NEIGHBOUR_DISTANCE = 100;
 /**
  * A place counts as generated if it has this many distinct values per repeat. It is below 1 because
- * runs count their ids alike, so a few repeats may share a generated value.
+ * the sequences of different runs give the same ids, so a few repeats may share a generated value.
  */
 const SHARE_OF_NEW_VALUES = 0.75;
 

@@ -14,8 +14,8 @@ export interface Rule {
 export interface PlaceRules {
   ruleOf(field: Field): Rule;
   /**
-   * Whether a renewal always changes the value. It may not if a time has whole seconds, and is
-   * renewed just after the preparation.
+   * Whether a renewal always changes the value. A time in whole seconds may stay the same, if it is
+   * renewed within a second of the preparation that wrote it.
    */
   showsEveryRenewal(field: Field): boolean;
   /** One field of each place that the requests write, and whose values are not compared. */

@@ -67,7 +67,10 @@ const stepOf = ({ leaves, old }: Field): number =>
     ? Number((amountIn(leaves[0]?.value) - amountIn(old?.[0]?.value)).toFixed(4))
     : Number.NaN;
 
-/** Undefined if this reading sees no change in the field, or nothing at all. */
+/**
+ * The text by which the field is compared under this reading. Undefined if there is nothing to
+ * compare: the reading is `none`, it sees no change, or the change is only a renewal.
+ */
 export const read = (field: Field, reading: Reading, now: Period): string | null | undefined => {
   if (reading === 'none' || isRenewal(field, now)) return undefined;
   if (reading === 'step')
@@ -108,8 +111,9 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
   ) {
     return false;
   }
-  // Some repeats only have more values than others. That is tolerated if a single repeat differs in
-  // a change, or if the repeats also differ in their numbers of rows.
+  // Some repeats only have more values than others. For the new values of changed rows, that is
+  // tolerated in a single repeat. For other kinds of row, it is tolerated if the repeats also
+  // differ in their numbers of rows.
   if (field.row.kind === 'changed') return field.part !== 'values' || oddOnes < 2;
   return new Set(group.map((repeat) => rowCountIn(repeat, field))).size > 1;
 };

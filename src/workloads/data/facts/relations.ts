@@ -13,7 +13,7 @@ export interface Relation {
    * - `twins`: for each written value, how often it occurs in its column.
    * - `copy`: the rows that have the same token.
    * - `reference`: the rows to which a number may point. Several tables may fit by chance, and the
-   *   number may be a constant, so one of a place's references is enough.
+   *   number may be a constant, so a trial need keep only one of a column's references.
    * - `renewal`: the rows in which a time has moved with the clock.
    */
   readonly kind: 'twins' | 'copy' | 'reference' | 'renewal';
@@ -28,7 +28,7 @@ export interface Relation {
 /** What the repeats have shown about a field. */
 export interface Knowledge {
   originOf(field: Field): Origin | undefined;
-  /** Whether it is a renewal that could not have gone unseen. */
+  /** Whether the field is a renewal, at a place where every renewal changes the value. */
   isSureRenewal(field: Field): boolean;
   /** A text that is equal for this row in all repeats. */
   describe(row: Row, parts: readonly Field['part'][]): string;
@@ -96,7 +96,10 @@ const linksAmong = (equals: readonly Field[], knowledge: Knowledge): RelationIte
     }));
   });
 
-/** A number that looks like a reference to a new row may just as well be a constant. */
+/**
+ * A number that looks like a reference to a new row may just as well be a constant. So its exact
+ * value is listed as one more `reference` that a trial may keep.
+ */
 const constantsAmong = (generated: readonly Field[], knowledge: Knowledge): RelationItem[] =>
   entriesOf(generated)
     .filter(({ field }) => isWritten(field) && mayBeReference(field))
@@ -154,8 +157,8 @@ export const disputedAmong = (groups: readonly (readonly (readonly Relation[])[]
 
 /**
  * The relations of a sample that do not hold in the trial.
- * @param differing the tables whose rows differ anyway, so that a relation cannot find its rows
- * again
+ * @param differingTables the tables whose rows differ anyway, so that a relation cannot find its
+ * rows again
  */
 export const brokenRelations = (
   sample: readonly Relation[],

@@ -49,7 +49,7 @@ const changesOfTable = ({ table, key, added, removed, references }: TableChanges
       return { table, kind: 'new', id: {}, values: row, ...(isCounted && { idColumn }) };
     }
     updated.add(before);
-    // A document in JSON may have lost a field.
+    // A row that comes from JSON may have lost a column, which counts as a change to null.
     const after = {
       ...Object.fromEntries(Object.keys(before).map((name) => [name, null])),
       ...row,
@@ -63,7 +63,10 @@ const changesOfTable = ({ table, key, added, removed, references }: TableChanges
   return [...written, ...gone].map((change) => (references ? { ...change, references } : change));
 };
 
-/** Drops the changed rows of which no column is left, after some have been taken out. */
+/**
+ * Drops the changed rows that have no changed column left, as after `--ignore` has removed them
+ * all.
+ */
 export const withoutEmpty = (changes: readonly RowChange[]): RowChange[] =>
   changes.filter(({ kind, values }) => kind !== 'changed' || Object.keys(values).length > 0);
 

@@ -10,7 +10,8 @@ const CLOCK_MARGIN: Millis = 60_000;
 const HOUR: Millis = 3_600_000;
 const YEAR_AND_MORE: Millis = 400 * 24 * HOUR;
 /**
- * Makes hours round up from 23 minutes on, instead of 30. Hardly any deadline lies near that point.
+ * Makes hours round up from 23 minutes on, instead of 30. A deadline near the point of rounding
+ * could fall on either side, and one of 23 minutes is much rarer than one of 30.
  */
 const ROUNDING_SHIFT: Millis = 7 * 60_000;
 
@@ -65,7 +66,7 @@ export const amountIn = (value: string | null | undefined): number => {
   return time ? Date.parse(`${time[1]}T${time[2]}Z`) / 1_000 : Number(value || Number.NaN);
 };
 
-/** It also accepts a text around a time of day, as in a date of HTTP. */
+/** Whether the value is a time, or contains a time of day, as the date in an HTTP header does. */
 export const hasTime = (value: string | null, now: Period): boolean =>
   /\d:\d\d:\d\d/.test(value ?? '') || hoursAhead(value, now) !== undefined;
 

@@ -117,8 +117,10 @@ const tryAfterOtherRequests = async (
 };
 
 /**
+ * Returns the requests, with `isIdle` on those that have no effect on the data of `--setup`.
  * @param saved undefined if the data cannot be restored
- * @throws UsageError
+ * @throws UsageError for a request that has no effect, and is of neither kind that may rightly have
+ * none
  */
 export const checkEffects = async (
   learning: Learning,

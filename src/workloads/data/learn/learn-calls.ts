@@ -109,9 +109,9 @@ const hasWorkWithinCalls = async (
 
 /**
  * Work after a reply may begin until `--settle` is over, and waiting that long after each of many
- * requests would be slow. So in a service without background jobs, one wait at the end must
- * show that there is no such work. If there is any, each request is learned again, with its own
- * wait.
+ * requests would be slow. So if the first request has shown neither background nor late work, the
+ * others are learned without that wait, and a single wait follows at the end. If any late work
+ * shows after all, each request is learned again, with its own wait.
  */
 const learnFurtherRequests = async (
   learning: Learning,
@@ -169,8 +169,8 @@ export const withJobs = (
 };
 
 /**
- * Records that the serial check holds so far, and warns about what it ignores. Call it when every
- * request has been sent, since the requests may create tables.
+ * Records that the serial check holds so far, and warns about mistyped values of `--ignore`. Call
+ * it when every request has been sent, since the requests may create tables.
  */
 export const endLearning = async (bed: DataBed, step: string): Promise<void> => {
   if (!bed.options.verifySerial) return;

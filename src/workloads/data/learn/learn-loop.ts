@@ -47,8 +47,8 @@ const NO_LOOP: CallProfile = {
 };
 
 /**
- * The queries with which a round may begin: the earliest ones that recur. The start of a
- * transaction is among them, so that the instance is not held inside a transaction.
+ * The queries with which a round may begin: the earliest ones that recur. A BEGIN counts too, so
+ * that the instance can be held before its transaction rather than inside it.
  */
 const candidatesIn = (sent: readonly Exchange[]): CallQuery[] => {
   // Chatter only sets up or tests a connection, and a burst is traffic that the proxy cannot read.
@@ -67,7 +67,7 @@ interface Loop {
   readonly answers: readonly InvariantAnswer[];
 }
 
-/** The application has no loop that begins with the query tried. The message is a clause on why. */
+/** The query that was tried begins no usable loop. The message says why, as a clause. */
 class NoLoopError extends Error {}
 
 /**
@@ -209,8 +209,9 @@ const invariantsHoldDuringWork = async (bed: DataBed): Promise<boolean> => {
 };
 
 /**
- * An instance that is always at work may meet an invariant only between two rounds. So a failure is
- * recorded together with the answers from there, and the judge weighs them.
+ * An invariant may be true only between two rounds, and so seem to fail on an instance that is
+ * always at work. A failure is therefore recorded together with the answers from between the
+ * rounds, and the judge weighs them.
  */
 const withEvidence = (answer: InvariantAnswer, loop: Loop): InvariantAnswer => {
   if (answer.result === 'holds') return answer;

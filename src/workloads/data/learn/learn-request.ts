@@ -165,8 +165,9 @@ const makeFirstCall = async ({ calls, changes, step }: Learning, index: number) 
 };
 
 /**
- * Saves the data, and learns the request that a run begins with. If that fails or writes nothing
- * while the instances are still loading, both are done again.
+ * Saves the data, and learns the request that a run begins with. If its preparation fails or its
+ * first call writes nothing, and an instance turns out to be still loading, this waits and starts
+ * again.
  * @throws UsageError
  */
 export const learnFirstRequest = async (
@@ -175,7 +176,8 @@ export const learnFirstRequest = async (
   checkSetup: () => Promise<void>,
 ): Promise<{ first: LearnedRequest | undefined; saved: SavedData | StoreError }> => {
   const { bed } = learning;
-  // An application may make its tables when it starts.
+  // An invariant may fail only because the application is still starting, and has yet to make its
+  // tables.
   if (failureAmong(await bed.invariants.ask())) await endOfLoadingAll(bed);
   await checkSetup();
   const attempt = async () => ({

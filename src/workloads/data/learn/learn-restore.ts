@@ -104,7 +104,8 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
 
   // An instance may reserve a block of ids in a table, and keep it in memory. If a restore set that
   // table back, the other instance would get the same block, and one of two racing calls would fail
-  // with a duplicate key. That would hide the race.
+  // with a duplicate key. That would hide the race. So what only the very first call has written is
+  // put back as it was after the warm-up, and later restores leave it alone.
   const warmSignatures = earlier.sent.map(signatureOf);
   const firstOnly = lastingWrites(fresh[0].queries).filter(
     (write) => missingFrom(warmSignatures, [signatureOf(write)]).length > 0,

@@ -79,7 +79,10 @@ const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
     .filter(({ at, reply }) => at < calls.busySince && reply !== undefined)
     .filter((query) => useOf(query) === 'unknown' && !isSqlWork(query));
 
-/** Call it right after `firstCall` has returned. Its work may begin until `--settle` is over. */
+/**
+ * Call it right after `firstCall` has returned. It waits for `--settle`, since the call's late work
+ * may begin at any time until then.
+ */
 export const learnRhythm = async (
   bed: DataBed,
   calls: Calls,

@@ -57,7 +57,7 @@ const purposesIn = (
   };
 };
 
-/** Finds the query by its server, its shape, and its number among such queries of the call. */
+/** Describes the query by its server, its shape, and its number among such queries of the call. */
 const countedPlaceOf = (
   query: Exchange,
   queries: readonly Exchange[],
@@ -106,7 +106,7 @@ const placesOf = (
   const certain = new Set(withoutBackground(queries, background));
   const locks = locksIn(queries);
   const purposeOf = purposesIn(queries, others);
-  // A trap cannot tell the poll that finds a job from the polls before it.
+  // The poll that finds a job gets no place, since a trap cannot tell it from the polls before it.
   const fetchesJob = (query: Exchange): boolean =>
     worker !== undefined && isPollWithWork(query, background);
   const sender = worker && { worker };
@@ -231,6 +231,7 @@ export const queriesOfEveryCall = (
       (mayWrite(query) || useOf(query) === 'commit' || connections.has(query.connection))
     );
   };
-  // This drops the commits of transactions that have lost all their statements.
+  // Without a background to remove, this only drops the commits of transactions whose statements
+  // have all been filtered out.
   return withoutBackground(call.sent.filter(belongs));
 };

@@ -68,8 +68,8 @@ const writesWith = (query: Exchange, sent: readonly Exchange[]): Exchange[] => {
 
 /**
  * Adds the queues to a profile, and marks the places at which a worker only manages a queue. If the
- * workers write no table besides those that they poll, these hold the application's own data, and
- * no SQL statement is marked.
+ * workers write only the tables that they poll, those tables must hold the application's own data
+ * too, so no SQL statement is marked.
  */
 export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallProfile => {
   const keys = keyQueuesIn(evidence);

@@ -17,7 +17,10 @@ const hasHadNoQuery = (bed: DataBed): boolean =>
     bed.sentBy(instance, 0).some(({ node }) => bed.stores.isSqlServer(node)),
   );
 
-/** A setup may go past the proxy, as with `docker compose exec`, so its tables are the evidence. */
+/**
+ * A setup may bypass the proxy, as with `docker compose exec`. So the database counts as untouched
+ * only if it is also empty.
+ */
 const isUntouched = async (bed: DataBed): Promise<boolean> =>
   hasHadNoQuery(bed) && (await bed.stores.sql?.isEmpty().catch(() => false)) === true;
 

@@ -38,7 +38,7 @@ export const topologyOfCases = (
   { on }: DataService,
 ): TopologyKind => {
   const hasFailover = cases.some(({ trial }) => trial.data?.fault === 'failover');
-  // The list is, for example, `['etcd', 'etcd-single']`, or only `['sentinel']`.
+  // The list has the full topology first and the smallest last, as in `['etcd', 'etcd-single']`.
   return topologiesLike(on).at(hasFailover ? 0 : -1) as TopologyKind;
 };
 
@@ -167,8 +167,9 @@ export const effectsIn = (places: readonly CallQuery[]): CallQuery[] =>
   places.filter(({ role }) => role === 'commit' || role === 'statement' || role === 'command');
 
 /**
- * The places at which a call does most harm if it has lost its lock: its effects, and each write
- * that follows a read. Of several writes in a row, the first stands for all.
+ * The places at which a call does most harm if it has lost its lock: its effects, and its writes
+ * within a transaction (the purpose `write`). Of several such writes in a row, the first stands for
+ * all.
  */
 export const stalePlacesIn = ({ requests: places }: CallProfile): CallQuery[] => {
   const effects = effectsIn(places);
@@ -179,9 +180,9 @@ export const stalePlacesIn = ({ requests: places }: CallProfile): CallQuery[] =>
 };
 
 /**
- * The places at which a kill is tried. All statements of a transaction vanish together, so its
- * commit stands for them. A write to a cache gets a kill only if it is the first after an effect,
- * since it may mark that work as done.
+ * The places at which a kill is tried. The writes within a transaction (the purpose `write`) vanish
+ * together, so its commit stands for them. A write to a cache gets a kill only if it is the first
+ * after an effect, since it may mark that work as done.
  */
 export const killPlacesIn = ({ requests }: CallProfile): CallQuery[] => {
   const writes = requests.filter(({ writes, role }) => writes && role !== 'write');

@@ -93,7 +93,10 @@ export type Takeover = (
 export interface FaultPlan {
   /** The trials that the fault needs for an answer. There are none if it does not apply. */
   readonly cases: readonly DataCase[];
-  /** Why the fault is not tried. If it has cases, they count as left without an answer. */
+  /**
+   * Why the fault is not tried. If the plan has cases all the same, they count as trials without an
+   * answer.
+   */
   readonly skipped?: string;
   /** How many places do not get the fault, because there are too many. */
   readonly leftOut?: number;
@@ -162,8 +165,9 @@ const usefulPlacesAmong = (
   job: JobFate | undefined,
 ): readonly CallQuery[] => {
   if (!job || job.doneAfter !== undefined) return places;
-  // Further kills would only wait as long for a job that stays stored. And a queue that does not
-  // recover a job in the middle of its work cannot do worse at its own commands.
+  // The job was not done again in time. If it is still stored, each further kill would only repeat
+  // that long wait. Otherwise only the queue's own commands are left out: a queue that does not
+  // recover a job in the middle of its work cannot do worse there.
   if (fault === 'kill' && job.storedIn) return places.slice(0, 1);
   return places.filter(({ isQueue }, index) => index === 0 || !isQueue);
 };
@@ -191,9 +195,8 @@ const aimsOfInterruption = (fault: DataFault, planning: FaultPlanning): Aim[] =>
 };
 
 /**
- * A queue that takes a job away from a dead worker may take it from a slow one too, which then does
- * it a second time. Queues look for such jobs periodically, so that can take twice the measured
- * time.
+ * A queue that takes a job away from a dead worker may take it from a slow one too, so that the job
+ * is done twice. Queues look for such jobs periodically, so that can take twice the measured time.
  */
 const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { profile, service, worker, job } = planning;
@@ -266,7 +269,7 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
 /**
  * Limits the trials of a fault when several pairs of requests have plans for it. Each gets an equal
  * share of what a single request would get. The faults that mainly take a lease away are slow, so
- * of the pairs that show no lease, only the first gets them.
+ * of the pairs that show no lease, only the first gets a trial of them.
  */
 export const sharedAmong = (
   fault: DataFault,

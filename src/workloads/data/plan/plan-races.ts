@@ -18,7 +18,10 @@ const PLAIN_TIME: Millis = 1_500;
 /** What a round takes beside its calls, for the restore and the checks. */
 export const ROUND_OVERHEAD: Millis = 130;
 const PLAIN_ROUNDS = { least: 3, most: 10 };
-/** Several `--request`s make many pairs, and their held trials find more than plain rounds do. */
+/**
+ * A test of several `--request`s plays fewer rounds, since it has many pairs, and races with a held
+ * query find more.
+ */
 const PLAIN_ROUNDS_OF_PAIR = 2;
 
 /** Two calls begin at once and nothing is held back, as with two `curl` commands. */

@@ -39,8 +39,8 @@ const placesToTime = (
   // A lock of the database (`blocked`) needs no timing, since it ends with its holder's connection.
   const guarded = safePlaces
     .filter(({ keptOut }) => keptOut !== undefined && keptOut !== 'blocked')
-    // The next call may leave out a read or a shared query. A worker's kills are timed by
-    // plan-jobs.ts.
+    // The place must come again in the next call, which is not certain for a read or a shared
+    // query. A worker's kills are timed by plan-jobs.ts.
     .filter(({ at }) => at.role !== 'read' && !at.isShared && !at.worker);
   // These places are preferred, since a kill is tried there anyway.
   const killPlaces = killPlacesIn(profile);
@@ -114,7 +114,6 @@ const takeoverIn = (outcome: TimingOutcome): Takeover => {
   const { keptOut, enteredAfter } = outcome.race;
   // The lock has ended with its holder, so nothing kept the rival out.
   if (keptOut === undefined) return takeoverAfter(0);
-  // The margin is half of the time that a rival gets to notice a free lock.
   return enteredAfter === undefined
     ? { kind: 'never' }
     : takeoverAfter(enteredAfter + RIVAL_DELAY / 2);

@@ -52,11 +52,14 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
 };
 
 /**
- * The position of the write that depends on `read`, within the transaction of `member`.
+ * The position of the write that depends on `read`, within the transaction of `queryInTransaction`.
  *
- * A transaction's writes all take effect at its commit, so no race can come between them. The write
- * that counts is one whose result changes once the read is fresh. A write that a fresh read merely
- * prevents, like an audit entry, must also concern the rival.
+ * A transaction's writes all take effect at its commit, so no race can come between them. If there
+ * are several, it is chosen from the evidence, in this order:
+ * - a write to the table that was read, whose result changes once the read is fresh;
+ * - a write to that table which a fresh read prevents;
+ * - any other write whose result changes. If a fresh read merely prevents it, as with an audit
+ *   entry, the rival must use its table too.
  */
 const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;

@@ -19,7 +19,10 @@ import { hasSameAnswer, type RaceTrace } from './trace.ts';
  */
 export type Dependence = 'conflict' | 'latent' | 'none';
 
-/** The name of an advisory lock is a value, so all of them count as one. */
+/**
+ * All advisory locks count as one, since a lock's name is among the query's values, which are not
+ * compared.
+ */
 const ADVISORY_LOCKS = 'advisory locks';
 
 /**
@@ -50,7 +53,10 @@ const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[
   return traits.takesLock || traits.releasesLock ? [...names, ADVISORY_LOCKS] : names;
 };
 
-/** Two new rows can only collide in a constraint, and that shows in the reply. */
+/**
+ * Whether the query is a plain INSERT. Two of those can collide only in a constraint, and that
+ * shows in the reply.
+ */
 export const onlyAdds = ({ traits }: Exchange): boolean =>
   traits.verb === 'INSERT' && !traits.hasSubquery && !traits.updatesOnConflict;
 
@@ -126,7 +132,7 @@ export const dependenceAt = (
   if (!isPlainRead(query)) return ofWriteOrLock(query, trace);
   // The answer at a shared place may belong to a background job.
   const isUnchanged = !place.isShared && hasSameAnswer(position, trace, undisturbed);
-  // Another answer is no conflict unless the rival wrote that data. An answer may also vary by
+  // A changed answer is no conflict unless the rival wrote that data. An answer may also vary by
   // itself, as the id of a new row does.
   if (!isUnchanged && meets(query, visibleWritesIn(trace), trace)) return 'conflict';
   return mayFixSnapshot(query, trace) ? 'latent' : 'none';

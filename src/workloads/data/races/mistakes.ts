@@ -16,7 +16,10 @@ export interface RaceMistake {
   /** The race just before its window, which must not show the harm. */
   readonly control: DataCase;
   readonly harm: readonly string[];
-  /** The walks of jobs cannot replace it, so it can be reported before they are played. */
+  /**
+   * No window from a worker's walk can replace this one as the proof, so it can be reported before
+   * those walks are played.
+   */
   readonly isFinal: boolean;
 }
 

@@ -28,7 +28,10 @@ export interface PairRacesOptions {
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
 }
 
-/** Lets our tests show that the walks miss nothing. */
+/**
+ * Holds a call at every query, so that our own tests can show that the walks skip nothing that
+ * matters.
+ */
 const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'every-query';
 
 /**

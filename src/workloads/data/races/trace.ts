@@ -13,7 +13,8 @@ import { workerOf } from '../../../model/workers.ts';
 
 export interface RaceTrace {
   /**
-   * Identifies the run. Answers are numbered in each run, so only those of one run can be compared.
+   * Identifies the run. An answer is recorded as a number that means something only within its run,
+   * so answers of two runs cannot be compared.
    */
   readonly run: symbol;
   /** What the held role has sent for the held call. */
@@ -58,7 +59,8 @@ export const traceOf = (
   if (!held || !profile || (isOneInstance && !calls.areToldApart)) return undefined;
   const worker = workerOf(roles, held.by);
   const own = first.filter(({ by }) => workerOf(roles, by) === worker);
-  // A trap counts in each instance, and the jobs of one call may have gone to several.
+  // The jobs of one call may have gone to both instances. A trap counts the queries of one instance
+  // only, so each is searched by itself, beginning with the held one.
   const byInstance = [
     own.filter(({ by }) => by === held.by),
     own.filter(({ by }) => by !== held.by),

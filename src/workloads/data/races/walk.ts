@@ -22,7 +22,10 @@ interface WalkOptions {
   readonly stops: readonly Stop[];
   /** The latest outcome of each trial, by its name. It grows during the search. */
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
-  /** The places after which the rival gets in, whatever the races show. */
+  /**
+   * The places that count as a conflict whatever the races show, so that the rival is always let in
+   * just after them.
+   */
   readonly conflicts: readonly CallQuery[];
 }
 
@@ -125,7 +128,8 @@ export class Walk {
 
   /** The races that are known to be needed, in the order in which they are played. */
   get races(): DataCase[] {
-    // Most races show at a commit, and a long call would take minutes to walk that far.
+    // Commits are raced early, since most bugs show there, and the walk along a long call would
+    // take minutes to reach them.
     const commits = this.stops.flatMap(({ place }, stop) => (isSqlCommit(place) ? stop : []));
     const needed = new Set([
       this.#lastWrite,

@@ -44,13 +44,13 @@ const failedToHold = (walk: Played, stop: number): boolean => {
   );
 };
 
-/** Each two neighbours among the races with an answer. */
+/** Pairs each race that has an answer with the next such race. */
 const neighboursOf = (walk: Played): { before: HarmAtStop; after: HarmAtStop }[] => {
   const harms = walk.stops.flatMap((_, stop) => {
     const harm = harmIn(walk.outcomeAt(stop));
     return harm && !failedToHold(walk, stop) ? { stop, harm } : [];
   });
-  // A rival that comes after the last query makes a serial order.
+  // A rival that comes after the last query makes a serial order, which does no harm.
   const serialOrder = { stop: walk.stops.length, harm: [] };
   return harms.map((before, index) => ({ before, after: harms[index + 1] ?? serialOrder }));
 };

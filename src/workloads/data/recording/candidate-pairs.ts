@@ -112,8 +112,9 @@ const scoreOf = (one: Variant, other: Variant, variants: readonly Variant[]): nu
 };
 
 /**
- * A group is also paired with itself, since its requests may come from two users. The refused
- * requests of its route are candidates too, because they may only have come too late.
+ * Lists the candidates for each two groups, the likeliest races first. A group is also paired with
+ * itself, since its requests may come from two users. Refused requests of its route are candidates
+ * too, because they may only have come too late.
  */
 export const candidatesAmong = (
   replayed: readonly ReplayedGroup[],

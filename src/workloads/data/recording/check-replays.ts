@@ -35,7 +35,10 @@ interface Attempt extends RequestOnData {
 const writesOfJob = ({ queries, returnedAt }: Replay): Exchange[] =>
   lastingWrites(queries).filter((write) => isOfJob(write, returnedAt));
 
-/** A thread that a request starts may outrun its reply, so a single replay may not show it. */
+/**
+ * Whether one of the replay's writes has ever ended after the reply. A thread that the request
+ * starts may sometimes finish before the reply, so the recorded requests are searched too.
+ */
 const hasLateWrite = (group: Group, replay: Replay): boolean => {
   const shapes = lastingWrites(replay.queries).map(({ shape }) => shape);
   return [...group, { sent: replay.queries, repliedAt: replay.returnedAt }].some(
@@ -164,7 +167,8 @@ export class ReplayCheck {
       this.#whyBroken(attempt, withoutMissing)
     )
       return usual;
-    // If a restore set such a table back, both instances would get the same block.
+    // The other instance is tried with these tables left out of every restore, since both would
+    // otherwise get the same block of ids. They stay `remembered` if its replay works.
     const { remembered } = replayer;
     const ofReplays = [...this.#attempts.values()].flatMap(({ replay }) => replay.tables);
     replayer.remembered = [...remembered, ...missing.filter((name) => !ofReplays.includes(name))];
@@ -191,8 +195,8 @@ export class ReplayCheck {
   }
 
   /**
-   * If the replay is broken, this tries the last request of the group. That one has the youngest
-   * token, and its session has not been replaced.
+   * If the replay is broken, this tries the last request of the group. That one has the newest
+   * login token, and its session has not been replaced.
    */
   async #learnAny(group: Group, attempt: Attempt): Promise<Variant | RouteLeftOut> {
     const result = await this.#learn(group, attempt);

@@ -35,8 +35,9 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
   const hasCommonRow = [...writer.oldRows].some(
     ([row, table]) => written.includes(table) && alone.oldRows.has(row),
   );
-  // Replays one after the other cannot show what is there only between two commits, or who waits
-  // for whose lock. So both count as an influence.
+  // Replays one after the other cannot show a state that exists only between two commits, or a wait
+  // for a lock. So a table counts as affected if the writer changes it in several commits, or if
+  // both requests lock its rows.
   const isWrittenInSteps = (name: string): boolean =>
     new Set(
       writes

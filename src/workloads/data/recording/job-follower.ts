@@ -48,7 +48,7 @@ export class JobFollower {
     };
   }
 
-  /** Watches the idle instances first. */
+  /** Watches the idle instances for a while, to learn their background. */
   static async start(bed: DataBed): Promise<JobFollower> {
     const from = bed.now;
     await pause(
@@ -66,7 +66,8 @@ export class JobFollower {
     const own = withoutBackground(sent, this.background);
     if (own.some((query) => bed.isPending(query))) return false;
     const lastAt = own.reduce((last, { at, reply }) => Math.max(last, reply?.at ?? at), repliedAt);
-    // A queue is empty once a poll has found nothing in it.
+    // A write to something that idle instances poll may have enqueued a job. So the wait goes on
+    // until that has been polled again, after the last query of the request and its jobs.
     const polledSince = sent.filter(({ at }) => at > lastAt).flatMap(namesIn);
     const mayHaveJob = (name: string): boolean =>
       this.#polled.has(name) && !polledSince.includes(name);

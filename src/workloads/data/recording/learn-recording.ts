@@ -29,7 +29,8 @@ import { Replayer, type Variant } from './replayer.ts';
 class BrokenInTurnError extends Error {}
 
 /**
- * The profile if no request can be replayed. The test then still gives an answer, which lists them.
+ * The profile if no request can be replayed. The test then still gives an answer, which lists the
+ * requests whose replay is broken.
  */
 const WITHOUT_REQUESTS: CallProfile = {
   requests: [],

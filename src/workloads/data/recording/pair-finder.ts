@@ -1,8 +1,8 @@
 /**
  * Finds the data on which two recorded requests can meet. A client pays for an order, and later
- * cancels it. The payment is refused on the data of the cancellation, but the cancellation works on
- * the data of the payment, so the two are raced there. The payment is then the *host*, and the
- * cancellation is the *guest*.
+ * cancels it. The payment is refused on the state just before the cancellation, but the
+ * cancellation works on the state just before the payment, so the two are raced there. The payment
+ * is then the *host*, and the cancellation is the *guest*.
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
@@ -125,10 +125,14 @@ export class PairFinder {
     }
   }
 
-  /** Call it when the writer has just been replayed. */
+  /**
+   * Call it when the writer has just been replayed, since the other request is sent on the data
+   * that it has left.
+   */
   async #mayInfluence(writer: Working, other: Working): Promise<boolean> {
     const after = await this.#replayer.sendNext(other);
-    // One page view is raced with every request, and stands for the routine writes of all others.
+    // The writer's routine writes do not count here. They are covered by one page view, which is
+    // raced with every request.
     const routine = this.#plan.sideWritesOf(writer.variant);
     this.#views ??= await this.#findViews();
     return mayInfluence({

@@ -19,7 +19,8 @@ export class RacePlan {
   /** @param recorded a variant for each group of recorded requests */
   constructor(recorded: readonly Variant[]) {
     this.#routine = routineWritesOf(recorded);
-    // Two groups may differ only because the first of them has met a cold instance.
+    // A variant with the same queries as a known one is dropped. Their groups may have differed
+    // only because one was recorded on a cold instance.
     const queriesOf = ({ profile }: Variant): string[] => [
       ...new Set(profile.first),
       ...new Set(profile.second),
@@ -34,8 +35,8 @@ export class RacePlan {
 
   /**
    * The pairs in the order of their races. The first variant of every route comes before any
-   * further variant. Among those, a route comes late if it writes only what most others write too,
-   * such as a session, because it seldom has a race that matters.
+   * further variant. Among the first variants, a route comes late if it writes only what most
+   * others write too, such as a session, because it seldom has a race that matters.
    */
   get pairs(): RecordedPair[] {
     const isCommon = (shape: string): boolean =>

@@ -24,7 +24,7 @@ import { writtenIn } from './written-names.ts';
 
 const LINES_OF_FAILED_CLIENT = 15;
 
-/** The way to the user. What is said here is stored nowhere. */
+/** The user's terminal. What is printed here is stored nowhere. */
 export interface RecordingTerminal {
   say(line: string): void;
   /** Shows the address, and resolves when the user has finished. */
@@ -177,7 +177,8 @@ class Recorder {
 
 /**
  * Call it when all instances are ready.
- * @throws UsageError if the data cannot be saved, the client sends nothing, or it passes a limit
+ * @throws UsageError if the data cannot be saved, the client sends nothing, or the recording
+ * exceeds a limit
  */
 export const recordClient = async (
   bed: DataBed,

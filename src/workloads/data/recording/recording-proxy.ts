@@ -22,8 +22,8 @@ import { TurnQueue } from './turn-queue.ts';
 /** A request keeps others waiting for at most this long, even if its instance is busy. */
 const LONGEST_TURN: Millis = 2_000;
 /**
- * Until then, the proxy does not check whether the instance is idle. That takes time, and most
- * replies come sooner.
+ * The proxy checks whether the instance is idle only once a request has taken this long. That check
+ * takes time, and most replies come sooner.
  */
 const PROMPT_REPLY: Millis = 50;
 
@@ -136,7 +136,8 @@ export class RecordingProxy implements AsyncDisposable {
       size += bytes.length;
       if (size <= LARGEST_BODY) chunks.push(bytes);
     });
-    // A page asks for hundreds of files at once, and the data cannot change between two of them.
+    // A page asks for hundreds of files at once. So a safe request that directly follows another
+    // turn reuses the latest saved data, instead of saving it again.
     const isOneOfMany = isSafe && this.#turns.isTaken;
     using turn = await this.#turns.take();
     const before = isOneOfMany ? this.#saved : await this.#save();

@@ -84,7 +84,8 @@ export class Recordings {
     await endOfLoadingAll(bed);
     using _ = await this.#turns.take();
     const recording = this.#usable;
-    // With `--record`, the client is a person, who is not asked to record again for the sessions.
+    // Sessions in an instance's memory cannot be restored, so they need a new recording. But with
+    // `--record` the client is a person, who is not asked to record again.
     if (recording && (!needsSessions || bed.options.record)) {
       await bed.stores.advanceGenerators(recording.generators);
       await bed.stores.restore(recording.end);

@@ -29,7 +29,10 @@ export interface Replay extends FinishedCall, Activity {
 interface SendAloneOptions extends PlannedCall {
   readonly step: string;
   readonly request: RecordedRequest;
-  /** A state that is nearly the same as the current data, which saves time. */
+  /**
+   * Saved data that is nearly the same as the current data. Saving the current data is quicker with
+   * it as a base.
+   */
   readonly state: SavedData;
   /** Runs when the reply has come. */
   readonly afterReply?: ((call: AppCall) => Promise<void>) | undefined;

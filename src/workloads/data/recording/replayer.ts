@@ -175,7 +175,7 @@ export class Replayer {
     });
   }
 
-  /** The second instance is cold, so it gets a second chance. */
+  /** The second instance may still be cold, so a broken replay on it is tried once more. */
   async #worksOnOtherInstance(sending: RequestOnData, usual: Expectation): Promise<boolean> {
     const works = async (): Promise<boolean> =>
       this.whyBroken(sending, await this.replay(sending, RIVAL), usual) === undefined;

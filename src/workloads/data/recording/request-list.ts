@@ -15,8 +15,9 @@ const MOST_BYTES = 250_000_000;
 const MOST_REQUESTS = 10_000;
 const MOST_ROUTES = 200;
 /**
- * The thousandth request of one kind adds nothing. So a request stays only if it is among the first
- * of its kind, or near such a request, with which it may share its data.
+ * Requests of one `kind` have the same route, status and queries, so the thousandth adds nothing.
+ * So a request stays only if it is among the first of its kind, or near such a request, with which
+ * it may share its data.
  */
 const FIRST_OF_KIND = 5;
 const NEIGHBOURS = 20;
@@ -31,7 +32,6 @@ const checkLimit = (count: number, limit: number, unit: string): void => {
   );
 };
 
-/** Adds one, and returns the number before that. */
 const postIncrement = (counts: Map<string, number>, name: string): number => {
   const count = counts.get(name) ?? 0;
   counts.set(name, count + 1);

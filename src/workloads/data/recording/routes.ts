@@ -39,7 +39,10 @@ const operationIn = (body: Buffer): string | undefined => {
   return OPERATIONS.map((pattern) => pattern.exec(text)?.[1]).find(Boolean);
 };
 
-/** What two requests have in common if they work on the same rows. */
+/**
+ * The segments of a request's path, and the ids in the rows that it has changed. Two requests that
+ * work on the same rows share some of these.
+ */
 export const idsOf = (url: string, changes: readonly TableChanges[]): Set<string> => {
   const ofRows = changes.flatMap(({ key, references = {}, added, removed }) =>
     [...added, ...removed]
@@ -66,8 +69,9 @@ export class RouteNamer {
   }
 
   /**
-   * A stem is an id by its form, or because a row has that value. A plain word such as `admin` may
-   * be stored by chance, so it must also follow the name of a collection, such as `users`.
+   * A stem, which is a segment of the path without its file extension, is an id by its form, or
+   * because a row has that value. A plain word such as `admin` may be stored by chance, so it must
+   * also follow the name of a collection, such as `users`.
    */
   #isId(stem: string, previous: string): boolean {
     if (FORMS_OF_IDS.some((form) => form.test(stem))) return true;
@@ -105,7 +109,8 @@ export class RouteNamer {
 }
 
 /**
- * Whether a redirect has this pattern. A part with a digit or a capital may be a generated code.
+ * Whether a redirect has this pattern. Two segments also match if each has a digit or a capital,
+ * since they may be generated codes.
  */
 export const leadsTo = (location: string | undefined, pattern: string | undefined): boolean => {
   if (location === undefined || pattern === undefined) return location === pattern;

@@ -30,7 +30,10 @@ const keepsChanging = (habit: Habit, valueIn: (change: RowChange) => unknown): b
   return habit.length > 1 && habit.flat().some((change) => !earlier.has(valueIn(change)));
 };
 
-/** A new or removed row is a job's if it has the job's values, wherever those stay the same. */
+/**
+ * Leaves out a new or removed row if it matches a job's rows in every column whose values stay the
+ * same from watch to watch.
+ */
 const withoutRowsOf = (habit: Habit) => {
   const seen = habit.flat();
   const steadyColumns = Object.keys(seen[0]?.values ?? {})

@@ -124,7 +124,10 @@ export class ComparedData {
     return !stores.sql && stores.unreadableServers.length === 0 && !ignoresPartOfState;
   }
 
-  /** If the user has a check of their own, that says what a fault must not do to Redis. */
+  /**
+   * Keys are not compared after a fault if the user has a check of their own, since that check
+   * defines what a fault must not do to Redis.
+   */
   get comparesKeysAfterFaults(): boolean {
     const { options } = this.#options;
     return this.areKeysData && !hasOtherCheck(options);
@@ -154,7 +157,8 @@ export class ComparedData {
         });
     const { end, output } = await run(`exec 2>/dev/null\n${command}`);
     if (end !== 0) {
-      // It runs once more, to show its messages without its data.
+      // The first try has discarded stderr. So the command runs again with only stderr kept, to
+      // show its error without the user's data.
       const { output: messages } = await run(`exec >/dev/null\n${command}`);
       throw new StateError(`--state failed (${readExit({ end, output: messages }).output})`);
     }

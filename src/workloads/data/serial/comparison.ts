@@ -90,8 +90,8 @@ export const mismatchOf = (
     return undefined;
   }
   // The number of effects counts first, so that a failed call that has written is compared with an
-  // order in which it takes part. Then the paths count: if the calls decide alike in some order,
-  // the difference from that order is what the race has spoiled.
+  // order in which it takes part. Next, an order is preferred in which the calls made the same
+  // writes as in the trial, since the difference from that order is what the race has spoiled.
   const [closest] = candidates.toSorted(
     (one, other) =>
       one.missingEffects - other.missingEffects ||

@@ -141,7 +141,10 @@ const countLine = ({ table, kind }: RowChange, inTurn: number, atOnce: number): 
   return { ...subjectOf(table), inTurn: plural(inTurn, unit), atOnce: plural(atOnce, unit) };
 };
 
-/** `context` has the tables with as many new or removed rows in both experiments. */
+/**
+ * Returns the lines that differ, and as `context` the counts of new or removed rows that are the
+ * same in both experiments.
+ */
 const linesOf = (inTurn: Result, atOnce: Result, showsValues: boolean) => {
   const partOf = ({ table, kind }: RowChange): string => `${table} ${kind}`;
   const differing: Line[] = [];

@@ -58,7 +58,10 @@ interface Draw {
   readonly counters: readonly Cell[];
 }
 
-/** A counter keeps either the last number that it has given, or the next. */
+/**
+ * Whether the counter has moved past all of these numbers. It stores either the last number that it
+ * has given out, or the next one (a `lead` of 1).
+ */
 const hasGiven = ({ value, old }: Cell, numbers: readonly number[]): boolean =>
   [0, 1].some((lead) =>
     numbers.every((number) => number + lead > Number(old ?? 0) && number + lead <= Number(value)),
@@ -97,8 +100,8 @@ const listsOf = (numbers: readonly number[], trial: Result): Column[] =>
   });
 
 /**
- * The keys from which a call has drawn a number, which it need not have stored, like a fencing
- * token.
+ * The keys from which a call has drawn a number with INCR. It need not have stored that number,
+ * which may be a fencing token.
  */
 const countersOf = ({ increments = [] }: ObservedCall, trial: Result): Column[] =>
   cellsOf(trial)

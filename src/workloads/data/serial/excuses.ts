@@ -24,7 +24,10 @@ export type Excuse =
   | { readonly kind: 'added-rows'; readonly call: ObservedCall };
 
 interface Blur {
-  /** Of each value in these columns, only the number of its equals is left. */
+  /**
+   * Each value in these columns is replaced by how often it occurs there, so that only duplicates
+   * still show.
+   */
   readonly columns: ReadonlySet<string>;
   /** In these tables, it does not matter which old row has changed. */
   readonly pools: readonly string[];

@@ -10,7 +10,10 @@ import { columnsOf, type RowChange, tablesOf } from '../facts/row-changes.ts';
 import type { Result } from './comparison.ts';
 import { nameOfColumn } from './drawn-numbers.ts';
 
-/** What made the row free, such as a `user_id` of null. */
+/**
+ * The old values of the columns that have changed. They are what made the row free, such as a
+ * `user_id` of null.
+ */
 const stateOf = ({ kind, values, before = {} }: RowChange): string =>
   kind === 'removed' ? kind : textOfRow(columnsOf(before, (column) => column in values));
 
@@ -49,7 +52,9 @@ const copiesFrom = (pool: string, results: readonly Result[]): string[] => {
 };
 
 export interface FreeRows {
-  /** The tables in which both results have taken as many rows, all from the same state. */
+  /**
+   * The tables in which both results have taken the same number of rows, all from the same state.
+   */
   readonly pools: readonly string[];
   /** The columns that say which row was taken. */
   readonly columns: readonly string[];

@@ -1,4 +1,7 @@
-/** Turns the changed keys of Redis into row changes, without the keys of locks and queues. */
+/**
+ * Turns the changed keys of Redis into row changes, and finds the keys of queues and heartbeats,
+ * which are not compared.
+ */
 
 import { mayWrite } from '../../../history/call-effects.ts';
 import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
@@ -10,7 +13,10 @@ import { keyFamilyOf } from '../../../model/trap.ts';
 import type { RowChange } from '../facts/row-changes.ts';
 import { namesIn } from '../learn/data-access.ts';
 
-/** A script of a library such as BullMQ names at least this many keys with its queue's prefix. */
+/**
+ * If one query names this many keys with a queue's prefix, as a script of BullMQ does, all keys
+ * with that prefix are taken for the library's.
+ */
 const KEYS_OF_LIBRARY = 3;
 
 /**

@@ -98,7 +98,8 @@ const asRefused = (call: ObservedCall): ObservedCall => ({
 });
 
 /**
- * Returns two functions that correct the outcome of a call: one for samples, and one for trials.
+ * Returns two functions that correct the outcome of a call: `inTurn` for samples, and `atOnce` for
+ * trials.
  * @param isOneRequest both sides send the same request
  */
 export const refusalsLearnedFrom = (samples: readonly Observation[], isOneRequest: boolean) => {

@@ -1,4 +1,8 @@
-/** Derives from the samples of one pair of requests what its trials are compared with. */
+/**
+ * Derives from the samples of one pair of requests what its trials are compared with. It corrects
+ * which replies count as refusals, leaves out the writes of background jobs and locks, and keeps
+ * the facts on which the repeats of an order agree.
+ */
 
 import type { Pair } from '../../../model/app-request.ts';
 import { coversKey, isKeyName, KEY_PREFIX } from '../../../model/data-names.ts';
@@ -17,14 +21,17 @@ import { refusalsLearnedFrom } from './learned-refusals.ts';
 import type { Observation, ObservedCall, SerialOrder } from './observation.ts';
 import { isReplyTable, rowsOfReplies } from './reply-rows.ts';
 
-/** The name of an `Irregularity` that concerns no table. */
+/** Stands in for a table's name if it is the outcomes of the calls that are irregular. */
 export const THE_REPLIES = 'the replies';
 
 /**
  * A key that lives at most this long, such as that of a rate limit, may expire during any trial.
  */
 const BRIEF_LIFE: Millis = 10_000;
-/** A larger table has bulk data, which would only slow every comparison down. */
+/**
+ * If a preparation adds more rows to a table, they are bulk data, and would only slow every
+ * comparison down.
+ */
 const MOST_PREPARED_ROWS = 200;
 
 export interface Sample {
@@ -39,7 +46,7 @@ export interface Irregularity {
   /** A table, or `THE_REPLIES`. */
   readonly what: string;
   readonly order: SerialOrder;
-  /** A single odd sample may be the work of a rare background job. */
+  /** How many samples differ from the most frequent result. */
   readonly oddSamples: number;
 }
 
@@ -61,7 +68,6 @@ interface Setting {
   period(): Period;
 }
 
-/** What is known about one pair of requests. */
 export interface Reference {
   /** The results of whole calls one after the other. */
   readonly serial: readonly Result[];

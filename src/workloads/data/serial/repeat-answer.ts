@@ -100,7 +100,8 @@ export const withRepeat = (
 ): SerialAnswer | undefined => {
   const { repeat, trial, hasFailedInvariant, options } = evidence;
   const haveRowsDiffered = serial?.tables?.some((table) => table !== WORK_NODE) === true;
-  // Two requests that break the rows have a cause which an idempotency key would not mend.
+  // If overlapping requests have also broken the rows, the repeat is not reported. They have a bug
+  // that an idempotency key would not mend.
   const areRowsBroken = hasFailedInvariant || (serial?.result === 'broken' && haveRowsDiffered);
   if (areRowsBroken && !interruptsCall(trial.fault)) return serial;
 

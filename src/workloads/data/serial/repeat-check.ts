@@ -27,11 +27,13 @@ import {
 
 /** A work call that depends on chance will very likely show in one of this many samples. */
 const LEAST_SAMPLES = 6;
-/** Data that guards a call, such as a marker with a time to live, may expire in a longer trial. */
+/**
+ * A trial of at least this length also gets a serial order with a pause. Data that guards a call,
+ * such as a marker with a time to live, may have expired during it.
+ */
 const SHORT_TRIAL: Millis = 1_000;
 const LONGEST_PAUSE: Millis = 30_000;
 
-/** A trial whose calls are over. */
 export interface CountedTrial {
   readonly pair: Pair;
   readonly fault: DataFault;
@@ -64,9 +66,9 @@ export class RepeatCheck {
   }
 
   /**
-   * Leaves out the routes that idle instances call too. If the user has stated a promise, and the
-   * application only ever reads from the work address, then those calls are its work, as in
-   * `GET $WORK_URL/order-7`.
+   * Leaves out the routes that idle instances call too. Reads usually have no effect. But if the
+   * user has made a promise with `--delivery`, and the application only ever reads from the work
+   * address, then those reads are its work, as in `GET $WORK_URL/order-7`.
    */
   #countedCallsOf({ workCalls = [] }: Observation): WorkCall[] {
     const { delivery, call } = this.#options;

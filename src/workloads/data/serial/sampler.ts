@@ -33,7 +33,10 @@ export interface Effort {
   readonly samples?: number;
   /** The pause within each serial order. */
   readonly pauseFor?: Millis;
-  /** A time in which a job that has hit two trials must come again. */
+  /**
+   * How long to watch for a rare background job. If one has hit two trials, it should come again
+   * within the time between them.
+   */
   readonly period?: Millis;
 }
 
@@ -122,13 +125,17 @@ export class Sampler {
     }
   }
 
-  /** The first orders of a pair show what varies. Others are repeated only if a trial differs. */
+  /**
+   * Plays each order of these calls that has no sample yet. Before the first trial of a pair it
+   * plays them twice, to learn which values vary.
+   */
   async prepare(calls: readonly PlannedCall[], isFirstTrial: boolean): Promise<void> {
     const { requests, samples } = this.#options;
     while (this.#jobTime > 0 && samples.watches < SAMPLES_OF_ORDER) {
       await this.#watchJobs(this.#jobTime);
     }
-    // It seldom matters which instance gets an HTTP request. If it does, the experiments show that.
+    // An HTTP request goes to its side's usual home, since the instance seldom matters. If it does,
+    // the experiments show that.
     const orders = this.#ordersOf(
       calls.map(({ side, instance }) => ({
         side,
@@ -167,7 +174,7 @@ export class Sampler {
 
   /**
    * Adds samples until they explain how the trial has ended, or no experiment is left.
-   * @param remaining compares the trial with the samples so far
+   * @param remainingMismatch compares the trial with the samples so far
    */
   async experiment(
     mismatch: Mismatch,

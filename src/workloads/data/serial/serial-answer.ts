@@ -42,7 +42,7 @@ export interface SerialAnswer extends InvariantReading {
   readonly harm?: readonly string[];
   /** What differs from each serial order whose replies fit. */
   readonly harmByOrder?: readonly (readonly string[])[];
-  /** What ends otherwise if the second call comes first. */
+  /** The data whose final state depends on which call comes first. */
   readonly dependentData?: readonly string[];
   /** The tables that differ. */
   readonly tables?: readonly string[];
@@ -52,14 +52,13 @@ export interface SerialAnswer extends InvariantReading {
   readonly mayBeChance?: true;
   /** A difference that proves no bug. */
   readonly warning?: Warning;
-  /** A call to the work address has taken effect again, which is a bug, or else only a warning. */
+  /** A repeated call to the work address that is a bug. Otherwise `repeatWarning` reports it. */
   readonly repeat?: RepeatedCall;
   readonly repeatWarning?: Warning;
   /** Why this pair of requests cannot pass, although no bug is proved. */
   readonly unjudged?: string;
 }
 
-/** How a trial has ended, and all that is known about its pair of requests. */
 export interface Evidence {
   readonly trial: Result;
   readonly fault: DataFault;
@@ -206,8 +205,8 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const inQueue = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
   const ofFault = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
-  // A fault in web comes before the queue: if a web instance has died, a missing job is half-done
-  // work, and no mere bookkeeping.
+  // After a fault in web, the fault's warning wins over the queue's: a missing job is then
+  // half-done work, and no mere bookkeeping.
   return (
     (worker ? (inQueue ?? ofFault) : (ofFault ?? inQueue)) ??
     warningOnData(evidence, mismatch, what, excuse)
@@ -256,6 +255,7 @@ const answerIfUnexplained = (evidence: Evidence, mismatch: Mismatch): SerialAnsw
 export const answerOn = (evidence: Evidence): SerialAnswer => {
   const mismatch = mismatchIn(evidence);
   if (mismatch) return answerIfUnexplained(evidence, mismatch);
-  // A single odd sample may be the work of a rare background job.
+  // It takes two odd samples to put a pass in doubt, since one may be the work of a rare background
+  // job.
   return answerIfUnjudged(evidence, 2) ?? answerIfExplained(evidence);
 };

@@ -55,7 +55,10 @@ const SHORT_TRIAL: Millis = 1_000;
  * them will very likely show it too.
  */
 const SAMPLES_PER_ROUND = 6;
-/** A fault explains most of its warnings by itself, so those need no more repeats. */
+/**
+ * A warning after a fault gets no further repeats, since the fault itself usually explains the
+ * difference.
+ */
 const effortForWarning = (fault: DataFault): Effort =>
   fault === 'race' ? { repeats: SAMPLES_OF_FACT } : {};
 
@@ -65,7 +68,6 @@ interface Sighting {
   readonly round: number;
 }
 
-/** A trial whose calls are over. */
 export interface EndedTrial {
   readonly pair: Pair;
   readonly fault: DataFault;
@@ -95,8 +97,8 @@ export class SerialCheck {
   /** The kinds of mismatch for which the slowest experiments have been made. */
   readonly #examined = new Set<string>();
   /**
-   * For each column of a pair, in how many races no experiment has explained its difference. All
-   * experiments have been made by the second such race.
+   * For each column of a pair, in how many races no experiment has explained its difference. After
+   * two such races no experiment is left, so later ones are judged at first sight.
    */
   readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */

@@ -17,7 +17,7 @@ export const AS_IN_TURN = 'as one after the other';
 export const UNFINISHED =
   'the work after a reply did not come to an end, so its rows could not be compared';
 
-/** This is true whether or not the user has given invariants. */
+/** The sentence also fits a test that has no invariants. */
 const NO_BUG = 'This is only a warning, since no invariant forbids it.';
 
 export const pairInWords = (names: readonly string[]): string =>

@@ -1,4 +1,7 @@
-/** Finds the calls that were refused or have failed halfway, and what that can account for. */
+/**
+ * Finds the calls that were refused or have failed halfway, and decides whether one of them excuses
+ * a mismatch.
+ */
 
 import { within } from '../facts/facts.ts';
 import { tablesOf } from '../facts/row-changes.ts';
@@ -38,13 +41,14 @@ export const isUnfinished = (call: ObservedCall, samples: readonly Result[]): bo
   return hasFailed && !isComplete;
 };
 
-/** The name of a changed table may have its schema in front. */
+/** A write to an unknown table may have hit any table. `name` may have its schema in front. */
 export const writesTo = ({ writes }: ObservedCall, name: string): boolean =>
   writes.some(({ table }) => table === undefined || name.split('.').includes(table));
 
 /**
- * Whether the other calls differ from every serial order by themselves, in tables that they write
- * and the unfinished call does not. That holds only if they have read nothing that it wrote.
+ * Whether the finished calls have a race of their own: they differ from every serial order in
+ * tables that the unfinished call did not write. It is false if they have read a table that it
+ * wrote, since that may have misled them.
  */
 const haveRacedBeside = (
   unfinished: ObservedCall,

@@ -24,14 +24,14 @@ export const tableOfEffects = (calls: readonly WorkCall[]): TableChanges[] => {
   return added.length > 0 ? [{ table: WORK_NODE, key: [], added, removed: [] }] : [];
 };
 
-/** Effects of one route that are more than any sample has. */
+/** The effects of one route, if a trial has more of them than any sample. */
 export interface Surplus {
   readonly effects: readonly [WorkCall, ...WorkCall[]];
   /** The most that a sample has. */
   readonly inTurn: number;
 }
 
-/** The effects of a route about one subject, such as an order, for each subject. */
+/** Groups effects by what they are about, such as an order. One without a subject stays alone. */
 const bySubject = (effects: readonly WorkCall[]): [WorkCall, ...WorkCall[]][] => [
   ...grouped(effects, (effect) => effect.subject ?? effect).values(),
 ];
@@ -65,7 +65,7 @@ export const surplusIn = (
 };
 
 /**
- * A call after the first effect that a real API would have made harmless, or helpful. The work
+ * A call by which the application would have avoided or undone the repeat with a real API. The work
  * address gives the same answer to everything, so the repeat proves no bug then.
  * - `lookup`: the instance that repeated the call had first read from the same route, as with
  *   `GET /charges?order=7`. A real API would have shown it the first charge.

@@ -168,7 +168,7 @@ export class Confirmation {
     const orders = isDeepStrictEqual(reversed, calls) ? [calls] : [calls, reversed];
     const controls: Replayed[] = [];
     const [first, second = first] = blamed.trial.data.pair ?? [];
-    // The first run has made these calls one after the other on fresh servers already.
+    // A control is skipped if the first run has already made the same calls on fresh servers.
     const hasPassed = (order: readonly PlannedCall[]): boolean =>
       blamed.isCold === true &&
       first === second &&

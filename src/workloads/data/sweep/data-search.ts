@@ -103,7 +103,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   /**
    * Stops at the first failure, so that its repeat comes next. A race is followed by the others of
-   * its pair, because answers can be compared only within one run.
+   * its pair, because the replies to their queries can be compared only within one run.
    */
   async run(cases: readonly DataCase[], { isWanted, onStep }: BatchHooks): Promise<PlayedBatch> {
     const { runs, signal } = this.#options;
@@ -127,7 +127,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     return batch;
   }
 
-  /** Harm that goes beyond an accepted bug is a suspicion of its own. */
+  /**
+   * If a failure does more harm than its accepted bug, it gets another subject, so that the search
+   * confirms it separately.
+   */
   #suspicionOf(bug: string, blamed: DataCase, failure: Failure): DataSuspicion {
     const suspicion = { bug, subject: subjectOfBug(bug, blamed), blamed, failure };
     const harm = this.isAccepted(suspicion) ? this.#prover.occurrences.newHarmIn(failure) : [];

@@ -54,7 +54,6 @@ export class DataSweep {
   readonly #faults: readonly DataFault[];
   /** The pairs that this machine tests. */
   readonly #pairs: PairSweep[];
-  /** By the name of a trial: why its latest try got no answer. */
   readonly #doubts = new Map<string, string | undefined>();
   /** Why the latest trial without an answer has none. */
   #doubt: string | undefined;
@@ -73,7 +72,8 @@ export class DataSweep {
     );
     this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
 
-    // The parts of `--shard` share the pairs. A single pair is shared trial by trial.
+    // `--shard` divides the pairs among the machines. If there is only one request, every machine
+    // keeps its pair, and the trials are divided instead.
     this.#pairs = pairsOf(profile)
       .raced.map((pair) => this.#sweepOf(pair))
       .filter(({ shardName }) => !profile.others || isInShard(shardName, shard));
@@ -217,7 +217,8 @@ export class DataSweep {
   }
 
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
-    // The first race of a pair stands for all of them in the queue.
+    // Only the first race of a pair is queued, and the others follow it. So it gets the estimated
+    // time of them all.
     const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
     // A sticky pair needs the sessions in the memory of the first run, so no other run may start.
     const mostRuns = this.#pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();

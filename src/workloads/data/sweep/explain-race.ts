@@ -30,7 +30,8 @@ interface Experiments<Played> {
 /**
  * Proves a mistake, or returns an empty list. The race just after its cause must do the harm again,
  * and the control just before it must again do none. Otherwise the timing of a job may have decided
- * them. Harm that only probes have shown must also appear twice under the full checks.
+ * them. If the harm is not among `confirmedHarm`, only probes have shown it before, so the race
+ * must do it a second time.
  */
 const proofOf = async <Played extends TrialOutcome>(
   { proof: race, control, harm }: RaceMistake,

@@ -88,7 +88,8 @@ export class LiveRun {
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
         this.#directed = directed;
-        // From here on, the evidence is in excerpts.
+        // The run need not be judged as a whole, since its evidence is saved as excerpts from here
+        // on.
         this.#handle?.skipJudging();
         const onAbort = (): void => this.#end?.(runSignal.reason);
         this.#end = (error) => {
@@ -103,8 +104,8 @@ export class LiveRun {
       });
     return this.#runner.run({
       name: SCENARIO,
-      // All trials are played within the first step. The second only tells the run which servers
-      // its trials need.
+      // The first step calls `direct`, whose promise stays pending while all trials are played. The
+      // second step is skipped, and only tells the run which servers it needs.
       story: storyOfCases([LEARNING, ...(dataCase ? [dataCase] : [])], this.#service),
       isWanted: async (step) => step === LEARNING.name,
       workload: dataWorkload(this.#service, {
@@ -190,7 +191,10 @@ export class LiveRun {
     return failed;
   }
 
-  /** Undefined if the run has ended. */
+  /**
+   * Looks for further pairs of a recording, and returns the extended profile. Undefined if the run
+   * has ended.
+   */
   async findPairs(): Promise<CallProfile | undefined> {
     const found =
       this.#end &&

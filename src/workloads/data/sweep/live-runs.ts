@@ -19,7 +19,10 @@ const ON_ANY_RUN: DataCase = {
 };
 
 interface LiveRunsOptions {
-  /** The run that has learned the calls. It began before the scheduler had any other run. */
+  /**
+   * The run that has learned the calls. It has no slot at first, since it began before any other
+   * run.
+   */
   readonly first: LiveRun;
   /** Waits for a slot of the command's scheduler. */
   readonly admit: Admit;
@@ -84,7 +87,7 @@ export class LiveRuns implements AsyncDisposable {
     const [idle] = index === -1 ? [] : this.#idle.splice(index, 1);
     if (this.#keptSlots.length > this.#idle.length) this.#keptSlots.pop()?.[Symbol.dispose]();
     if (idle) return idle;
-    // The caller's slot may be that of an idle run, which must then make room.
+    // The caller's slot may be that of an idle run. That run must then end before a new one starts.
     if (this.#idle.length > this.#keptSlots.length) await this.#idle.pop()?.discard();
     // A first run that could not be reused, as when its history is full, may still be up.
     if (!this.#wasFirstIdle) await this.#options.first.close();

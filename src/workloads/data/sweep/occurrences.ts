@@ -30,7 +30,7 @@ export interface SeenHarm {
   readonly harmByOrder?: readonly (readonly string[])[] | undefined;
 }
 
-/** Undefined if the judge has found no such proof in the run. */
+/** The run's proof with this id, or else its first. Undefined if the judge has found none. */
 export const proofIn = ({ checks, folder }: RunResult, id: string | undefined) => {
   const proofs = checks.flatMap(({ findings }) =>
     findings.flatMap(({ breach, notice }) => breach ?? notice ?? []),
@@ -63,7 +63,10 @@ export class Occurrences {
     return [...this.#bugs, ...warnings];
   }
 
-  /** If the baseline knows the finding and does not accept it here, the user must learn why. */
+  /**
+   * Marks a finding as accepted if it has an `entry`. If the baseline has it only for other
+   * requests or columns, a note tells the user so.
+   */
   #judged(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
     if (entry) return { ...found, id: entry.finding, accepted: entry.reason };
     const { entries, acceptsAll } = this.#acceptance;
@@ -163,7 +166,8 @@ export class Occurrences {
     const proof = this.#warnings.get(name) ?? proofIn(await save(), id);
     if (!proof) return;
     const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
-    // Either of two requests can fail, and one sentence says enough about that.
+    // A warning without harm is about a failed request. Either of the two can fail, and one note is
+    // enough for both.
     const isSaid = notes.some(
       (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
     );

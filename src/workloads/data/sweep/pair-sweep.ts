@@ -77,7 +77,6 @@ export class PairSweep {
     this.tally.setPlan('race', this.races);
   }
 
-  /** Whether a request is paired with itself. */
   get isSelf(): boolean {
     return this.pair[0] === this.pair[1];
   }
@@ -113,7 +112,10 @@ export class PairSweep {
     return pairOf(this.pair.flatMap((index) => requests?.[index]?.name ?? []));
   }
 
-  /** Whether all its races, or all its faults too, have an answer. A bug cuts them short. */
+  /**
+   * Whether all its races, or all its faults too, have an answer. It is false if a bug has ended
+   * the search early.
+   */
   isSearchedFor(kind: 'race' | 'fault'): boolean {
     const facts = [...this.tallies.values()]
       .flatMap(({ faults }) => Object.entries(faults))
@@ -150,7 +152,8 @@ export class PairSweep {
 
   /** Whether a lock other than the database's own keeps the two calls apart. */
   get showsLease(): boolean {
-    // A held command of a queue keeps other jobs waiting without any lock.
+    // The places of a queue are left out, since holding one keeps other jobs waiting without any
+    // lock.
     const safePlaces = this.safePlaces().filter(({ at }) => !at.isQueue);
     return this.profile.locks === true || safePlaces.some(isLeased);
   }

@@ -87,7 +87,8 @@ export class Prover {
   }
 
   /**
-   * Finds and reports the mistakes of a pair, after the first of its races has failed.
+   * Finds and reports the causes of a pair's races. It does that only once for each pair, at its
+   * first failed race.
    * @returns the races that have failed on the way
    */
   async #reportCauses(suspicion: DataSuspicion, confirmed: Confirmed, batch: PlayedBatch) {

@@ -54,7 +54,10 @@ interface DetailsOptions {
 
 export class DetailFinder {
   readonly #options: DetailsOptions;
-  /** One query is often to blame in many pairs, and finding its line may take a new run. */
+  /**
+   * A cache, since one query is often to blame in many pairs, and finding its line may take a new
+   * run.
+   */
   readonly #locations = new Map<string, CodeLocation | undefined>();
 
   constructor(options: DetailsOptions) {

@@ -29,7 +29,6 @@ interface SweepState {
   readonly hasBaseline: boolean;
 }
 
-/** @param worker undefined for web */
 export const roleFactsOf = (
   worker: string | undefined,
   pairs: readonly PairSweep[],

@@ -28,7 +28,10 @@ const POLLING_MARGIN: Millis = 100;
 const SILENCE_MARGIN: Millis = 500;
 /** How long the instance is watched to see whether it computes. */
 const IDLE_SAMPLE: Millis = 150;
-/** A call that gets nowhere for this much longer counts as kept out, however busy it looks. */
+/**
+ * A call that makes no progress for this long beyond the limit of silence counts as kept out,
+ * however busy it looks.
+ */
 const BUSY_LIMIT: Millis = 10_000;
 
 /** How a call is kept out, and at which server. The server is unknown if it has sent nothing. */
@@ -107,7 +110,7 @@ const areIdle = async (bed: DataBed, instances: readonly string[]): Promise<bool
     Boolean,
   );
 
-/** What keeps a call out that is not over yet. Undefined if it is getting on. */
+/** What keeps this unfinished call out. Undefined if it is making progress. */
 export const obstacleOf = async (
   bed: DataBed,
   call: AppCall,

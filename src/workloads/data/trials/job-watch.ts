@@ -104,7 +104,8 @@ export const watchJob = async (bed: DataBed, job: WatchedJob, limit: Millis): Pr
       fate = traces.length > 0 ? { storedIn: traces.slice(0, MOST_QUEUES_NAMED) } : {};
       return traces.length === 0;
     }
-    // Some workers acknowledge a job before they do it.
+    // The time is negative if the worker acknowledges a job before doing it, and so did before it
+    // was held back.
     const doneAfter = Math.ceil(nanosToMillis(doneAt(acknowledgement) - heldAt));
     fate = doneAfter >= 0 ? { doneAfter } : {};
     return true;

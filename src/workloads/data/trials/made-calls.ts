@@ -66,7 +66,8 @@ export const observedCallsOf = (
   made.map((call) => {
     const { inFull: _, ...reply } = call.returned()?.reply ?? noReply('');
     const queries = ownQueriesOf(call, made);
-    // The first name is the query's target. A successful INSERT does not depend on its rows.
+    // Every table or key that a query names counts as read. The exception is the first name of a
+    // successful INSERT, which does not depend on the rows of its target.
     const reads = queries.flatMap((query) =>
       namesIn(query).slice(query.traits.verb === 'INSERT' && hasSucceeded(query) ? 1 : 0),
     );

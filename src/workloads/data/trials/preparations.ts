@@ -5,7 +5,8 @@
  * preparation, the age of that state is *proven*, and younger states may be used.
  *
  * For example, the first state is 30 s old, and the request does its usual work on it. Later states
- * then serve for 18 s. When one of them gets older, the first state is tried again.
+ * then serve for 18 s, which is two thirds of that, less 2 s for the round. When one of them gets
+ * older, the first state is tried again.
  */
 
 import { doesWorkOf } from '../../../history/call-queries.ts';

@@ -117,7 +117,10 @@ export class RecordedRounds {
     return { requests, state };
   }
 
-  /** @returns the signatures of its SQL writes. Writes to caches and queues vary anyway. */
+  /**
+   * Sends one side's request alone, and throws if it no longer does its work.
+   * @returns the signatures of its SQL writes. Writes to caches and queues vary anyway.
+   */
   async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
     const { bed, calls } = this.#options;
     const { recorded: usual } = this.#profileAt(pair[side - 1]);
@@ -168,7 +171,10 @@ export class RecordedRounds {
     return known.size > size;
   }
 
-  /** Call it after a trial in which the requests of this pair have worked. */
+  /**
+   * Call it after a trial in which the requests of this pair have worked. It resets the count of
+   * failed replays after which a route is given up.
+   */
   noteTrial(pair: Pair): void {
     for (const index of pair)
       this.#options.recordings.noteTrial(this.#profileAt(index).recorded.request.route);

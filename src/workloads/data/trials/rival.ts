@@ -47,8 +47,8 @@ export class Rival {
 
   /**
    * Whether the call has made the usual writes. It may skip what the held call has done already,
-   * such as noting when a token was last used. If a second call changes data too (`repeats`), its
-   * writes also count.
+   * such as noting when a token was last used. If a usual second call changes data too (`repeats`),
+   * it may make the writes of that one instead.
    */
   #hasDoneWork(call: AppCall): boolean {
     const { first, second, repeats } = this.#profile;
@@ -133,7 +133,7 @@ export class Rival {
       const enteredAt =
         queryPastBarrier?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
       if (enteredAt !== undefined) {
-        // The spread comes last, so that the time of an earlier entry stays.
+        // The spread comes last, so that `enteredAfter` stays if an earlier try has got in.
         this.facts = {
           enteredAfter: Math.ceil(nanosToMillis(Math.max(0, enteredAt - began))),
           ...this.facts,

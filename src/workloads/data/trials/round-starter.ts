@@ -58,8 +58,8 @@ export class RoundStarter {
   readonly #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   /**
-   * For each instance, the requests that it has handled, and the number that `#lifeOf` gave
-   * at that time.
+   * For each instance, the requests that it has handled. An entry is stale once its `life` differs
+   * from what `#lifeOf` gives.
    */
   readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
   #saved: SavedData | undefined;
@@ -70,7 +70,10 @@ export class RoundStarter {
   /** Lists the rows that have changed since the data was that of `--setup`. */
   #readSinceSetup: ReadChanges | undefined;
   #ofRun: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
-  /** Since when no call has been under way. Undefined if writes would be no surprise. */
+  /**
+   * When the last round's calls ended. `TrialPlayer` sets it, except after a fault, when late
+   * writes are no surprise.
+   */
   idleSince: Nanos | undefined;
   /** Counts the rounds of all trials, to give their faults unique names. */
   #rounds = 0;
@@ -104,7 +107,10 @@ export class RoundStarter {
     }
   }
 
-  /** Changes whenever this web instance or any worker has ended. Only jobs can warm a worker. */
+  /**
+   * How often this web instance and the workers have ended. A restarted worker makes web count as
+   * cold, since only the jobs of new calls can warm it.
+   */
   #lifeOf(instance: string): number {
     return [instance, ...this.#bed.workers].reduce(
       (sum, member) => sum + this.#bed.lifeOf(member),
@@ -138,7 +144,10 @@ export class RoundStarter {
     this.#preparations?.renew();
   }
 
-  /** Equal for runs whose rounds begin with the same data. Undefined if this run is cold. */
+  /**
+   * Equal for runs whose rounds begin with the same data. Undefined if this run is cold. The first
+   * call restores the data, and begins to watch its rows.
+   */
   async fingerprint(): Promise<string | undefined> {
     if (this.isCold || this.#fingerprint !== undefined) return this.#fingerprint;
     await this.#ready();

@@ -1,6 +1,7 @@
 /**
  * Carries out the steps of one round on real servers and instances, and writes what it has seen
  * into the history. The first call is usually held back, and every later call belongs to the rival.
+ * `ScriptStep` in script.ts says what each step does.
  */
 
 import { aimAtQueries, type SprungTrap } from '../../../faults/at-query.ts';
@@ -176,7 +177,7 @@ export class Round implements Actions {
     const sent = this.#latest.queries();
     const writes = lastingWrites(sent, this.#unanswered);
     const done = new Set([...writes, ...writes.map((write) => effectOf(write, sent))]);
-    // The server has carried out the query whose reply the test has dropped.
+    // A write whose reply the test has dropped looks `pending`, but the server has carried it out.
     return [...done].map((write) => signatureOf(write).replace(/pending$/, 'done'));
   }
 
@@ -437,8 +438,8 @@ export class Round implements Actions {
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
-    // A released commit may take effect after its instance has ended, and only the retry shows
-    // that.
+    // In a deploy, the released commit may take effect after its instance has ended, so that it has
+    // no reply. It counts as a write if the retry has found the work done.
     const carriedOutQueryId =
       this.#rival?.facts.foundDone && this.#trial.fault === 'deploy'
         ? this.#held?.query.id

@@ -116,7 +116,10 @@ const firstCall = ({ heldSide: side = 1 }: DataTrial, hold: Hold): ScriptStep =>
   hold,
 });
 
-/** A `cut` holds back all traffic of the instance. */
+/**
+ * The fault `cut` cuts the instance off, so it holds back all its traffic, and not just one
+ * connection.
+ */
 const scopeOf = ({ fault }: DataTrial): Hold['scope'] =>
   fault === 'cut' ? 'machine' : 'connection';
 

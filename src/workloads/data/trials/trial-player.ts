@@ -1,7 +1,11 @@
 /**
  * Plays trials one after the other on the same servers and instances. It has each script played on
  * the data of `--setup`, lets the invariants and the serial check judge the result, and returns the
- * outcome. A trial may have several rounds.
+ * outcome.
+ *
+ * A trial may have several rounds (`#playRounds`). Each is played again if it was wasted
+ * (`#playUsefulRound`), if a background job may have made it fail (`#playWithoutStrays`), or if its
+ * statement came in another form (`#playRound`).
  */
 
 import { polledTablesOf } from '../../../history/background.ts';
@@ -58,7 +62,6 @@ const SETTLE_INTERVAL = 200;
 const HAS_AGED = 'a recorded request began to make a further write, as its data grew older';
 const PREFETCHED = 'the held worker took the second job too, and let it wait';
 
-/** A trial while it is played. */
 interface Playing {
   readonly step: string;
   readonly data: StoredTrial['data'];
@@ -106,7 +109,6 @@ export class TrialPlayer {
   readonly #repeatCheck: RepeatCheck;
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
-  /** The round that is being played. */
   #currentRound: Round | undefined;
   #check: SerialCheck | undefined;
 
@@ -326,7 +328,8 @@ export class TrialPlayer {
     );
     if (!round.race) return { round, serial };
 
-    // The serial check may have played other rounds since it last observed this one.
+    // Use the serial check's last observation if there is one, since its experiments may have
+    // replaced the data by now.
     const observation = round.observations.at(-1) ?? (await round.observe());
     const counted = { ...trial, observation, lasted, isCold: this.#starter.isCold };
     // This looks for a call to the work address, such as a charge, that has taken effect twice.

@@ -25,7 +25,6 @@ const MYSQL_ERRORS: Readonly<Record<string, string>> = {
 };
 const LONGEST_QUERY = 80;
 
-/** PostgreSQL names a deadlock in its reply, and MySQL gives only a number. */
 const isDeadlock = ({ reply }: Exchange): boolean =>
   /deadlock|^error 1213$/.test(reply?.text ?? '');
 

@@ -21,7 +21,7 @@ import type { RunFindings } from '../../../search/until-find.ts';
 
 /** One entry of `CAUSES`. Causes are compared by identity. */
 export interface HuntCause {
-  /** The symptom, or the group of the breach. */
+  /** The name of the symptom. For a breach, it is the name of the group that it belongs to. */
   readonly name: HuntCauseName;
   readonly sentence: string;
   /** Undefined for a symptom. */

@@ -29,7 +29,7 @@ import { type HuntTally, withRun } from './tally.ts';
 export interface HuntOptions extends InvestigationOptions {
   readonly profile: HuntProfile;
   readonly seed: string;
-  /** Options of the lock. They replace drawn ones. */
+  /** The user's options of the lock. They override those of a schedule's story. */
   readonly lockOptions: Readonly<Record<string, string>>;
   /** The causes of `hunt --ignore`, which are neither investigated nor reported. */
   readonly ignored: readonly string[];

@@ -66,8 +66,8 @@ export const nameOfFind = ({ breach, name }: HuntCause, seed: string): string =>
 /** A story must fail this many times in a row before it is shrunk. */
 const REPEATS = 3;
 /**
- * The smallest story is run this many times, and is reliable if it fails in `RELIABLE` of those
- * runs.
+ * The smallest story is run this many times, and is reliable if it fails in at least `RELIABLE` of
+ * those runs.
  */
 const COUNTED_RUNS = 10;
 export const RELIABLE = 9;

@@ -22,7 +22,7 @@ export interface HuntProfile {
   readonly ttl: Millis;
   /** Neither the lock nor the user has fixed the lease. */
   readonly mayChangeTtl: boolean;
-  /** Empty where one server, or all together, decide. */
+  /** The independent servers of a Redlock. Empty for any other lock. */
   readonly voters: readonly string[];
   /** A minority of the servers may be down, since the others decide without it. */
   readonly canSpareMinority: boolean;
@@ -66,7 +66,7 @@ export const takesOrders = ({ ownWork }: HuntProfile): boolean => ownWork === un
 
 /** Short enough for many runs, and long enough for a busy machine. */
 const DEFAULT_REDIS_TTL: Millis = 1_000;
-/** Other servers count in seconds. */
+/** Servers other than Redis count leases in whole seconds. */
 const DEFAULT_OTHER_TTL: Millis = 3_000;
 const DEFAULT_VOTER_COUNT = 5;
 
@@ -86,7 +86,7 @@ const ownTtlOf = ({ customLock }: LockDefinition): Millis | undefined => {
 };
 
 /**
- * @param requested the lease of `--ttl`
+ * @param requestedTtl the lease of `--ttl`
  * @throws UsageError if the contenders cannot have network links of their own
  */
 export const huntProfileOf = (

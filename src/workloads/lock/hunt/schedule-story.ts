@@ -191,7 +191,7 @@ const openingOf = (
   const othersAsk: Step = { name: 'others-ask', ...AT_ONCE, let: latecomers };
   const victimAsks: Step = { name: 'victim-asks', ...AT_ONCE, let: [VICTIM] };
   // Before the faults, a warm schedule lets two holds pass, and then halts all contenders. The next
-  // holder and those in `keep` stay halted.
+  // holder and those in `keep` stay halted until a later step lets them ask.
   const warmUp = (keep: readonly string[]): Step[] =>
     isWarm
       ? [

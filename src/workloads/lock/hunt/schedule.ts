@@ -78,8 +78,8 @@ const momentsOn = ({ ownWork, isInProcess }: HuntProfile): readonly FaultMoment[
 
 const hazardsAt = (moment: FaultMoment, profile: HuntProfile): readonly Hazard[] =>
   HAZARDS.filter((hazard) => {
-    // The test verifies each fault, and for latency that takes longer than a hold lasts. So latency
-    // must begin before the first attempt.
+    // Injecting a fault includes proving it, and for latency that takes longer than a hold lasts.
+    // So latency must begin before the first attempt.
     if (hazard === SLOW_NETWORK) return moment === 'acquiring';
     // A connecting lock has no state that a process, a clock or a restart could spoil.
     return hazard.fits(profile) && (moment !== 'connecting' || hazard.target === 'links');
@@ -150,7 +150,6 @@ export const drawSchedule = (profile: HuntProfile, seed: string, index: number):
     const possible = durationsOf(moment, hazard);
     const duration = possible.includes(commonDuration) ? commonDuration : drawOne(random, possible);
     const isTimed = duration === 'brief' || duration === 'lease';
-    // Rounded up to 10 ms.
     const length = isTimed
       ? 10 * Math.ceil((draw(random, LEASES[duration]) * profile.ttl) / 10)
       : undefined;

@@ -94,8 +94,8 @@ export const referenceOf = (
     lock.customLock?.traits.endsWithConnection &&
     faultsOf(story).some(({ kind }) => effectsOf(kind).closesConnections);
   // A story may expect a violation that a holder with a lease can avoid by leaving in time. A
-  // holder whose lock ends with its connection has no such chance, so that expectation is replaced
-  // too.
+  // holder whose lock ends with its connection has no such chance, so `ENDS_WITH_CONNECTION`
+  // replaces that expectation too.
   const isAvoidable = expectation.kind === 'violations' && expectation.avoidable;
   const isKnownLimit = allowsViolation(expectation) && !isAvoidable;
   return {

@@ -112,7 +112,6 @@ const TAKEOVER_TIME: Millis = 3_000;
 /** Whether the step waits for another contender to get the key that the present holder has. */
 const awaitsTakeover = ({ when }: Step): boolean => when.on === 'event' && when.held === true;
 
-/** Merges `change` into the behaviour of each of these contenders. */
 const withBehaviours = (
   story: Story,
   names: readonly string[],
@@ -127,9 +126,9 @@ const withBehaviours = (
 };
 
 /**
- * Adds a contender for each further permit. Where a step waits for a holder, they fill the
- * semaphore while that holder is inside, so that the story's own contenders compete for one permit.
- * Elsewhere they simply contend.
+ * Adds one contender, a *companion*, for each permit beyond the first. Where a step waits for a
+ * holder, they fill the semaphore while that holder is inside, so that the story's own contenders
+ * compete for one permit. Elsewhere they simply contend.
  * @param takesOrders only then can the test fill the semaphore
  */
 const withCompanions = (story: Story, permits: number, takesOrders: boolean): Story => {
@@ -196,7 +195,7 @@ const withTimeForHolds = (story: Story, perHold: Millis, grants: number): Story 
     grants,
   });
 
-/** A leader's hold, or term, is lengthened to at most this time. */
+/** A leader's hold, or term, is lengthened to a quarter of its lease, but to no more than this. */
 const LONGEST_TERM: Millis = 1_000;
 
 /**

@@ -92,8 +92,8 @@ export const withRequestedLease = (
   requested === undefined ? story : withLease(story, leaseOf(story, customLock, requested));
 
 /**
- * A lease must be at least this many of the units in which its servers count. Servers that count in
- * seconds round down, so a lease of one second would read as zero.
+ * The shortest lease, in the unit in which its servers count. They round down, so a lease of one
+ * second would read as zero.
  */
 const MIN_LEASE_UNITS = 3;
 
@@ -108,8 +108,7 @@ const leaseOf = (
 ): Millis => {
   const { on, traits } = customLock;
   const shortestLease = MIN_LEASE_UNITS * (clientsOf(on)?.leaseStep ?? 1);
-  // A lease that may be hidden in the key's value could be fixed, so it stays what the preflight
-  // asked for.
+  // The test cannot see whether a hidden lease is fixed, so it keeps asking for the preflight's.
   const lease =
     traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
   if (lease !== undefined && lease < shortestLease) {
@@ -166,8 +165,8 @@ const forRenewal = (
 ): Story => {
   const isUnrenewed = steering === 'orders' && renewal !== 'by-itself' && (isObserved || hasLease);
   // If the servers do not show the lease, it was measured by the time that a takeover took. That
-  // includes the wait for the waiter's next attempt, so the real lease may be half as long. Every
-  // share is then replaced by one just below a half.
+  // includes the wait for the waiter's next attempt, so the real lease may be half as long. So
+  // `share` is then ignored, and the result stays just below half of the measured lease.
   const shareOfLease = (share: number): Millis =>
     Math.round((isObserved ? share : 0.45) * story.workload.ttl);
   const withShortDetentions = (storyToShorten: Story): Story =>

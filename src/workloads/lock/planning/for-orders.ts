@@ -11,7 +11,7 @@ import { injects, onlyAwaitsExit } from '../../../run/planning/story-steps.ts';
 export const forOrders = (story: Story, lock: LockProfile): Story =>
   lock.hasLease ? story : withRepeatedLoss(story);
 
-/** The numbers in the names of the repeated steps. */
+/** The suffixes of the repeated steps' names. The original step is the first of the three. */
 const REPETITION_NUMBERS = [2, 3];
 /**
  * How long a repeated step waits for its holder. That is enough to finish a hold, or to start a

@@ -60,8 +60,8 @@ export const fixedLeaseInWords = (
 ): string | undefined => {
   if (!plan || requestedTtl === undefined) return undefined;
   const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
-  // `askedTtl` is set if the test could only measure the lease, and is the LOCK_TTL_MS of that
-  // measurement. Such a lease may well follow from `--ttl`.
+  // With `askedTtl`, `ownTtl` was only measured while LOCK_TTL_MS had that value. It then does not
+  // show that the lock ignores `--ttl`.
   if (typeof ownTtl !== 'number' || askedTtl !== undefined || ownTtl === requestedTtl) {
     return undefined;
   }

@@ -69,7 +69,8 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
   }
   const contract = contractOf(definition, overrides.contract, chosenStory.workload.contract);
 
-  // These two adapters come first, because they decide whether the story fits.
+  // These two adapters come before `checkFit`, since they may replace steps that the lock could not
+  // play.
   let original = chosenStory;
   if (!isReplay(overrides)) {
     original = withDeathAtEntry(original, contract, definition);

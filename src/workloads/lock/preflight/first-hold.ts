@@ -134,8 +134,8 @@ interface HoldWithoutKey {
 
 /**
  * The first instance has the lock, and no key shows that. A lock need not be a key: it can be a
- * subscription, for example. So this returns UnseenLock, unless the program has a mistake that
- * explains the missing key.
+ * subscription, for example. So this ends the hold and returns UnseenLock, unless the program has a
+ * mistake that explains the missing key.
  */
 const whyNoKey = async (
   bed: PreflightBed,
@@ -171,8 +171,8 @@ const admitsSecondInstance = async (
 };
 
 /**
- * A lock that takes its lease from LOCK_TTL_MS, and has no session, gets a short lease, so that it
- * renews sooner. Undefined means the same as for the first instance.
+ * The second instance gets a short lease, so that a renewal shows sooner. Undefined if the lease is
+ * fixed or belongs to a session, which leaves it the same as the first instance's.
  */
 const leaseOfSecondInstance = (
   on: TopologyKind,

@@ -161,8 +161,8 @@ const noGrantError = (
 };
 
 /**
- * Lets the first instance release the lock. It is kept from another attempt, so that the servers
- * show its key going away.
+ * Lets the first instance release the lock. Its acquire gate stays closed until a later step, such
+ * as `holdAgain`, opens it, so that the servers show its key going away.
  * @throws UsageError if it has left its critical section without waiting for the order
  */
 export const endHold = async (

@@ -71,7 +71,6 @@ export const awaitEntry = async (
   instance: string,
   limit: Millis,
 ): Promise<Nanos | undefined> => {
-  // Undefined unless the instance is in its critical section now.
   const enteredAt = () =>
     bed.history.watch.run.turns.inside.find(({ asker }) => asker === instance)?.entered?.at;
   await bed.contenders.gate(instance, 'exit', 'closed', HOLD_LIMIT);
@@ -227,7 +226,7 @@ export const measureEnd = async (
   if (takenAt === undefined) return { by: 'nothing' };
   const timedLease = leaseBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   // If the key has outlived its holder, the lease is taken to be at least half of the time until
-  // the rival entered (`leastRemaining`), even if no refusal shows that.
+  // the rival entered, even if no refusal shows that.
   const leaseAfterKill = keyOutlivedHolder
     ? {
         ...timedLease,

@@ -73,9 +73,8 @@ const NO_LEASE: LeaseBehaviour = { ownTtl: null };
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
 
 /**
- * The lease to ask for without `--ttl`. All later runs get the same one. So if a scenario (one of
- * `stories`) kills each of the user's servers in turn, the lease must be that scenario's, which
- * outlasts a failover.
+ * The lease to ask for without `--ttl`. All later runs get the same one. So if a scenario kills
+ * each of the user's servers in turn, its lease is used, since that outlasts a failover.
  */
 const defaultLease = ({ stories = [], deployment: { usersServers } }: PreflightOptions): Millis => {
   // External servers were running before the test, and are never killed.

@@ -89,7 +89,8 @@ export const observeLock = async (
     const cause = bed.withTlsCause(bed.explained(error));
     // A program that calls the work address is an application, whatever went wrong.
     if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
-    // The real cause may be that the server refused the lock access to a key.
+    // This throws the real cause instead, if the server has refused a confined lock access to a
+    // key.
     if (!options.signal.aborted) await checkConfined(bed, name);
     throw withLockName(cause, name);
   }
@@ -107,9 +108,8 @@ const withLockName = (cause: unknown, name: string): unknown => {
 };
 
 /**
- * Finds the remaining traits. Only a lock that can be taken again gets a second hold. Only that
- * hold checks whether all holders write the same value and whether there are fencing tokens, so for
- * other locks `sameValue` and `fenced` stay false.
+ * Finds the remaining traits. A lock that cannot be taken again gets no second hold, so its
+ * `sameValue` and `fenced` are not examined, and stay false.
  */
 const completeTraits = async (
   bed: PreflightBed,

@@ -85,7 +85,6 @@ const lastRemovalIn = (printedName: string, events: EventsByNode) => {
   return removals.findLast(({ key }) => key.includes(printedName)) ?? removals.at(-1);
 };
 
-/** Whether the lock's key was last removed by its expiry, rather than by a deletion. */
 export const hasExpired = (printedName: string, events: EventsByNode): boolean =>
   lastRemovalIn(printedName, events)?.how === REMOVAL_WORDS['expired'];
 
@@ -161,7 +160,6 @@ export const releasedKeys = (
 ): Promise<readonly string[]> =>
   awaitKeys(bed, keys, (reading, key) => contentIn(reading, key) !== contentIn(held, key));
 
-/** Waits until one or more of these keys are gone. */
 export const removedKeys = (
   bed: PreflightBed,
   keys: readonly string[],
@@ -171,8 +169,8 @@ export const removedKeys = (
  * Derives the lease from the longest time to live that was seen, which is negative for a key that
  * never expires. The servers show only what is left a moment after the grant. Libraries use round
  * numbers, so the lease is rounded up to 100 ms, or taken for the requested one if it is just
- * below. For example, if 7,000 ms were asked for, 6,950 gives `{}` and 2,950 gives
- * `{ ownTtl: 3000 }`.
+ * below. For example, if 7,000 ms were asked for, 6,950 gives `{}`, since the lock has no lease of
+ * its own, and 2,950 gives `{ ownTtl: 3000 }`.
  */
 export const roundedLease = (
   longestTtl: Millis,

@@ -52,7 +52,6 @@ export const observeOnUsedServers = async (
   if (!observed) return measureUnseenLock(source, on, options);
   const { customLock, servers } = observed;
   const { all, used } = servers;
-  // The number matters only for a Redlock that has left some of its independent servers unused.
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
   const name = sourceInWords(source);
   if (used.length < majorityOf(all.length)) {

@@ -52,7 +52,6 @@ export interface PreflightOptions {
   readonly stories?: readonly Story[] | undefined;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
-  /** Prints a line for the user. */
   readonly say: (line: string) => void;
   /** Shows the current step in the progress line. */
   readonly doing: (text: string) => void;
@@ -103,7 +102,7 @@ export class PreflightBed implements AsyncDisposable {
   #testbed: Testbed | undefined;
   #inspector: ServerInspector | undefined;
   /**
-   * The first instance has had the lock. From then on a program may exit when it is refused the
+   * Set when the second instance starts. From then on a program may exit when it is refused the
    * lock, and is then started again.
    */
   #wasAcquired = false;
@@ -310,8 +309,7 @@ export class PreflightBed implements AsyncDisposable {
       lockOptions: {},
       resource: RESOURCE,
       key: lockName,
-      // The first instance asks as a reader, which is how a read-write lock gets to show that it is
-      // one.
+      // The first instance asks as a reader, so that a read-write lock can reveal itself.
       workload: {
         ...workload,
         ...(contract && { contract }),
@@ -487,7 +485,7 @@ export class PreflightBed implements AsyncDisposable {
     return this.#history.unreadableLine;
   }
 
-  /** A number that grows while the instance's program prints or uses processor time. */
+  /** The bytes of its output plus its processor time. Only the growth of this sum matters. */
   #activityOf(instance: string): number {
     return statSync(this.#logOf(instance)).size + this.contenders.cpu(instance);
   }

@@ -99,8 +99,8 @@ export const inspectSecondHold = async (
     keysWhenFree,
     hasSession: session !== undefined,
   };
-  // The slow experiments run only if a planned scenario depends on the lease, or if the lock has
-  // several holders, whose further keys they find.
+  // The slow experiments run only if a planned scenario depends on the lease, or if the lock allows
+  // several holders. They then also find the further keys that those use.
   const needsExperiments = isLeaseNeeded(options) || !hasOneHolder(contract);
   const measuredLease = needsExperiments
     ? await bed.restartingPrograms(() => completeLease(bed, lock, shownLease))

@@ -68,8 +68,8 @@ export const SEMAPHORE_QUESTION = 'Is this a semaphore? Give its number of permi
 type EntriesByNode = ReadonlyMap<string, LockEntries>;
 
 /**
- * Checks that a lock with two holders is not meant to have several. They release it one after the
- * other, and the servers are read each time.
+ * Both instances are inside, so this checks whether the lock is an undeclared semaphore. They
+ * release it one after the other, and the servers are read each time.
  * @param first the entries on the servers while only the first instance held it
  * @throws UsageError if the servers knew of both holders, as for a semaphore
  */

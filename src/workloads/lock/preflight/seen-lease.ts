@@ -119,8 +119,8 @@ export const completeLease = async (
     inValue: leaseInValue && ownTtl,
     step: clientsOf(on)?.leaseStep ?? 1,
   });
-  // A time to live that is longer than the requested lease may only be there to clean up. If
-  // waiters read the key's value, the real lease may be in there.
+  // A time to live that is longer than the requested lease may only be there to remove abandoned
+  // keys. If waiters read the key's value, the real lease may be in there.
   const limit = PREFLIGHT_TTL + nanosToMillis(SERVER_DELAY);
   const mayOnlyCleanUp =
     isExclusive &&

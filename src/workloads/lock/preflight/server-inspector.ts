@@ -21,7 +21,7 @@ import type {
 } from '../../../servers/server.ts';
 import type { LockEntries } from './shared-lock.ts';
 
-/** A key that a server has. The other states are `null` for no such key, and an error. */
+/** The state of a key that exists, as opposed to a missing key (`null`) or a failed read. */
 type StoredKey = Extract<ObservedKey, { readonly value: string }>;
 
 /** The state of each key on each server that has it. */
@@ -91,7 +91,6 @@ export class ServerInspector implements AsyncDisposable {
     this.#listing = 'records';
   }
 
-  /** A reading of the keys on all servers. */
   async keys(): Promise<Keys> {
     const names = await this.#names(this.#listing);
     const keys = new Map<string, readonly StoredKey[]>();
@@ -129,7 +128,6 @@ export class ServerInspector implements AsyncDisposable {
     return new Map(await Promise.all(entries));
   }
 
-  /** What has happened to keys, on each server that reports it. */
   async keyEvents(): Promise<EventsByNode> {
     return new Map(
       await Promise.all(

@@ -13,13 +13,10 @@
  */
 export type LockEntries = ReadonlyMap<string, string>;
 
-/** The entries of one server at four moments. */
+/** The entries of one server at four moments, each named after who holds the lock. */
 export interface EntryReadings {
-  /** Only the first instance holds the lock. */
   readonly first: LockEntries;
-  /** Both instances hold it. */
   readonly both: LockEntries;
-  /** Only the second instance holds it. */
   readonly second: LockEntries;
   readonly nobody: LockEntries;
 }

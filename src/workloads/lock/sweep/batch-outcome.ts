@@ -110,7 +110,8 @@ export const outcomeOfBatch = async (
     reached.filter(({ name }) => lastMilestoneByTrial.get(name) === what);
   // A stuck trial has an answer only if a suspected or a known bug accounts for it.
   const stuck = suspicions.length > 0 ? endedAs('stuck') : [];
-  // A run is ended early, in its last trial, if another run has already proved its stall.
+  // If the lock stalls through a bug that another run has already proved, the run is ended early.
+  // Its last trial then counts as ended.
   const stalledByKnownBug = hasRepeatedStall(result) ? reached.slice(-1) : [];
   const ended = [...new Set([...endedAs('settled'), ...stuck, ...stalledByKnownBug])];
   // A trial does not apply if its query never came, even if it then went on with an earlier one.

@@ -23,8 +23,8 @@ export interface LearnedQuery {
   /** The proxy cannot read it, so only its number identifies it. */
   readonly isBurst?: true;
   /**
-   * Its number in the phase, among the heartbeats or among the other queries. On independent
-   * servers, among those to one server.
+   * Its position in the phase, from 1. Heartbeats are counted separately. On independent servers,
+   * only the queries to one server count.
    */
   readonly number: number;
   readonly isHeartbeat: boolean;
@@ -61,11 +61,14 @@ export interface LearnedLock {
   readonly ttl: Millis;
   /** How long servers and contenders took to start. */
   readonly startTime: Millis;
-  /** How long its first trial took, which is about that of a warm-up. */
+  /** How long the first trial after the cold one took, as an estimate for a warm-up. */
   readonly warmUp: Millis;
 }
 
-/** The most queries of one phase that get faults. A waiter that polls would have no last one. */
+/**
+ * The most queries of one phase that get faults. A waiter that polls would otherwise add queries
+ * without end.
+ */
 const MOST_IN_PHASE = 8;
 
 type Query = EventOf<'request'>;
@@ -282,7 +285,8 @@ const learnVictim = (
       ? [...all, ...(sent.get('holding') ?? [])].find(({ topic }) => topic === 'heartbeat')
       : undefined;
     const nonHeartbeats = all.filter(({ topic }) => topic !== 'heartbeat');
-    // Each shape of a self-driven program counts only once in a phase.
+    // A self-driven program gets the rule of `working` in every phase, so each shape counts only
+    // once.
     const isSelfDriven = begin?.work;
     const distinctQueries = withoutRepetitions(nonHeartbeats, isSelfDriven ? 'working' : phase);
     // A starting process sends the lock's own queries last, so there the last ones are kept.

@@ -244,8 +244,8 @@ const firstUse = ({ firstUse: queries = 0 }: LearnedLock, fault: QueryFault): Pl
   }));
 
 /**
- * A trial's name may contain the text of its query, without punctuation. So two different trials
- * can have the same name.
+ * Numbers the trials whose names collide. A name may contain the text of a query without its
+ * punctuation, so different queries can give the same name.
  */
 const withUniqueNames = (trials: readonly PlannedTrial[]): PlannedTrial[] => {
   const counts = new Map<string, number>();

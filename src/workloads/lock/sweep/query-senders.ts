@@ -21,8 +21,8 @@ export type Sender = (typeof SENDERS)[number];
 
 /**
  * The shapes that come directly before, or directly after, at least half of the pieces of work. An
- * instance takes a job right before its work, and settles it right afterwards. A query of a timer
- * comes next to the work only by chance.
+ * instance takes a job right before its work, and acknowledges it right afterwards. A query of a
+ * timer comes next to the work only by chance.
  */
 const shapesOfJob = (events: readonly HistoryEvent[], queries: readonly Query[]): string[] =>
   (['enter', 'exit'] as const).flatMap((type) => {

@@ -103,7 +103,7 @@ export class Sweep {
   readonly #options: SweepOptions;
   readonly #search: Search<PlannedTrial, LockSuspicion>;
   #tally: HuntTally;
-  /** Counts the runs, to give each its own seed. */
+  /** Gives each run its own seed. */
   #runs = 0;
   /** The learning run has shown that a holder renews its lease. */
   #renews = false;
@@ -262,8 +262,8 @@ export class Sweep {
   ): Promise<BatchOutcome<PlannedTrial, LockSuspicion>> {
     const { isWarm, suspicions, ...outcome } = await outcomeOfBatch(result, trials);
     this.#noteSlowRecovery(result);
-    // If the lock has failed its warm-up, later runs go back to Sentinel: the program may need
-    // Sentinel's variables, although it asks no sentinel.
+    // If the lock has failed its warm-up, later runs go back to Sentinel: the program may need the
+    // environment variables that name the sentinels, although it never asks one.
     if (!isWarm) this.#isOnOneRedis = false;
     // The lock has passed the same warm-up in the learning run. If it is too slow here, the cause
     // is probably the load of many runs at once. A breach counts all the same: no timeout excuses a
@@ -324,7 +324,7 @@ export class Sweep {
           (suspicion) => suspicion.cause === cause,
         ),
     });
-    // One failed repeat is both needed and enough. The find then counts as shrunk, since its story
+    // The repeats stop at the first one that fails. The find then counts as shrunk, since its story
     // has only the blamed trial.
     const neededFailures = 1;
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, neededFailures, neededFailures);

@@ -35,7 +35,7 @@ const VIOLATIONS_OF_HELD_UP_HOLDER = [
 
 /**
  * The phases of the run that learns the lock's queries. `holding` comes first, since it shows
- * whether the lock renews, which decides how long a rival can hold it in the others.
+ * whether the lock renews. That decides how long the rival may hold the lock in the later phases.
  */
 const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
   takesOrders(profile)
@@ -46,7 +46,6 @@ const phasesOn = (profile: HuntProfile): readonly LockPhase[] =>
  * Whether the trial's fault acts on the servers, and not just on a contender or its connections.
  */
 export const hitsServers = ({ trial: { fault } }: PlannedTrial): boolean => {
-  // A string names a fault of a single query, such as `late-reply`.
   if (typeof fault !== 'object') return false;
   const { hitsContender, cancels, delaysLinks, closesConnections } = effectsOf(fault.kind);
   return !(hitsContender || cancels || delaysLinks || closesConnections);

@@ -16,7 +16,6 @@ import { SENDERS } from './query-senders.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
-/** Whether the fault makes sense at this query. */
 const fits = (
   { fault, phases, sibling }: Variant,
   query: LearnedQuery,
@@ -25,8 +24,8 @@ const fits = (
   // Another run has already shown that nobody takes over from a killed holder, so only the kill of
   // a waiter can show anything new.
   if (fault === KILL && profile.lacksTakeover && query.phase !== 'waiting') return false;
-  // Not every lock has siblings, and the writer of a read-write lock (the only named `victim`)
-  // never does.
+  // The variant needs a sibling. Not every lock has one, and neither has the writer of a read-write
+  // lock, whose queries are those with a `victim`.
   if (sibling && (!profile.hasSiblings || query.victim !== undefined)) return false;
   const isInPhase = phases?.includes(query.phase) ?? query.phase !== 'starting';
   return isInPhase && (!isServerError(fault) || canFail(query, fault, profile));

@@ -24,8 +24,8 @@ export const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's query to be on its way. */
 export const SEND_TIME: Millis = nanosToMillis(ROUND_TRIP);
 /**
- * The victim's last hold outlasts a lease up to this length. With a longer lease, it ends after the
- * first renewal.
+ * If the lease is no longer than this, the victim's last hold outlasts it. Otherwise that hold ends
+ * after the first renewal.
  */
 const SHORT_LEASE: Millis = 1_500;
 
@@ -36,7 +36,10 @@ const COMPANION_LEASE_SHARE = 0.7;
 export class StuckError extends Error {}
 
 export interface TrialSettings {
-  /** The askers that trials direct. Companions are not among them. */
+  /**
+   * The askers that trials direct. They exclude the `companions`, which only fill the other permits
+   * of a semaphore.
+   */
   readonly names: readonly string[];
   readonly companions: readonly string[];
   readonly ttl: Millis;

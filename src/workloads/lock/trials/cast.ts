@@ -41,7 +41,10 @@ export class Cast {
   /** Is aborted to end all pending calls of `until`. */
   #waits = new AbortController();
   readonly #activities = new Map<string, Activity>();
-  /** Contenders whose acquire gate is open: for one attempt, or until they enter. */
+  /**
+   * The contenders whose acquire gate `ask` has opened. `see` closes it again, at their first
+   * attempt (`once`) or when they enter.
+   */
   readonly #openGates = new Map<string, 'once' | 'until-inside'>();
   readonly #lastQueryAt = new Map<string, Nanos>();
   /** By process: how many holds there had been in all when it last entered. */
@@ -60,7 +63,6 @@ export class Cast {
     this.#signal = signal;
   }
 
-  /** The process that entered last. */
   get lastHolder(): string | undefined {
     return this.lastHold && processOf(this.lastHold);
   }

@@ -115,7 +115,7 @@ export const awaitNextRenewal = async (
 
 export const directedMoves = (stage: TrialStage): Moves => new DirectedMoves(stage);
 
-/** In a trial without a fault, the time for which it asks the victim to wait or to hold, if any. */
+/** How long the victim is to wait or to hold, if the trial has no fault and states that time. */
 export const requestedLengthOf = ({ fault, lasts }: Trial): Millis | undefined =>
   fault === undefined && typeof lasts === 'number' ? lasts : undefined;
 
@@ -160,7 +160,7 @@ class DirectedMoves implements Moves {
     const { cast, ttl } = this.#stage;
     const requestedLength = requestedLengthOf(trial);
     const renewalsBefore = cast.count('renewals', this.#victim);
-    // A trial that only lists the lock's queries can end after the first renewal.
+    // A warm-up, or a trial of the learning run, can end after the first renewal.
     const hasShownAllQueries = (): boolean =>
       (trial.fault ?? requestedLength) === undefined &&
       cast.count('renewals', this.#victim) > renewalsBefore;
@@ -283,9 +283,9 @@ class DirectedMoves implements Moves {
     const { cast, aftermath } = this.#stage;
     const { phase, lasts = 'moment' } = trial;
     const isRenewing = phase === 'holding' && aftermath.renews;
-    // The victim should go on renewing after a fault of a single query, unless a race has made it
-    // release. That is not awaited if the rival is a sibling, since no hold may then outlast its
-    // lease.
+    // The victim should go on renewing after a fault of a single query, unless `#raceOwnQuery` has
+    // made it release. That is not awaited if the rival is a sibling, since no hold may then
+    // outlast its lease.
     const shouldGoOnRenewing = typeof trial.fault === 'string' && !trial.sibling && !trial.race;
     if (isRenewing && lasts !== 'moment') {
       // A long fault may have cost the victim its lock.

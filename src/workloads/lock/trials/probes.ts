@@ -47,8 +47,8 @@ const probeRelease: Probe = async (trial, { cast, aftermath, begin }) => {
 };
 
 /**
- * Does the victim keep its lock through long work, or after a long wait? A failure is tried once
- * more.
+ * Does the victim keep its lock through long work, or after a long wait? A round that fails is
+ * played once more.
  */
 const probeHealth: Probe = async (trial, stage) => {
   const { cast, aftermath, turns, ttl, begin, signal } = stage;
@@ -102,7 +102,8 @@ const probeNames: Probe = async (trial, stage) => {
   for (const otherNameComes of [undefined, 'first', 'second'] as const) {
     await aftermath.reset();
     begin(otherNameComes ? 'two-names' : 'one-name');
-    // That is no bug: a lock may work only for a name whose row was prepared in the database.
+    // The probe is skipped if the other name is not granted. That is no bug, since a lock may need
+    // a prepared row for each name.
     if (otherNameComes === 'first' && !(await cast.take(THIRD, nanosToMillis(BACKOFF)))) {
       return `${THIRD} did not get a lock of another name`;
     }

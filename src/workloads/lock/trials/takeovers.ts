@@ -115,8 +115,8 @@ const activityBeforeKill = ({ phase }: Trial): 'wait' | 'holds' | 'work' => {
 };
 
 /**
- * If the trial has a fault, that has already hit the victim and been healed, and the next holder is
- * killed. Otherwise the victim itself is killed.
+ * Kills the victim, and times the takeover. If the trial has a fault, that is already healed by
+ * now, and the next holder is killed instead.
  * @returns the reason if nothing could be tested
  * @throws StuckError
  */

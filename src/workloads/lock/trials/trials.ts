@@ -144,7 +144,7 @@ export class Trials implements TrialRunner {
   async #play(step: string, trial: Trial): Promise<Outcome> {
     const { log } = this.#options;
     const { phase, fault, request: queryNumber, shape } = trial;
-    // Waits of the moves that are still pending end with this method.
+    // When this method returns, any wait that the moves have left pending is aborted.
     using _pendingWaits = { [Symbol.dispose]: () => this.#cast.endWaits() };
     await this.#moves.prepare(trial);
     // To play the phase `starting`, the victim is killed now, and restarted once the traps are set.
@@ -208,9 +208,10 @@ export class Trials implements TrialRunner {
     fault: QueryFault | FaultSpec,
     traps: TrialTraps | undefined,
   ): Promise<void> {
-    // With a fault such as a killed server, the victim gets its reply as soon as the fault is in
-    // place. A cancellation must reach it before the reply. A fault of the query itself, which is a
-    // string, keeps its traps until it is healed.
+    // When the traps are lifted depends on the fault:
+    // - A fault such as a killed server lifts them as soon as it is in place.
+    // - A cancellation lifts them after the moves, since it must reach the victim before the reply.
+    // - A fault of the query itself, which is a string, keeps them until it is healed.
     const cancels = cancelsCall(fault);
     if (typeof fault !== 'string' && !cancels) await traps?.lift();
     await this.#moves.duringFault(trial);

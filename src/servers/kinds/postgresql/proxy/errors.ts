@@ -95,12 +95,15 @@ export const errorsFor = (
     ? []
     : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
-/** The name for substitutes. No portal or statement of the client has it. */
+/** No portal or statement of the client has this name. */
 const NAME = 'redlock_chaos';
 const NO_SUCH_PORTAL = '34000';
-/** An Execute message that fails, because its portal does not exist. */
+/** An Execute message for our portal. Alone it fails, because that portal does not exist. */
 const EXECUTE = encode('E', `${NAME}\0\0\0\0\0`);
-/** A ROLLBACK in the extended protocol: Parse, Bind, Execute and Close. */
+/**
+ * A ROLLBACK in the extended protocol: Parse, Bind, Execute and Close. Here `EXECUTE` succeeds,
+ * since Bind has created the portal. The rollback removes the portal again.
+ */
 const ROLLBACK = [
   encode('P', `${NAME}\0rollback\0\0\0`),
   encode('B', `${NAME}\0${NAME}\0\0\0\0\0\0\0`),

@@ -107,7 +107,9 @@ export class PostgresProtocol implements Protocol {
   readonly #options: ProtocolOptions;
   readonly #session: ProxiedSession;
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
-  /** Messages that are read, and wait for the rest of their query or reply. */
+  /**
+   * Parsed messages that wait for the rest of their query or reply, by the side that has sent them.
+   */
   readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
@@ -119,7 +121,7 @@ export class PostgresProtocol implements Protocol {
   /** What the server has yet to answer, in order. */
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Query, Pending>();
-  /** The query that the client's waiting messages make up, if they have one. */
+  /** The query that has been begun, and whose messages still wait in `#unsentFrom.client`. */
   #query: Query | undefined;
   /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
@@ -183,13 +185,11 @@ export class PostgresProtocol implements Protocol {
     return true;
   }
 
-  /**
-   * Reads one message of the client.
-   * @returns whether the client may now wait for the server, so that its messages must be sent
-   */
+  /** @returns whether the client may now wait for the server, so that its messages must be sent */
   #readClientMessage(message: Buffer): boolean {
     const type = typeOf(message);
-    // A Sync or Flush travels with its statement, which has no reply without it.
+    // A new message ends the previous query, except that a Sync, Flush or Close travels with it.
+    // Without its Sync or Flush, a statement gets no reply.
     if (this.#query && !'SHC'.includes(type)) this.#emitQuery();
     // Parse has a statement's name and its SQL, and Bind a portal's name and a statement's name.
     // Execute has a portal's name, and Query has SQL.
@@ -301,7 +301,8 @@ export class PostgresProtocol implements Protocol {
       this.#output.server.push(message);
       this.#readReply(message);
     }
-    // Replies to a substitute statement wait for its error, where `#readError` removes them.
+    // If a substitute has replies that the client must not see, they stay here until `#readError`
+    // removes them.
     const mayHaveHiddenReplies = this.#current?.substitute?.hidden;
     if (this.#output.server.length > 0 && !mayHaveHiddenReplies && !this.#keepsCompletion) {
       this.#emitReply();
@@ -309,9 +310,10 @@ export class PostgresProtocol implements Protocol {
   }
 
   /**
-   * Whether the server's waiting messages end with the completion of a query whose reply is not
-   * over. They must travel with that reply, or a fault that drops it would let the client see them.
-   * A notification (A), a changed setting (S) or CloseComplete (3) may come in between.
+   * Whether the server's unsent messages end with a CommandComplete, although the reply is not over
+   * yet. They must be sent with the rest of it, or the client would learn of its success even if a
+   * fault drops the reply. A notification (A), a changed setting (S) or CloseComplete (3) may
+   * follow the CommandComplete.
    */
   get #keepsCompletion(): boolean {
     const last = this.#output.server.at(-1);

@@ -54,7 +54,8 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
       const { name: node, admin } = server;
       const watchable = locks.filter((lock) => canWatch(lock, server));
       // While a watch is on, the history is trusted to have every change, so it must cover all
-      // locks. Only the preflight, which is still searching, may watch just some.
+      // locks. (A server of the user has no `admin`, and is never watched.) Only the preflight,
+      // which is still searching, may watch just some.
       const isWatched =
         admin && watchable.length > 0 && (keys.isPreflight || watchable.length === locks.length);
       if (!isWatched) return [];

@@ -29,7 +29,8 @@ export interface Author {
 /** A release may set the end of the lease to the present time, rounded up by this much. */
 const ROUNDING: Millis = 2;
 /**
- * An end that is longer ago than this is a marker for a free row, and not a grant that came late.
+ * A lease that ended longer ago than this, for example in 1970, marks a free row. A more recent end
+ * may belong to a grant that arrived after its lease was over.
  */
 const LONG_AGO: Millis = 365 * 86_400_000;
 
@@ -142,7 +143,10 @@ export class RowChanges {
     return this.#changeByNonOwner(row, author);
   }
 
-  /** Classifies a write that keeps the holder's name, and that is not known to be the owner's. */
+  /**
+   * Classifies a write that keeps the holder's name, and that is not known to be the owner's.
+   * Undefined if it leaves the lock as it was.
+   */
   #changeByNonOwner(
     { holder, end }: RowVersion,
     { shape, ...origin }: Author,

@@ -47,9 +47,9 @@ const rowSql = ({ table, column }: WatchedRow, row: string): string =>
   `jsonb_build_object('fields', ${fieldsSql(row)}, 'end', ${column === undefined ? "'Infinity'" : (timeColumnOf(table, column, row)?.sql ?? 'null')})`;
 
 /**
- * The SQL that installs the trigger. No error in it may reach the user's statement, such as that of
- * a payload over 8,000 bytes. It sends an empty payload instead, which says that a change is
- * missing.
+ * The SQL that installs the trigger. The trigger must never make the user's statement fail. So
+ * after an error, such as a payload over 8,000 bytes, it sends an empty payload, which means that a
+ * change was missed.
  */
 const triggerSql = (row: WatchedRow, name: string): string => {
   const body = `declare its_mark text := gen_random_uuid(); is_there boolean;
@@ -97,7 +97,10 @@ const authorOf = (
   return mayWait ? undefined : { ...(session && { by: session.by }) };
 };
 
-/** Installs the trigger, and reads the row. */
+/**
+ * Installs the trigger, reads the row, and returns the function with which the watch polls for
+ * changes. The trigger, its channel and our prepared statement are all called `name`.
+ */
 export const followRow = async (
   watched: WatchedRow,
   { client, name, sessions, clock, write }: FollowerContext,

@@ -12,7 +12,10 @@ import type { ProxiedSession, SentStatement } from './sessions.ts';
 
 interface Holder {
   readonly pid: number;
-  /** The id of the transaction that has locked the row. Null for an advisory lock. */
+  /**
+   * The id of the transaction that has locked the row. It is null for an advisory lock, whose query
+   * just echoes `$2`, so that both queries take the same parameters.
+   */
   readonly transaction: string | null;
 }
 
@@ -20,8 +23,9 @@ const ADVISORY_HOLDER = `select pid, $2::text as transaction from pg_locks where
 and database = (select oid from pg_database where datname = current_database())`;
 
 /**
- * The query for the holder of a row. A transaction keeps a row until it ends, even if `xmax` stops
- * naming it because a foreign key shares the row. So `$2` is the last known transaction.
+ * The query for the holder of a row. A row's `xmax` usually names the transaction that has locked
+ * it, but no longer does once a foreign key check shares the lock. So the last known holder (`$2`)
+ * counts for as long as its transaction is open.
  */
 const rowHolderSql = (
   table: Table,

@@ -18,7 +18,7 @@ export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
 
 /**
  * Matches, in this order: a comment, a quoted string, a dollar-quoted string, a name or parameter,
- * and a number. A text may have been cut, so each literal also ends with the text. Names are
+ * and a number. A text may have been cut, so a literal may lack its closing quote. Names are
  * matched so that their digits and quotes do not start a literal.
  */
 const TOKEN = new RegExp(
@@ -45,9 +45,9 @@ const endOfComment = (sql: string, from: number): number => {
 };
 
 /**
- * Matches a plain string whose end is uncertain. `\'` usually ends such a string, but not with
- * `standard_conforming_strings=off`, or in the continuation of an `E'…'`. So the text after it may
- * still be a value.
+ * Matches a plain string whose end is uncertain. A backslash is usually an ordinary character, so
+ * `\'` ends the string. But it escapes the quote with `standard_conforming_strings=off`, or in the
+ * continuation of an `E'…'`. So the text after it may still be a value.
  */
 const UNCERTAIN_END = /^[nN]?'.*\\'/s;
 
@@ -74,7 +74,10 @@ export const withoutValues = (sql: string, hidesUncertain = true): string => {
 
 const BLOCK_COMMENT = /\/\*[^*]{1,2000}\*\//g;
 
-/** Describes a statement, and keeps its comments, which may name the line that has sent it. */
+/**
+ * Describes a statement, and keeps its comments, which may name the line of the user's code that
+ * has sent it.
+ */
 export const withComments = (
   describe: (sql: string) => SqlStatement,
   sql: string,

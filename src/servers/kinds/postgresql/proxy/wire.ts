@@ -11,7 +11,10 @@ const LONGEST_STARTUP_MESSAGE = 10_000;
 const LENGTH_SIZE = 4;
 export const HEADER = 1 + LENGTH_SIZE;
 
-/** Collects one direction of a connection. A long message is copied once, when it is complete. */
+/**
+ * Collects one direction of a connection. Chunks are joined only when a message is complete, so a
+ * long one is not copied again for each chunk.
+ */
 export class MessageBuffer {
   #chunks: Buffer[] = [];
   #size = 0;
@@ -29,7 +32,8 @@ export class MessageBuffer {
   }
 
   /**
-   * The next message, if it is complete. A client's first messages have no type.
+   * The next message, if it is complete. A client's messages up to its startup message have no type
+   * character.
    * @throws if its length is impossible
    */
   peekMessage(hasType = true): Buffer | undefined {

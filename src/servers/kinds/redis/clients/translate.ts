@@ -13,8 +13,8 @@ export type AddressMapper = (host: string, port: string) => Address | undefined;
 /** A host and a port within one string: `redis-7 6407` in events, or `redis-7:6407`. */
 const HOST_AND_PORT = /(?<![\w.-])([\w.-]{1,253})([: ])(\d{1,5})(?![\d.])/g;
 /**
- * Where host and port are separate strings of a reply, the port is at most this far after its host:
- * `ip`, `127.0.0.1`, `port`, `26401`, or just host and port without field names.
+ * Where host and port are separate strings of a reply, the port is at most this many strings after
+ * its host: `ip`, `127.0.0.1`, `port`, `26401`, or just host and port without field names.
  */
 const MAX_PORT_AFTER = 2;
 /**
@@ -46,7 +46,7 @@ const portIndexOf = (
   );
 };
 
-/** Translates all strings of one reply. */
+/** `texts` are all strings of one reply, with nested lists flattened. */
 const translate = (texts: readonly string[], mapAddress: AddressMapper): readonly string[] => {
   const changed = [...texts];
   for (const [at, text] of texts.entries()) {
@@ -56,7 +56,8 @@ const translate = (texts: readonly string[], mapAddress: AddressMapper): readonl
       changed[at] = address.host;
       changed[portIndex] = String(address.port);
     } else if (changed[at] === text) {
-      // The string is neither a host nor a port that was rewritten. It may contain addresses.
+      // An earlier host has not rewritten this string as its port. It may still contain whole
+      // addresses.
       changed[at] = text.replace(
         HOST_AND_PORT,
         (match, name: string, separator: string, number: string) => {

@@ -11,8 +11,8 @@ export interface ExternalServer {
   readonly label: string;
   readonly endpoint: Endpoint;
   /**
-   * Set only for a server from `--server`, which has the role `other` and need not be a Redis.
-   * `name` is its name in the run.
+   * The servers of `--server` share this type, although they are not parsed here and need not be
+   * Redis. Only they have this field, with their name in the run.
    */
   readonly other?: { readonly name: string };
 }

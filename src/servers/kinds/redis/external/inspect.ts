@@ -36,7 +36,6 @@ const infoReader =
   (name: string): string =>
     new RegExp(`^${name}:(.*?)\\r?$`, 'm').exec(info)?.[1] ?? '';
 
-/** Tells from a server's INFO why it cannot be used. Undefined if it can. */
 export const refusalOf = (info: string): Inspection['refusal'] => {
   const field = infoReader(info);
   // The field is `server_mode` in Valkey, and `redis_mode` in Redis.
@@ -89,7 +88,6 @@ const inspect = async (externalServer: ExternalServer, clock: Clock): Promise<In
 };
 
 /**
- * Inspects all servers, and writes nothing to them.
  * @throws UsageError for a server that cannot be used, InfrastructureError for one that does not
  *   answer, or too slowly
  */

@@ -10,7 +10,10 @@ import type { Command, Disclosure } from './describe-command.ts';
 /** These commands have no key, and belong to the commands before them. */
 const BELONG_TO_PREVIOUS = ['WAIT', 'WAITAOF', 'UNWATCH'];
 const TRANSACTION_ENDS = ['EXEC', 'DISCARD', 'RESET'];
-/** These commands apply to the next command only, so nothing may be inserted after them. */
+/**
+ * These commands apply to the next command only, so the proxy must not insert one of its own after
+ * them.
+ */
 const PREFIXES = ['ASKING', 'CLIENT CACHING'];
 
 /** What a command means at its place in the connection. */
@@ -91,14 +94,14 @@ export class ConnectionState {
     return this.#transactionConcernsLock(end < 0 ? laterCommands : laterCommands.slice(0, end));
   }
 
-  /** Whether a transaction concerns the lock. If it is empty, the commands before it decide. */
+  /** An empty transaction concerns the lock if the latest command with keys did. */
   #transactionConcernsLock(commands: readonly Command[]): boolean {
     return commands.length === 0
       ? this.#wasAboutLock
       : commands.some((command) => command.topic === 'lock');
   }
 
-  /** Applies CLIENT REPLY and RESET, and returns whether the server will answer this command. */
+  /** @returns whether the server will answer this command */
   #getsReply(name: string, words: readonly string[]): boolean {
     const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {

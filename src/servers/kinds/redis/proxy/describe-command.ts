@@ -14,8 +14,8 @@ import type { Query } from '../../../links/proxy/protocol.ts';
 /**
  * What may be recorded of a reply.
  * - `values`: everything. Each key of the command is a key of the lock.
- * - `numbers`: numbers, nil and a usual status. The command is a script, or names a key that is
- *   only named after the lock.
+ * - `numbers`: numbers, nil and a usual status, such as `OK`. The command is a script, or names a
+ *   key that is only named after the lock.
  * - `nothing`: only its type, or a usual status.
  */
 export type Disclosure = 'values' | 'numbers' | 'nothing';
@@ -138,7 +138,7 @@ const isListening = (name: string, words: readonly string[]): boolean =>
   (name === 'CLIENT TRACKING' && words[2]?.toUpperCase() === 'ON') ||
   (name.startsWith('XREAD') && words.some((word) => word.toUpperCase() === 'BLOCK'));
 
-/** What a command is for: it sets a time to live, or it is a release that only deletes. */
+/** `unlocks` means that a command does nothing but delete, which is taken for a release. */
 export type Purpose = 'sets-expiry' | 'unlocks';
 
 /** Guesses a Lua script's purpose from the commands that its source calls. */
@@ -153,7 +153,6 @@ const purposeOfScript = (source: string): Purpose | undefined => {
     : undefined;
 };
 
-/** The Lua source that a command carries, or '' if it has none. */
 const scriptSourceIn = (name: string, words: readonly string[]): string => {
   if (name === 'EVAL') return words[1] ?? '';
   return name === 'SCRIPT LOAD' ? (words[2] ?? '') : '';

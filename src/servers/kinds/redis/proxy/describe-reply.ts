@@ -51,7 +51,8 @@ export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => 
  * - `replicas`: how many replicas have confirmed a WAIT.
  * - `refused`: the reply is nil or 0, which is how a conditional command says that it did nothing.
  *
- * A number counts only if it may be disclosed.
+ * With the disclosure `nothing`, a number sets no field, since even `refused` would reveal that it
+ * is 0.
  */
 export const replyFacts = (
   value: RespValue,

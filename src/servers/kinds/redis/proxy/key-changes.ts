@@ -76,8 +76,9 @@ export class KeyChanges {
   /** Our copies of the keys, by database and key. */
   readonly #tracked = new Map<string, Map<string, TrackedKey>>();
   /**
-   * The keys that the history has, and whether it shows their values. That choice stays until the
-   * key is gone, so that an entry keeps the same name (plain or hashed) in the history.
+   * The keys that the history has, each mapped to whether the history shows its values. That choice
+   * stays until the key is gone, so that an entry keeps the same name (plain or hashed) in the
+   * history.
    */
   readonly #reported = new WeakMap<TrackedKey, boolean>();
   /** The events whose command MONITOR has yet to show. */
@@ -119,7 +120,10 @@ export class KeyChanges {
     return tracked;
   }
 
-  /** Handles a line of MONITOR. A command that a script runs has the client `lua`. */
+  /**
+   * Handles a line of MONITOR. A command that a script runs has the client `lua`, and belongs to
+   * the same query as the line before it.
+   */
   onCommand(line: MonitorLine): void {
     const cause = {
       line,
@@ -142,7 +146,8 @@ export class KeyChanges {
 
   onEvent(event: KeyspaceEvent): void {
     if (!this.#options.keys.has(event.key)) return;
-    // An event waits for its command. An expiry has none, but must not overtake events that wait.
+    // If events come first, each waits for its command. An expiry has none, but must not overtake
+    // events that wait. On older servers, the command is the latest one shown.
     const waits =
       this.#options.eventsComeFirst &&
       (this.#waitingEvents.length > 0 || !SERVER_EVENTS.includes(event.event));
@@ -164,8 +169,8 @@ export class KeyChanges {
   }
 
   /**
-   * The fields that describe a changed entry. Unless `isShown`, its name is hashed and its value
-   * omitted. `adds` marks a write that builds on the old value, as INCR does.
+   * The fields that describe a changed entry. Unless `showsValues`, its name is hashed and its
+   * value omitted. `adds` marks a write that builds on the old value, as INCR does.
    */
   #contentOf(
     { entry, value, score, adds }: EntryChange,

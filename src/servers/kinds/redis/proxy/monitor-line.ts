@@ -41,7 +41,7 @@ const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
   #length = 0;
-  /** How many bytes of the current word may be kept. `roomAfter` allows more for a script. */
+  /** `roomAfter` allows more bytes for a script than for other words. */
   #room = LONGEST_SCRIPT;
   #state: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
   #firstDigit = 0;
@@ -55,10 +55,7 @@ export class MonitorReader implements StatusReader {
     }
   }
 
-  /**
-   * Advances by one input byte.
-   * @returns the next byte of the head or the word, if this one completes it
-   */
+  /** @returns the decoded byte, or undefined for a quote, a separator or an unfinished escape */
   #decode(byte: number): number | undefined {
     const state = this.#state;
     if (state === 'escape' && byte === LETTER_X) {

@@ -21,8 +21,9 @@ const RETRY_DELAY: Millis = 25;
 const REPLICATION_INTERVAL: Millis = 200;
 const NOTIFICATIONS = 'notify-keyspace-events';
 /**
- * Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR repeats a binary value
- * of 512 MB in up to 2 GB, so the limit is raised above that.
+ * Redis closes a subscriber whose output exceeds 32 MB by default. MONITOR prints a binary byte as
+ * four characters, which makes 2 GB of the largest value (512 MB), so the limit is raised above
+ * that.
  */
 const OUTPUT_LIMIT = `pubsub ${2 ** 31 + 2 ** 28} 0 0`;
 const EVENT_CHANNEL = /^__keyevent@(\d+)__:(.+)$/;
@@ -46,7 +47,6 @@ const replicationStreamIn = (replication: string): string | undefined =>
 
 export class NodeWatch implements KeyWatch {
   readonly senders = new Senders();
-  /** Resolves after the first attempt to attach, even if that has failed. */
   readonly attached: Promise<void>;
   readonly #options: NodeWatchOptions;
   #resolveAttached = (): void => {};
@@ -83,8 +83,8 @@ export class NodeWatch implements KeyWatch {
       // MONITOR will not show the queries that have run by now.
       this.senders.forgetAnswered();
       const commands = [
-        // A replica in a cluster lets the script read only after READONLY. Other servers answer
-        // with an error, which is ignored.
+        // A replica in a cluster lets the script of `readingCommand` read only after READONLY.
+        // Other servers answer with an error, which is ignored.
         encodeCommand('READONLY'),
         readingCommand(keys),
         // Add key events (E) of all classes (A) to the notifications that are on already.
@@ -104,7 +104,8 @@ export class NodeWatch implements KeyWatch {
     const { node, keys, write, mayReplicate, onEffect } = this.#options;
     const reading = parseReading(reply);
     this.#isReplica = reading.replication.includes('role:slave');
-    // Each client connection whose marker MONITOR has not shown now sends it again.
+    // MONITOR may have missed the ECHO by which a client connection identifies itself. When this
+    // count grows, `RedisProtocol` sends it again on each connection that is still unknown.
     this.senders.attachments += 1;
     write({ type: 'watch', node, state: 'on' });
     const connection = this.#connection;

@@ -132,7 +132,10 @@ export class RedisProtocol implements Protocol {
    * watch.
    */
   readonly #sender: Sender | undefined;
-  /** How often the watch had attached when the last marker was sent. */
+  /**
+   * How often the watch had attached when the last marker was sent. If it has attached again since,
+   * it may have missed that marker.
+   */
   #attachmentsAtMarker: number | undefined;
   #isStream = false;
   /**
@@ -148,7 +151,9 @@ export class RedisProtocol implements Protocol {
   }
 
   fromClient(chunk: Buffer): void {
-    // A long command comes in several pieces, and only the last one has its `words`.
+    // A long command comes in several pieces, and only the last one has its `words`. A piece
+    // without them is always the last of its chunk, so `pieces` and `commands` have the same
+    // indexes.
     const pieces = this.#readers.client
       .push(chunk)
       .map(({ value, bytes }) => ({ words: value && textsOf(value), bytes }));
@@ -178,8 +183,8 @@ export class RedisProtocol implements Protocol {
     keys.noteQuery(shape, namedKeys); // begins to follow the keys that this query may lock
     const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
-    // A job queue's script may make up the keys of its locks itself. Then only its effects show
-    // that it concerns them.
+    // A job queue's script may compute the names of its lock keys, instead of getting them as
+    // arguments. Then only its effects show that it concerns them.
     const computesLockKeys =
       command.topic === 'other' &&
       keys.patterns.length > 0 &&
@@ -190,8 +195,8 @@ export class RedisProtocol implements Protocol {
 
   /**
    * Whether to treat a query as unrelated, to keep the history small. In the preflight any key may
-   * be the lock. But it is enough to sample the reads, and the writes to keys that no query may
-   * have locked.
+   * be the lock. But it is enough to sample the reads, and the writes to keys that are not
+   * followed.
    */
   #isSurplus({ name, shape, keys: namedKeys = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
@@ -303,8 +308,8 @@ export class RedisProtocol implements Protocol {
     const confirmed = this.#subscriptions.confirm(push);
     if (!awaited || confirmed?.command !== awaited.command.name) return undefined;
     awaited.missingConfirmations -= 1;
-    // An UNSUBSCRIBE without a channel starts at 0, so its count is negative now. It ends all
-    // subscriptions of its family, and is complete when none is left.
+    // An UNSUBSCRIBE without a channel begins with a count of 0, which is negative by now. It is
+    // complete when no channel is left (or no pattern, for PUNSUBSCRIBE).
     if (
       awaited.missingConfirmations === 0 ||
       (awaited.missingConfirmations < 0 && confirmed.left === 0)
@@ -336,12 +341,8 @@ export class RedisProtocol implements Protocol {
     );
   }
 
-  /**
-   * The errors that a real Redis could give to this query, and that a fault may therefore inject.
-   */
   errorsFor(query: Query): readonly RedisError[] {
     const { command, isPartlyForwarded } = this.#awaitedOf(query) ?? {};
-    // The server has the beginning of the query, and would wait for the rest.
     if (isPartlyForwarded) return [];
     if (
       !command?.hasKeys ||

@@ -77,7 +77,10 @@ export const encodeCommand = (...words: readonly string[]): Buffer =>
     `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join('')}`,
   );
 
-/** The inverse of a lossless reader, except that attributes are left out. */
+/**
+ * The inverse of a lossless reader, except that RESP3's attributes (metadata before a value) are
+ * left out.
+ */
 export const encodeValue = ({ kind, text, items }: RespValue): string => {
   if (items) {
     return `${kind}${MAPS.includes(kind) ? items.length / 2 : items.length}\r\n${items.map(encodeValue).join('')}`;
@@ -129,9 +132,9 @@ export class RespReader {
   readonly #lists: OpenList[] = [];
   /** The type character of the line or string that is being read. Undefined between values. */
   #kind: string | undefined;
-  /** What is kept of that line or string. */
+  /** The bytes that are kept of the line or string that is being read. */
   #textParts: Buffer[] = [];
-  /** How many more of its bytes may be kept. */
+  /** How many more bytes may go into `#textParts`. It turns negative when a line is cut short. */
   #room = 0;
   /** How many bytes of the current string are still to come, including its CR LF. */
   #missingBytes = 0;

@@ -23,7 +23,8 @@ export class Subscriptions {
    * `awaited` is the name of the command whose reply comes next.
    */
   isPush({ kind, items }: RespValue, awaited: string | undefined): boolean {
-    // Only a list (`*`) can be a push of RESP2, and not if the subscriber is known to speak RESP3.
+    // In RESP3, the type `>` settles it. Only a list (`*`) that may be RESP2 needs a look at its
+    // first word.
     if (kind !== '*' || (this.#isResp3 && this.#isSubscribed)) return kind === '>';
     const type = items?.[0]?.text ?? '';
     // Without a subscription, such a list may be ordinary data that begins with the same word. The

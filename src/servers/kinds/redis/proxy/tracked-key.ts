@@ -109,7 +109,6 @@ export class TrackedKey {
     }));
   }
 
-  /** Removes these entries. Default: all. */
   remove(what: ChangeKind, names: readonly EntryName[] = [...this.entries.keys()]): EntryChange[] {
     return names.flatMap((entry) => (this.entries.delete(entry) ? [{ entry, what }] : []));
   }
@@ -139,7 +138,8 @@ export class TrackedKey {
   }
 
   /**
-   * Stores an entry. `ifExists` names the change to an existing one, instead of comparing values.
+   * Stores an entry. An existing one counts as `renewed` if its value stays, and else as
+   * `overwritten`, unless `ifExists` gives the kind of change.
    */
   #put(entry: EntryName, next: Entry, ifExists?: ChangeKind): EntryChange {
     const before = this.entries.get(entry);
@@ -206,7 +206,7 @@ export class TrackedKey {
     return isPop && this.entries.size === 1 ? this.remove('deleted') : undefined;
   }
 
-  /** The event names no field, so it can be followed only while one field has an expiry. */
+  /** The event names no field, so we know which has expired only if exactly one has an expiry. */
   #fieldExpired(): EntryChange[] | undefined {
     const expiring = [...this.entries].flatMap(([field, { deadline }]) =>
       deadline === undefined ? [] : [field],
@@ -220,7 +220,6 @@ export class TrackedKey {
     return { ...this.#put(entry, next, by === 0 ? 'renewed' : 'overwritten'), adds: true };
   }
 
-  /** Applies an event of a counter, a hash or a set. */
   #applyToValues(event: string, words: readonly string[]): EntryChange[] | undefined {
     const [name, , ...rest] = words;
     // SMOVE names two keys before its member.
@@ -254,7 +253,6 @@ export class TrackedKey {
     }
   }
 
-  /** Applies an event of a sorted set. */
   #applyToScores(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
     const [first = '', second = ''] = rest;
     if (event === 'zadd' || event === 'zincr') {

@@ -137,7 +137,10 @@ export class Instance implements InstanceContainer {
     });
   }
 
-  /** Docker thaws a paused container only after the signal, so the instance does no more work. */
+  /**
+   * A paused container need not be resumed first. Docker does that after the signal, so the
+   * instance does no more work.
+   */
   kill(): Promise<void> {
     return this.#send('SIGKILL');
   }
@@ -163,7 +166,9 @@ export class Instance implements InstanceContainer {
     try {
       const status = await readStatus();
       if (!mayEnd || !mayHaveDummyHandler(status)) return whyDeafIn(status, stopSignal);
-      // A dummy handler removes itself when the signal comes, which a second look then shows.
+      // The process may have a dummy handler, which removes itself at the signal without ending the
+      // process. So we send the signal, and read the status again: if the process lives on without
+      // a handler, it is deaf.
       await this.terminate();
       await pause(IDLE_EXIT_LIMIT, signal);
       const reason = whyDeafIn(await readStatus(), stopSignal);

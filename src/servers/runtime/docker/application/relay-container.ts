@@ -7,8 +7,8 @@
  * So the instance keeps the addresses of its compose file, and its network stays closed. Since the
  * relay owns the network namespace, a killed instance keeps its IP address, and restarts quickly.
  *
- * A port on which the relay listens is lost to the instance. So a server whose port the instance
- * may need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
+ * The instance cannot listen on a port that its relay uses. So a server whose port the instance may
+ * need, such as DynamoDB on 8000, gets a second relay with a network namespace of its own.
  */
 
 import { readFileSync } from 'node:fs';
@@ -127,12 +127,14 @@ export class RelayContainer implements Disposable {
       (message) => this.#receive(message),
     );
     this.#entrance = createServer({ allowHalfOpen: true }, (socket) => {
-      // This end gives out the even numbers, and the relay the odd ones.
+      // Both ends of the tunnel number their new connections. To avoid clashes, this end uses even
+      // numbers, and the relay odd ones.
       this.#lastConnection += 2;
       this.#tunnel.tell({ type: 'connect', connection: this.#lastConnection });
       this.#tunnel.join(this.#lastConnection, socket);
     });
-    // The port is reserved. If it is taken all the same, the wait for the instance runs out.
+    // The test has reserved the port. If listening fails all the same, that shows as a timeout
+    // while waiting for the instance.
     this.#entrance.on('error', () => {});
     this.#ready = new Promise((resolve, reject) => {
       this.#settleReady = (failure) =>

@@ -20,8 +20,8 @@ import { ServiceTemplate } from './service-template.ts';
 /** How a one-off container differs from its service. */
 const settingsOf = (command: ServiceCommand): ContainerCreateOptions => {
   const { how, words, user, workdir } = command;
-  // `exec` bypasses the service's entry point. To Docker, an entry point of one empty word means
-  // none.
+  // Like `docker compose exec`, an `exec` bypasses the service's entry point. To Docker, an entry
+  // point of one empty word means none.
   const entrypoint = how === 'exec' ? '' : command.entrypoint;
   return {
     ...((words.length > 0 || entrypoint !== undefined) && { Cmd: [...words] }),

@@ -100,8 +100,9 @@ const needsOneHolder = (
   if (lock.customLock && nodesNamedIn(story).some(isAboutVotes)) {
     return { why: "must know which servers have the key of the lock's only holder" };
   }
-  // To make a semaphore act like a mutex, the test fills it: companions take all permits but one. A
-  // story with a contract of its own was written for a semaphore, and needs no filling.
+  // To make a semaphore act like a mutex, the test fills it: further contenders, the companions,
+  // take all permits but one. A story with a contract of its own was written for a semaphore, and
+  // needs no filling.
   const isDirectedSemaphore =
     permits > 1 && !workload.contract && steeringOf(lock.customLock?.traits) === 'orders';
   if (isDirectedSemaphore && needsFullSemaphore(story) && !canFillSemaphore(story)) {

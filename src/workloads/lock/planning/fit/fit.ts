@@ -28,17 +28,17 @@ const RULES = [
   objectionOfServers,
 ];
 
-/** The story cannot run on its own servers, whatever the lock. */
+/** The story has a fault that its servers do not support, so no lock can run it. */
 export class UnsupportedFaultError extends UnfitError {}
 
-/** @throws UsageError with the first objection */
+/** @throws UnfitError with the first objection */
 export const checkFit = (scenario: string, candidate: Candidate): void =>
   check(RULES, scenario, candidate);
 
 /**
  * Checks only the servers. That is enough for a story that was written for its lock, such as an
  * application's own.
- * @throws UsageError with the first objection
+ * @throws UnfitError with the first objection
  */
 export const checkServers = (scenario: string, candidate: Candidate): void =>
   check([possibleOnUsersServers, safeOnExternalServers, objectionOfServers], scenario, candidate);

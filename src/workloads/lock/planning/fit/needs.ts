@@ -79,9 +79,9 @@ const needsLongWork = (story: Story): boolean =>
 const delaysGrant = (story: Story): boolean =>
   hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender');
 
-/** Needs about the work that a holder does. */
 const WORK: readonly Need[] = [
-  // The story sets the length of the work, except in a service, whose work takes `usualHold`.
+  // The story can lengthen the work of any lock but a service's. A service fits only if its
+  // `usualHold` outlasts its lease.
   {
     appliesTo: needsLongWork,
     isMetBy: (lock) =>
@@ -154,7 +154,8 @@ const LEASE: readonly Need[] = [
     isMetBy: (lock) => !lock.leaseInValue,
     reason: 'waits for a key to expire, and this lock keeps its lease in the value of its key',
   },
-  // The holder is meant to work beyond its lease, and no fault is the cause. No custom lock fits.
+  // The holder is meant to work beyond its lease without any fault. That tests the holder and not
+  // the lock, so every custom lock skips it.
   {
     appliesTo: (story) =>
       expectsOverrun(story) &&
@@ -168,7 +169,6 @@ const LEASE: readonly Need[] = [
 
 const LOG_NAMES_KEY = 'must watch the key of the lock, and only the log of this service names it';
 
-/** Needs about what the test can see on the servers. */
 const VIEW_OF_SERVERS: readonly Need[] = [
   {
     appliesTo: (story) => faultsOf(story).some(aimsAtVotes),
@@ -221,10 +221,9 @@ const stopsAttempts = (step: Step, index: number, contenders: number): boolean =
   return index > 0 || keptBy(step).length === contenders;
 };
 
-/** Needs about controlling and seeing the attempts. */
 const STEERING: readonly Need[] = [
-  // A step waits for an event of an attempt. There is one exception, which the next need decides: a
-  // step that counts the answers to attempts, in a story that also fits locks without a lease.
+  // A step waits for an event of an attempt. The next need decides instead if the step only counts
+  // finished attempts, and the story also fits locks without a lease.
   {
     appliesTo: ({ steps, expectOf }) =>
       steps.some(

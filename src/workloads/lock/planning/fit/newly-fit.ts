@@ -13,7 +13,10 @@ import { clientsOf } from '../../../../servers/kinds.ts';
 import { lockOn } from '../plan-lock-run.ts';
 import { extendsInFault } from './needs.ts';
 
-/** Whether the run fits only because the preflight measures whether a lock renews its lease. */
+/**
+ * Whether the run was added by the change `measured-renewal`, since which the preflight measures
+ * whether a lock renews its lease.
+ */
 const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
   const customLock = lock && lockOn(topology, lock).customLock;
   // Earlier releases did not run `kill-holder` for a custom lock on these servers.

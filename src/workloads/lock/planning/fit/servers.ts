@@ -20,7 +20,8 @@ export const safeOnExternalServers: Rule = ({ story, topology, externalServers }
   if (externalServers === undefined) return undefined;
   const forbidden =
     topology === 'other' ? 'not on servers that run already' : 'not with --infra external';
-  // The number of independent servers is no setting of a server. The next rule checks it.
+  // The number of independent servers is no setting of a server. `possibleWithServerCount` checks
+  // it.
   const { independent: _, ...settings } = story.servers ?? {};
   if (Object.keys(settings).length > 0) {
     return { why: `changes settings of the servers: ${forbidden}` };
@@ -64,7 +65,7 @@ export const possibleWithServerCount: Rule = ({ story, lock, topology, externalS
   return undefined;
 };
 
-/** Only a server of ours has our command line, our files, and the library that moves its clock. */
+/** Only on a server that the test sets up can it change the settings, the files or the clock. */
 const needsOurServer = (story: Story): boolean => {
   const { independent: _, ...settings } = story.servers ?? {};
   const needsClockOrDisk = (spec: FaultSpec): boolean =>
