@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { loadCommands } from '../model/options/parsers.ts';
-import { dataServerIn, onlyServers } from '../model/options/server-options.ts';
+import { dataServerIn, parseOnOption } from '../model/options/server-options.ts';
 import { sourcesOf } from './custom-lock/load-lock.ts';
 import { withImpliedServers } from './data-options.ts';
 import { withDefaults } from './run-flags.ts';
@@ -49,8 +49,8 @@ it('takes the usual names of a database', () => {
 });
 
 it('points a second --on to --data, unless it only replaces the first', () => {
-  expect(onlyServers('sentinel', 'single')).toBe('sentinel');
-  expect(() => onlyServers('postgresql', 'single')).toThrow(
+  expect(parseOnOption('sentinel', 'single')).toBe('sentinel');
+  expect(() => parseOnOption('postgresql', 'single')).toThrow(
     expect.objectContaining({ hint: expect.stringContaining('--on single --data postgresql') }),
   );
 });

@@ -64,7 +64,7 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
  * this machine.
  * @throws UsageError if `--infra` contradicts that
  */
-const infraOfServers = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
+const infraOfServerOption = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
   // `--on mysql` is stored as `--server mysql`. We start that server, in Docker or locally.
   if (server.join() === MYSQL) return infra;
   // A start command contradicts `--infra docker`. That value is kept, so that `readServerOption`
@@ -82,7 +82,7 @@ const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
   ...DEFAULTS,
   ...flags,
   ...(flags.nodes && (flags.infra ?? DEFAULTS.infra) === 'auto' && { infra: 'external' }),
-  ...(flags.server && { infra: infraOfServers(flags) }),
+  ...(flags.server && { infra: infraOfServerOption(flags) }),
   ...(flags.servers && { infra: infraOfStack(flags) }),
 });
 
@@ -147,7 +147,7 @@ export interface Jobs {
  * total. Docker gets fewer, because its engine starts containers one by one and has about 30
  * networks.
  */
-const USUAL_JOBS = {
+const DEFAULT_JOBS = {
   local: { least: 2, usual: 3, most: 6, limit: 12, whileIdle: 48 },
   docker: { least: 1, usual: 1, most: 1, limit: 4, whileIdle: 12 },
 } as const satisfies Record<Deployment['mode'], Jobs & { readonly limit: number }>;
@@ -169,7 +169,7 @@ export const concurrencyOf = ({
   // All runs share the same external servers, so by default they are made one by one.
   const fixed = jobs ?? (infra === 'external' ? 1 : undefined);
   return (mode, waitingRuns = 0) => {
-    const { least, usual, most, limit, whileIdle } = USUAL_JOBS[mode];
+    const { least, usual, most, limit, whileIdle } = DEFAULT_JOBS[mode];
     // The waiting runs wait side by side, and one more job is left for all other runs.
     const jobsForWaiting = Math.min(waitingRuns + 1, MOST_WAITING_JOBS);
     const total = (perProcessor: number): number =>

@@ -56,7 +56,7 @@ export const aimAtQueries = (
   const onEach = async (act: (trap: Trap) => Promise<void>): Promise<void> => {
     await Promise.all(sprung.map(({ trap }) => act(trap)));
   };
-  const queries = sprung.map(({ query }) => query.id).join(', ');
+  const queryIds = sprung.map(({ query }) => query.id).join(', ');
   return {
     // Each target is a link, such as `c1>redis-2`.
     targets: nodes.map((node) => `${contender}>${node}`),
@@ -67,7 +67,7 @@ export const aimAtQueries = (
       if (isServerError(fault)) await onEach((trap) => trap.fail(fault));
       else if (fault.startsWith('close')) await onEach((trap) => trap.close());
     },
-    prove: async () => ({ proved: true, detail: `the proxy has caught request ${queries}` }),
+    prove: async () => ({ proved: true, detail: `the proxy has caught request ${queryIds}` }),
     heal: () => onEach((trap) => trap.lift()),
     proveHealed: async () => ({ proved: true, detail: 'the proxy passes all traffic again' }),
   };

@@ -103,7 +103,7 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
   );
 };
 
-const endNode = async (
+const killActionsFor = async (
   node: Node,
   how: 'kill' | 'stop',
   lose: DiskLoss | undefined,
@@ -114,9 +114,9 @@ const endNode = async (
     throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
   }
   if (lose) await mustPersist(node, 'kill with `lose`');
-  const before = await node.server.process();
+  const processBefore = await node.server.process();
   const mustBeEmpty = await isVolatile(node);
-  let after: ServerProcess = before;
+  let processAfter: ServerProcess = processBefore;
   let lossInWords = '';
   let wasAlreadyRunning = false;
   // `heal` may be called again after a failure, and must not start the node twice.
@@ -142,7 +142,7 @@ const endNode = async (
         if (!started) await runtime.start(node.name);
         started = true;
         await awaitRestart(node, runtime);
-        after = await node.server.process();
+        processAfter = await node.server.process();
       });
     },
     healLimit: RESTART_LIMIT + 5_000,
@@ -153,10 +153,10 @@ const endNode = async (
           detail: `${node.name} ran before it was healed: it had not ended, or somebody has started it again`,
         };
       }
-      const isNewProcess = after.id !== before.id;
+      const isNewProcess = processAfter.id !== processBefore.id;
       return {
-        proved: isNewProcess && (!mustBeEmpty || after.keys === 0),
-        detail: `${node.name}: ${isNewProcess ? 'another' : 'the same'} process${after.keys === undefined ? '' : `, ${after.keys} keys`}${lossInWords}`,
+        proved: isNewProcess && (!mustBeEmpty || processAfter.keys === 0),
+        detail: `${node.name}: ${isNewProcess ? 'another' : 'the same'} process${processAfter.keys === undefined ? '' : `, ${processAfter.keys} keys`}${lossInWords}`,
       };
     },
   };
@@ -195,7 +195,7 @@ export const killFault = defineFault({
       context,
       nodes,
       (names) => `${how} ${names}`,
-      (node) => endNode(node, how, lose, context),
+      (node) => killActionsFor(node, how, lose, context),
     );
     return lose === 'everything' ? withSetup(fault, context) : fault;
   },

@@ -122,17 +122,17 @@ export const probeLink = async (
 export const proveLinkHealed = async ({ link, node, probe }: ProbedLink): Promise<Proof> => {
   const otherFaults = await otherFaultsOn(link);
   // Another fault may block the link, so the wait for an answer is short then.
-  const works =
+  const isAnswered =
     (await node.runs()) &&
     (await isAnsweredWithin(probe, otherFaults.length > 0 ? MIN_SILENCE : CONNECT_LIMIT));
   await probe[Symbol.asyncDispose]();
   // Ask again: the server may have ended while we waited.
-  const runs = works || (await node.runs());
-  const seen = runs
-    ? `a probe over ${link.name} is ${works ? 'answered' : 'not answered'}`
+  const isNodeRunning = isAnswered || (await node.runs());
+  const seen = isNodeRunning
+    ? `a probe over ${link.name} is ${isAnswered ? 'answered' : 'not answered'}`
     : `${node.name} does not run`;
   return {
-    proved: works || !runs || otherFaults.length > 0,
+    proved: isAnswered || !isNodeRunning || otherFaults.length > 0,
     detail:
       otherFaults.length > 0 ? `${seen}, other faults are on it: ${otherFaults.join(', ')}` : seen,
   };

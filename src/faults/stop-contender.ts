@@ -55,7 +55,7 @@ const proofOfStop = ({ contenders, holder }: FaultContext, name: string): Proof 
   return { proved: false, detail: `${seen}, so nothing was paused` };
 };
 
-const stopOf = (context: FaultContext, name: string): FaultActions => {
+const stopActionsFor = (context: FaultContext, name: string): FaultActions => {
   const { contenders } = context;
   mustRun(context, name);
   // If queries are sent during the pause, the real program is not among the stopped processes. So
@@ -107,5 +107,5 @@ export const stopContender = defineFault({
   sentence: 'SIGSTOP contenders, every process of their group; SIGCONT when healed.',
   parameters,
   aim: async ({ contender }, context) =>
-    aimAtContenders(context, contender, 'pause', (name) => stopOf(context, name)),
+    aimAtContenders(context, contender, 'pause', (name) => stopActionsFor(context, name)),
 });

@@ -55,7 +55,10 @@ const replicas = async (context: FaultContext): Promise<Node[]> => {
   return (await running(context.cluster.lockNodes)).filter((node) => node.name !== name);
 };
 
-const votes = (context: FaultContext, contender: string | undefined): readonly Node[] => {
+const nodesThatGranted = (
+  context: FaultContext,
+  contender: string | undefined,
+): readonly Node[] => {
   if (contender === undefined) throw new InfrastructureError('nobody has held the lock so far');
   const names = context.votesOf(contender);
   // If the lock does not report its votes, its key may be on any node.
@@ -70,7 +73,7 @@ const minorityOf = ({ cluster: { lockNodes } }: FaultContext, nodes: readonly No
   nodes.slice(0, largestMinority(lockNodes.length));
 
 const runningVotes = async (context: FaultContext): Promise<Node[]> => {
-  const alive = await running(votes(context, context.holder));
+  const alive = await running(nodesThatGranted(context, context.holder));
   if (alive.length === 0) {
     throw new InfrastructureError('no running node is known to have granted the holder its lock');
   }
@@ -190,7 +193,7 @@ const findByNameOrWord = async (
   const contender = contenderInVotesOf(wanted);
   return contender === undefined
     ? [nodeNamed(wanted, context.cluster.nodes.values())]
-    : votes(context, contender);
+    : nodesThatGranted(context, contender);
 };
 
 /**

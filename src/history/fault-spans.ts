@@ -81,7 +81,7 @@ export type Reach = 'process' | 'links' | 'servers';
 export class FaultSpans {
   /** In the order in which they began. */
   readonly all: FaultSpan[] = [];
-  readonly #lasting = new Map<string, FaultSpan>();
+  readonly #unhealedByStep = new Map<string, FaultSpan>();
   readonly #nodes: readonly string[];
 
   /** `nodes`: the lock's servers. */
@@ -91,7 +91,7 @@ export class FaultSpans {
 
   /** Faults that are not healed yet. If a step has several, the latest. */
   get lasting(): readonly FaultSpan[] {
-    return [...this.#lasting.values()];
+    return [...this.#unhealedByStep.values()];
   }
 
   /** The latest fault of this step. */
@@ -156,7 +156,7 @@ export class FaultSpans {
   see(event: EventOf<'fault'>, line: number): FaultSpan | undefined {
     const { step, phase, at } = event;
     if (phase === 'inject') this.#inject(event, line);
-    const fault = this.#lasting.get(step);
+    const fault = this.#unhealedByStep.get(step);
     if (!fault) return undefined;
     if (phase === 'proved' || phase === 'unproved') fault.judged = true;
     if (phase === 'proved') fault.provedAt = at;
@@ -166,7 +166,7 @@ export class FaultSpans {
       fault.healedLine = line;
       // The `heal` line may be missing.
       fault.healAt = Math.min(fault.healAt, at);
-      this.#lasting.delete(step);
+      this.#unhealedByStep.delete(step);
     }
     return fault;
   }
@@ -195,6 +195,6 @@ export class FaultSpans {
       healedLine: NEVER,
     };
     this.all.push(fault);
-    this.#lasting.set(step, fault);
+    this.#unhealedByStep.set(step, fault);
   }
 }

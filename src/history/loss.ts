@@ -70,7 +70,7 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
   for (const { servers, ...view } of views) {
     const promoted = promotionSince(hold, view.at, run);
     const without = decidingServersWithoutKey(servers, promoted, view.line, run);
-    if (without && !outlivedServerClock(hold, view, run)) {
+    if (without && !isFalseExpiryByServerClock(hold, view, run)) {
       return { ...view, without, promoted: promoted !== undefined };
     }
   }
@@ -82,7 +82,7 @@ export const lossOf = (hold: Hold, run: RunState): Loss | undefined => {
  * clock. The test reads the row's end by that clock, but the lock may use its clients' clocks. The
  * lease is taken as still running if other contenders ask for the lock, and none of them gets it.
  */
-const outlivedServerClock = (
+const isFalseExpiryByServerClock = (
   hold: Hold,
   { at, how }: Pick<Loss, 'at' | 'how'>,
   { begin, faults, turns, traffic, entries }: RunState,

@@ -98,24 +98,24 @@ export class RollCallRecord {
 
   /** Must be called with every event of the history. */
   see(event: HistoryEvent, line: number): void {
-    if (!this.isExperimenting) this.#count(event);
+    if (!this.isExperimenting) this.#countWork(event);
     if (event.type === 'roll-call') {
       this.steps.push({ ...event, line });
       if (event.step === 'begin') for (const name of event.instances) this.idle.add(name);
     } else if (this.steps.length > 0) {
-      this.#follow(event, line);
+      this.#trackIdleInstances(event, line);
       if (this.isExperimenting) this.traffic.see(event, line);
     }
   }
 
-  #count(event: HistoryEvent): void {
+  #countWork(event: HistoryEvent): void {
     if (event.type === 'death') this.#workCounts.delete(event.contender);
     if (!isGrant(event, this.#begin)) return;
     const instance = processOf(event.writer);
     this.#workCounts.set(instance, (this.#workCounts.get(instance) ?? 0) + 1);
   }
 
-  #follow(event: HistoryEvent, line: number): void {
+  #trackIdleInstances(event: HistoryEvent, line: number): void {
     const { at } = event;
     if (isGrant(event, this.#begin)) {
       this.work.push({ instance: processOf(event.writer), at, line });

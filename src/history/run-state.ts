@@ -88,7 +88,7 @@ export class RunState {
    * have been granted later than that.
    */
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
-  readonly #answeredAt = new Map<string, Nanos>();
+  readonly #lastReplyAtByProcess = new Map<string, Nanos>();
 
   constructor(begin: Begin = UNKNOWN_RUN) {
     this.begin = begin;
@@ -176,11 +176,11 @@ export class RunState {
 
   /** Fills in `answeredBefore`. `opened` is the hold that this line began, if any. */
   #followAnswers(event: HistoryEvent, opened: Hold | undefined): void {
-    if (event.type === 'reply') this.#answeredAt.set(event.by, event.at);
+    if (event.type === 'reply') this.#lastReplyAtByProcess.set(event.by, event.at);
     if (opened) {
       this.answeredBefore.set(
         opened,
-        this.#answeredAt.get(processOf(opened.contender)) ?? opened.enterAt,
+        this.#lastReplyAtByProcess.get(processOf(opened.contender)) ?? opened.enterAt,
       );
     }
   }

@@ -115,7 +115,8 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
   const duration: Millis = 1_000 * Number(textsOf(DURATION)[0]);
   const statedEnds =
     renewed && duration > 0 ? [{ ...renewed, ahead: renewed.ahead + duration }] : timesOf(ends);
-  const holderMarks = owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
+  const textsClearedByRelease =
+    owners.length > 0 ? owners : ends.map((end) => (end === '0' ? '' : end));
   // Times and counters change with each renewal. But without a field for the holder, a number may
   // be all that identifies it.
   const changesWithRenewal = ({ normalName, text }: (typeof namedTexts)[number]): boolean =>
@@ -125,7 +126,7 @@ export const decodeLock = (fields: StoredFields, now: number): StoredLock => {
     owner: namedTexts
       .flatMap((field) => (changesWithRenewal(field) ? [field.name] : [field.name, field.text]))
       .join(' '),
-    isFree: holderMarks.length > 0 && holderMarks.every((text) => text === ''),
+    isFree: textsClearedByRelease.length > 0 && textsClearedByRelease.every((text) => text === ''),
     // A field that is named like an end comes first. A time in any other field may be the time of
     // the grant, so it counts only if it is further ahead than the error of our own timing
     // (`RECORDING_LAG`).

@@ -62,7 +62,7 @@ export interface WorkLogOptions {
 export class WorkLog implements Disposable {
   readonly #options: WorkLogOptions;
   readonly #tail: Tail;
-  readonly #history: number;
+  readonly #historyFd: number;
   /** By process of a writer, such as `c1/work#1`: how many lines it has in the history. */
   readonly #lineCounts = new Map<string, number>();
   /**
@@ -85,7 +85,7 @@ export class WorkLog implements Disposable {
     this.#options = options;
     writeFileSync(options.file, '');
     this.#tail = new Tail(options.file);
-    this.#history = openSync(options.history, 'a');
+    this.#historyFd = openSync(options.history, 'a');
     if (options.hasOtherWitness) return;
     this.#timer = every(POLL_INTERVAL, () => {
       if (this.poll()) options.onLines();
@@ -106,11 +106,11 @@ export class WorkLog implements Disposable {
   }
 
   #copy(line: string, since: Nanos | undefined): void {
-    const program = readProgramLine(line);
-    if (program && this.record(program, { since })) return;
+    const programLine = readProgramLine(line);
+    if (programLine && this.record(programLine, { since })) return;
     // The line is copied as it is, so that the judge reports it as damage.
     this.misread ??= line;
-    writeLine(this.#history, this.#options.history, line);
+    writeLine(this.#historyFd, this.#options.history, line);
   }
 
   /**
@@ -118,10 +118,10 @@ export class WorkLog implements Disposable {
    * @returns false for an `exit` without its `enter`
    */
   record(
-    program: ProgramLine,
+    programLine: ProgramLine,
     { at = this.#options.clock.now(), left, since, rejected, unanswered }: LineDetails = {},
   ): boolean {
-    const event = this.#eventOf(program, at);
+    const event = this.#eventOf(programLine, at);
     // A line is normally read within `OUTPUT_DELAY`. One that may be much older also states the
     // earliest time at which it may have been written.
     const sinceIfLate = since !== undefined && at - since > 2 * OUTPUT_DELAY && { since };
@@ -156,13 +156,13 @@ export class WorkLog implements Disposable {
     if (hold) this.#write({ ...event, ...hold.identity, type });
   }
 
-  #eventOf(program: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
-    const contender = processOf(program.who);
+  #eventOf(programLine: ProgramLine, at: Nanos): EventOf<'enter' | 'exit'> {
+    const contender = processOf(programLine.who);
     // The contender itself writes to the history as `c1`, so a program of that name becomes
     // `c1/work`.
-    const writer = contender === program.who ? `${contender}/work` : program.who;
+    const writer = contender === programLine.who ? `${contender}/work` : programLine.who;
     // `writer` replaces `who`. `seq` and `op` are placeholders until the line is written.
-    const { who: _, ...body } = program;
+    const { who: _, ...body } = programLine;
     return {
       writer,
       incarnation: this.#incarnations.get(contender) ?? 1,
@@ -195,7 +195,7 @@ export class WorkLog implements Disposable {
     const seq = (this.#lineCounts.get(processName) ?? 0) + 1;
     this.#lineCounts.set(processName, seq);
     const line: HistoryEvent = { ...event, seq };
-    writeLine(this.#history, this.#options.history, JSON.stringify(line));
+    writeLine(this.#historyFd, this.#options.history, JSON.stringify(line));
   }
 
   /** The `op` numbers of all open holds. */
@@ -253,7 +253,7 @@ export class WorkLog implements Disposable {
   [Symbol.dispose](): void {
     this.#timer?.[Symbol.dispose]();
     this.#tail[Symbol.dispose]();
-    closeSync(this.#history);
+    closeSync(this.#historyFd);
   }
 }
 

@@ -69,7 +69,7 @@ const checkersOf = (run: RunState): Checker[] => [
  * `passFacts` collects what the lock has survived, to explain a pass. `blindSpot` notes when the
  * proxy failed to record queries.
  */
-const readersOf = (begin: Begin | undefined) => {
+const observersOf = (begin: Begin | undefined) => {
   const run = new RunState(begin);
   const dispatcher = new EventDispatcher(run);
   const facts = new Facts(run);
@@ -102,27 +102,27 @@ export const checkHistory = async (
   let begin: EventOf<'begin'> | undefined;
   let profile: CallProfile | undefined;
   // These observers take any lines that come before `begin`, and are replaced when it arrives.
-  let readers = readersOf(undefined);
+  let observers = observersOf(undefined);
   await reader.read((event, line) => {
     if (event.type === 'begin' && !begin) {
       begin = event;
-      readers = readersOf(begin);
+      observers = observersOf(begin);
     }
     if (event.type === 'call-profile') profile = event.profile;
     // The experiment of the roll call kills instances, which is no part of the scenario. So its
     // lines are evidence for the roll call alone. Replies and output are also kept for the report,
     // where they change no verdict.
-    const { rollCall } = readers.facts.run;
+    const { rollCall } = observers.facts.run;
     if (!rollCall.isExperimenting) {
-      readers.dispatcher.dispatch(event, line);
+      observers.dispatcher.dispatch(event, line);
       return;
     }
     rollCall.see(event, line);
-    if (event.type === 'reply') readers.evidence.on.reply?.(event, line);
-    if (event.type === 'printed') readers.evidence.on.printed?.(event, line);
+    if (event.type === 'reply') observers.evidence.on.reply?.(event, line);
+    if (event.type === 'printed') observers.evidence.on.printed?.(event, line);
   });
   const { dispatcher, checkers, facts, passFacts, inconclusiveReasons, blindSpot, evidence } =
-    readers;
+    observers;
   dispatcher.end(reader.count);
   // A breach may be proved by the absence of a line, such as a release that never came. So breaches
   // are sought only if the file is undamaged, or merely ends early (`no-end`) or in the middle of a

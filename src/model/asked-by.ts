@@ -49,7 +49,7 @@ const contenderOf = ({ when }: Step): string | undefined =>
  * The steps whose contender is still in the critical section: they waited for its `enter`, and no
  * later step has waited for its `exit`, or for anybody's.
  */
-const openHolds = (steps: readonly Step[]): Step[] =>
+const stepsWithOpenHold = (steps: readonly Step[]): Step[] =>
   steps.filter((step, at) => {
     const ends = (later: Step): boolean =>
       awaits(later, 'exit') &&
@@ -61,7 +61,7 @@ const openHolds = (steps: readonly Step[]): Step[] =>
  * How long these steps take. A step `on: 'previous'` begins `plus` milliseconds after the step
  * before it. Any other wait, or a wait of a whole lease (`ttl`), counts as infinite.
  */
-const lengthOf = (steps: readonly Step[]): number =>
+const durationOfSteps = (steps: readonly Step[]): number =>
   steps.reduce(
     (sum, { when }) =>
       sum +
@@ -75,20 +75,20 @@ const injectionsOf = (story: Story): Injection[] =>
     const { inject: fault } = step;
     // Faults of a process name it in `contender`, and faults of the network in `from`.
     const targets: unknown[] = [fault['contender'] ?? fault['from'] ?? []].flat();
-    const hold = openHolds(steps.slice(0, at + 1)).find(
+    const enterStep = stepsWithOpenHold(steps.slice(0, at + 1)).find(
       (opened) => targets.includes('the holder') || targets.includes(contenderOf(opened)),
     );
     const healedAt = steps.findIndex((later) => 'heal' in later && later.heal.includes(step.name));
     // A fault ends after the time in `for`, or when a later step heals it by name.
     const length =
-      step.for ?? (healedAt < 0 ? undefined : lengthOf(steps.slice(at + 1, healedAt + 1)));
+      step.for ?? (healedAt < 0 ? undefined : durationOfSteps(steps.slice(at + 1, healedAt + 1)));
     // `detain` keeps the holder inside. With `until: 'done'`, it does so only until its step is
     // over.
-    const isDetainedBeyondStep = (hold?.detain?.until ?? 'done') !== 'done';
+    const isDetainedBeyondStep = (enterStep?.detain?.until ?? 'done') !== 'done';
     return {
       fault,
       effects: effectsOf(fault.kind),
-      hitsHolder: hold !== undefined,
+      hitsHolder: enterStep !== undefined,
       hitsWaiters: targets.includes('its rivals'),
       holderStays: isDetainedBeyondStep || longestHold(story) > story.workload.ttl,
       isBrief: typeof length === 'number' && length < story.workload.ttl,

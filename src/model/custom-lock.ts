@@ -196,7 +196,7 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
  * Whether the test can see on the servers who has the lock: it speaks their protocol, and the lock
  * shows there. The latter is assumed during the preflight, when `traits` is still undefined.
  */
-export const isOnRecord = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
+export const isLockVisibleOnServers = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
   hasAbility(on, 'protocol') && !traits?.unseen;
 
 /** Whether its lock ends by itself after some time. */
@@ -210,8 +210,8 @@ export const fixedLease = ({ ownTtl }: LockTraits): Millis | undefined => ownTtl
  * lease gets the value that it had in the preflight instead, since it may have computed its lease
  * from that.
  */
-export const leaseToRequest = (traits: LockTraits, ofStory: Millis): Millis =>
-  traits.askedTtl ?? (fixedLease(traits) === undefined ? ofStory : PREFLIGHT_TTL);
+export const leaseToRequest = (traits: LockTraits, storyLease: Millis): Millis =>
+  traits.askedTtl ?? (fixedLease(traits) === undefined ? storyLease : PREFLIGHT_TTL);
 
 /**
  * Whether the lock may have a lease that the server does not enforce. A key that never expires and

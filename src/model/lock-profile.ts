@@ -8,7 +8,7 @@ import {
   type CustomLock,
   fixedLease,
   hasLease,
-  isOnRecord,
+  isLockVisibleOnServers,
   type LockTraits,
 } from './custom-lock.ts';
 import { hasPhases } from './found-lock.ts';
@@ -129,7 +129,7 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
       traits.waitsForDisk === true ||
       (traits.waitsForReplicas === true && hasAbility(on, 'replication')),
     staysWhenFree: traits.staysWhenFree === true,
-    isObserved: isOnRecord(on, traits),
+    isObserved: isLockVisibleOnServers(on, traits),
     hasKnownKey:
       (steering === 'orders' && !traits.unseen) ||
       (steering === 'gates' && service?.locks !== undefined),

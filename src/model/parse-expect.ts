@@ -38,8 +38,8 @@ export const parseExpect = (text: string, where = `--expect ${text}`): Expectati
   // reasons for an overlap, such as `overrun`.
   const breaches = BREACH_NAMES.filter((name) => checkOf(name) === check).map(breachClassOf);
   const classes: readonly ViolationClass[] = breaches.length > 0 ? breaches : OVERLAP_CLASSES;
-  const known =
+  const violationClass =
     classes.find((name) => name === className) ??
     refuse(`no class is called "${className}"; there are ${classes.join(', ')}`);
-  return { kind: 'violations', required: [{ check, class: known }], allowed: [] };
+  return { kind: 'violations', required: [{ check, class: violationClass }], allowed: [] };
 };

@@ -35,8 +35,8 @@ export const keyOf = (name: LockName): string => {
 
 /** Undefined for any other key, such as that of a built-in lock. */
 export const lockNameOf = (key: string): LockName | undefined => {
-  const number = /^advisory lock (.+)/.exec(key)?.[1];
-  if (number !== undefined) return { form: 'advisory', id: number };
+  const advisoryId = /^advisory lock (.+)/.exec(key)?.[1];
+  if (advisoryId !== undefined) return { form: 'advisory', id: advisoryId };
   const [, start, table, id = '', column] =
     /^(row of|record in) ((?:"[^"]*"|[^ "])+) \((.*)\)(?: (.+))?$/s.exec(key) ?? [];
   if (table === undefined) return undefined;

@@ -187,8 +187,8 @@ export const faultsOfAllRoles = (roles: readonly RoleFacts[]): DataFacts['faults
     Object.entries(roles.map(({ faults }) => faults).reduce(joinedFaults, {})).map(
       ([fault, facts]) => {
         const [skipped] = roles.flatMap(({ faults }) => faults[fault]?.skipped ?? []);
-        const isOpen = skipped !== undefined && !isServerFault(fault) && !facts.isBroken;
-        return [fault, isOpen ? { ...facts, skipped } : facts];
+        const countsAsSkipped = skipped !== undefined && !isServerFault(fault) && !facts.isBroken;
+        return [fault, countsAsSkipped ? { ...facts, skipped } : facts];
       },
     ),
   );

@@ -201,5 +201,5 @@ const MAX_LONG_DURATION = 45_000;
 /**
  * The duration of long work or of a long wait: this many leases, within a minimum and a maximum.
  */
-export const longerThan = (lease: Millis, leases: number): Millis =>
+export const longDurationOf = (lease: Millis, leases: number): Millis =>
   Math.min(MAX_LONG_DURATION, Math.max(MIN_LONG_DURATION, leases * lease));

@@ -12,12 +12,13 @@ export const WORK_NODE = '{work}';
 /** In `--call`, it marks the part of the path that says which work is meant. */
 export const KEY = '{key}';
 
-const READING_METHODS = ['GET', 'HEAD', 'OPTIONS'];
+const READ_ONLY_METHODS = ['GET', 'HEAD', 'OPTIONS'];
 /**
  * A part of a path that is made of words, such as `payment_intents` or `sendMail`, or that names a
  * version, such as `v1`. Anything else may be an id, which differs from call to call.
  */
-const WORDS = /^(?:v\d{1,2}|[A-Za-z][a-z]{0,19}(?:[A-Z][a-z]{2,19}|[_.:-][a-z]{1,19}){0,4})$/;
+const FIXED_SEGMENT =
+  /^(?:v\d{1,2}|[A-Za-z][a-z]{0,19}(?:[A-Z][a-z]{2,19}|[_.:-][a-z]{1,19}){0,4})$/;
 
 export const withoutOuterSlashes = (path: string): string => path.replace(/^\/+|\/+$/g, '');
 
@@ -95,9 +96,9 @@ export const workRouteOf = (call: MethodAndPath, pattern: CallPattern | undefine
   if (pattern?.match(call)) return { route: `${method} ${pattern.path}`, isEffect: true };
   const segments = withoutOuterSlashes(path)
     .split('/')
-    .map((segment) => (segment === '' || WORDS.test(segment) ? segment : '{id}'));
+    .map((segment) => (segment === '' || FIXED_SEGMENT.test(segment) ? segment : '{id}'));
   return {
     route: `${method} /${segments.join('/')}`,
-    isEffect: !pattern && !READING_METHODS.includes(method),
+    isEffect: !pattern && !READ_ONLY_METHODS.includes(method),
   };
 };

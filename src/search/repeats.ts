@@ -37,10 +37,10 @@ export class Repeats {
    * `first` is the run that showed the failure. It counts as one failed run of each of
    * `creditedStories`.
    */
-  constructor(first: RunResult, stories: readonly Story[], options: RepeatsOptions) {
+  constructor(first: RunResult, creditedStories: readonly Story[], options: RepeatsOptions) {
     this.#first = first;
     this.#options = options;
-    for (const story of stories) {
+    for (const story of creditedStories) {
       this.#scores.set(story, { story, result: first, count: 1, runs: 1 });
     }
   }
@@ -69,23 +69,23 @@ export class Repeats {
     enoughFailures = runs,
   ): Promise<boolean> {
     const { runner, jobs, run, shows } = this.#options;
-    let left = runs;
+    let runsLeft = runs;
     let failed = 0;
-    let passed = 0;
+    let notFailed = 0;
     await onWorkers(Math.min(jobs, runs), this.#options.signal, async (signal, stop) => {
-      if (left === 0) return false;
-      left -= 1;
+      if (runsLeft === 0) return false;
+      runsLeft -= 1;
       const result = await run(story, signal);
       if (!result && signal.aborted) return false;
       if (result && (await shows(result, story))) {
-        this.#count(story, result);
+        this.#addToScore(story, result);
         failed += 1;
       } else {
-        this.#count(story, undefined);
+        this.#addToScore(story, undefined);
         if (result) runner.discard(result);
-        passed += 1;
+        notFailed += 1;
       }
-      const mostPossibleFailures = runs - passed;
+      const mostPossibleFailures = runs - notFailed;
       if (mostPossibleFailures < minFailures || failed >= enoughFailures) stop();
       return true;
     });
@@ -93,7 +93,7 @@ export class Repeats {
   }
 
   /** `failedRun` is undefined if the failure did not show. */
-  #count(story: Story, failedRun: RunResult | undefined): void {
+  #addToScore(story: Story, failedRun: RunResult | undefined): void {
     const { result, count, runs } = this.scoreOf(story);
     // `failure` is an error of the test's infrastructure, not the bug. A run that was cut short by
     // one is poor evidence, and is kept only if there is no other.

@@ -158,7 +158,7 @@ export class Search<
   readonly #rules: SearchRules<Trial, Suspected, Run>;
   readonly #options: SearchOptions<Trial, Suspected, Run>;
   /** The findings (see `findingOf`) that are reported, or are being confirmed right now. */
-  readonly #knownBugs: Set<string>;
+  readonly #knownFindings: Set<string>;
   /** For each finding, the decision on its latest suspicion, for which the next one waits. */
   readonly #latestDecisions = new Map<string, Promise<unknown>>();
   /**
@@ -176,7 +176,7 @@ export class Search<
   ) {
     this.#rules = rules;
     this.#options = options;
-    this.#knownBugs = new Set(options.reported);
+    this.#knownFindings = new Set(options.reported);
   }
 
   get progress(): TrialProgress<Trial>[] {
@@ -184,7 +184,7 @@ export class Search<
   }
 
   get knowsAnyBug(): boolean {
-    return this.#knownBugs.size > 0;
+    return this.#knownFindings.size > 0;
   }
 
   /**
@@ -210,8 +210,8 @@ export class Search<
    * second sighting of a bug waits for the first, and gets its own chance if that does not repeat.
    */
   decide(suspicion: Suspected, firstRun: Run): Promise<Decision> {
-    const earlier = this.#latestDecisions.get(findingOf(suspicion));
-    const decided = Promise.resolve(earlier).then(async () => {
+    const earlierDecision = this.#latestDecisions.get(findingOf(suspicion));
+    const decided = Promise.resolve(earlierDecision).then(async () => {
       const decision = await this.#examine(suspicion, firstRun);
       const group = this.#groupOf(suspicion.blamed);
       if (group !== undefined && (decision === 'bug' || decision === 'control-failed')) {
@@ -292,12 +292,12 @@ export class Search<
   async #confirm(suspicion: Suspected, firstRun: Run): Promise<boolean> {
     const finding = findingOf(suspicion);
     let isConfirmed = false;
-    this.#knownBugs.add(finding);
+    this.#knownFindings.add(finding);
     try {
       isConfirmed = await this.#rules.confirm(suspicion, firstRun);
       return isConfirmed;
     } finally {
-      if (!isConfirmed) this.#knownBugs.delete(finding);
+      if (!isConfirmed) this.#knownFindings.delete(finding);
     }
   }
 
@@ -310,7 +310,7 @@ export class Search<
   }
 
   #isNew(bug: string): boolean {
-    const known = [...this.#knownBugs, ...(this.#options.provedElsewhere ?? [])];
+    const known = [...this.#knownFindings, ...(this.#options.provedElsewhere ?? [])];
     if (known.includes(bug)) return false;
     const explanations = new Set(known.filter((name) => !this.#isIgnored(name)));
     return !this.#rules.isExplainedBy?.(bug, explanations);

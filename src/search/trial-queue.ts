@@ -79,7 +79,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   /** All trials, beginning with those that are most likely to find a bug. */
   #trials: readonly Trial[];
   readonly #waiting: Set<Trial>;
-  readonly #failures = new Map<Trial, number>();
+  readonly #unansweredTries = new Map<Trial, number>();
   readonly #batches: Batch<Trial>[] = [];
   #onClose = (): void => {};
 
@@ -156,9 +156,9 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
   }
 
   #retry(failed: Trial): void {
-    const failures = (this.#failures.get(failed) ?? 0) + 1;
-    this.#failures.set(failed, failures);
-    if (failures >= TRIES) return;
+    const unansweredTries = (this.#unansweredTries.get(failed) ?? 0) + 1;
+    this.#unansweredTries.set(failed, unansweredTries);
+    if (unansweredTries >= TRIES) return;
     this.#waiting.add(failed);
     // The trial may make its next run end early too, so it goes last. A series keeps its order.
     if (failed.series === undefined) {

@@ -44,7 +44,7 @@ export const electedLeader = <Member extends ElectingMember>(
   const primary = async (): Promise<string | undefined> => {
     const views = await leaderViews();
     for (const [name, { id, leader }] of views) {
-      if (id === leader && votesFor(id, views) * 2 > members.size) return name;
+      if (id === leader && followerCountOf(id, views) * 2 > members.size) return name;
     }
     return undefined;
   };
@@ -91,5 +91,5 @@ export const electedLeader = <Member extends ElectingMember>(
   };
 };
 
-const votesFor = (id: string, views: ReadonlyMap<string, LeaderView>): number =>
+const followerCountOf = (id: string, views: ReadonlyMap<string, LeaderView>): number =>
   [...views.values()].filter(({ leader }) => leader === id).length;

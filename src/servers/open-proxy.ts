@@ -36,18 +36,18 @@ export const startProxyThread = (): Worker | undefined => {
 
 /** Opens a channel to a new proxy in the thread. Without a thread, the proxy runs in this one. */
 const portToHost = async (): Promise<MessagePort> => {
-  const { port1, port2 } = new MessageChannel();
+  const { port1: ownPort, port2: hostPort } = new MessageChannel();
   const worker = startProxyThread();
   if (worker) {
-    worker.postMessage(port2, [port2]);
+    worker.postMessage(hostPort, [hostPort]);
   } else {
     const [{ hostProxy }, { KIND_PROXIES }] = await Promise.all([
       import('./links/proxy/proxy-host.ts'),
       import('./proxy-kinds.ts'),
     ]);
-    hostProxy(port2, KIND_PROXIES);
+    hostProxy(hostPort, KIND_PROXIES);
   }
-  return port1;
+  return ownPort;
 };
 
 /**
@@ -88,14 +88,14 @@ export const openProxy = async (
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data
   // (`recordsAll`). In a test of the lock, its queries would be mistaken for queries of the lock.
   // All contenders get the same address for it, so `serversFor` gets an empty name.
-  const address = options.keys.recordsAll && cluster.serversFor('').data;
-  if (address) {
+  const dataAddress = options.keys.recordsAll && cluster.serversFor('').data;
+  if (dataAddress) {
     servers.push({ name: DATA_NODE, role: 'other' });
     links.push({
       name: `contenders>${DATA_NODE}`,
       from: 'contenders',
       to: DATA_NODE,
-      address,
+      address: dataAddress,
       onSwitch() {}, // no fault ever takes this link down
     });
   }

@@ -58,10 +58,10 @@ export const startCluster = async ({
   const signal = AbortSignal.any([outerSignal, failed.signal]);
   const roles = [...new Set(plan.nodes.map(({ role }) => role))];
   const kinds = startedKindsOf(roles);
-  const program = (name: string, wanted: NodeRole): Promise<Program> =>
+  const programOfRole = (name: string, wanted: NodeRole): Promise<Program> =>
     runtime.program(name, plan.nodes.find(({ role }) => role === wanted) as NodePlan, signal);
   // Fail before anything starts if a program is missing or too old.
-  await Promise.all(kinds.map((kind) => kind.check?.(roles, program)));
+  await Promise.all(kinds.map((kind) => kind.check?.(roles, programOfRole)));
   for (const node of [...plan.nodes, plan.dataNode]) {
     if (node?.program) await runtime.program(node.program, node, signal);
   }
@@ -321,14 +321,16 @@ class StartedCluster implements Cluster {
    * The user's `--setup`, which testbed.ts assigns so that it is repeated after a fault has wiped
    * all servers.
    */
-  #setup: Cluster['setup'];
+  #userSetup: Cluster['setup'];
 
   get setup(): Cluster['setup'] {
-    return this.#setup ?? this.#ready.find(({ setup }) => setup)?.setup ?? this.runtime.stackSetup;
+    return (
+      this.#userSetup ?? this.#ready.find(({ setup }) => setup)?.setup ?? this.runtime.stackSetup
+    );
   }
 
   set setup(setup: Cluster['setup']) {
-    this.#setup = setup;
+    this.#userSetup = setup;
   }
 
   get ledger(): Address {

@@ -70,7 +70,7 @@ export class ContenderClocks implements Disposable {
    * Whether the lock is a program of the user. `assign` sets it, and so must come before
    * `checkProgram`.
    */
-  #hasPrograms = false;
+  #isLockProgram = false;
 
   constructor(project: string) {
     this.#folder = makeTempFolder(project);
@@ -92,8 +92,8 @@ export class ContenderClocks implements Disposable {
    */
   assign(assignment: Assignment): Assignment {
     const { customLock, name } = assignment;
-    this.#hasPrograms = customLock?.source.kind === 'program';
-    if (!customLock || !this.#hasPrograms || process.platform !== 'linux') return assignment;
+    this.#isLockProgram = customLock?.source.kind === 'program';
+    if (!customLock || !this.#isLockProgram || process.platform !== 'linux') return assignment;
     // LD_PRELOAD cannot take a path with spaces, which this package's path may have. So it gets a
     // symbolic link.
     const library = join(this.#folder, 'preload.so');
@@ -111,7 +111,7 @@ export class ContenderClocks implements Disposable {
    * @throws UsageError if its program would keep the machine's clock
    */
   async checkProgram(name: string, group: number): Promise<void> {
-    if (!this.#hasPrograms) return;
+    if (!this.#isLockProgram) return;
     if (process.platform !== 'linux') {
       throw new UsageError('a program can get another clock only on Linux');
     }
@@ -129,8 +129,8 @@ export class ContenderClocks implements Disposable {
   }
 
   /** Sets how far the contender's clock is ahead of the machine's. */
-  set(name: string, by: Millis): void {
-    setProcessControl(this.fileOf(name), 'clock', by);
+  set(name: string, offset: Millis): void {
+    setProcessControl(this.fileOf(name), 'clock', offset);
   }
 
   [Symbol.dispose](): void {

@@ -91,7 +91,7 @@ export interface ContendersOptions {
 export class Contenders implements ContenderControl, AsyncDisposable {
   readonly #options: ContendersOptions;
   readonly #connected = new WeakSet<Contender>();
-  readonly #members: Contender[] = [];
+  readonly #incarnations: Contender[] = [];
   readonly #clocks: ContenderClocks | undefined;
   readonly #pool: TestbedPool;
   #supervisor: Supervisor | undefined;
@@ -105,7 +105,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** By asker: how long its closed exit gate keeps a holder at most. */
   readonly #closedExitGates = new Map<string, Millis | undefined>();
   /** Contenders that a fault has paused with `stop`. */
-  readonly #stopped = new Set<string>();
+  readonly #paused = new Set<string>();
   #recovering = false;
   /**
    * The contenders have got the `stop` message, which ends their work. The method `stop` only
@@ -141,7 +141,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
         onWrite();
       },
     });
-    this.#members.push(member);
+    this.#incarnations.push(member);
     return member;
   }
 
@@ -176,7 +176,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     this.restart(name).catch(() => {}); // its error is recorded in the history
     // The program ended just before a fault paused it. That pause still lasts, so it applies to the
     // new incarnation.
-    if (this.#stopped.has(name)) this.stop(name);
+    if (this.#paused.has(name)) this.stop(name);
     return true;
   }
 
@@ -187,7 +187,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async assign(assignmentOf: AssignmentOf, signal: AbortSignal): Promise<void> {
     this.#assignmentOf = assignmentOf;
     await Promise.all(
-      this.#members.map((member) =>
+      this.#incarnations.map((member) =>
         this.#connect(member, assignmentOf(member.name, member.incarnation), signal),
       ),
     );
@@ -212,21 +212,23 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /** The contenders that have not yet got ready for their first attempt. */
   get starting(): string[] {
-    return this.#members.filter((member) => !this.#connected.has(member)).map(({ name }) => name);
+    return this.#incarnations
+      .filter((member) => !this.#connected.has(member))
+      .map(({ name }) => name);
   }
 
   /** Lets the contenders begin their first attempts. */
   go(): void {
-    for (const member of this.#members) member.tell({ type: 'go' });
+    for (const member of this.#incarnations) member.tell({ type: 'go' });
   }
 
   recover(): void {
     this.#recovering = true;
-    for (const member of this.#members) member.tell({ type: 'recover' });
+    for (const member of this.#incarnations) member.tell({ type: 'recover' });
   }
 
   get alive(): readonly string[] {
-    return this.#members.filter(({ alive }) => alive).map(({ name }) => name);
+    return this.#incarnations.filter(({ alive }) => alive).map(({ name }) => name);
   }
 
   get askers(): readonly string[] {
@@ -238,14 +240,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   get failures(): readonly string[] {
-    return this.#members.flatMap(({ name, failure }) =>
+    return this.#incarnations.flatMap(({ name, failure }) =>
       failure === undefined ? [] : [`${name}: ${failure}`],
     );
   }
 
   /** The last output of the program behind the first of the `failures`. */
   get lastLines(): readonly string[] {
-    return this.#members.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
+    return this.#incarnations.find(({ failure }) => failure !== undefined)?.lastLines ?? [];
   }
 
   async gate(name: string, gate: GateName, state: GateState, atMost?: Millis): Promise<void> {
@@ -292,7 +294,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   /** The living incarnation of a contender, by its name or that of one of its askers. */
   #living(name: string): Contender | undefined {
-    return this.#members.find((member) => member.name === processOf(name) && member.alive);
+    return this.#incarnations.find((member) => member.name === processOf(name) && member.alive);
   }
 
   states(name: string): readonly string[] {
@@ -326,7 +328,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** The process group of each contender whose program has started. */
   get groups(): ReadonlyMap<string, number> {
     return new Map(
-      this.#members.flatMap(({ name, alive, host: { group } }) =>
+      this.#incarnations.flatMap(({ name, alive, host: { group } }) =>
         alive && group !== undefined ? [[name, group] as const] : [],
       ),
     );
@@ -347,19 +349,19 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   stop(name: string): void {
-    this.#stopped.add(name);
+    this.#paused.add(name);
     this.#living(name)?.host.signal('SIGSTOP');
   }
 
   resume(name: string): void {
-    this.#stopped.delete(name);
+    this.#paused.delete(name);
     this.#living(name)?.host.signal('SIGCONT');
   }
 
   async kill(name: string, reason: string): Promise<void> {
     const member = this.#living(name);
     if (!member) return;
-    this.#stopped.delete(name);
+    this.#paused.delete(name);
     // `look` makes the contender record whether its program is still in the critical section. After
     // the kill, nobody could tell.
     const recordIfInside = (): Promise<unknown> => member.ask((id) => ({ type: 'look', id }));
@@ -382,7 +384,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   }
 
   async restart(name: string): Promise<void> {
-    const incarnations = this.#members.filter((member) => member.name === name).length;
+    const incarnations = this.#incarnations.filter((member) => member.name === name).length;
     const member = this.#start(name, incarnations + 1);
     const assignment = this.#assignmentOf?.(name, incarnations + 1);
     const askers = this.#askersOf(name);
@@ -446,7 +448,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   async traits(name: string): Promise<ReportedTraits> {
     const answer = this.#living(name)?.ask((id) => ({ type: 'traits', id }));
     const reply = answer && (await within(REPLY_LIMIT, `the traits of ${name}`, answer));
-    const failure = this.#members.find((member) => member.name === name)?.failure;
+    const failure = this.#incarnations.find((member) => member.name === name)?.failure;
     if (reply?.type !== 'traits') {
       throw new CrashError(
         failure === undefined ? `${name} has ended` : `${name}: ${failure}`,
@@ -480,9 +482,9 @@ export class Contenders implements ContenderControl, AsyncDisposable {
 
   async #end(limit: Millis, onLate: (member: Contender) => Promise<void>): Promise<void> {
     this.#finishing = true;
-    for (const member of this.#members) member.tell({ type: 'stop' });
+    for (const member of this.#incarnations) member.tell({ type: 'stop' });
     await Promise.all(
-      this.#members.map((member) =>
+      this.#incarnations.map((member) =>
         within(limit, member.name, member.ended).catch(() => onLate(member)),
       ),
     );
@@ -507,14 +509,14 @@ export class Contenders implements ContenderControl, AsyncDisposable {
    */
   get counts(): ReadonlyMap<string, number> {
     return new Map(
-      this.#members.flatMap(({ name, incarnation, count }) =>
+      this.#incarnations.flatMap(({ name, incarnation, count }) =>
         count === undefined ? [] : [[incarnationName(name, incarnation), count] as const],
       ),
     );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all(this.#members.map((member) => member.kill()));
+    await Promise.all(this.#incarnations.map((member) => member.kill()));
     await this.#supervisor?.[Symbol.asyncDispose]();
     if (!this.#options.pool) await this.#pool[Symbol.asyncDispose]();
     this.#clocks?.[Symbol.dispose]();

@@ -90,7 +90,7 @@ export const checkFreePorts = (source: Source, templates: Templates): void => {
 };
 
 /** Whether the two differ only in case, in one letter, or by two swapped letters. */
-const isNear = (typed: string, known: string): boolean => {
+const isLikelyTypo = (typed: string, known: string): boolean => {
   const one = typed.toLowerCase();
   const other = known.toLowerCase();
   const letters = (word: string): string => [...word].sort().join('');
@@ -130,7 +130,7 @@ export const nearMisses = (
   ]).filter((name) => !known.includes(name) && !isAbsentServer(name) && !isFreePort(name));
   const misspelt = unknown.flatMap((name) => {
     // Almost any short name would pass for a typo of a name of one or two letters.
-    const meant = known.find((one) => one.length > 2 && isNear(name, one));
+    const meant = known.find((one) => one.length > 2 && isLikelyTypo(name, one));
     return meant === undefined
       ? []
       : [`{${name}} is no placeholder, and is passed on as it is. Did you mean {${meant}}?`];

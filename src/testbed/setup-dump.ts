@@ -27,7 +27,7 @@ export class SetupDump {
   readonly #clock: Clock;
   /** The dump, once one has been made. */
   #statements: readonly string[] | undefined;
-  #isFirst = true;
+  #isFirstRun = true;
 
   constructor(clock = clockFrom('0')) {
     this.#clock = clock;
@@ -41,8 +41,8 @@ export class SetupDump {
     const { sql } = stores;
     if (sql && this.#statements) return await sql.load(this.#statements).catch(setup);
     // Only the first run tries to make a dump.
-    if (!sql || !this.#isFirst) return await setup();
-    this.#isFirst = false;
+    if (!sql || !this.#isFirstRun) return await setup();
+    this.#isFirstRun = false;
     const wasEmpty = await sql.isEmpty().catch(() => false);
     // A checksum of the data on all servers except the SQL database, or the error of reading it.
     const otherStoresBefore = await stores.fingerprint(sql).catch(asStoreError);

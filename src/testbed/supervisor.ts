@@ -131,7 +131,7 @@ class Supervised implements ContenderHost {
    * confirmed a SIGSTOP that still lasts.
    */
   #stoppedStrays: readonly number[] | undefined;
-  #killLimit: NodeJS.Timeout | undefined;
+  #killTimer: NodeJS.Timeout | undefined;
   /** Its program is a command that ends after each job, and is then started again. */
   #runsOnce = false;
   /** Undefined until it has ordered its container to start, and if its program is a process. */
@@ -170,7 +170,7 @@ class Supervised implements ContenderHost {
 
   signal(signal: Signal): void {
     this.isStopped = signal === 'SIGSTOP';
-    if (signal === 'SIGKILL') this.#killLimit ??= setTimeout(this.#options.onSilence, ANSWER_LIMIT);
+    if (signal === 'SIGKILL') this.#killTimer ??= setTimeout(this.#options.onSilence, ANSWER_LIMIT);
     this.#options.send({ type: 'signal', signal });
   }
 
@@ -192,7 +192,7 @@ class Supervised implements ContenderHost {
         this.#stoppedStrays = undefined;
         break;
       case 'gone':
-        clearTimeout(this.#killLimit);
+        clearTimeout(this.#killTimer);
         this.listener.onExit();
         this.listener.onClose(message.code, message.signal);
         break;

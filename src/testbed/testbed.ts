@@ -93,7 +93,7 @@ interface Parts {
   readonly databaseGuard: DatabaseGuard | undefined;
 }
 
-const setUp = async (
+const runUserSetup = async (
   { runtime, program, logs, contenders, pool, doing, signal, history }: TestbedOptions,
   {
     cluster,
@@ -253,7 +253,7 @@ export class Testbed implements AsyncDisposable {
       }
       databaseGuard?.addServersOf(cluster);
       const parts = { cluster, resources, containers, dockerGuard, databaseGuard };
-      await setUp(options, parts);
+      await runUserSetup(options, parts);
       const proxy = await openProxy(cluster, servers, {
         ...options.proxy,
         onFailure: options.onFailure,

@@ -149,8 +149,8 @@ export interface LockTest {
 const optionRulesOf = <Options>(method?: ApiMethod) =>
   Object.fromEntries(
     Object.entries(OPTIONS).flatMap(([name, { api, apiMethods, plural }]) => {
-      const isTaken = method ? apiMethods?.includes(method) : !apiMethods;
-      return api && isTaken ? [name, plural ?? name].map((key) => [key, api]) : [];
+      const isAccepted = method ? apiMethods?.includes(method) : !apiMethods;
+      return api && isAccepted ? [name, plural ?? name].map((key) => [key, api]) : [];
     }),
   ) as OptionRules<Options>;
 
@@ -197,7 +197,7 @@ const asFlags = (options: Readonly<Record<string, unknown>>): Flags =>
  * `survives` does what `run` does, and so it ignores the options that only `test` has. The serial
  * check is one of those, so `settle` is dropped too, unless an invariant needs it.
  */
-const flagsOfScenarios = (flags: Flags): Flags => {
+const flagsForSurvives = (flags: Flags): Flags => {
   const isSettleOnlyForSerialCheck = asksForSerialCheck(flags) && !hasInvariant(flags);
   const ignored = [...ONLY_OF_TEST, ...(isSettleOnlyForSerialCheck ? ['settle'] : [])];
   return Object.fromEntries(Object.entries(flags).filter(([name]) => !ignored.includes(name)));
@@ -230,7 +230,7 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkNoMore('test', extra, "Pass one object: { require: ['long-work'] }.");
       checkOptions('test', testOptions, TEST_OPTIONS);
       const { signal, ...settings } = testOptions;
-      return runsOrThrow(await makeRuns({ lock, ...flags, ...asFlags(settings) }, signal));
+      return runsOrThrow(await runInChildProcess({ lock, ...flags, ...asFlags(settings) }, signal));
     },
     async survives(scenarios, survivesOptions = {}, ...extra: readonly never[]) {
       checkScenarios(scenarios, survivesOptions);
@@ -238,8 +238,8 @@ export const testLock = (lockToTest: LockToTest, ...extra: readonly never[]): Lo
       checkOptions('survives', survivesOptions, SURVIVES_OPTIONS);
       const { signal, ...settings } = survivesOptions;
       return runsOrThrow(
-        await makeRuns(
-          { lock, scenarios: [scenarios].flat(), ...flagsOfScenarios(flags), ...settings },
+        await runInChildProcess(
+          { lock, scenarios: [scenarios].flat(), ...flagsForSurvives(flags), ...settings },
           signal,
         ),
       );
@@ -253,7 +253,7 @@ const runsOrThrow = ({ runs, failure }: LockTestAnswer): readonly RunResult[] =>
   return runs;
 };
 
-const makeRuns = async (
+const runInChildProcess = async (
   order: LockTestOrder,
   signal: AbortSignal | undefined,
 ): Promise<LockTestAnswer> => {

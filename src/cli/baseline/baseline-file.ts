@@ -44,7 +44,7 @@ const withLowerCaseKeys = (entry: unknown): unknown =>
       )
     : entry;
 
-const dayOf = (date: string, where: string): string => {
+const parseDate = (date: string, where: string): string => {
   const day = date === '' ? '' : writtenDate(date);
   if (day === undefined) {
     throw new UsageError(`${where}: date: "${date}" is ambiguous, or cannot be read as a date`, {
@@ -68,14 +68,17 @@ const parseRunEntry = (value: unknown, where: string): Accepted => {
     // Each item names an outcome as `--expect` does, such as `unavailable` or `violated`.
     accepts: data.accepts.map((words) => checkAccepts(words, `${where}: accepts`)),
     reason,
-    date: dayOf(date, where),
+    date: parseDate(date, where),
   };
 };
 
 const FINDING_EXAMPLE =
   "Such as: { finding: race-7f3a, routes: [buy with itself], columns: [stock.units], reason: 'harmless' }.";
 
-const texts = z.union([z.array(scalarText), scalarText.transform((text) => (text ? [text] : []))]);
+const textList = z.union([
+  z.array(scalarText),
+  scalarText.transform((text) => (text ? [text] : [])),
+]);
 
 const findingSchema = z.strictObject({
   finding: scalarText
@@ -85,11 +88,11 @@ const findingSchema = z.strictObject({
   level: z.exactOptional(
     scalarText.transform((text) => text.toLowerCase()).pipe(z.literal('warning')),
   ),
-  routes: texts.refine(
+  routes: textList.refine(
     (routes) => routes.length > 0 && routes.every((route) => / with /i.test(route)),
     'each must name a pair, as in "pay with cancel" or "pay with itself"',
   ),
-  columns: texts.default([]),
+  columns: textList.default([]),
   reason: scalarText.default(''),
   date: scalarText.default(''),
 });
@@ -103,7 +106,7 @@ const parseFinding = (value: unknown, where: string): AcceptedFinding => {
   const { data, error } = findingSchema.safeParse(withLowerCaseKeys(value));
   if (error)
     throw new UsageError(`${where}: ${firstIssue(error, 'the entry')}`, { hint: FINDING_EXAMPLE });
-  return { ...data, date: dayOf(data.date, where) };
+  return { ...data, date: parseDate(data.date, where) };
 };
 
 export interface BaselineFile {
@@ -217,11 +220,11 @@ const newScenarioList = (document: Document): YAMLMap =>
 
 const rewrite = (
   file: string,
-  comment: string,
+  headerOfNewFile: string,
   change: (items: unknown[], document: Document) => unknown[],
 ): void => {
   const document: Document = parseDocument(existsSync(file) ? readSaved(file) : '');
-  if (document.contents === null) document.commentBefore ??= comment;
+  if (document.contents === null) document.commentBefore ??= headerOfNewFile;
   if (!isSeq(document.contents)) {
     document.contents = document.createNode(isMap(document.contents) ? [document.contents] : []);
   }

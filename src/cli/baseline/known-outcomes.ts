@@ -176,16 +176,17 @@ export const openBaseline = (
       [...new Set([...(knownScenarios ?? []), ...currentNames])].toSorted(),
     );
     say(changesInWords(file, changes));
-    const refused = runs.filter(failsWithoutFault);
-    if (refused.length > 0) {
+    const failingWithoutFault = runs.filter(failsWithoutFault);
+    if (failingWithoutFault.length > 0) {
       say(
-        `${file}: not accepted: ${titlesOf(refused)}. It fails without any fault, so the lock itself, or the program around it, is wrong.`,
+        `${file}: not accepted: ${titlesOf(failingWithoutFault)}. It fails without any fault, so the lock itself, or the program around it, is wrong.`,
       );
     }
     return runs.map((run) => {
       // A failure without a fault must fail the update, even in a scenario that is newer than the
       // file.
-      if (refused.includes(run)) return ageOf(run) === 'newer' ? EXIT.violated : run.exitCode;
+      if (failingWithoutFault.includes(run))
+        return ageOf(run) === 'newer' ? EXIT.violated : run.exitCode;
       return isAcceptedByUpdate(run) ? EXIT.asExpected : run.exitCode;
     });
   };

@@ -26,12 +26,13 @@ export const writtenDate = (text: string): string | undefined => {
   if (yearFirst) return isoDate(Number(yearFirst[1]), Number(yearFirst[2]), Number(yearFirst[3]));
   const yearLast = /^(\d{1,2})([-/.])(\d{1,2})\2(\d{4})$/.exec(text.trim());
   if (yearLast) {
-    const first = Number(yearLast[1]);
-    const second = Number(yearLast[3]);
+    const firstNumber = Number(yearLast[1]);
+    const secondNumber = Number(yearLast[3]);
     const year = Number(yearLast[4]);
     // With dots the day always comes first. Otherwise both orders are common.
-    if (yearLast[2] === '.' || first > 12 || first === second) return isoDate(year, second, first);
-    return second > 12 ? isoDate(year, first, second) : undefined;
+    if (yearLast[2] === '.' || firstNumber > 12 || firstNumber === secondNumber)
+      return isoDate(year, secondNumber, firstNumber);
+    return secondNumber > 12 ? isoDate(year, firstNumber, secondNumber) : undefined;
   }
   const words = text.toLowerCase().match(/[a-z]+|\d+/g) ?? [];
   const month = MONTHS.findIndex((name) => words.some((word) => word.startsWith(name))) + 1;

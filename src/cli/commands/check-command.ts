@@ -90,7 +90,7 @@ const isHistory = async (source: LogFile): Promise<boolean> => {
   return /^\s*\{\s*"writer":\s*"[^"\n]*",.*"(?:incarnation|seq)":/m.test(head);
 };
 
-const historyIn = (path: string): string => {
+const historyFileOrPath = (path: string): string => {
   try {
     return path !== STANDARD_INPUT && statSync(join(path, 'history.jsonl')).isFile()
       ? join(path, 'history.jsonl')
@@ -104,7 +104,7 @@ const TERMINAL = 'terminal';
 const STDIN_DESCRIPTOR = 0;
 
 /** As with `run`, the terminal report is added unless another one goes to standard output. */
-const reportsFor = async ({
+const prepareReports = async ({
   json,
   report = [],
 }: CheckFlags): Promise<readonly RequestedReport[]> => {
@@ -126,7 +126,7 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
       `${logFlagOf(option)} is for logs of other programs, and ${path} is the history of a run`,
     );
   }
-  const requested = await reportsFor(flags);
+  const requested = await prepareReports(flags);
   const judged = await checkHistory(
     source.open(),
     flags.expect === undefined ? undefined : parseExpect(flags.expect),
@@ -154,7 +154,7 @@ const judgeAgain = async (path: string, source: LogFile, flags: CheckFlags): Pro
 
 /** Judges the files and writes the reports. Resolves to the exit code. */
 export const check = async (paths: readonly string[], flags: CheckFlags): Promise<number> => {
-  const files = logFiles(paths.map(historyIn), process.stdin);
+  const files = logFiles(paths.map(historyFileOrPath), process.stdin);
   const [first] = files;
   if (first && (await isHistory(first))) {
     if (files.length > 1) {
@@ -169,7 +169,7 @@ export const check = async (paths: readonly string[], flags: CheckFlags): Promis
     expectation: expect === undefined ? NOTHING_VIOLATED : parseExpect(expect),
     // The lock messages of the user's own programs, from the configuration file.
     sources: readLogSources(),
-    reports: await reportsFor(flags),
+    reports: await prepareReports(flags),
     words: process.argv.slice(2),
   });
 };

@@ -133,10 +133,10 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
   const profile = huntProfileOf(lock, flags.ttl);
   // How many combinations of a moment, a fault and a duration the random schedules can cover.
   const combinationCount = combinationsOn(profile).size;
-  const stored = flags.resume && readHunt(lock.name, topology, flags.seed);
-  const seed = stored?.seed ?? sample.seed;
+  const resumedHunt = flags.resume && readHunt(lock.name, topology, flags.seed);
+  const seed = resumedHunt?.seed ?? sample.seed;
   // The tally is saved after every change, for `--resume`.
-  let tally = stored?.tally ?? NOTHING_TRIED;
+  let tally = resumedHunt?.tally ?? NOTHING_TRIED;
   const finds: WrittenFind[] = [];
   // The progress display ends with this block, before the summary is printed.
   {
@@ -181,7 +181,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
     }
   }
   const summary = { seed, tally, known: combinationCount, finds, failure: bed.record.runs.failure };
-  const exitCode = exitCodeOfHunt(summary, stored?.tally ?? NOTHING_TRIED);
+  const exitCode = exitCodeOfHunt(summary, resumedHunt?.tally ?? NOTHING_TRIED);
   const data = {
     ...summaryAsData(summary),
     // `merge` recognises the documents of a sharded hunt by this field.

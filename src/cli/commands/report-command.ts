@@ -53,11 +53,11 @@ const reportRuns = async (namedFolders: readonly string[], flags: ReportFlags): 
   const { report = flags.open ? [] : ['terminal'], open } = flags;
   const reportSpecs = withPage(report, open);
   const reports = await requestedReports(reportSpecs);
-  const { folders, removed } =
+  const { folders, removed: removedCount } =
     namedFolders.length > 0 ? { folders: namedFolders, removed: 0 } : lastRuns();
-  if (removed > 0) {
+  if (removedCount > 0) {
     say(
-      `${plural(removed, 'run')} of the last command cannot be reported: the folders were removed.`,
+      `${plural(removedCount, 'run')} of the last command cannot be reported: the folders were removed.`,
     );
   }
   const runs: RunResult[] = [];
@@ -108,11 +108,11 @@ export const addReportCommand = (program: Command): void => {
       'Name the folders of the runs, or the id of a finding. Without an argument, you get all runs of the last command.',
       offering([RUN_FOLDERS], repeated),
     )
-    .action(async (named: readonly string[], flags: ReportFlags) => {
-      const ids = named.flatMap((word) => findingIdIn(word) ?? []);
+    .action(async (foldersOrIds: readonly string[], flags: ReportFlags) => {
+      const ids = foldersOrIds.flatMap((word) => findingIdIn(word) ?? []);
       const isOnlyFindings =
-        ids.length > 0 && ids.length === named.length && !flags.report && !flags.open;
+        ids.length > 0 && ids.length === foldersOrIds.length && !flags.report && !flags.open;
       if (isOnlyFindings) await printFindings(ids);
-      else await reportRuns(named.map(storedRunFolder), flags);
+      else await reportRuns(foldersOrIds.map(storedRunFolder), flags);
     });
 };

@@ -109,8 +109,8 @@ export const addRunCommand = (
       return;
     }
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
-    const complete = withStoredOptions(withDefaults(effective.flags), configuration.flags);
-    await runAll(complete, scenarios, effective.command).catch((error) => {
+    const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
+    await runAll(completeFlags, scenarios, effective.command).catch((error) => {
       const hasRequestsButNoLoad = configuration.ofTest?.request && !effective.flags.load;
       throw hasRequestsButNoLoad && !isRepeat ? withUnsentRequests(error) : error;
     });

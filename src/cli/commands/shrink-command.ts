@@ -32,7 +32,11 @@ import { storedRun } from '../stored-runs/stored-run.ts';
  * to run the story. The expected outcome is that of `reference`, the built-in lock of the same
  * kind. Its required violations become optional, since fewer steps need not produce them.
  */
-const storyIn = ({ story: { needs: _, ...story }, reference, lockOptions }: RunPlan): Story => {
+const storyToShrink = ({
+  story: { needs: _, ...story },
+  reference,
+  lockOptions,
+}: RunPlan): Story => {
   const original = reference?.expectation ?? story.expect;
   const expect =
     original.kind === 'violations'
@@ -104,7 +108,7 @@ export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[
       await onHuntBed(
         flags,
         () => selectReplay(folder, flags),
-        (bed, { plan }) => shrinkOn(bed, { story: storyIn(plan), result, cause }, scope),
+        (bed, { plan }) => shrinkOn(bed, { story: storyToShrink(plan), result, cause }, scope),
       );
     });
 };

@@ -44,7 +44,7 @@ import { restoreTexts } from './written-values.ts';
 
 export const CONFIGURATION_FILES = ['redlock-chaos.yaml', 'redlock-chaos.yml'];
 const PACKAGE = 'package.json';
-const KEY = 'redlock-chaos';
+const PACKAGE_KEY = 'redlock-chaos';
 
 export interface Configuration {
   readonly flags: Partial<RunFlags>;
@@ -116,18 +116,18 @@ const entriesOfFile = (file: string): Entry[] => {
 
 const entriesOfPackage = (): Entry[] => {
   const content = readJson(PACKAGE);
-  const options = isRecord(content) ? content[KEY] : undefined;
+  const options = isRecord(content) ? content[PACKAGE_KEY] : undefined;
   if (options === undefined) return [];
   if (!isRecord(options)) {
-    throw new UsageError(`${PACKAGE}: ${KEY}: not an object`, {
+    throw new UsageError(`${PACKAGE}: ${PACKAGE_KEY}: not an object`, {
       hint: 'Such as { "on": "sentinel" }.',
     });
   }
-  return Object.entries(optionsInPackage(readSaved(PACKAGE), KEY, PACKAGE)).map(
+  return Object.entries(optionsInPackage(readSaved(PACKAGE), PACKAGE_KEY, PACKAGE)).map(
     ([name, value]) => ({
       name,
       value,
-      place: `${PACKAGE}, ${KEY}.${name}`,
+      place: `${PACKAGE}, ${PACKAGE_KEY}.${name}`,
     }),
   );
 };
@@ -140,7 +140,7 @@ const readEntries = (): Entry[] => {
     throw new UsageError(`${file} and ${secondFile} both exist`, { hint: 'Remove one of them.' });
   }
   if (packageEntries.length > 0) {
-    throw new UsageError(`${file} and the key ${KEY} in ${PACKAGE} both have options`, {
+    throw new UsageError(`${file} and the key ${PACKAGE_KEY} in ${PACKAGE} both have options`, {
       hint: 'Remove one of them.',
     });
   }
@@ -225,7 +225,7 @@ const parsedValue = (optionName: OptionName, { name, value }: Entry): unknown =>
  * `refused-if`. Each call is made only because it throws for a wrong value. The values are checked
  * again later, but only here can the error name the place in the file.
  */
-const checkNames = (
+const checkValues = (
   { scenario = [], lock = [], expect, threshold = [], refusedIf }: Partial<RunFlags>,
   scenarios: readonly Scenario[],
 ): void => {
@@ -299,7 +299,7 @@ export const readConfiguration = (scenarios: readonly Scenario[]): Configuration
       const value = parsedValue(option, entry);
       if (value === undefined) continue;
       const flag: Partial<RunFlags> = { [option]: value };
-      checkNames(flag, scenarios);
+      checkValues(flag, scenarios);
       // `skip` may also name scenarios of the user's own file, which is not loaded yet.
       if (!hasScenarioFile) checkSkippedNames(flag, scenarios);
       const section = ONLY_OF_TEST.includes(option) ? 'ofTest' : 'flags';

@@ -84,7 +84,7 @@ export const sourcesOf = (flags: RunFlags, typedCommand: readonly string[]): Sou
     });
   }
   if (!isProgram && files.length === 0) {
-    checkNeedsNoCustomLock(flags);
+    refuseServerOptions(flags);
     return [];
   }
   if (replay !== undefined) {
@@ -121,7 +121,7 @@ const nothingToTest = (premise: string): UsageError =>
   });
 
 /** @throws UsageError if a flag names servers, which only makes sense for a custom lock */
-const checkNeedsNoCustomLock = (flags: RunFlags): void => {
+const refuseServerOptions = (flags: RunFlags): void => {
   const serverOption = serverOrStackOption(flags);
   // With `--replay`, the lock comes from the stored run.
   if (serverOption && flags.replay === undefined) {
@@ -195,7 +195,7 @@ export const observeCustomLock = async (
   // The watchdog removes the preflight's servers and processes if this process is killed.
   using _ = startWatchdog();
   if (serverOrStackOption(flags))
-    return await loadOnOpaqueServer(source, flags, usersServers, context);
+    return await preflightOnUsersServers(source, flags, usersServers, context);
   // External servers are the running Redis servers of `--own-redis`. Their number fixes the kind: a
   // single Redis, or several independent ones.
   const externalCount = externalServersOf(usersServers).length;
@@ -263,7 +263,7 @@ const preflightOnStackRedis = async (
  * Runs the preflight on servers that the user supplies, as with `--server` or `--stack`. The test
  * does not know their protocol, except for the Redis of an application in containers.
  */
-const loadOnOpaqueServer = async (
+const preflightOnUsersServers = async (
   source: Source,
   flags: RunFlags,
   usersServers: UsersServers | undefined,
@@ -301,11 +301,13 @@ const loadOnOpaqueServer = async (
     stories: storiesOn('single'),
     ...(externalServersOf(usersServers).length === 0 && { onForecast }),
   };
-  const onRedis =
+  const lockOnRedis =
     deployment.usersServers?.kind === 'compose' && soleRedisOf(deployment.usersServers)
       ? await preflightOnStackRedis(source, options, deployment.usersServers.servers.length === 1)
       : undefined;
-  return onRedis ?? preflightOnOpaqueServers(source, { ...options, stories: storiesOn('other') });
+  return (
+    lockOnRedis ?? preflightOnOpaqueServers(source, { ...options, stories: storiesOn('other') })
+  );
 };
 
 /**

@@ -33,7 +33,7 @@ const checkInvariants = (flags: RunFlags): void => {
 
 const UNPIPED_CURL = /^\s*curl\s[^|]*$/;
 /** Matches `--fail`, or `-f` alone or among other short flags, as in `-sf`. */
-const CURL_FAILS = /\s(?:--fail|-[a-zA-Z]*f)/;
+const CURL_FAIL_FLAG = /\s(?:--fail|-[a-zA-Z]*f)/;
 
 const checkJobOptions = (flags: RunFlags): void => {
   const { delivery, jobDeadline, grace, oncePer, leader } = flags;
@@ -51,7 +51,7 @@ const checkJobOptions = (flags: RunFlags): void => {
   }
   // A load with `{job}` submits a job, and its exit code must tell whether the job was accepted.
   const hidesRejection = (load: string): boolean =>
-    hasPlaceholder(load, JOB) && UNPIPED_CURL.test(load) && !CURL_FAILS.test(load);
+    hasPlaceholder(load, JOB) && UNPIPED_CURL.test(load) && !CURL_FAIL_FLAG.test(load);
   if (loadsOf(flags).some(hidesRejection)) {
     throw new UsageError(
       `--load submits ${JOB}, and its curl ends with code 0 even if the job is rejected`,
@@ -71,10 +71,10 @@ export const serviceOptionsIn = (
   roles?: readonly Role[],
 ): ServiceOptions | undefined => {
   const { key, env = {} } = flags;
-  const firstOption = SERVICE_FLAGS.find((name) => flags[name] !== undefined);
-  if (command.length === 0 && firstOption !== undefined) {
+  const firstServiceOption = SERVICE_FLAGS.find((name) => flags[name] !== undefined);
+  if (command.length === 0 && firstServiceOption !== undefined) {
     throw new UsageError(
-      `${flagOf(firstOption)} is for a service, but nothing says how to start one`,
+      `${flagOf(firstServiceOption)} is for a service, but nothing says how to start one`,
       {
         hint: `Put its command at the end, as in: -- uvicorn shop:app --port ${LISTEN}. For a compose project, add --stack compose.yaml instead, or let \`npx redlock-chaos init\` write the options.`,
       },
@@ -93,7 +93,8 @@ export const serviceOptionsIn = (
     placeholderNamesIn(templateTextsOf(source, templates)).some(
       (name) => name === 'listen' || name === 'work',
     ) || command.some((word) => word.includes(WORK_URL));
-  const isService = roles !== undefined || firstOption !== undefined || hasServicePlaceholder;
+  const isService =
+    roles !== undefined || firstServiceOption !== undefined || hasServicePlaceholder;
   if (command.length === 0 || !isService) return undefined;
   checkInvariants(flags);
   // This throws if `--load` uses a port, such as `{listen}`, that the program is never given.

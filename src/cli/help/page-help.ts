@@ -1,7 +1,7 @@
 /**
  * Lays out a `HelpPage` for `--help`. commander orders the sections and groups the options. This
- * adds each group's introduction and example, and puts an option's description below its name, where
- * a full sentence has room at 80 columns.
+ * adds each group's introduction and example, and puts an option's description below its name,
+ * where a full sentence has room at 80 columns.
  */
 import { type Command, Help, type Option } from 'commander';
 import { wrap } from '../../report/text/wrap.ts';

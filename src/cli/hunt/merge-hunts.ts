@@ -17,7 +17,7 @@ import { noFindInWords, sweepInWords } from './hunt-report.ts';
 
 const count = z.number().int().nonnegative();
 // Of the planned `trials`, `tried` have an answer.
-const stage = z.object({ trials: count, tried: count });
+const stageSchema = z.object({ trials: count, tried: count });
 const partSchema = z.object({
   huntPart: z.object({
     index: count,
@@ -31,7 +31,9 @@ const partSchema = z.object({
   // The number of runs with random faults.
   runs: count,
   // `requests` counts the lock's queries that got faults, and `leftOut` counts its other queries.
-  sweep: stage.extend({ requests: count, leftOut: count.optional(), further: stage }).optional(),
+  sweep: stageSchema
+    .extend({ requests: count, leftOut: count.optional(), further: stageSchema })
+    .optional(),
   // `breach` names the exact bug, if it is known, and `cause` is broader.
   finds: z.array(
     z.object({
@@ -118,8 +120,8 @@ export const mergeHunts = (
       tried: sum(({ sweep }) => sweep?.further.tried),
     },
   };
-  const withoutFind = exitCode === EXIT.asExpected ? noFindInWords(sweep) : 'No answer';
-  const outcome = finds.size > 0 ? plural(finds.size, 'find') : withoutFind;
+  const outcomeWithoutFind = exitCode === EXIT.asExpected ? noFindInWords(sweep) : 'No answer';
+  const outcome = finds.size > 0 ? plural(finds.size, 'find') : outcomeWithoutFind;
   const randomRuns = sum(({ runs }) => runs);
   const summary = [
     `${outcome} in ${plural(parts.length, 'part')}.`,

@@ -121,17 +121,18 @@ const springDatasource = (files: ProjectFiles, servers: Servers): Framework['env
   const userAndDatabase = servers.sql === 'postgresql' ? 'postgres' : 'app';
   const driver = isMariaDb && servers.sql === 'mysql' ? 'mariadb' : servers.sql;
   const url = `${driver}://${sqlAddress(servers)}/${userAndDatabase}`;
-  const login = (prefix: string, protocol: string) => ({
+  const connectionVariables = (prefix: string, protocol: string) => ({
     [`SPRING_${prefix}_URL`]: `${protocol}:${url}`,
     [`SPRING_${prefix}_USERNAME`]: userAndDatabase,
     [`SPRING_${prefix}_PASSWORD`]: '',
   });
-  if (!libraries.some((library) => library.includes('r2dbc'))) return login('DATASOURCE', 'jdbc');
+  if (!libraries.some((library) => library.includes('r2dbc')))
+    return connectionVariables('DATASOURCE', 'jdbc');
   // Beside R2DBC there is no data source, so each migration tool has an address of its own.
   const [tool] = libraries.flatMap((library) => /^(flyway|liquibase)/.exec(library)?.[1] ?? []);
   const prefix = `SPRING_${tool?.toUpperCase()}`;
   return {
-    ...login('R2DBC', 'r2dbc'),
+    ...connectionVariables('R2DBC', 'r2dbc'),
     ...(tool && { [`${prefix}_URL`]: `jdbc:${url}`, [`${prefix}_USER`]: userAndDatabase }),
   };
 };

@@ -49,8 +49,8 @@ const proposeForCompose = (file: string, files: ProjectFiles): Proposal => {
       files.read(path).replace(/#.*/g, ''),
     ),
   );
-  const withoutCompose = mayHaveApplication ? undefined : proposeBesideCompose(file, files);
-  if (withoutCompose) return withoutCompose;
+  const proposalWithoutCompose = mayHaveApplication ? undefined : proposeBesideCompose(file, files);
+  if (proposalWithoutCompose) return proposalWithoutCompose;
   const project = readComposeProject(file);
   const profilesNote = profilesNoteOf(project);
   try {

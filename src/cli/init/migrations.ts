@@ -125,7 +125,7 @@ export const migrationIn = (files: ProjectFiles, python: Python): string | undef
  */
 const COMPOSE_CALL =
   /docker[ -]compose(?: -f \S+)* (run|exec)(?: -[\w-]+)* ([\w.-]+) ([^\n`#|$&;<\\]+)(?=[`#]|$)/gm;
-const UNDOES = /\b(down|zero|reset|fresh|drop|test)\b|--(fake|check|plan)|migrate dev/;
+const UNFIT_FOR_SETUP = /\b(down|zero|reset|fresh|drop|test)\b|--(fake|check|plan)|migrate dev/;
 
 export interface ComposeCall {
   /** `run` passes the command to the service's entrypoint, and `exec` does not. */
@@ -142,8 +142,8 @@ export const documentedCalls = (text: string, service: string): ComposeCall[] =>
   [...text.matchAll(COMPOSE_CALL)]
     .filter(([, , name]) => name === service)
     .map(([, verb = '', , command = '']) => ({ verb, command: command.trim() }))
-    .filter(({ command }) => !UNDOES.test(command));
+    .filter(({ command }) => !UNFIT_FOR_SETUP.test(command));
 
 /** A command that only creates a seed file does not count. */
-export const seeds = (command: string): boolean =>
+export const addsExampleRows = (command: string): boolean =>
   /\b(seed|loaddata|fixtures:load)\b/.test(command) && !/\b(make|create|generate)\b/.test(command);

@@ -12,11 +12,11 @@ import { programOf } from '../../servers/runtime/stack/service-program.ts';
 import { type Stack, stackInWords } from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, filesInFolder } from '../../testbed/project-files.ts';
 import {
+  addsExampleRows,
   type ComposeCall,
   documentedCalls,
   migrates,
   migrationIn,
-  seeds,
   springMigrates,
 } from './migrations.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
@@ -33,7 +33,7 @@ const runsMigration = (project: Project, name: string): boolean =>
   migrates(programOf(project, name).command, filesInContainer(project, name));
 
 /** Says which one-off service creates the tables, if one does. */
-const migratingSetup = (stack: Stack): string | undefined => {
+const describeMigratingSetup = (stack: Stack): string | undefined => {
   const { project, setups } = stack;
   const usesDatabase = (name: string): boolean =>
     servicesUsedBy(project, name).some((used) => sqlServersOf(stack).includes(used));
@@ -47,7 +47,7 @@ const migratingSetup = (stack: Stack): string | undefined => {
 };
 
 /** Says which service of the application creates the tables when it starts, if one does. */
-const migratingRole = ({ project, application }: Stack): string | undefined => {
+const describeMigratingRole = ({ project, application }: Stack): string | undefined => {
   const role = application.find(
     ({ name }) =>
       runsMigration(project, name) ||
@@ -60,7 +60,7 @@ const migratingRole = ({ project, application }: Stack): string | undefined => {
  * Says which database creates the tables with its init scripts, if one does. A script that only
  * adds a user or an extension does not count.
  */
-const initScripts = (stack: Stack): string | undefined => {
+const describeInitScripts = (stack: Stack): string | undefined => {
   const server = sqlServersOf(stack).find((name) => {
     const service = stack.project.services[name];
     const sources = service?.volumes.filter(({ target }) => target.startsWith(INIT_FOLDER)) ?? [];
@@ -114,8 +114,9 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   if (sqlServersOf(stack).length === 0) return { findings: [], settings: [] };
   const { project, application } = stack;
   const firstRole = application[0]?.name ?? '';
-  const setupServiceNote = migratingSetup(stack);
-  const migratingRoleNote = setupServiceNote === undefined ? migratingRole(stack) : undefined;
+  const setupServiceNote = describeMigratingSetup(stack);
+  const migratingRoleNote =
+    setupServiceNote === undefined ? describeMigratingRole(stack) : undefined;
   if (migratingRoleNote !== undefined)
     return { findings: [migratingRoleNote], settings: [PREPARATION] };
 
@@ -126,7 +127,7 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
   ];
   const documented = documentedCalls(documentationFiles.map(here.read).join('\n'), firstRole);
   const files = filesInContainer(project, firstRole);
-  const existingMigrationNote = setupServiceNote ?? initScripts(stack);
+  const existingMigrationNote = setupServiceNote ?? describeInitScripts(stack);
   const migration = existingMigrationNote
     ? undefined
     : (documented.find(({ command }) => migrates(command, files)) ?? usualMigration(stack));
@@ -136,7 +137,7 @@ const proposeSetup = (stack: Stack): Omit<Proposal, 'todo'> => {
     return { findings: [NO_MIGRATION], settings: [{ ...UNKNOWN_SETUP, comment }] };
   }
 
-  const seed = documented.find((call) => call !== migration && seeds(call.command));
+  const seed = documented.find((call) => call !== migration && addsExampleRows(call.command));
   const calls = [migration, seed].filter((call) => call !== undefined);
   const purpose = migration
     ? 'Creates the tables in the empty database, and should add the rows that your requests need.'

@@ -57,17 +57,17 @@ const fileWarning = (name: string, key: string): string =>
 const proposeSetup = (
   { folder, files }: Application,
   migratesInCommand: boolean,
-  release?: string,
+  releaseCommand?: string,
 ) => {
-  if (release !== undefined && CHANGES_FILES.test(release)) {
+  if (releaseCommand !== undefined && CHANGES_FILES.test(releaseCommand)) {
     return proposalOf({
-      settings: [{ ...UNKNOWN_SETUP, value: release }],
+      settings: [{ ...UNKNOWN_SETUP, value: releaseCommand }],
       todo: [`${fileWarning('release', 'setup')} Until then, it is only a comment there.`],
     });
   }
   const migratesAtStart = springMigrates(files) || migratesInCommand;
   const migration = migratesAtStart ? undefined : migrationIn(files, localPython(files));
-  const value = release ?? (migration && commandIn(folder, migration));
+  const value = releaseCommand ?? (migration && commandIn(folder, migration));
   if (value === undefined) {
     const finding = migratesAtStart
       ? 'It seems to create its tables when it starts.'
@@ -123,7 +123,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
   );
   const origin = procfile ? 'a Procfile' : (framework?.name ?? '');
   const schedulers = procfile?.schedulers ?? [];
-  const release = procfile?.release && commandIn(folder, procfile.release);
+  const releaseCommand = procfile?.release && commandIn(folder, procfile.release);
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
   const build = framework?.build && commandIn(application.folder, framework.build);
   const leftOutNote = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
@@ -133,7 +133,9 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
     proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
     proposeServers(servers),
     proposeAddresses(servers, framework),
-    ...(servers.sql || release ? [proposeSetup(application, migratesInCommand, release)] : []),
+    ...(servers.sql || releaseCommand
+      ? [proposeSetup(application, migratesInCommand, releaseCommand)]
+      : []),
     proposalOf({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
   return {

@@ -59,7 +59,7 @@ const liveReport = (
   { trials, isCustomLock, aside }: OutputOptions,
 ): Pick<RunOutput, 'ran'> & { finish(commandRuns: CommandRuns): Promise<void> } => {
   // The scenarios in which even a correct lock fails only now and then.
-  const occasional = new Set<string>();
+  const occasionallyFailing = new Set<string>();
   // The folders of the runs whose full report has been printed. A folder identifies its run.
   const printedFolders = new Set<string>();
   const needsFullReport = (result: RunResult, isOnlyCell: boolean): boolean => {
@@ -80,7 +80,7 @@ const liveReport = (
   };
   return {
     async ran(result, { isOnlyCell, reference }) {
-      if (failsOccasionally(reference?.expectation)) occasional.add(result.scenario);
+      if (failsOccasionally(reference?.expectation)) occasionallyFailing.add(result.scenario);
       if (needsFullReport(result, isOnlyCell)) await printReport(result);
     },
     async finish(commandRuns) {
@@ -98,7 +98,7 @@ const liveReport = (
         keepsOnlyFailed: folders === 'failed',
         hasAccepted: updateBaseline,
         isPartial,
-        occasional,
+        occasional: occasionallyFailing,
       };
       print(renderConclusion(commandRuns, options, terminalOptions()));
       if (unprinted(commandRuns.runs).length > 0 && folders !== 'failed') {

@@ -70,13 +70,13 @@ const jsonOf = (body: unknown): string => {
  * The key `body` may hold a text such as `@alice`. So it names a file only if the name has a folder
  * or an extension.
  */
-const bodyOfKey = (place: string, body: unknown): Body => {
+const bodyOfField = (place: string, body: unknown): Body => {
   if (typeof body !== 'string') return { body: jsonOf(body) };
   return FILE_REFERENCE.test(body) ? bodyIn(place, body) : { body };
 };
 
 /** Parses `METHOD /path BODY`. */
-const httpRequestIn = (place: string, text: string): HttpRequest => {
+const parseHttpRequest = (place: string, text: string): HttpRequest => {
   const [, word = '', path = '', body = ''] = /^(\S*)\s*(\S*)\s*(.*)$/s.exec(text.trim()) ?? [];
   const url = [word, path].find((part) => ORIGIN.test(part));
   if (url !== undefined) {
@@ -131,8 +131,12 @@ const checkKeys = (place: string, fields: Fields): void => {
   });
 };
 
-const httpRequestOf = (place: string, send: string, { headers, body }: Fields): HttpRequest => {
-  const http = httpRequestIn(place, send);
+const httpRequestOfFields = (
+  place: string,
+  send: string,
+  { headers, body }: Fields,
+): HttpRequest => {
+  const http = parseHttpRequest(place, send);
   if (body !== undefined && (http.body ?? http.bodyFile) !== undefined) {
     throw new UsageError(`${place}: it has one body in send, and another in body`, {
       hint: 'Leave out one of them.',
@@ -141,7 +145,7 @@ const httpRequestOf = (place: string, send: string, { headers, body }: Fields): 
   return {
     ...http,
     ...(headers !== undefined && { headers: readHeaders(place, headers) }),
-    ...(body !== undefined && bodyOfKey(place, body)),
+    ...(body !== undefined && bodyOfField(place, body)),
   };
 };
 
@@ -155,7 +159,7 @@ const requestOfFields = (place: string, fields: Fields): UnnamedRequest => {
     ...(prepare && { prepare }),
     ...(refusedIf && { refusedIf: checkedPattern(`${place}: refused-if`, refusedIf) }),
   };
-  if (send && !command) return { ...details, http: httpRequestOf(place, send, fields) };
+  if (send && !command) return { ...details, http: httpRequestOfFields(place, send, fields) };
   if (send || !command) {
     throw new UsageError(`${place}: it needs exactly one of send and command`, {
       hint: 'Such as `send: POST /orders/7/pay`, or `command: ./import.sh`.',
@@ -171,7 +175,7 @@ const requestOfFields = (place: string, fields: Fields): UnnamedRequest => {
 };
 
 const requestOf = (place: string, written: unknown): UnnamedRequest => {
-  if (typeof written === 'string') return { http: httpRequestIn(place, written) };
+  if (typeof written === 'string') return { http: parseHttpRequest(place, written) };
   if (isRecord(written)) return requestOfFields(place, written);
   throw new UsageError(`${place}: it is neither a text nor a map`, { hint: EXAMPLE });
 };

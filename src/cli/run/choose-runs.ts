@@ -16,7 +16,7 @@ import { onlyRuns } from '../selection/last-failed.ts';
 import { partOf } from '../selection/part-of-cells.ts';
 import { selectReplay } from '../selection/replay.ts';
 import type { Selection } from '../selection/selection.ts';
-import { executionOf, preflightOfData, verifiedAfterRuns } from './data-preflight.ts';
+import { executionOf, preflightOfData, withInvariantChecks } from './data-preflight.ts';
 import { recordingTerminalOf } from './recording-terminal.ts';
 import type { CommandContext } from './run-context.ts';
 
@@ -99,7 +99,7 @@ export const chooseRuns = async (
     for (const warning of data?.warnings ?? []) context.say(`Warning: ${warning}`);
     if (data) rmSync(data.result.folder, { recursive: true, force: true });
     const lock = customLockDefinition(await preflightOf(source, chosen, context, signal));
-    return verifiedAfterRuns(lock, data?.profile);
+    return withInvariantChecks(lock, data?.profile);
   });
   const requested =
     flags.replay === undefined

@@ -207,7 +207,7 @@ const throwFailureOf = (run: RunResult, { say }: CommandContext): never => {
  * Adds the profile of a call to the lock's traits. That makes each scenario end by checking the
  * invariants.
  */
-export const verifiedAfterRuns = (
+export const withInvariantChecks = (
   lock: LockDefinition,
   profile: CallProfile | undefined,
 ): LockDefinition =>

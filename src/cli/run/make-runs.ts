@@ -109,9 +109,11 @@ export const makeRuns = async (
   );
 
   record.skip(unfit.values());
-  const error = new UsageError('there was no time for it within --budget');
+  const outOfBudgetError = new UsageError('there was no time for it within --budget');
   if (budget && !signal.aborted) {
-    record.skip([...cellsWithoutResult].map((cell) => ({ ...pairOf(cell), error })));
+    record.skip(
+      [...cellsWithoutResult].map((cell) => ({ ...pairOf(cell), error: outOfBudgetError })),
+    );
   }
   return [...unfit.values()];
 };

@@ -39,10 +39,10 @@ const decisiveRun = (runs: Runs): RunResult =>
 
 /** `makeRun` gets the number of the try, from 1. */
 export const repeatUntilAnswered = async (
-  make: (number: number) => Promise<RunResult>,
+  makeRun: (number: number) => Promise<RunResult>,
   { retries, mayRepeat, onRepeat }: RepeatOptions,
 ): Promise<RunResult> => {
-  let latest = await make(1);
+  let latest = await makeRun(1);
   let runs: Runs = [latest];
   const needsAnotherRun = (): boolean => {
     if (decisiveRun(runs).verdict !== 'inconclusive') return false;
@@ -62,7 +62,7 @@ export const repeatUntilAnswered = async (
       .doubts.slice(0, 1)
       .map((text) => ` Reason: ${text}`);
     onRepeat(`${scenario} on ${lock}: ${reason}. Run ${number} of at most ${retries + 1}.${doubt}`);
-    latest = await make(number);
+    latest = await makeRun(number);
     runs = [...runs, latest];
   }
   return runs.length === 1 ? latest : combineRuns(runs);

@@ -42,7 +42,7 @@ export const runAll = async (
 ): Promise<void> => {
   const trials = trialsOf(flags);
   const retries = retriesOf(flags);
-  const jobsIn = concurrencyOf(flags);
+  const concurrencyFor = concurrencyOf(flags);
   const sources = sourcesOf(flags, command);
   const earlier = await earlierRuns(flags);
   await using context = new CommandContext(flags);
@@ -68,7 +68,7 @@ export const runAll = async (
     );
     // Runs that mostly wait for a lease to expire need no processor, so more may go on at once.
     const waitingRuns = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
-    const jobs = jobsIn(prepared.deployment.mode, waitingRuns);
+    const jobs = concurrencyFor(prepared.deployment.mode, waitingRuns);
     const unfit = await makeRuns(prepared, { trials, retries, jobs, earlier }, output, context);
     // Some pairs prove unfit only while they run. That is an error if they may not be skipped, for
     // example because the user asked for exactly that pair.

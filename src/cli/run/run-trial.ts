@@ -36,7 +36,10 @@ export interface TrialOptions {
   /** The command has several locks, so progress must say which one a run tests. */
   readonly namesLock: boolean;
   /** Adds a run of the cell to the progress of the whole command. */
-  readonly addToProgress: (load: Pick<Task, 'usual' | 'alone'>, cell: Cell) => CountedRun;
+  readonly addToProgress: (
+    schedulingNeeds: Pick<Task, 'usual' | 'alone'>,
+    cell: Cell,
+  ) => CountedRun;
   readonly say: (line: string) => void;
   /** Asked before each run of the cell. */
   readonly isNeeded: (cell: Cell) => boolean;
@@ -71,11 +74,11 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
   // Random faults are drawn from the seed, so each run has a plan of its own.
   const planOf = (seed: string) => planRun(scenario, workload, cell.overrides, seed);
   const firstPlan = trial === 1 ? cell.plan : planOf(trialSeed);
-  const load = {
+  const schedulingNeeds = {
     alone: runsAlone(firstPlan.story),
     usual: usualTimeOf(scenario.name) + fixedLeaseTime(firstPlan),
   };
-  const taskProgress = addToProgress(load, cell);
+  const taskProgress = addToProgress(schedulingNeeds, cell);
 
   const work: Task['work'] = async (goOnAlone) => {
     // Starting servers needs the processors, so only a few runs may do that at once. The first try
@@ -134,5 +137,5 @@ export const trialTask = (cell: Cell, trial: number, options: TrialOptions): Tas
     );
     await onResult(cell, trial, result).catch(reportingTo(execution.onInternalError));
   };
-  return { ...load, work };
+  return { ...schedulingNeeds, work };
 };

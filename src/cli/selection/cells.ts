@@ -97,13 +97,14 @@ const planPair = (
   lock: LockDefinition,
   context: PlanningContext,
 ): Cell | UnfitPair => {
-  const { flags, seed, wrongNames } = context;
+  const { flags, seed, wrongNames: fileErrorsByScenario } = context;
   try {
     return cellOf(scenario, lock, { overrides: overridesFor(scenario, context), seed }, flags);
   } catch (error) {
     if (!(error instanceof UsageError)) throw error;
     // If a fault does not fit the servers, a wrong name in the scenario's file may be the reason.
-    const fileError = error instanceof UnsupportedFaultError ? wrongNames.get(scenario) : undefined;
+    const fileError =
+      error instanceof UnsupportedFaultError ? fileErrorsByScenario.get(scenario) : undefined;
     return { scenario, lock: lock.name, error, fileError };
   }
 };
@@ -124,10 +125,11 @@ export const cellsOf = async (
       hint: 'Name a scenario (--scenario failover, or all) or a run (--replay FOLDER).',
     });
   }
-  const { scenarios, named, wrongNames } = await chooseScenarios(
-    { ...flags, hasCustomLock },
-    catalogue,
-  );
+  const {
+    scenarios,
+    named,
+    wrongNames: fileErrorsByScenario,
+  } = await chooseScenarios({ ...flags, hasCustomLock }, catalogue);
   // `findByName` throws if `--accept` names an unknown scenario.
   for (const name of Object.keys(flags.accept ?? {})) {
     findByName('scenario', name, [...catalogue, ...scenarios]);
@@ -138,11 +140,19 @@ export const cellsOf = async (
   checkWorkApplies(flags, customLocks);
   const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);
   if (!namedLocks) {
-    for (const scenario of named) checkDefaultLocks(scenario, wrongNames.get(scenario));
+    for (const scenario of named) checkDefaultLocks(scenario, fileErrorsByScenario.get(scenario));
   }
 
   const overrides = overridesOf(flags, usersServers);
-  const context = { flags, catalogue, named, namedLocks, wrongNames, overrides, seed };
+  const context = {
+    flags,
+    catalogue,
+    named,
+    namedLocks,
+    wrongNames: fileErrorsByScenario,
+    overrides,
+    seed,
+  };
   const pairs = scenarios.flatMap((scenario) =>
     locksToPair(scenario, context).map((lock) => planPair(scenario, lock, context)),
   );
@@ -169,7 +179,7 @@ export const cellsOf = async (
     infra: flags.infra,
     usersServers,
     composeFile: flags.composeFile,
-    wrongNames,
+    wrongNames: fileErrorsByScenario,
   };
 };
 

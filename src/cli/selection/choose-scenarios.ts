@@ -113,7 +113,7 @@ const findScenarios = async (
     throw error;
   };
   const results = await Promise.all(names.map((name) => find(name).catch(keepUsageError)));
-  const mistakes = combineErrors(
+  const combinedError = combineErrors(
     results.flatMap((result) =>
       result instanceof UsageError ? result : (result.wrongNames ?? []),
     ),
@@ -121,14 +121,14 @@ const findScenarios = async (
   const files = results.filter((result): result is ScenarioFile => !(result instanceof UsageError));
   // A name that could not be loaded ends the command now. A file's `wrongNames`, which is its error
   // about unknown locks or servers, is only recorded for each of its scenarios.
-  if (files.length < results.length) throw mistakes;
+  if (files.length < results.length) throw combinedError;
   const found = files.flatMap(({ scenarios }) => scenarios);
-  const withWrongNames = files.flatMap(({ scenarios, wrongNames }) =>
+  const scenariosWithWrongNames = files.flatMap(({ scenarios, wrongNames }) =>
     wrongNames ? scenarios : [],
   );
   return {
     // `all,failover` runs failover once.
     scenarios: names.includes(ALL) ? [...new Set(found)] : found,
-    wrongNames: new Map(withWrongNames.map((scenario) => [scenario, mistakes])),
+    wrongNames: new Map(scenariosWithWrongNames.map((scenario) => [scenario, combinedError])),
   };
 };

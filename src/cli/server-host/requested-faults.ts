@@ -57,7 +57,7 @@ export class RequestedFaults {
     // Listed before the injection, so that a fault that fails halfway is healed too.
     this.#active.push(fault);
     await fault.inject();
-    return { fault, detail: await provedBy(fault.words, fault.prove()) };
+    return { fault, detail: await evidenceOrThrow(fault.words, fault.prove()) };
   }
 
   async restart(nodes: NodeSelector): Promise<string> {
@@ -79,7 +79,7 @@ export class RequestedFaults {
       fault.heal(),
     );
     this.#active.splice(this.#active.indexOf(fault), 1);
-    return provedBy(`healing ${fault.words}`, fault.proveHealed());
+    return evidenceOrThrow(`healing ${fault.words}`, fault.proveHealed());
   }
 
   /**
@@ -105,7 +105,7 @@ export class RequestedFaults {
   }
 }
 
-const provedBy = async (words: string, proof: Promise<Proof>): Promise<string> => {
+const evidenceOrThrow = async (words: string, proof: Promise<Proof>): Promise<string> => {
   const { proved, detail } = await proof;
   if (!proved) throw new InfrastructureError(`${words} had no effect: ${detail}`);
   return detail;

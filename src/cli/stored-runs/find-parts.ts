@@ -15,24 +15,24 @@ interface FoundParts {
   readonly troubles: readonly string[];
 }
 
-interface Tree {
+interface FoundPaths {
   readonly files: string[];
   /** The folders of runs, by their names. */
   readonly runs: Map<string, string>;
 }
 
-const collectInto = (folder: string, tree: Tree): void => {
+const collectInto = (folder: string, foundPaths: FoundPaths): void => {
   const isRunFolder = existsSync(join(folder, 'history.jsonl'));
   if (isRunFolder) {
-    tree.runs.set(basename(folder), folder);
+    foundPaths.runs.set(basename(folder), folder);
     return;
   }
   for (const entry of readdirSync(folder, { withFileTypes: true }).toSorted((first, second) =>
     first.name.localeCompare(second.name),
   )) {
     const path = join(folder, entry.name);
-    if (entry.isDirectory()) collectInto(path, tree);
-    else if (entry.name.endsWith('.json')) tree.files.push(path);
+    if (entry.isDirectory()) collectInto(path, foundPaths);
+    else if (entry.name.endsWith('.json')) foundPaths.files.push(path);
   }
 };
 
@@ -50,13 +50,13 @@ const partIn = async (file: string, wasNamed: boolean): Promise<ShardReport | un
   return shard && { ...document, shard, file };
 };
 
-const treeOf = (paths: readonly string[]): Tree => {
-  const tree: Tree = { files: [], runs: new Map() };
+const searchPaths = (paths: readonly string[]): FoundPaths => {
+  const foundPaths: FoundPaths = { files: [], runs: new Map() };
   for (const path of paths) {
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) collectInto(path, tree);
-    else tree.files.push(path);
+    if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) collectInto(path, foundPaths);
+    else foundPaths.files.push(path);
   }
-  return tree;
+  return foundPaths;
 };
 
 /**
@@ -68,7 +68,7 @@ export const findDocuments = (
   isWanted: (document: unknown) => boolean,
 ): Map<string, unknown> => {
   const documents = new Map<string, unknown>();
-  for (const file of treeOf(paths).files) {
+  for (const file of searchPaths(paths).files) {
     try {
       const document = readJson(file);
       if (isWanted(document)) documents.set(file, document);
@@ -80,10 +80,10 @@ export const findDocuments = (
 };
 
 export const findParts = async (paths: readonly string[]): Promise<FoundParts> => {
-  const tree = treeOf(paths);
+  const foundPaths = searchPaths(paths);
   const parts: ShardReport[] = [];
   const troubles: string[] = [];
-  for (const file of new Set(tree.files)) {
+  for (const file of new Set(foundPaths.files)) {
     const wasNamed = paths.includes(file);
     try {
       const part = await partIn(file, wasNamed);
@@ -103,7 +103,7 @@ export const findParts = async (paths: readonly string[]): Promise<FoundParts> =
     ...part,
     runs: part.runs.map((run) => ({
       ...run,
-      folder: tree.runs.get(basename(run.folder)) ?? run.folder,
+      folder: foundPaths.runs.get(basename(run.folder)) ?? run.folder,
     })),
   }));
   return { parts: relocatedParts, troubles };

@@ -64,7 +64,7 @@ export const showsBugWithoutFault = (
  * once, while another run proves the cause, `release:foreign-delete`.
  */
 export const spoiledRuns = (
-  faultlessRun: RunResult,
+  runWithBugWithoutFault: RunResult,
   runs: readonly RunResult[],
   ignored: readonly string[],
 ): Set<RunResult> => {
@@ -75,7 +75,7 @@ export const spoiledRuns = (
       .flatMap(({ breach }) => breach?.name ?? [])
       .filter((name) => !ignored.includes(name)),
   );
-  const checksFailedWithoutFault = bugsOf(faultlessRun).map(({ name }) => checkOf(name));
+  const checksFailedWithoutFault = bugsOf(runWithBugWithoutFault).map(({ name }) => checkOf(name));
   const isSpoiled = (run: RunResult): boolean => {
     // `failure` is an error of the test itself, which the lock's bug does not explain.
     if (run.verdict === 'inconclusive') return run.failure === undefined;
@@ -86,7 +86,7 @@ export const spoiledRuns = (
     const followsFromProvedBreach = symptom && isReported(symptom, provedBreaches);
     if (followsFromProvedBreach) return true;
     return (
-      run !== faultlessRun &&
+      run !== runWithBugWithoutFault &&
       mistakes.every(({ name }) => checksFailedWithoutFault.includes(checkOf(name)))
     );
   };

@@ -25,7 +25,7 @@ import { unansweredWorkScenarios } from '../../workloads/application/stories/una
 import { workloadOf } from '../../workloads/catalogue.ts';
 import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { recordSelection } from '../run/choose-runs.ts';
-import { verifiedAfterRuns } from '../run/data-preflight.ts';
+import { withInvariantChecks } from '../run/data-preflight.ts';
 import { dependsOnTiming } from '../scheduling/timed.ts';
 import { cellsOf } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
@@ -36,7 +36,7 @@ import { whyNoSweep } from './why-no-sweep.ts';
  * The time limit for trying a lock on one Redis. A client that waits for a Sentinel or a cluster
  * may never give up.
  */
-const FIT_LIMIT: Millis = 30_000;
+const ONE_REDIS_TRY_LIMIT: Millis = 30_000;
 
 /**
  * The scenarios with restarts, network cuts and clock jumps are written for one Redis. A lock for
@@ -71,7 +71,7 @@ const withOneRedis = async (
     { compose, deployment, environment, pool },
   );
   using _ = await scheduler.admit();
-  using deadline = withDeadline(FIT_LIMIT, signal);
+  using deadline = withDeadline(ONE_REDIS_TRY_LIMIT, signal);
   const result = await runner
     .run({ story: faultlessStory, seed: 'fit', signal: deadline.signal })
     .catch((error: unknown) => {
@@ -117,7 +117,7 @@ export const chooseTestRuns = async (
 ): Promise<{ readonly lock: LockDefinition; readonly selection: Selection }> => {
   const { context } = test;
   const { flags } = context;
-  const lock = verifiedAfterRuns(
+  const lock = withInvariantChecks(
     await withOneRedis(customLockDefinition(customLock), catalogue, test, signal),
     profile,
   );

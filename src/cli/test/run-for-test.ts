@@ -63,17 +63,17 @@ export const runForTest = async (
     accept: reasons,
     ...(module && { lock: module }),
   };
-  const quietly = { outputOf: async () => output, isRemembered: false };
+  const quietOptions = { outputOf: async () => output, isRemembered: false };
   if (!order.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.
     const rules = {
       require: (flags.require ?? []).map(questionNamed),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
-    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, quietly);
+    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, quietOptions);
     return answerOfTest(exitCode, report);
   }
-  await runAll(flags, scenarios, command, quietly);
+  await runAll(flags, scenarios, command, quietOptions);
   return answerOfScenarios(report);
 };
 
@@ -120,8 +120,8 @@ const answerOfScenarios = ({ runs, skipped, failure }: CommandRuns): LockTestAns
   const failed = runs.filter((run) => testStatusOf(run) !== 'passed');
   const message = failed.map(failureInWords).join('\n\n');
   if (failed.some(isFinding)) return { runs, failure: { kind: 'lock failed', message } };
-  const broken = failed.find((run) => run.failure !== undefined)?.failure;
-  if (broken !== undefined) throw new InfrastructureError(broken);
+  const breakdownMessage = failed.find((run) => run.failure !== undefined)?.failure;
+  if (breakdownMessage !== undefined) throw new InfrastructureError(breakdownMessage);
   const [unfit] = skipped;
   if (unfit) throw new UsageError(`${unfit.scenario}: ${unfit.reason}`);
   if (failure !== undefined) throw new InfrastructureError(failure);

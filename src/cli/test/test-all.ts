@@ -168,19 +168,19 @@ const conclude = async (
 ): Promise<number> => {
   const { flags, say, signal } = context;
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
-  const stopped = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
-  const concluded = record.conclude(hasDeadlinePassed && !stopped);
-  const report = stopped
-    ? { ...concluded, failure: stopped.message }
+  const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
+  const concluded = record.conclude(hasDeadlinePassed && !stopError);
+  const report = stopError
+    ? { ...concluded, failure: stopError.message }
     : { ...concluded, test: withUpdatedBaseline(concluded.test, flags, context) };
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
-  if (!stopped && report.failure !== undefined) say(`Failed: ${report.failure}`);
+  if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);
   if (flags.folders === 'failed') removeFolders(report.runs);
   return (
-    stopped?.exitCode ??
+    stopError?.exitCode ??
     exitCodeOfUnwrittenReport ??
     scorecardOf(report).test?.exitCode ??
     EXIT.infrastructure

@@ -41,7 +41,7 @@ const NEEDS_OWN_TEST =
 const NEEDS_ONE_ROLE = 'to test that, start only the process that takes the lock';
 
 /** @throws UsageError with `--races-only`, which would otherwise pass without a single race */
-const checkNeedsNoRaces = ({ racesOnly }: RunFlags): void => {
+const refuseRacesOnly = ({ racesOnly }: RunFlags): void => {
   if (!racesOnly) return;
   throw new UsageError('--races-only: the test found no request or job that it could race', {
     hint: 'Add --request or --load, or leave out --races-only.',
@@ -159,7 +159,7 @@ export const testData = async (
   const canRestoreData = profilesIn(learnedProfile).some((profile) => profile.restores);
   if (!canTellCallsApart || !canRestoreData) await firstRun.discard();
   if (!canTellCallsApart) {
-    checkNeedsNoRaces(flags);
+    refuseRacesOnly(flags);
     display.leaveOut('races', 'faults');
     return await testLock(signal, { profile: learnedProfile });
   }
@@ -229,9 +229,9 @@ export const testData = async (
   // of time would list its scenarios as unfinished.
   const missingLoadReason = whyNoLoad(service.source.service ?? {}, learnedProfile);
   const hasSeveralRoles = rolesOf(service.source).length > 1;
-  const obstacle = hasSeveralRoles ? NEEDS_ONE_ROLE : missingLoadReason;
+  const whyLockIsUntestable = hasSeveralRoles ? NEEDS_ONE_ROLE : missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
-  if (obstacle) skipLock(hasLock ? obstacle : NO_LOCK_SEEN);
+  if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   await race();
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();

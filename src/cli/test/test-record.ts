@@ -67,7 +67,7 @@ export class TestRecord {
   readonly signal = this.#earlyEnd.signal;
   /** The run that ended the test early, if any. */
   #endingRun: RunResult | undefined;
-  #faultlessRun: RunResult | undefined;
+  #runWithBugWithoutFault: RunResult | undefined;
   /** The runs of the finds. They are keyed by folder, since one run may show several bugs. */
   readonly #finds = new Map<string, RunResult>();
   /** The names of the bugs so far. */
@@ -130,11 +130,11 @@ export class TestRecord {
     if (this.#data && isOnlyOverlap(result)) return;
     this.#announce(result);
     if (showsBugWithoutFault(result, cell.plan.story, this.rules.ignored))
-      this.#faultlessRun ??= result;
+      this.#runWithBugWithoutFault ??= result;
   }
 
   get hasBugWithoutFault(): boolean {
-    return this.#faultlessRun !== undefined;
+    return this.#runWithBugWithoutFault !== undefined;
   }
 
   /** The preflight has shown a failure, so no run follows. */
@@ -239,7 +239,8 @@ export class TestRecord {
     const { runs, skipped, ...rest } = this.#context.record.runs;
     const allRuns = [...runs, ...this.#finds.values()];
     const spoiled =
-      this.#faultlessRun && spoiledRuns(this.#faultlessRun, allRuns, this.rules.ignored);
+      this.#runWithBugWithoutFault &&
+      spoiledRuns(this.#runWithBugWithoutFault, allRuns, this.rules.ignored);
     // Once the lock is known to hang, a hang in the warm-up is no reason to blame the machine.
     const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
     const whyUnanswered = (run: RunResult): string | undefined => {
@@ -279,7 +280,7 @@ export class TestRecord {
       const isKnown = breach?.label ? this.#findingIds.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
       // Without a proof of its own, it may only be a symptom of the bug that needs no fault.
-      if (this.#faultlessRun && !breach) continue;
+      if (this.#runWithBugWithoutFault && !breach) continue;
       this.bugs.add(name);
       if (breach?.label) this.#findingIds.add(breach.label.id);
       if (this.rules.ignored.includes(name)) continue;

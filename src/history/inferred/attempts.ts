@@ -34,7 +34,11 @@ export const settledAt = ({ by, connection, at, reply }: Exchange, traffic: Traf
 
 type EntriesByQuery = ReadonlyMap<Exchange | undefined, readonly Entry[]>;
 
-const continues = (attempt: Attempt, query: Exchange, createdBy: EntriesByQuery): boolean => {
+const continuesAttempt = (
+  attempt: Attempt,
+  query: Exchange,
+  createdBy: EntriesByQuery,
+): boolean => {
   // A waiter that still has its place in a queue is in the same attempt, unless this query creates
   // a new entry.
   const isQueued =
@@ -64,7 +68,7 @@ const beginAttempt = (query: Exchange, previous: Attempt | undefined): Attempt =
  */
 export const attemptsIn = (
   { queries, entries, holds }: KeyActivity,
-  mayAsk: (query: Exchange) => boolean,
+  mayAcquire: (query: Exchange) => boolean,
   traffic: Traffic,
 ): Attempt[] => {
   const createdBy = grouped(entries, ({ created }) => created.exchange);
@@ -80,9 +84,9 @@ export const attemptsIn = (
       current = undefined;
     }
     const created = createdBy.get(query) ?? [];
-    if (current && continues(current, query, createdBy)) {
+    if (current && continuesAttempt(current, query, createdBy)) {
       current.queries.push(query);
-    } else if (created.length > 0 || mayAsk(query)) {
+    } else if (created.length > 0 || mayAcquire(query)) {
       current = beginAttempt(query, current);
       attempts.push(current);
     } else {

@@ -70,12 +70,12 @@ class TurnInference {
 
   add(activity: KeyActivity): void {
     // A client of PostgreSQL announces the end of its connection with the query `disconnect`.
-    const mayAsk = ({ shape, unlocks }: Exchange): boolean =>
+    const mayAcquire = ({ shape, unlocks }: Exchange): boolean =>
       !unlocks &&
       shape !== 'disconnect' &&
       !this.#releaseShapes.has(shape) &&
       !this.#renewalShapes.has(shape);
-    const attempts = attemptsIn(activity, mayAsk, this.#evidence.traffic);
+    const attempts = attemptsIn(activity, mayAcquire, this.#evidence.traffic);
     const held = this.#addHeldTurns(attempts, activity);
     this.#addTurnsWithoutHold(attempts, held, activity);
   }
@@ -192,7 +192,7 @@ class TurnInference {
     const grant =
       grants.findLast(({ entries }) => entries.some(({ to }) => to >= at)) ?? grants.at(-1);
     const isUnreleased = previous && this.#isUnreleased(previous, at, activity);
-    if (!grant && isUnreleased && this.#continues(previous, hold, activity)) {
+    if (!grant && isUnreleased && this.#isFurtherWorkOf(previous, hold, activity)) {
       return Object.assign(
         previous,
         hold.to >= previous.to && {
@@ -226,7 +226,7 @@ class TurnInference {
     return { ...turn, asked: { at: from, line }, earliestGrant: from, from, grantedAt };
   }
 
-  #continues(
+  #isFurtherWorkOf(
     previous: HeldTurn,
     { key: work, from: at }: HeldTurn,
     { key, process }: KeyActivity,

@@ -21,7 +21,7 @@ export const serverKeysOf = (
 ): ReadonlyMap<HeldTurn, string> => {
   const keysFromPreflight = new Map(keys);
   const recordedKeys = new Set(entries.all.map(({ key }) => key));
-  const claimed = new Set<Entry>();
+  const usedByEarlierHolds = new Set<Entry>();
 
   /**
    * The key of the one grant of this process that no earlier hold has used. Undefined if there is
@@ -35,20 +35,22 @@ export const serverKeysOf = (
   }: HeldTurn): string | undefined => {
     // The grant may be a few seconds older than the hold (`BACKOFF`), or be recorded just after it
     // (`RECORDING_LAG`). In any case its query was sent before the hold (`earliestAt`).
-    const own = entries
+    const unusedGrants = entries
       .ofProcess(process, at - BACKOFF, at + RECORDING_LAG)
       .filter(
         (entry) =>
           entry.created.earliestAt <= at &&
           (entry.to >= at || endedWithoutQuery(entry)) &&
-          !claimed.has(entry),
+          !usedByEarlierHolds.has(entry),
       );
     // Keys that contain the name of the work or of its thread are preferred, as `lock:7` does for
     // `c1/7`. But at the work address, the 2 of `c1/2` only numbers the calls that are open at
     // once, so the thread's name is left out there.
     const job = { writer: begin.witness === 'work' ? '' : asker, key: workName };
-    const named = own.filter(({ key }) => namingsIn([key], job).length > 0);
-    const [key, secondKey] = new Set((named.length > 0 ? named : own).map((entry) => entry.key));
+    const grantsNamingJob = unusedGrants.filter(({ key }) => namingsIn([key], job).length > 0);
+    const [key, secondKey] = new Set(
+      (grantsNamingJob.length > 0 ? grantsNamingJob : unusedGrants).map((entry) => entry.key),
+    );
     return secondKey === undefined ? key : undefined;
   };
 
@@ -64,7 +66,8 @@ export const serverKeysOf = (
     serverKeys.set(hold, key);
     // The grants of this hold must not be taken for those of a later one.
     for (const entry of entries.ofKey(key, hold.from - BACKOFF, hold.from + RECORDING_LAG)) {
-      if (entry.owner === hold.process && entry.created.earliestAt <= hold.from) claimed.add(entry);
+      if (entry.owner === hold.process && entry.created.earliestAt <= hold.from)
+        usedByEarlierHolds.add(entry);
     }
   }
   return serverKeys;

@@ -64,7 +64,7 @@ const HEAD_OF_WRITE =
 const WITHOUT_TABLES = /^(?:NOTIFY|LISTEN)$/;
 
 /** Hides the letters of quoted names, so that none is taken for SQL. The length stays the same. */
-const withoutNames = (sql: string): string =>
+const maskQuotedNames = (sql: string): string =>
   sql.replaceAll(/"[^"]*"/g, (name) => `"${'_'.repeat(name.length - 2)}"`);
 
 const kindOf = (statement: string): SqlClass['kind'] => {
@@ -76,7 +76,7 @@ const kindOf = (statement: string): SqlClass['kind'] => {
 };
 
 const singleStatementsOf = (sql: string): string[] => {
-  const separators = [...withoutNames(sql).matchAll(/ ?; ?/g)];
+  const separators = [...maskQuotedNames(sql).matchAll(/ ?; ?/g)];
   const starts = [0, ...separators.map(({ 0: separator, index }) => index + separator.length)];
   return starts.map((start, position) => sql.slice(start, separators[position]?.index));
 };
@@ -89,7 +89,7 @@ export const useOfVerb = (verb: string, subject = ''): QueryUse => {
 };
 
 const tablesWrittenBy = (write: string): string[] => {
-  const head = write.slice(0, HEAD_OF_WRITE.exec(withoutNames(write))?.[0].length ?? 0);
+  const head = write.slice(0, HEAD_OF_WRITE.exec(maskQuotedNames(write))?.[0].length ?? 0);
   // In MySQL, a table may follow the verb directly, as in `INSERT stock VALUES (1)`. The verb is
   // then replaced by `into`, after which `tablesIn` expects a table.
   return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
@@ -102,24 +102,24 @@ const tablesWrittenBy = (write: string): string[] => {
 const MAX_SET_COLUMNS = 8;
 
 const columnsSetBy = (work: string): Pick<QueryTraits, 'sets'> => {
-  const syntax = withoutNames(work);
+  const maskedSql = maskQuotedNames(work);
   // The form `SET (a, b) = …` is left unknown.
-  if (!/^update [^;]*$/.test(syntax) || /\) ?=/.test(syntax)) return {};
-  const sets = [...syntax.matchAll(/(?:\bset |, ?)([\p{L}\w$."]{1,200}) ?=/dgu)].map(
+  if (!/^update [^;]*$/.test(maskedSql) || /\) ?=/.test(maskedSql)) return {};
+  const sets = [...maskedSql.matchAll(/(?:\bset |, ?)([\p{L}\w$."]{1,200}) ?=/dgu)].map(
     ({ indices }) => plainName(work.slice(...(indices?.[1] ?? []))),
   );
   return sets.length > 0 && sets.length <= MAX_SET_COLUMNS ? { sets } : {};
 };
 
-const locksOf = (syntax: string, functions: readonly string[]): Partial<QueryTraits> => {
-  const rowLock = LOCKS_ROWS.exec(syntax)?.[1] as QueryTraits['rowLock'];
+const locksOf = (maskedSql: string, functions: readonly string[]): Partial<QueryTraits> => {
+  const rowLock = LOCKS_ROWS.exec(maskedSql)?.[1] as QueryTraits['rowLock'];
   const lock = functions.find((name) =>
     /^pg_(?:try_)?advisory_(?:xact_)?lock|^get_lock$/.test(name),
   );
   const releases = functions.some((name) => /^pg_advisory_unlock|^release_lock$/.test(name));
   return {
     ...(rowLock && { rowLock }),
-    ...(/\bskip locked\b/.test(syntax) && { skipsLocked: true }),
+    ...(/\bskip locked\b/.test(maskedSql) && { skipsLocked: true }),
     ...(lock && { takesLock: lock.includes('_xact_') ? 'transaction' : 'session' }),
     ...(releases && { releasesLock: true }),
   };
@@ -134,9 +134,9 @@ const traitsOfWork = (
   verb: string,
   hasSeveralStatements: boolean,
 ): QueryTraits => {
-  const syntax = withoutNames(work);
+  const maskedSql = maskQuotedNames(work);
   const functions = functionsIn(work);
-  const changesRows = CHANGES_ROWS.test(syntax);
+  const changesRows = CHANGES_ROWS.test(maskedSql);
   const use = useOfVerb(verb === 'WITH' && !changesRows ? 'SELECT' : verb, subject);
   const written = use === 'write' ? tablesWrittenBy(work) : [];
   // For each use: whether `reads` and `writes` tell all that the statement does. For example, they
@@ -157,10 +157,10 @@ const traitsOfWork = (
     writes: written,
     ...columnsSetBy(work),
     ...(hasUnknownEffects && { hasUnknownEffects }),
-    ...locksOf(syntax, functions),
-    ...(/\b(?:count|sum|exists|max) ?\(/.test(syntax) && { aggregates: true }),
-    ...(/.\bselect\b/.test(syntax) && { hasSubquery: true }),
-    ...(/\b(?:do|duplicate key) update\b/.test(syntax) && { updatesOnConflict: true }),
+    ...locksOf(maskedSql, functions),
+    ...(/\b(?:count|sum|exists|max) ?\(/.test(maskedSql) && { aggregates: true }),
+    ...(/.\bselect\b/.test(maskedSql) && { hasSubquery: true }),
+    ...(/\b(?:do|duplicate key) update\b/.test(maskedSql) && { updatesOnConflict: true }),
   };
 };
 
@@ -189,8 +189,8 @@ export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): Sq
   const main = workStatements[0] ?? control ?? statements[0] ?? '';
   const kind = kindOf(main);
   const verb = verbOf(main);
-  const syntax = withoutNames(work);
-  const tableRange = TABLE.exec(syntax)?.indices?.[1];
+  const maskedSql = maskQuotedNames(work);
+  const tableRange = TABLE.exec(maskedSql)?.indices?.[1];
   const table = tableRange && work.slice(...tableRange);
   const subject = /pg_\w*advisory\w+/.exec(work)?.[0] ?? table ?? /(\w+) ?\(/.exec(work)?.[1];
   const tables = work ? tablesIn(sql) : [];
@@ -198,18 +198,19 @@ export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): Sq
   const traitsOf = (): QueryTraits => {
     const hasSeveralStatements =
       statements.filter((statement) => statement && !CONTROL.test(statement)).length > 1;
-    const doesRealWork = workStatements.some(
+    const isMoreThanHousekeeping = workStatements.some(
       (statement) => !isHousekeeping(statement, !hasSeveralStatements, dialect),
     );
-    if (doesRealWork) {
+    if (isMoreThanHousekeeping) {
       return traitsOfWork({ work, subject, tables }, verb, hasSeveralStatements);
     }
-    const shared = { verb, ...locksOf(syntax, functionsIn(work)) };
+    const shared = { verb, ...locksOf(maskedSql, functionsIn(work)) };
     if (commits) return { use: 'commit', ...shared };
     return control ? { ...traitsOfControl(control), ...shared } : { use: 'chatter', ...shared };
   };
   const traits = traitsOf();
-  const writes = /\b(?:insert|update|delete|merge)\b/.test(syntax) || traits.rowLock !== undefined;
+  const writes =
+    /\b(?:insert|update|delete|merge)\b/.test(maskedSql) || traits.rowLock !== undefined;
   const unlocks = work.includes('pg_advisory_unlock');
   return {
     kind,
@@ -221,7 +222,7 @@ export const classifySql = (sql: string, dialect: SqlDialect = 'postgresql'): Sq
     mayWait:
       (writes || /pg_advisory_(?:xact_)?lock|^lock /.test(work)) &&
       !traits.skipsLocked &&
-      !/\bnowait\b/.test(syntax),
+      !/\bnowait\b/.test(maskedSql),
     commits,
     fitsTransaction: statements.every((statement) => ON_ROWS.test(statement)),
     unlocks,

@@ -14,7 +14,7 @@ const ENDS_LIST = /^(?:select|set|where|group|order|limit|window|returning|for|v
 const MODIFIER = /^(?:only|lateral|ignore|low_priority)$/;
 const BEGINS_QUERY = /^(?:select|with|values)$/;
 /** Functions whose arguments are separated by FROM or USING, as in `extract(year from sold_at)`. */
-const HAS_KEYWORDS = /^(?:extract|substring|substr|trim|overlay|convert|char)$/;
+const HAS_KEYWORD_ARGUMENTS = /^(?:extract|substring|substr|trim|overlay|convert|char)$/;
 /** After these words, UPDATE and FROM name no table: `FOR UPDATE`, `IS DISTINCT FROM`. */
 const QUALIFIER = /^(?:for|key|do|then|distinct)$/;
 
@@ -66,21 +66,21 @@ const tableAfter = (tokens: readonly string[], at: number): string | undefined =
 export const tablesIn = (sql: string): string[] => {
   const tokens = tokensOf(sql);
   const tables = new Set<string | undefined>();
-  const defined = new Set<string>();
+  const cteNames = new Set<string>();
   const outer: Level[] = [];
   let level: Level = { hasKeywordArguments: false, isInTableList: false };
   for (const [at, token] of tokens.entries()) {
     const previous = tokens[at - 1] ?? '';
     if (token === '(') {
       outer.push(level);
-      level = { hasKeywordArguments: HAS_KEYWORDS.test(previous), isInTableList: false };
+      level = { hasKeywordArguments: HAS_KEYWORD_ARGUMENTS.test(previous), isInTableList: false };
     } else if (token === ')') {
       level = outer.pop() ?? level;
     } else if (token === 'as' && tokens[at + 1] === '(') {
-      defined.add(plainName(previous));
+      cteNames.add(plainName(previous));
     } else if (introducesTable(level, token, previous)) {
       tables.add(tableAfter(tokens, at));
     }
   }
-  return [...tables].filter((table) => table !== undefined).filter((table) => !defined.has(table));
+  return [...tables].filter((table) => table !== undefined).filter((table) => !cteNames.has(table));
 };

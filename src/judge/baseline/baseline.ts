@@ -63,7 +63,7 @@ interface PlannedOutcome {
  * Further failures to accept. Those in the inherited fields, `violations` and `unavailable`, are
  * accepted only if a fault caused them.
  */
-interface Addition extends AcceptedByFault {
+interface FurtherFailures extends AcceptedByFault {
   /** The lock may be unavailable, even without a fault. */
   readonly orUnavailable?: true;
 }
@@ -77,7 +77,11 @@ const UNAVAILABLE: ViolationsExpectation = {
   orUnavailable: true,
 };
 
-const widenExpectation = (original: Expectation, addition: Addition, why: string): Expectation => {
+const widenExpectation = (
+  original: Expectation,
+  addition: FurtherFailures,
+  why: string,
+): Expectation => {
   if (original.kind === 'any') return original;
   // Required violations become optional, since the accepted result may replace them.
   const { required, allowed, accepted, ...rest } =

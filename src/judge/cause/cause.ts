@@ -27,7 +27,7 @@ import { serverFreezes } from '../checkers/hold-ups.ts';
 import { isOneKey } from '../checkers/overlap/overlap-class.ts';
 import type { Facts, KeyTheft } from './facts.ts';
 import { type Failover, failoverBetween } from './failover.ts';
-import { grantedOn, type Holder, holderOf, keyNowhere } from './holder.ts';
+import { emptyReadingDuringLease, grantedOn, type Holder, holderOf } from './holder.ts';
 import { type KeyLoss, keyLossOf } from './key-loss.ts';
 import { type Reconnection, reconnectionOf } from './reconnections.ts';
 import { type Removal, removalsOf } from './removals.ts';
@@ -330,7 +330,7 @@ const causeFromCircumstances = ({ earlier, later }: Holders, facts: Facts): Caus
   }
   const removals = removalsOf(earlier.hold, later.grant.okAt, facts.run);
   if (removals.length > 0) return { kind: 'key-removed', removals };
-  const emptyReading = keyNowhere([earlier, later], facts);
+  const emptyReading = emptyReadingDuringLease([earlier, later], facts);
   return emptyReading
     ? { kind: 'key-never-set', observedAt: emptyReading.at }
     : { kind: 'unexplained' };

@@ -99,7 +99,10 @@ export const grantedOn = (node: string, { nodes, grant }: Holder): Nanos =>
 /**
  * A reading that found the key on no node during a lease. It reveals a lock that never sets a key.
  */
-export const keyNowhere = (holders: readonly Holder[], { run }: Facts): KeyReading | undefined =>
+export const emptyReadingDuringLease = (
+  holders: readonly Holder[],
+  { run }: Facts,
+): KeyReading | undefined =>
   holders
     .flatMap(({ grant: { key, okAt, releaseInvokedAt = NEVER }, leaseEnd }) =>
       run.readings.within(key, okAt, Math.min(leaseEnd, releaseInvokedAt)),

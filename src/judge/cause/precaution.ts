@@ -98,7 +98,7 @@ const hasLostRenewal = (
   const instance = processOf(contender);
   const obstacles = faults
     .disturbing(instance, 'servers', enterAt, lostAt)
-    .filter(({ kind }) => isBlocking(kind));
+    .filter(({ kind }) => stopsRenewals(kind));
   const faultsOfOwnLinks = faults.disturbing(instance, 'links', enterAt, lostAt);
   // After a fault of the holder's own links, a rival can ask at once. After a fault of the servers,
   // it can ask only from their healing on.
@@ -158,7 +158,7 @@ const precautionAfterLeaseEnd = (
   // A renewal would not have helped against a fault that lasts until the lease ends.
   if (
     needsRenewal &&
-    !obstacles.some((fault) => isBlocking(fault.kind) && fault.healedAt >= lostAt)
+    !obstacles.some((fault) => stopsRenewals(fault.kind) && fault.healedAt >= lostAt)
   ) {
     return 'no-renewal';
   }
@@ -166,4 +166,4 @@ const precautionAfterLeaseEnd = (
 };
 
 /** Latency only delays renewals. */
-const isBlocking = (kind: string): boolean => !effectsOf(kind).delaysLinks;
+const stopsRenewals = (kind: string): boolean => !effectsOf(kind).delaysLinks;

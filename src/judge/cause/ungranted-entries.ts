@@ -27,7 +27,7 @@ const wasGrantedBy = (node: string | undefined, { answers }: Grant): boolean =>
   answers.some((answer) => answer.node === node && answer.said === 'granted');
 
 /** Whether the lock was neither being released nor expired at that time. */
-const isRunning = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
+const isStillHeld = ({ releaseInvokedAt, leaseEnd }: Grant, at: Nanos): boolean =>
   releaseInvokedAt === undefined && leaseEnd > at;
 
 export class UngrantedEntries {
@@ -58,7 +58,7 @@ export class UngrantedEntries {
       const last = this.#latestGrantOfOldPrimary;
       if (what === 'demoted') {
         this.#wasTakenAtDemotion =
-          last !== undefined && wasGrantedBy(node, last) && isRunning(last, at);
+          last !== undefined && wasGrantedBy(node, last) && isStillHeld(last, at);
       }
     },
     opened: (hold) => {
@@ -109,7 +109,7 @@ export class UngrantedEntries {
     }
     // The new primary is ruled out if it has granted the lock to somebody who is still inside.
     const holder = openHolds.find(
-      ({ grant }) => grant && wasGrantedBy(primary, grant) && isRunning(grant, enterAt),
+      ({ grant }) => grant && wasGrantedBy(primary, grant) && isStillHeld(grant, enterAt),
     );
     return holder && { proof: 'new-primary-taken', holder: holder.contender, primary };
   }

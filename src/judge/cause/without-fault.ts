@@ -22,7 +22,7 @@ import {
 } from './cause.ts';
 import { attemptedAt } from './disturbances.ts';
 import type { Facts } from './facts.ts';
-import { keyNowhere } from './holder.ts';
+import { emptyReadingDuringLease } from './holder.ts';
 
 /**
  * Adds the `cause` to an overlap, and marks any finding with `withoutFault` if no fault caused it.
@@ -122,7 +122,7 @@ const isSplitBrainByFault = (
   // Otherwise any change of the servers between the grants will do, unless a reading during a lease
   // found the key on no server at all.
   return (
-    !keyNowhere([earlier, later], facts) &&
+    !emptyReadingDuringLease([earlier, later], facts) &&
     haveServersChanged(earlier.grant.start, later.grant.okAt, facts)
   );
 };

@@ -135,7 +135,7 @@ export const discountedFailuresIn = (checks: readonly CheckResult[]): Finding[] 
  * If an invariant and the serial check have both failed in a trial, they make one finding: that of
  * the invariant, with the serial check's difference.
  */
-const withDifferences = (failures: readonly Numbered<'verify'>[]): Numbered<'verify'>[] =>
+const mergeWithSerialCheck = (failures: readonly Numbered<'verify'>[]): Numbered<'verify'>[] =>
   failures.flatMap((failure) => {
     const broken = failures.filter(
       ({ step, result }) => step === failure.step && result === 'broken',
@@ -212,7 +212,7 @@ export class DataCheck implements Checker {
     const failures = this.#answers.filter(({ result }) => result !== 'holds');
     const discounted = failures.filter(isDiscounted);
     const remaining = failures.filter((failure) => !isDiscounted(failure));
-    const findings = withDifferences(remaining)
+    const findings = mergeWithSerialCheck(remaining)
       .map((answer) => withCode(this.#findingOf(answer, earlierChecks), this.#code))
       .toSorted(clearestFirst);
     const warnings = [...grouped(this.#warnings, ({ answer }) => answer.warning.id).values()].map(

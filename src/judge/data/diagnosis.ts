@@ -55,7 +55,7 @@ const staleHolder = (
   race: Race,
   calls: Interleaving,
   held: Exchange,
-  late: Exchange | undefined,
+  firstLateWrite: Exchange | undefined,
   expiry: Change | undefined,
 ): Diagnosis => {
   const { fault, barrier } = race;
@@ -67,20 +67,24 @@ const staleHolder = (
     ? 'a key that kept other requests out has expired'
     : 'its lock has ended';
   // The late write may be only the release of a lock that is stored in a table.
-  const writesData = late !== undefined && isSurelyData(late, calls);
+  const writesData = firstLateWrite !== undefined && isSurelyData(firstLateWrite, calls);
   // A `burst` is traffic in a protocol that the proxy cannot read.
-  const writesToOtherService = late?.topic === 'burst' && late.node !== barrier;
-  const refused = writesData ? ignoredRefusal(calls, held, late) : undefined;
+  const writesToOtherService = firstLateWrite?.topic === 'burst' && firstLateWrite.node !== barrier;
+  const ignoredRefusedWrite = writesData ? ignoredRefusal(calls, held, firstLateWrite) : undefined;
   return {
     name: 'data:stale-holder',
     happened: `${nameOf(held.by, calls)} lost ${guard} at ${queryInWords(held)}, ${rivalCallInWords(race, calls)}, and ${nameOf(held.by, calls)} went on.`,
     remarks: [
-      ...(late ? [[late, `written after ${guard} has ended`, 'write'] as const] : []),
-      ...(refused ? [[refused, 'refused, but the request goes on'] as const] : []),
+      ...(firstLateWrite
+        ? [[firstLateWrite, `written after ${guard} has ended`, 'write'] as const]
+        : []),
+      ...(ignoredRefusedWrite
+        ? [[ignoredRefusedWrite, 'refused, but the request goes on'] as const]
+        : []),
     ],
     ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
     ...(writesToOtherService && { advice: OTHER_SERVICE }),
-    ...(refused && { advice: HEED_REFUSAL }),
+    ...(ignoredRefusedWrite && { advice: HEED_REFUSAL }),
     ...((fault === 'restart' || fault === 'failover') && {
       advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
     }),
@@ -125,9 +129,9 @@ const delayedCall = (
   const lostLock =
     enteredAfter !== undefined ||
     (expiry !== undefined && (fault === 'race' || barrier !== undefined));
-  const late = lateWrite(calls, held);
-  if (lostLock && (late || madeAllWrites)) {
-    return { ...staleHolder(race, calls, held, late, expiry), expiry };
+  const firstLateWrite = lateWrite(calls, held);
+  if (lostLock && (firstLateWrite || madeAllWrites)) {
+    return { ...staleHolder(race, calls, held, firstLateWrite, expiry), expiry };
   }
   if (fault === 'race') return undefined;
 

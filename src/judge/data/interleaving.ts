@@ -57,10 +57,10 @@ const splitByTime = (
   held: Exchange,
   { releasedAt, keptOut }: Race,
 ): Pick<Interleaving, 'first' | 'rival'> => {
-  const isDuringHold = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
-  const blocked = keptOut === 'blocked' ? queries.findLast(isDuringHold) : undefined;
+  const isDuringDelay = ({ line, at }: Exchange): boolean => line > held.line && at < releasedAt;
+  const blocked = keptOut === 'blocked' ? queries.findLast(isDuringDelay) : undefined;
   const isOfRival = (query: Exchange): boolean =>
-    isDuringHold(query) || (query.connection === blocked?.connection && query.line > blocked.line);
+    isDuringDelay(query) || (query.connection === blocked?.connection && query.line > blocked.line);
   return { first: queries.filter((query) => !isOfRival(query)), rival: queries.filter(isOfRival) };
 };
 

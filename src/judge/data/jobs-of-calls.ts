@@ -26,29 +26,31 @@ const rivalTestOf = (
     const areInOneWorker = queries.every((query) => query.by === by);
     return (query) => (areInOneWorker ? query.connection !== connection : query.by !== by);
   }
-  const isBeforeHold = (query: Exchange): boolean => query === held || timeOf(query) < held.at;
+  const isBeforeDelay = (query: Exchange): boolean => query === held || timeOf(query) < held.at;
   // The kill has ended the first call, so any later job belongs to the rival, which is the client's
   // retry.
-  if (fault === 'kill') return (query) => !isBeforeHold(query);
-  const duringHold = queries.filter((query) => !isBeforeHold(query) && timeOf(query) < releasedAt);
+  if (fault === 'kill') return (query) => !isBeforeDelay(query);
+  const duringDelay = queries.filter(
+    (query) => !isBeforeDelay(query) && timeOf(query) < releasedAt,
+  );
   // A worker was held. The rival's job is what the other workers send from then on, and what the
   // held worker sends on other connections during the delay. If that job was kept out, it goes on
   // over the same connections afterwards.
   if (queries.includes(held)) {
-    const rivalConnections = duringHold.map(({ connection }) => connection);
+    const rivalConnections = duringDelay.map(({ connection }) => connection);
     return (query) =>
-      !isBeforeHold(query) &&
+      !isBeforeDelay(query) &&
       query.connection !== held.connection &&
       (query.by !== held.by ||
-        duringHold.includes(query) ||
+        duringDelay.includes(query) ||
         (keptOut !== undefined && rivalConnections.includes(query.connection)));
   }
   // A query of web was held, so any work during the delay is the rival's. If the rival was kept
   // out, both jobs come after the delay, and the rival's is taken to be the second.
   const firstWorker = earliest(queries.filter((query) => timeOf(query) >= releasedAt))?.by;
   return (query) =>
-    duringHold.includes(query) ||
-    (keptOut !== undefined && !isBeforeHold(query) && query.by !== firstWorker);
+    duringDelay.includes(query) ||
+    (keptOut !== undefined && !isBeforeDelay(query) && query.by !== firstWorker);
 };
 
 export const jobsOfCalls = (

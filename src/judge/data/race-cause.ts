@@ -36,7 +36,7 @@ const MOST_READS_SHOWN = 3;
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
 
-const unremarked = (queries: readonly (Exchange | undefined)[]): Remark[] =>
+const shownWithoutComment = (queries: readonly (Exchange | undefined)[]): Remark[] =>
   queries.flatMap((query) => (query ? [[query, ''] as const] : []));
 
 /** The first write of each call to each table that has gone wrong. */
@@ -99,13 +99,16 @@ interface CauseQueries {
 }
 
 const remarksOnEnd = ({ closing, write }: CauseQueries): Remark[] => {
-  if (write) return [...unremarked([closing]), [write, 'the conflicting write', 'write']];
+  if (write) return [...shownWithoutComment([closing]), [write, 'the conflicting write', 'write']];
   return closing ? [[closing, 'the other request does harm until here']] : [];
 };
 
 const remarksOnMissed = (missed: readonly Exchange[], calls: Interleaving): Remark[] => {
   const shown = missed.slice(-MOST_WRITES_SHOWN);
-  return unremarked([...shown, ...shown.map((write) => effectOf(write, bothCalls(calls)))]);
+  return shownWithoutComment([
+    ...shown,
+    ...shown.map((write) => effectOf(write, bothCalls(calls))),
+  ]);
 };
 
 const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): CallMistake => {
@@ -153,7 +156,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
     title: 'It reads from an old snapshot',
     advice: OLD_SNAPSHOT,
     remarks: [
-      ...unremarked([lock]),
+      ...shownWithoutComment([lock]),
       ...shown.map((read): Remark => [read, 'sees that snapshot']),
       ...remarksOnMissed(writesMissedBy(shown, race, calls), calls),
       [opening, snapshotComment, 'read'],
@@ -187,7 +190,7 @@ const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMi
     const start: Remark = [opening, 'the other request does harm from here on'];
     return {
       advice: NO_REMEDY,
-      remarks: [...unremarked(readsOfRival(calls)), start, ...remarksOnEnd(queries)],
+      remarks: [...shownWithoutComment(readsOfRival(calls)), start, ...remarksOnEnd(queries)],
     };
   }
   const isSingledOut = (query: Exchange): boolean =>
@@ -233,7 +236,7 @@ export const mistakeShownBy = (
   return {
     ...mistake,
     ...(cause.isFurther && { title }),
-    remarks: [...unremarked(writesOfHarm(calls, harm)), ...mistake.remarks],
+    remarks: [...shownWithoutComment(writesOfHarm(calls, harm)), ...mistake.remarks],
     isWholeProof: true,
   };
 };

@@ -54,7 +54,7 @@ export const mayHideGrant = (
  */
 export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: RunState): Nanos => {
   const links = linksOf(by, [node]);
-  const hasHeldQuery = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
+  const hasHeldQueryBack = ({ direction, injectAt, provedAt, healAt }: FaultSpan): boolean => {
     // A cut may still pass queries until `provedAt`. The direction `upstream` holds back queries,
     // and lets replies pass.
     const holdsQueries = direction === 'upstream' || direction === 'both';
@@ -69,7 +69,7 @@ export const earliestArrival = ({ by, node, at, reply }: Exchange, { faults }: R
     );
   };
   const cuts = faults.all.filter(
-    (fault) => hasHeldQuery(fault) && fault.targets.some((link) => links.includes(link)),
+    (fault) => hasHeldQueryBack(fault) && fault.targets.some((link) => links.includes(link)),
   );
   return Math.max(at, ...cuts.map(({ healAt }) => healAt));
 };

@@ -142,7 +142,7 @@ export const keptByConnection = (run: RunState): Accusation | undefined => {
   return undefined;
 };
 
-const SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
+const TAKES_SESSION_LOCK = / pg_(?:try_)?advisory_lock /;
 
 /**
  * PostgreSQL grants a lock again to the session that already has it. So if two overlapping holders
@@ -155,7 +155,7 @@ export function* sharedSession(run: RunState): Generator<Accusation> {
   const grantOf = ({ process, from, entered }: HeldTurn) => {
     const last = run.traffic
       .lockQueriesOf(process, from, entered.at)
-      .findLast(({ shape }) => SESSION_LOCK.test(shape));
+      .findLast(({ shape }) => TAKES_SESSION_LOCK.test(shape));
     return last?.reply && !last.reply.error && !last.reply.refused ? last : undefined;
   };
   const held = run.turns.held

@@ -34,14 +34,17 @@ export const deadlockIn = (
   // A correct waiter may leave a free lock alone for `longestWait`, and for as long as its process
   // or the proxy is paused. A deadlock must fill a window of that length at the stall's end.
   const pausedFor = run.pauses.timePausedWithProxy(process, from, to);
-  const since = to - run.lock.longestWait - pausedFor;
+  const windowStart = to - run.lock.longestWait - pausedFor;
   // The changes of the last moment may not be recorded yet.
-  const until = to - RECORDING_LAG;
-  if (since < from) return undefined;
-  const lastingEntries = run.entries.ofKey(key, since).filter((entry) => entry.to >= until);
+  const windowEnd = to - RECORDING_LAG;
+  if (windowStart < from) return undefined;
+  const lastingEntries = run.entries
+    .ofKey(key, windowStart)
+    .filter((entry) => entry.to >= windowEnd);
   const waiters = run.turns.all
     .filter(
-      (turn) => turn.key === key && turn.from <= since && (turn.entered?.at ?? turn.to) >= until,
+      (turn) =>
+        turn.key === key && turn.from <= windowStart && (turn.entered?.at ?? turn.to) >= windowEnd,
     )
     .map(
       (turn): Waiter => ({
@@ -50,7 +53,7 @@ export const deadlockIn = (
           ({ owner, created }) => owner === turn.process && created.earliestAt >= turn.from,
         ),
         watch: run.traffic
-          .sentBy(turn.process, turn.from, until)
+          .sentBy(turn.process, turn.from, windowEnd)
           .findLast(({ listens }) => listens),
       }),
     );

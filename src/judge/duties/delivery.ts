@@ -273,9 +273,13 @@ const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Find
 };
 
 /** A pass needs a stated promise and no caveat. Otherwise the check only informs. */
-const verdictOf = (findings: readonly Finding[], doubts: readonly Finding[], run: RunState) => {
+const verdictOf = (
+  findings: readonly Finding[],
+  inconclusiveFindings: readonly Finding[],
+  run: RunState,
+) => {
   if (findings.some(({ counts }) => counts)) return 'fail';
-  if (doubts.length > 0) return 'inconclusive';
+  if (inconclusiveFindings.length > 0) return 'inconclusive';
   return findings.length === 0 && run.begin.jobs?.promise ? 'pass' : 'info';
 };
 
@@ -304,12 +308,13 @@ export class DeliveryCheck implements Checker {
     const findings = [...violationsByKind.values()].flatMap((violationsOfKind) =>
       findingsFor(violationsOfKind[0], violationsOfKind.length, run),
     );
-    const doubts = overdue.length > 0 ? [] : undrainedQueueFindings(jobs, run);
-    const failed = jobs.filter((job) => hasOutcome(job, 'failed'));
+    const inconclusiveFindings = overdue.length > 0 ? [] : undrainedQueueFindings(jobs, run);
+    const jobsMadeToFail = jobs.filter((job) => hasOutcome(job, 'failed'));
     const effective = new Set(withEffect(run.work.attempts));
     const doneOnce = jobs.filter(
       (job) =>
-        job.tries.filter((attempt) => effective.has(attempt)).length === 1 && !failed.includes(job),
+        job.tries.filter((attempt) => effective.has(attempt)).length === 1 &&
+        !jobsMadeToFail.includes(job),
     );
     const values = {
       jobs: jobs.length,
@@ -317,8 +322,8 @@ export class DeliveryCheck implements Checker {
       once: doneOnce.length,
       repeated: repeats.length,
       overdue: overdue.length,
-      failed: failed.length,
-      retried: failed.filter(({ tries }) => tries.length > 1).length,
+      failed: jobsMadeToFail.length,
+      retried: jobsMadeToFail.filter(({ tries }) => tries.length > 1).length,
       // These jobs were done again, but their idempotency key kept the repeat from taking effect.
       absorbed: doneOnce.filter(
         ({ tries }) => tries.filter(({ outcome }) => outcome === 'done').length > 1,
@@ -335,10 +340,10 @@ export class DeliveryCheck implements Checker {
     );
     return {
       name: this.name,
-      verdict: verdictOf(findings, doubts, run),
+      verdict: verdictOf(findings, inconclusiveFindings, run),
       measured: { what: plural(jobs.length, 'job'), value: value.join(', ') || 'none finished' },
       values,
-      findings: [...findings, ...doubts],
+      findings: [...findings, ...inconclusiveFindings],
     } as const;
   }
 }

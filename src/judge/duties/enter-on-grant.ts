@@ -35,7 +35,7 @@ import { orphanLifetimeOf } from './stalls.ts';
  * writing the next holder's entry in their release. That is ruled out if the write was sent before
  * the writer left the critical section.
  */
-const isOwnersAlone = (entry: Entry, at: Nanos, run: RunState): boolean => {
+const wasWrittenForItself = (entry: Entry, at: Nanos, run: RunState): boolean => {
   const sentAt = lastWrite(entry, at).earliestAt;
   return run.turns.ofOwner(entry, sentAt).some(({ exited }) => sentAt < (exited?.at ?? NEVER));
 };
@@ -136,7 +136,7 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
     .filter(({ created }) => created.earliestAt <= entered.at);
   // An entry that another process wrote counts as this contender's if it may have been a handover.
   const ownEntries = entries.filter(
-    (entry) => entry.owner === process || !isOwnersAlone(entry, entered.at, run),
+    (entry) => entry.owner === process || !wasWrittenForItself(entry, entered.at, run),
   );
   const grantingStores = storesOf(ownEntries.filter((entry) => wasFirst(entry, turn, run)));
   if (grantingStores.size >= quorum) return undefined;
@@ -180,15 +180,20 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
       ],
     };
   }
-  const holder = entries.findLast(({ to }) => to > entered.at);
+  const holdersEntry = entries.findLast(({ to }) => to > entered.at);
   return {
     ...accused,
     name: 'grant:no-grant',
-    text: `${asker} entered, and no server had granted it the lock${holder ? `: the key was ${holder.owner}'s` : ''}.`,
-    advice: holder && sharesSession(process, holder, entered.at, run) ? OWN_IDENTITY : undefined,
+    text: `${asker} entered, and no server had granted it the lock${holdersEntry ? `: the key was ${holdersEntry.owner}'s` : ''}.`,
+    advice:
+      holdersEntry && sharesSession(process, holdersEntry, entered.at, run)
+        ? OWN_IDENTITY
+        : undefined,
     proof: [
       ...lines,
-      ...(holder ? [changeLine(holder.created, `the key is ${holder.owner}'s`)] : []),
+      ...(holdersEntry
+        ? [changeLine(holdersEntry.created, `the key is ${holdersEntry.owner}'s`)]
+        : []),
     ],
   };
 };
@@ -274,24 +279,24 @@ const onSiblingsGrant = (turn: HeldTurn, run: RunState): Accusation | undefined 
 const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | undefined => {
   const { asker, process, key, from, entered, exited } = turn;
   // Only a WAIT has `replicas`: the number that it asks for. Its reply has the number that it got.
-  const wait = run.traffic
+  const waitQuery = run.traffic
     .lockQueriesOf(process, from, entered.at)
     .findLast(({ replicas }) => replicas);
   const grant = run.entries.ofTurn(turn, from, entered.at).at(-1)?.created;
   // WAIT covers only the earlier writes of its own connection.
   if (
-    !wait?.reply ||
-    wait.reply.at > entered.at ||
-    grant?.exchange?.connection !== wait.connection
+    !waitQuery?.reply ||
+    waitQuery.reply.at > entered.at ||
+    grant?.exchange?.connection !== waitQuery.connection
   ) {
     return undefined;
   }
-  const wanted = wait.replicas ?? 0;
-  const confirmed = wait.reply.replicas;
-  if (grant.exchange.at > wait.at || confirmed === undefined || confirmed >= wanted) {
+  const wanted = waitQuery.replicas ?? 0;
+  const confirmed = waitQuery.reply.replicas;
+  if (grant.exchange.at > waitQuery.at || confirmed === undefined || confirmed >= wanted) {
     return undefined;
   }
-  const rival = run.entries
+  const rivalsEntry = run.entries
     .ofKey(key, entered.at, exited?.at ?? run.entries.end)
     .find(
       ({ node, owner, from: since }) =>
@@ -300,10 +305,10 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
   const sentAt = grant.exchange.at;
   // The key was lost in a failover if it was never replicated to the server that granted the rival.
   const wasLost =
-    rival &&
+    rivalsEntry &&
     hasOneHolder(run.contract) &&
     !run.entries
-      .copiesOn(rival.node, key, sentAt, rival.from)
+      .copiesOn(rivalsEntry.node, key, sentAt, rivalsEntry.from)
       .some((replicated) => replicated.from >= sentAt);
   if (confirmed > 0 && !wasLost) return undefined;
   const replicas = confirmed === 0 ? 'no replica' : `only ${confirmed} of ${wanted} replicas`;
@@ -314,9 +319,9 @@ const despiteTooFewReplicas = (turn: HeldTurn, run: RunState): Accusation | unde
     text: `${asker} entered although WAIT answered that ${replicas} had its key.`,
     proof: [
       changeLine(grant),
-      exchangeLine(wait, `so ${replicas} had the key`),
+      exchangeLine(waitQuery, `so ${replicas} had the key`),
       ...enterLine(turn),
-      ...(wasLost ? [changeLine(rival.created, 'on the new primary')] : []),
+      ...(wasLost ? [changeLine(rivalsEntry.created, 'on the new primary')] : []),
     ],
   };
 };

@@ -21,7 +21,7 @@ import { type Accusation, askLine, changeLine, enterLine, exchangeLine } from '.
  * its own, only a share of a counter. So the proof is that its attempt changed nothing on the
  * server, while each of its earlier successful attempts did.
  */
-const withoutShare = (
+const enteredWithoutWriting = (
   turn: HeldTurn,
   blockers: readonly HeldTurn[],
   run: RunState,
@@ -60,7 +60,7 @@ const withoutShare = (
  * The contender added its entry to a lock that was full. One server had an entry for it and for
  * each blocker, and all were too young to have expired by the lock's own rule.
  */
-const withoutRoom = (
+const addedEntryToFullLock = (
   turn: HeldTurn,
   blockers: readonly HeldTurn[],
   run: RunState,
@@ -153,8 +153,8 @@ export function* enterOnlyWithRoom(run: RunState): Generator<Accusation | undefi
     );
     if (blockers.length > 0 && wasAttemptWatched && isRecordedUntil(entered.at, run)) {
       yield afterLostPlace(turn, run) ??
-        withoutShare(turn, blockers, run) ??
-        withoutRoom(turn, blockers, run);
+        enteredWithoutWriting(turn, blockers, run) ??
+        addedEntryToFullLock(turn, blockers, run);
     }
   }
 }

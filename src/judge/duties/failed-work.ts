@@ -73,14 +73,19 @@ const keptUntilKilled = (
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { instance, at } = failure;
   const kill = turns.deaths.find((death) => death.contender === instance && death.at > at);
-  const next = work.successorOf(failure);
-  if (!kill || !next || next.began.at < kill.at || kill.at - at < LONGEST_RETRY_WAIT) {
+  const firstRivalWork = work.successorOf(failure);
+  if (
+    !kill ||
+    !firstRivalWork ||
+    firstRivalWork.began.at < kill.at ||
+    kill.at - at < LONGEST_RETRY_WAIT
+  ) {
     return undefined;
   }
   // If the instance has worked again meanwhile, it may have released the lock and won it back each
   // time, because its timer fires before those of its rivals.
   const hasWorkedAgain = work.attempts.some(
-    ({ key, began }) => key === next.key && began.at > at && began.at < kill.at,
+    ({ key, began }) => key === firstRivalWork.key && began.at > at && began.at < kill.at,
   );
   if (hasWorkedAgain) return undefined;
   return {
@@ -88,7 +93,7 @@ const keptUntilKilled = (
     proof: [
       failureLine(failure),
       { at: kill.at, line: kill.line, actor: 'test', text: `kill ${instance}` },
-      { ...next.began, actor: next.instance, text: 'begins its work' },
+      { ...firstRivalWork.began, actor: firstRivalWork.instance, text: 'begins its work' },
     ],
   };
 };

@@ -135,9 +135,9 @@ const isLeader = ({ begin, contract }: RunState): boolean =>
   begin.foundLock?.tenure === 'term' && (begin.application?.leads ?? contract.leader) === true;
 
 /** How long a leader on a single store went on leading after this reply. 0 for any other lock. */
-const timeLedAfter = (refusal: Exchange | undefined, turn: HeldTurn, run: RunState): Nanos =>
-  refusal?.reply && run.servers.grantsNeeded === 1 && isLeader(run)
-    ? workedOnAfter(turn, refusal.reply.at, run)
+const timeLedAfter = (renewal: Exchange | undefined, turn: HeldTurn, run: RunState): Nanos =>
+  renewal?.reply && run.servers.grantsNeeded === 1 && isLeader(run)
+    ? workedOnAfter(turn, renewal.reply.at, run)
     : 0;
 
 /**
@@ -182,7 +182,7 @@ const ignoredRefusal = (
     answeredRenewals.filter(({ changes }) => changes.length === 0),
   );
   const acceptedPairs = pairsByServer(answeredRenewals.filter(({ changes }) => changes.length > 0));
-  const accusation = (shownQueries: readonly Exchange[], remark: string) => ({
+  const accusationShowing = (shownQueries: readonly Exchange[], remark: string) => ({
     contenders: [asker] as const,
     key,
     proof: [
@@ -196,22 +196,22 @@ const ignoredRefusal = (
   // this more specific breach is tried first.
   if (acceptedPairs[0] && quorum > 1) {
     return {
-      ...accusation(acceptedPairs[0], 'on a minority'),
+      ...accusationShowing(acceptedPairs[0], 'on a minority'),
       name: 'continuity:minority-renewal',
       text: `${asker} had its key on only ${acceptedPairs.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
     };
   }
   // A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader, a
   // single refused renewal is enough evidence.
-  const [refusal] = answeredRenewals;
-  const ledOnFor = timeLedAfter(refusal, turn, run);
+  const [renewal] = answeredRenewals;
+  const ledOnFor = timeLedAfter(renewal, turn, run);
   if (
     !refusedPairs[0] &&
-    refusal?.changes.length === 0 &&
+    renewal?.changes.length === 0 &&
     ledOnFor > timeToStepDown(run.lock.session ?? ASSUMED_LEASE)
   ) {
     return {
-      ...accusation([refusal], 'nothing was renewed'),
+      ...accusationShowing([renewal], 'nothing was renewed'),
       name: 'continuity:ignored-refusal',
       text: `${asker} had lost its key. Its renewal was refused, and it stayed the leader for ${span(0, ledOnFor)} more.`,
     };
@@ -220,7 +220,7 @@ const ignoredRefusal = (
   const tolerableRefusals = quorum === 1 ? 0 : stores.length - quorum;
   if (!refusedPairs[0] || refusedPairs.length <= tolerableRefusals) return undefined;
   return {
-    ...accusation(refusedPairs[0], 'nothing was renewed'),
+    ...accusationShowing(refusedPairs[0], 'nothing was renewed'),
     name: 'continuity:ignored-refusal',
     text: `${asker} had lost its key. Its renewals were refused, and it sent further ones and worked on.`,
   };

@@ -143,10 +143,10 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
 };
 
 /** Why it is not known that every instance worked again. Undefined if all did, or none had to. */
-const whyUnanswered = (record: RollCallRecord): string | undefined => {
-  const unanswered = [...record.idle, ...record.killedIdle];
-  if (unanswered.length === 0) return record.step('skipped')?.why;
-  return `${list(unanswered.toSorted())} stayed idle, and the test could not show that there was work`;
+const whyNotAllWorked = (record: RollCallRecord): string | undefined => {
+  const idleInstances = [...record.idle, ...record.killedIdle];
+  if (idleInstances.length === 0) return record.step('skipped')?.why;
+  return `${list(idleInstances.toSorted())} stayed idle, and the test could not show that there was work`;
 };
 
 /**
@@ -157,7 +157,7 @@ export const withRollCall = <C extends CheckResult>(check: C, record: RollCallRe
   if (check.name !== 'liveness' || check.verdict === 'fail' || record.steps.length === 0) {
     return check;
   }
-  const why = whyUnanswered(record);
+  const why = whyNotAllWorked(record);
   const figure =
     why === undefined
       ? { instancesAtWork: record.step('begin')?.instances.length ?? 0 }

@@ -93,14 +93,15 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const mayPrecedeHold = change.earliestAt < entered.at;
   const mayFollowHold = exited?.how === 'left';
   if (!isOwnDeletion || mayPrecedeHold || mayFollowHold) return undefined;
-  const isSilent = workedOnUnaware(loss, run);
-  if (!isSilent && !(reportsItsAttempts(turn) && metMinorityFault(loss, run))) return undefined;
+  const wasHolderUnaware = workedOnUnaware(loss, run);
+  if (!wasHolderUnaware && !(reportsItsAttempts(turn) && metMinorityFault(loss, run)))
+    return undefined;
   return {
     name: 'continuity:early-release',
     contenders: [asker],
     key,
-    text: `${asker} deleted its own key while it held the lock${isSilent ? ', and worked on' : ', although a majority of the servers answered it'}.`,
-    advice: isSilent
+    text: `${asker} deleted its own key while it held the lock${wasHolderUnaware ? ', and worked on' : ', although a majority of the servers answered it'}.`,
+    advice: wasHolderUnaware
       ? undefined
       : 'A renewal has succeeded if a majority confirms it. Do not release the lock because one server fails.',
     proof: [

@@ -112,7 +112,7 @@ const stillRenewed = (entry: Entry, run: RunState): Accusation | undefined => {
 /** The entry was made for an attempt that is over, or its owner has queued again behind it. */
 const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean => {
   const creatingTurns = creatingTurnsOf(entry, run);
-  const hasSuccessor = run.entries
+  const hasNewerOwnEntry = run.entries
     .ofKey(entry.key, to)
     .some(
       (other) =>
@@ -132,7 +132,7 @@ const isAbandoned = (entry: Entry, { from, to }: Stall, run: RunState): boolean 
   if (isHeld) return false;
   return (
     creatingTurns.every((turn) => (turn.exited?.at ?? turn.to) <= from + BUSY_DELAY) ||
-    (entry.created.queued === true && hasSuccessor)
+    (entry.created.queued === true && hasNewerOwnEntry)
   );
 };
 
@@ -198,7 +198,7 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
   const isKeptAlive = created.ephemeral && !turn?.died && !hasTimedOut(entry, stall, run);
   const isLeftover = neverExpires || (isKeptAlive && isAbandoned(entry, stall, run));
   if (!isLeftover) return undefined;
-  const accused = {
+  const commonFields = {
     contenders: [owner, ...(waiter.process === owner ? [] : [waiter.asker])] as const,
     key,
     proof: [
@@ -210,12 +210,12 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
   const harm = `It kept ${waiter.asker} out for ${span(from, to)}, while ${run.contract.permits ? 'a permit had no holder' : 'nobody held the lock'} and no fault was active.`;
   return neverExpires
     ? {
-        ...accused,
+        ...commonFields,
         name: 'residue:no-expiry',
         text: `${owner} left ${key} behind without an expiry. ${harm}`,
       }
     : {
-        ...accused,
+        ...commonFields,
         name: 'residue:abandoned-entry',
         text: `${owner} left its entry in ${key} behind, and its session keeps that alive. ${harm}`,
       };
@@ -226,7 +226,7 @@ const blockingLeftover = (stall: Stall, run: RunState): Accusation | undefined =
  * lock may leave the key of a failed attempt to expire. But this key never expires while the
  * contender retries, and no release undoes the count.
  */
-const failedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
+const countLeftByFailedAttempt = (entry: Entry, run: RunState): Accusation | undefined => {
   const { created } = entry;
   // This concerns a plain key on a single server, with a count that a write increased (`adds`).
   if (
@@ -363,7 +363,9 @@ const refusedReleases = (run: RunState): Accusation | undefined => {
 
 export function* letGo(run: RunState, stalls: readonly Stall[]): Generator<Accusation | undefined> {
   for (const entry of run.entries.all)
-    yield stillRenewed(entry, run) ?? failedAttempt(entry, run) ?? unnoticedGrant(entry, run);
+    yield stillRenewed(entry, run) ??
+      countLeftByFailedAttempt(entry, run) ??
+      unnoticedGrant(entry, run);
   yield refusedReleases(run);
   for (const turn of run.turns.held) yield revivedKey(turn, run);
   for (const stall of stalls) yield blockingLeftover(stall, run);

@@ -20,7 +20,7 @@ import type { Finding } from '../../model/verdict.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
 import { sqlAdvice } from './sql-advice.ts';
 
-const FAULTS_SHOWN = 2;
+const LATEST_FAULTS_SHOWN = 2;
 
 /** Names the key that changed, or its part (`entry`), such as a field or a place in a queue. */
 const nameOf = ({ key, entry }: Change): string =>
@@ -35,9 +35,9 @@ export const exchangeLine = (
 ): ProofLine => {
   // The change shows when the query reached the server. That separates a delay on the way there
   // from a delay on the way back.
-  const arrival =
+  const lateArrival =
     change && change.at - at > ROUND_TRIP ? `arrived after ${span(at, change.at)}` : undefined;
-  const delivery =
+  const lateReply =
     reply && reply.at - (change?.at ?? at) > ROUND_TRIP
       ? `answered after ${span(at, reply.at)}`
       : undefined;
@@ -47,7 +47,7 @@ export const exchangeLine = (
     actor: by,
     node,
     text: scriptInWords(text),
-    outcome: [replyInWords(reply), arrival ?? delivery, remark]
+    outcome: [replyInWords(reply), lateArrival ?? lateReply, remark]
       .filter((part) => part !== undefined)
       .join(', '),
     ...(change && { arrivedAt: change.at }),
@@ -216,7 +216,7 @@ export const findingOf = (accusation: Accusation, run: RunState): Finding => {
   const to = Math.max(...times);
   const faults = run.faults
     .disturbing(processOf(contenders[0]), 'servers', faultsSince ?? from, to)
-    .slice(-FAULTS_SHOWN)
+    .slice(-LATEST_FAULTS_SHOWN)
     .map(faultLine);
   const unsortedProof = [
     ...background,

@@ -106,8 +106,8 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     const turn = turns.of(hold);
     const { asker, process, key, exited } = turn;
     const end = watchedEnd(hold, run) ?? endByRival(hold, run);
-    const signal = end && faults.shutdownOf(process, end.at);
-    if (!end || !signal || hold.enterAt > signal.injectAt) continue;
+    const sigterm = end && faults.shutdownOf(process, end.at);
+    if (!end || !sigterm || hold.enterAt > sigterm.injectAt) continue;
     // Another fault may have ended the lock. `disturbing` does not list the SIGTERM itself.
     if (faults.disturbing(process, 'servers', turn.from, end.at).length > 0) continue;
     // Work that SIGTERM has stopped may never report its end. So the holder must either have
@@ -122,8 +122,8 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
       name: 'continuity:dropped-at-shutdown',
       contenders: [asker],
       key,
-      text: `${process} ${end.words} ${span(signal.injectAt, end.at)} after SIGTERM, and worked on for ${span(0, workedOn)}.`,
-      proof: [...enterLine(turn), faultLine(signal), end.line, ...endLine(turn)],
+      text: `${process} ${end.words} ${span(sigterm.injectAt, end.at)} after SIGTERM, and worked on for ${span(0, workedOn)}.`,
+      proof: [...enterLine(turn), faultLine(sigterm), end.line, ...endLine(turn)],
     };
   }
 }

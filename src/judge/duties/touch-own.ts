@@ -43,7 +43,7 @@ const READER_ADVICE =
   'Let a reader remove only its own entry, and free the lock only when no reader is left. A renewal must prolong every key that counts the reader.';
 
 /** The turn whose hold depended on this entry at that time, if any. */
-const holdOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
+const turnDependingOn = (entry: Entry, at: Nanos, run: RunState): HeldTurn | undefined =>
   run.turns
     .ofOwner(entry, at)
     .filter(wasHeld)
@@ -197,7 +197,7 @@ const storesResult = (
  */
 const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undefined => {
   const { what } = change;
-  const victim = holdOn(entry, change.at, run);
+  const victim = turnDependingOn(entry, change.at, run);
   const mayBeSharedWrite =
     what !== 'deleted' &&
     !hasOneHolder(run.contract) &&

@@ -26,13 +26,17 @@ import { type Accusation, changeLine, exchangeLine, faultLine } from './proof.ts
 const FEWEST_FAILURES = 3;
 
 /** A time in which nothing hindered a process but a minority of silent servers. */
-interface Outage extends TimeSpan {
+interface MinorityOutage extends TimeSpan {
   readonly process: string;
   readonly faults: readonly FaultSpan[];
   readonly silent: readonly string[];
 }
 
-const outageOf = (process: string, { from, to }: TimeSpan, run: RunState): Outage | undefined => {
+const outageOf = (
+  process: string,
+  { from, to }: TimeSpan,
+  run: RunState,
+): MinorityOutage | undefined => {
   const faults = run.faults.disturbing(process, 'servers', from, to);
   const silent = [...new Set(faults.flatMap(({ nodes }) => nodes))];
   const { nodes, grantsNeeded } = run.servers;
@@ -88,7 +92,11 @@ const unusedMajorityOf = (turn: Turn, run: RunState): Accusation | undefined => 
  * The outage in which nobody got the lock until the test gave up. It begins a moment after the last
  * hold, or after the last start or end of a fault, and must be longer than a waiter may sleep.
  */
-const stalledOutageOf = (process: string, gaveUpAt: Nanos, run: RunState): Outage | undefined => {
+const stalledOutageOf = (
+  process: string,
+  gaveUpAt: Nanos,
+  run: RunState,
+): MinorityOutage | undefined => {
   const holds = run.turns.held.filter(({ entered }) => entered.at < gaveUpAt);
   const faultChanges = run.faults.all.flatMap(({ provedAt, healedAt }) => [provedAt, healedAt]);
   const from =
@@ -108,7 +116,7 @@ const isAnsweredBy = (at: Nanos, { reply }: Exchange): boolean =>
  * replies of the silent ones.
  */
 const waitsForSilentServers = (
-  { process, faults, silent, to }: Outage,
+  { process, faults, silent, to }: MinorityOutage,
   run: RunState,
 ): Accusation | undefined => {
   const turn = run.turns
@@ -141,7 +149,7 @@ const waitsForSilentServers = (
 /** Whether nothing but a silent server can have made the attempts of this time fail. */
 const failsAtSilentServer = (
   { from, to }: TimeSpan,
-  { process, silent }: Outage,
+  { process, silent }: MinorityOutage,
   { traffic, servers, lock }: RunState,
 ): boolean => {
   const contacts = [
@@ -151,7 +159,7 @@ const failsAtSilentServer = (
   const queriesToLiveNodes = traffic
     .lockQueriesOf(process, from, to)
     .filter(({ node, unlocks }) => !unlocks && !silent.includes(node));
-  const isUnopposed = queriesToLiveNodes.every(
+  const didLiveNodesAccept = queriesToLiveNodes.every(
     (query) => isAnsweredBy(to, query) && !query.reply?.refused,
   );
   const askedMajority =
@@ -164,13 +172,13 @@ const failsAtSilentServer = (
     grants.length >= servers.grantsNeeded && to - from < leastRemaining(lock.outlivesOwner);
   return (
     contacts.some(({ node }) => silent.includes(node)) &&
-    isUnopposed &&
+    didLiveNodesAccept &&
     (!askedMajority || hadMajorityInTime)
   );
 };
 
 /** The attempts kept failing because of a silent server, although no other had refused them. */
-const needsEveryServer = (outage: Outage, run: RunState): Accusation | undefined => {
+const needsEveryServer = (outage: MinorityOutage, run: RunState): Accusation | undefined => {
   const { process, faults, silent, from, to } = outage;
   const failedTurns = run.turns
     .ofProcess(process, from, to)
@@ -208,10 +216,10 @@ export function* useMajority(run: RunState): Generator<Accusation | undefined> {
   const outages = run.stallWaits.gaveUpAt.flatMap((at) =>
     processes.flatMap((process) => stalledOutageOf(process, at, run) ?? []),
   );
-  const abandoned = outages.flatMap((outage) => needsEveryServer(outage, run) ?? []);
+  const giveUpAccusations = outages.flatMap((outage) => needsEveryServer(outage, run) ?? []);
   // An attempt that gives up may leave its keys to expire, which the rules below would report as a
   // second bug.
-  if (abandoned.length > 0) return yield* abandoned;
+  if (giveUpAccusations.length > 0) return yield* giveUpAccusations;
   for (const turn of run.turns.all) if (turn.asked) yield unusedMajorityOf(turn, run);
   for (const outage of outages) yield waitsForSilentServers(outage, run);
 }

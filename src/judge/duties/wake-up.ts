@@ -164,12 +164,12 @@ const neverGranted = (
   const last = errors.at(-1);
   // When each shape of query last succeeded before the last error. The asker has recovered from any
   // errors before that, so they do not count.
-  const workedAt = new Map(
+  const lastSuccessByShape = new Map(
     sent.flatMap(({ shape, at, reply }) =>
       reply && !reply.error && at < (last?.at ?? 0) ? [[shape, at]] : [],
     ),
   );
-  const first = errors.find(({ shape, at }) => at > (workedAt.get(shape) ?? 0));
+  const first = errors.find(({ shape, at }) => at > (lastSuccessByShape.get(shape) ?? 0));
   // The errors must have gone on for at least half of the time in which the lock was free.
   if (!first || !last || last.at - first.at < (to - from) / 2) return undefined;
   const error = errorInWords(last);
@@ -223,9 +223,15 @@ const neverReconnects = (
 ): Accusation | undefined => {
   const { asker, process, key } = turn;
   const faults = run.faults.disturbing(process, 'servers', turn.from, to);
-  const outage = faults.reduce((sum, { injectAt, healedAt }) => sum + healedAt - injectAt, 0);
+  const totalFaultTime = faults.reduce(
+    (sum, { injectAt, healedAt }) => sum + healedAt - injectAt,
+    0,
+  );
   // Only faults that hit a single query (`atQuery`) are brief enough for this rule.
-  if (faults.some(({ kind }) => !effectsOf(kind).atQuery) || to - from < allowedWait + outage) {
+  if (
+    faults.some(({ kind }) => !effectsOf(kind).atQuery) ||
+    to - from < allowedWait + totalFaultTime
+  ) {
     return undefined;
   }
   const last = run.traffic.sentBy(process, turn.from, to).at(-1);

@@ -31,7 +31,7 @@ const ENQUEUES = /^(?:[LR]PUSHX?|XADD|S?PUBLISH)\b/;
 const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
 
 /** The query that took the lock for this attempt. Empty if the lock is not known. */
-const grantOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): ProofLine[] => {
+const grantLineOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): ProofLine[] => {
   if (!begin.foundLock) return [];
   const turn = turns.of({ enterLine: began.line });
   const entry = entries
@@ -60,12 +60,12 @@ const lastAnsweredBefore = (
     .toSorted((one, other) => answeredAt(other) - answeredAt(one));
   // An empty reply (`refused`) usually says that there was no job.
   const answeredWithData = answered.filter(({ reply }) => !reply?.refused);
-  const latestAt = answeredWithData[0]?.reply?.at ?? Number.NEGATIVE_INFINITY;
+  const latestDataAt = answeredWithData[0]?.reply?.at ?? Number.NEGATIVE_INFINITY;
   return [
     // Some claims succeed with an empty reply, as GETSET does. So if no other reply is recent, the
     // very last one is shown too.
-    ...(began.at - latestAt > BUSY_DELAY ? answered.slice(0, 1) : []),
-    ...answeredWithData.filter((query) => latestAt - answeredAt(query) < BUSY_DELAY),
+    ...(began.at - latestDataAt > BUSY_DELAY ? answered.slice(0, 1) : []),
+    ...answeredWithData.filter((query) => latestDataAt - answeredAt(query) < BUSY_DELAY),
   ]
     .filter(({ shape }, index, all) => all.findIndex((other) => other.shape === shape) === index)
     .slice(0, QUERIES_SHOWN)
@@ -74,6 +74,6 @@ const lastAnsweredBefore = (
 
 /** Empty if the test cannot read the queries to these servers. */
 export const claimOf = (attempt: JobAttempt, run: RunState): ProofLine[] => {
-  const grant = grantOf(attempt, run);
+  const grant = grantLineOf(attempt, run);
   return grant.length > 0 ? grant : lastAnsweredBefore(attempt, run);
 };

@@ -101,7 +101,7 @@ export class Evidence {
     const claims = attempts.flatMap((attempt) => claimOf(attempt, run));
     const circumstances = [
       ...(needsLastSteps ? this.#lastSteps(finding, { from, to }) : []),
-      ...(needsLastSteps || breach ? this.#lastErrors(finding, to) : []),
+      ...(needsLastSteps || breach ? this.#lastPrintedErrors(finding, to) : []),
     ];
     if (claims.length + repeatedErrors.length + circumstances.length === 0) return finding;
     // The line of a repeated error replaces a plain line about the same query.
@@ -141,7 +141,7 @@ export class Evidence {
     ];
   }
 
-  #lastErrors(finding: Finding, until: Nanos): ProofLine[] {
+  #lastPrintedErrors(finding: Finding, until: Nanos): ProofLine[] {
     return this.#instancesOf(finding).flatMap(
       (instance) =>
         this.#printedErrors.findLast(

@@ -69,7 +69,7 @@ const summaryOf = (errors: readonly [ErrorReply, ...ErrorReply[]]): RepeatedErro
 };
 
 export class RepeatedErrors {
-  readonly on: Handlers = { reply: (reply, line) => this.#see(reply, line) };
+  readonly on: Handlers = { reply: (reply, line) => this.#recordReply(reply, line) };
   readonly #run: RunState;
   readonly #errors: ErrorReply[] = [];
   /** The streaks that have not ended, by instance, server and shape of the query. */
@@ -79,7 +79,7 @@ export class RepeatedErrors {
     this.#run = run;
   }
 
-  #see(reply: EventOf<'reply'>, line: number): void {
+  #recordReply(reply: EventOf<'reply'>, line: number): void {
     // With some errors a server only says that the lock is taken (`refused`).
     const isError = reply.error && !reply.refused;
     // An injected error comes from the proxy, and says nothing about the server.
@@ -105,16 +105,16 @@ export class RepeatedErrors {
    * which only newer servers know. They came before the first hold, never gave way to a success,
    * and do not recur on one connection.
    */
-  #errorsOfGreetings(): Set<string> {
+  #handshakeErrorKinds(): Set<string> {
     const firstHoldAt = this.#run.holds.all[0]?.enterAt ?? 0;
     const byKind = grouped(this.#errors, ({ reply, query }) => kindOf(reply, query));
-    const isOfGreeting = (errors: readonly [ErrorReply, ...ErrorReply[]]): boolean =>
+    const isOfHandshake = (errors: readonly [ErrorReply, ...ErrorReply[]]): boolean =>
       errors[0].reply.at < firstHoldAt &&
       errors[0].streak.endedAt === undefined &&
       [...grouped(errors, ({ reply }) => reply.connection).values()].every(
         ({ length }) => length < FEWEST_ERRORS,
       );
-    return new Set([...byKind].filter(([, errors]) => isOfGreeting(errors)).map(([kind]) => kind));
+    return new Set([...byKind].filter(([, errors]) => isOfHandshake(errors)).map(([kind]) => kind));
   }
 
   /**
@@ -123,10 +123,10 @@ export class RepeatedErrors {
    */
   between(from: Nanos, to: Nanos): RepeatedError[] {
     const lastsToEnd = ({ streak }: ErrorReply): boolean => (streak.endedAt ?? to) >= to;
-    const greetings = this.#errorsOfGreetings();
+    const handshakeKinds = this.#handshakeErrorKinds();
     const errors = this.#errors
       .filter(({ reply: { at } }) => from <= at && at <= to)
-      .filter(({ reply, query }) => !greetings.has(kindOf(reply, query)))
+      .filter(({ reply, query }) => !handshakeKinds.has(kindOf(reply, query)))
       .filter((error) => lastsToEnd(error) || wasLong(error.streak));
     return [...grouped(errors, ({ reply }) => reply.text).values()]
       .filter(({ length }) => length >= FEWEST_ERRORS)

@@ -111,10 +111,10 @@ export const remedyOf = (
   const remedy = adviceOn(judged, overlap, facts);
   // A missing precaution explains the failure, whether or not there is also a bug.
   if (remedy.precaution) return remedy;
-  const charges = findingsChargedToLock(judged, facts);
-  if (charges.length === 0) return remedy;
+  const chargedFindings = findingsChargedToLock(judged, facts);
+  if (chargedFindings.length === 0) return remedy;
   // Advice that names no precaution implies a bug, so it is given only if the history proves one.
-  return provesBug(charges, facts) ? remedy : { causeUnknown: true };
+  return provesBug(chargedFindings, facts) ? remedy : { causeUnknown: true };
 };
 
 /**

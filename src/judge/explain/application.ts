@@ -60,16 +60,16 @@ export const describeApplicationPass = (
     ({ injectAt, healedAt }) => hold && injectAt < hold.endAt && healedAt > hold.enterAt,
   );
   const faults = faultsDuringHold.map(({ words }) => `"${words}"`);
-  const throughFaults = faults.length > 0 ? ` through ${list(faults)}` : '';
+  const faultsClause = faults.length > 0 ? ` through ${list(faults)}` : '';
   const holdTime = duration(Number(stayMillis));
-  const takeover =
+  const takeoverSentence =
     takeoverMillis === undefined
       ? ''
       : ` Another instance took over ${duration(Number(takeoverMillis))} later.`;
   const sentenceByEnd = {
-    died: `${holder} died while it held ${key}.${takeover}`,
-    left: `${holder} gave up ${key} after ${holdTime}${throughFaults}, before another instance entered.${takeover}`,
-    finished: `${holder} held ${key} for ${holdTime}${throughFaults}, and no other instance entered meanwhile.`,
+    died: `${holder} died while it held ${key}.${takeoverSentence}`,
+    left: `${holder} gave up ${key} after ${holdTime}${faultsClause}, before another instance entered.${takeoverSentence}`,
+    finished: `${holder} held ${key} for ${holdTime}${faultsClause}, and no other instance entered meanwhile.`,
   };
   const { work, holds } = facts.run;
   const countSentence = `${plural(Number(grants), 'hold')}, and no overlap that counts.`;
@@ -90,16 +90,16 @@ export const describeApplicationPass = (
     ];
   }
   // No fault met the tested hold, but the servers restarted at another time and the work resumed.
-  const outage =
+  const serverRestart =
     faultsDuringHold.length === 0 &&
     facts.faults.find(
       ({ kind, healAt }) =>
         effectsOf(kind).losesKeys && holds.all.some(({ enterAt }) => enterAt > healAt),
     );
-  if (outage) {
+  if (serverRestart) {
     return [
       countSentence,
-      `The work went on after an outage of ${span(outage.injectAt, outage.healAt)}.`,
+      `The work went on after an outage of ${span(serverRestart.injectAt, serverRestart.healAt)}.`,
     ];
   }
   // A second instance did enter, and an idempotency key or a fencing token made that harmless

@@ -53,7 +53,7 @@ export const describeKeyLeftBehind = (
   if (primary === undefined || primary === successor) return [];
   return [
     ...describeReplication(primary, successor, holder, until, narrator),
-    ...describeDeposal(primary, holder, until, narrator),
+    ...describePrimaryFailure(primary, holder, until, narrator),
   ];
 };
 
@@ -88,7 +88,7 @@ const describeReplication = (
 };
 
 /** The fault that cost the primary its place, such as "redis-1 went down at 0.90 s." */
-const describeDeposal = (
+const describePrimaryFailure = (
   primary: string,
   holder: Holder,
   until: Nanos,

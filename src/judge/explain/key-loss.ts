@@ -24,7 +24,7 @@ export const describeLostLock = (
   narrator: Narrator,
 ): string[] => {
   const holder = holderOf(hold, grant, leaseEnd, narrator.facts);
-  const [primary] = without;
+  const [newPrimary] = without;
   // Only a node that once had the key can have lost it.
   const losses = without
     .filter((node) => holder.nodes.has(node))
@@ -37,10 +37,10 @@ export const describeLostLock = (
   return [
     describeGrant(holder, narrator),
     ...describeDetention(holder, at, narrator),
-    ...(promoted && primary !== undefined
+    ...(promoted && newPrimary !== undefined
       ? [
-          ...describeKeyLeftBehind(holder, primary, at, narrator),
-          `${primary} became the primary without the key.`,
+          ...describeKeyLeftBehind(holder, newPrimary, at, narrator),
+          `${newPrimary} became the primary without the key.`,
         ]
       : describeKeyLosses(losses, holder, narrator)),
     `No other instance entered ${until}, but its lock did not keep them out.`,
@@ -70,12 +70,12 @@ export const describeKeyLosses = (
   if (restarted.length > 0) {
     const each = restarted.length === 1 ? '' : ' each';
     sentences.push(
-      `${whenEach(restarted, 'went down', narrator)}, and${each} came back without ${contender}'s key.`,
+      `${describeNodesByTime(restarted, 'went down', narrator)}, and${each} came back without ${contender}'s key.`,
     );
   }
   if (presumed.length > 0) {
     sentences.push(
-      `${whenEach(presumed, 'went down', narrator)}. Afterwards ${contender}'s key was gone, and the history does not show what removed it.`,
+      `${describeNodesByTime(presumed, 'went down', narrator)}. Afterwards ${contender}'s key was gone, and the history does not show what removed it.`,
     );
   }
   for (const how of ['stepped', 'reset'] as const) {
@@ -110,7 +110,7 @@ const describeMovedClocks = (
   const clocks = isSingle ? 'The clock of' : 'The clocks of';
   const setRight = isSingle ? 'was set right' : 'were set right';
   const verb = how === 'stepped' ? 'jumped' : setRight;
-  return `${clocks} ${whenEach(losses, verb, narrator)}, and there ${owner}'s lease was over.`;
+  return `${clocks} ${describeNodesByTime(losses, verb, narrator)}, and there ${owner}'s lease was over.`;
 };
 
 /** Such as `c2 deleted c1's key`. */
@@ -139,7 +139,11 @@ export const describeRemovals = (
   );
 
 /** `redis-1 and redis-2 went down at 1.60 s and redis-3 at 4.62 s`. */
-const whenEach = (losses: readonly KeyLoss[], verb: string, narrator: Narrator): string => {
+const describeNodesByTime = (
+  losses: readonly KeyLoss[],
+  verb: string,
+  narrator: Narrator,
+): string => {
   const nodesByTime = new Map<string, string[]>();
   for (const { node, at } of losses) {
     nodesByTime.set(narrator.at(at), [...(nodesByTime.get(narrator.at(at)) ?? []), node]);

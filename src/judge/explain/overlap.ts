@@ -52,7 +52,10 @@ type CauseOfKind<K extends Cause['kind']> = Extract<Cause, { readonly kind: K }>
 export const describeOverlap = (finding: DiagnosedOverlap, narrator: Narrator): string[] => {
   const { cause } = finding;
   if (!hasHolders(cause)) return describeWithoutGrants(finding, cause, narrator);
-  return [describeEarlierGrant(cause, narrator), ...describeSequel(finding, cause, narrator)];
+  return [
+    describeEarlierGrant(cause, narrator),
+    ...describeAfterEarlierGrant(finding, cause, narrator),
+  ];
 };
 
 /**
@@ -65,7 +68,7 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
     return describeOverlap(finding, narrator);
   }
   const { earlier, later } = cause;
-  const sequel = describeSequel(finding, cause, narrator);
+  const sequel = describeAfterEarlierGrant(finding, cause, narrator);
   if (finding.class !== 'overrun') {
     return [
       `${later.grant.contender} got the lock while ${earlier.grant.contender} had it.`,
@@ -85,25 +88,27 @@ export const summariseOverlap = (finding: DiagnosedOverlap, narrator: Narrator):
  */
 export const describeBreachedOverlap = (
   finding: DiagnosedOverlap,
-  breach: Finding,
+  breachFinding: Finding,
   narrator: Narrator,
 ): string[] => {
   const { cause } = finding;
   const { inside, entering } = finding.overlap;
-  if (cause.kind === 'failover') return [breach.text, ...describeFailover(cause, narrator)];
-  if (cause.kind === 'same-token') return [breach.text, ...describeOverlap(finding, narrator)];
+  if (cause.kind === 'failover') return [breachFinding.text, ...describeFailover(cause, narrator)];
+  if (cause.kind === 'same-token')
+    return [breachFinding.text, ...describeOverlap(finding, narrator)];
   const at = narrator.at(entering.enterAt);
   // The last contender of a breach is its victim.
-  const enteredWithoutGrant = breach.breach !== undefined && isUngranted(breach.breach);
-  const harmedFirstHolder = breach.contenders.at(-1) === inside.contender;
+  const enteredWithoutGrant =
+    breachFinding.breach !== undefined && isUngranted(breachFinding.breach);
+  const harmedFirstHolder = breachFinding.contenders.at(-1) === inside.contender;
   if (enteredWithoutGrant || !harmedFirstHolder) {
     return [
-      breach.text,
+      breachFinding.text,
       `So ${inside.contender} and ${entering.contender} were both inside ${at}.`,
     ];
   }
   return [
-    breach.text,
+    breachFinding.text,
     `So ${entering.contender} entered ${at}, while ${inside.contender} was still inside.`,
   ];
 };
@@ -140,7 +145,7 @@ const describeEarlierGrant = (
     : describeGrant(earlier, narrator);
 };
 
-const describeSequel = (
+const describeAfterEarlierGrant = (
   finding: DiagnosedOverlap,
   cause: CauseWithGrants & Holders,
   narrator: Narrator,
@@ -184,7 +189,7 @@ const describeCause = (
         ...describeServerFreeze(cause, narrator),
         ...describeOverrun(cause, narrator),
         rightlyGotIt,
-        ...describeLateSignal(cause, narrator),
+        ...describeLateLossReport(cause, narrator),
       ];
     case 'undetermined':
       return [
@@ -287,7 +292,7 @@ const describeOverrun = (cause: CauseOfKind<'overrun'>, narrator: Narrator): str
     : [...removalSentences, describeLongHold(cause, narrator)];
 };
 
-const describeLateSignal = (
+const describeLateLossReport = (
   { earlier: { hold }, later }: CauseOfKind<'overrun'>,
   { at }: Narrator,
 ): string[] =>

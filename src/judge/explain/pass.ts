@@ -72,10 +72,10 @@ export const describePass = (
   }
   // Either each instance chooses its keys, or a queue hands out jobs.
   if (facts.run.lock.evidence === 'self-driven') {
-    const rival =
+    const rivalActivity =
       facts.run.begin.lockPer === 'key' ? 'was waiting for the key' : 'was at work meanwhile';
     return [
-      `${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another instance ${rival}.`,
+      `${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another instance ${rivalActivity}.`,
     ];
   }
   // Optimistic concurrency has no holders. A write is refused if the value changed since its read.
@@ -93,7 +93,7 @@ export const describePass = (
 const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] => {
   const { facts, at } = narrator;
   const { survived } = passFacts.survivedFaults;
-  const { longest: blocked } = passFacts.deadWaiters;
+  const { longest: blockedQueue } = passFacts.deadWaiters;
   const { leftInTime, refusals } = passFacts;
   // `kills` is set only for a lock that the servers do not show. Its sentences also mention the
   // `refusals`, which are the times at which the lock granted nothing during a fault.
@@ -119,7 +119,7 @@ const describeSurvival = (passFacts: PassFacts, narrator: Narrator): string[] =>
     );
   }
   if (kills) sentences.push(...describeSurvivedKills(kills, passFacts, facts));
-  if (blocked) sentences.push(...describeBlockedQueue(blocked, narrator));
+  if (blockedQueue) sentences.push(...describeBlockedQueue(blockedQueue, narrator));
   return sentences;
 };
 

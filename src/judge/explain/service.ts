@@ -50,18 +50,18 @@ export const describeServiceOverlap = (
   const gotLockAt = enteredLongAfterGrant ? grantedAt(earlier) : earlier.enterAt;
   const loss = describeLoss(earlier, later.enterAt, narrator);
   const grantSentence = `${earlier.contender} got ${earlier.key} ${narrator.at(gotLockAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
-  const faults = faultsBefore(entering.enterAt, narrator);
+  const faultsSentence = faultsBefore(entering.enterAt, narrator);
   if (run.begin.witness === 'log') {
     return [
       grantSentence,
-      faults,
+      faultsSentence,
       `By their logs, ${later.contender} entered ${narrator.at(later.enterAt)}, and ${earlier.contender} was at work from ${narrator.time(earlier.enterAt)} to ${narrator.time(earlier.certainAt)}.`,
     ];
   }
   // Where queries are the witness, a hold lasts from the grant until the release is sent.
   return [
     grantSentence,
-    faults,
+    faultsSentence,
     `${later.contender} was granted it ${narrator.at(later.enterAt)}, and ${earlier.contender} sent its release ${span(later.enterAt, earlier.certainAt)} later.`,
     `The requests prove that ${earlier.contender} lost its lock before it released it. They do not show whether it was still at work.`,
   ];
@@ -81,10 +81,10 @@ export const describeServicePass = (
       ? 'no key was granted again before its holder released it'
       : `its ${witness === 'log' ? 'log' : 'work'} never has two of one key at once`;
   const allKeys = keys === 1 ? 'it' : 'all of them';
-  const contended = contendedKeys === keys ? allKeys : `${contendedKeys} of these keys`;
+  const contendedKeysInWords = contendedKeys === keys ? allKeys : `${contendedKeys} of these keys`;
   return [
     `${plural(holds, 'hold')} of ${plural(keys, 'key')}, and ${whatWitnessShows}.`,
-    ...(contendedKeys > 0 ? [`Instances competed for ${contended}.`] : []),
+    ...(contendedKeys > 0 ? [`Instances competed for ${contendedKeysInWords}.`] : []),
     ...(longest > 0 && ttl !== undefined
       ? [`The longest hold took ${duration(longest)} of its lease of ${duration(ttl)}.`]
       : []),

@@ -36,10 +36,10 @@ export const describeTestData = (
   { fenced, stores }: Begin,
 ): string[] => {
   const ledger = checks.find(({ name }) => name === 'ledger');
-  const [misuse] = ledger?.findings ?? [];
+  const [firstLedgerFinding] = ledger?.findings ?? [];
   // The check can fail without a lost update, for example if the data changed under a reader. That
   // finding's own text then says what happened.
-  if (misuse?.counts && !ledger?.values['lost']) return [misuse.text];
+  if (firstLedgerFinding?.counts && !ledger?.values['lost']) return [firstLedgerFinding.text];
   const {
     // Updates that the ledger confirmed, and those of them that were lost afterwards.
     acknowledged = 0,

@@ -17,29 +17,29 @@ type BlindnessEvent = EventOf<Blindness['type']>;
 export class BlindSpot {
   readonly #run: RunState;
   /** The event from which on findings are unreliable. Undefined while all of them can be kept. */
-  #start: BlindnessEvent | undefined;
+  #blindingEvent: BlindnessEvent | undefined;
   /** The run's holds come from its queries, so some of them are missing too. */
   #hidesHolds = false;
-  #hasDropped = false;
+  #hasDroppedFinding = false;
 
   constructor(run: RunState) {
     this.#run = run;
   }
 
   readonly on: Handlers = {
-    'tap-full': (event) => this.#begin(event),
-    'tap-overloaded': (event) => this.#begin(event),
-    unreadable: (event) => this.#begin(event),
+    'tap-full': (event) => this.#noteBlindness(event),
+    'tap-overloaded': (event) => this.#noteBlindness(event),
+    unreadable: (event) => this.#noteBlindness(event),
   };
 
-  #begin(event: BlindnessEvent): void {
+  #noteBlindness(event: BlindnessEvent): void {
     if (this.#hidesHolds) return;
     // Without a witness, the lock reports its holds itself, and none can be missed.
     this.#hidesHolds = hidesHolds(event, this.#run.begin.witness);
     // A full record alone withdraws nothing: the search for bugs in the queries simply stops where
     // the record ends.
     const isHarmless = event.type === 'tap-full' && !this.#hidesHolds;
-    if (!isHarmless) this.#start ??= event;
+    if (!isHarmless) this.#blindingEvent ??= event;
   }
 
   /**
@@ -47,11 +47,14 @@ export class BlindSpot {
    * `reliablePartOf` makes the run inconclusive.
    */
   keepReliable<F extends Finding>(findings: readonly F[]): readonly F[] {
-    if (!this.#start) return findings;
+    if (!this.#blindingEvent) return findings;
     // An overload is reported some time after it began.
-    const since = this.#start.type === 'tap-overloaded' ? this.#start.from : this.#start.at;
+    const since =
+      this.#blindingEvent.type === 'tap-overloaded'
+        ? this.#blindingEvent.from
+        : this.#blindingEvent.at;
     const complete = findings.filter(({ to }) => to !== undefined && to < since);
-    this.#hasDropped ||= complete.length < findings.length;
+    this.#hasDroppedFinding ||= complete.length < findings.length;
     return complete;
   }
 
@@ -63,10 +66,14 @@ export class BlindSpot {
   reliablePartOf<C extends CheckResult>(check: C): C {
     // The check `coverage` says whether the run tested anything, so it is the one that makes the
     // run inconclusive.
-    if (check.name === 'coverage' && this.#start && (this.#hidesHolds || this.#hasDropped)) {
+    if (
+      check.name === 'coverage' &&
+      this.#blindingEvent &&
+      (this.#hidesHolds || this.#hasDroppedFinding)
+    ) {
       const reason: Finding = {
         check: check.name,
-        text: `${blindnessInWords(this.#start)}.`,
+        text: `${blindnessInWords(this.#blindingEvent)}.`,
         contenders: [],
         lines: [],
         counts: true,

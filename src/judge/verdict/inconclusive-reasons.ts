@@ -15,7 +15,7 @@ import type { Handlers } from '../checkers/checker.ts';
 import type { JudgeInput, MissedStep } from './judge.ts';
 
 export class InconclusiveReasons {
-  readonly #reasons: string[] = [];
+  readonly #faultAndClockReasons: string[] = [];
   readonly #missed: MissedStep[] = [];
   readonly #run: RunState;
 
@@ -26,7 +26,7 @@ export class InconclusiveReasons {
   readonly on: Handlers = {
     fault: ({ phase, step, detail }) => {
       if (phase === 'unproved' || phase === 'unhealed') {
-        this.#reasons.push(
+        this.#faultAndClockReasons.push(
           `The fault of step "${step}" was not ${phase === 'unproved' ? 'proved' : 'healed'}: ${detail}. Run it again with --jobs 1.`,
         );
       }
@@ -37,17 +37,17 @@ export class InconclusiveReasons {
       // If the lock did not work again after the faults, that is the lock's failure and not the
       // test's. The check of liveness reports it.
       if (missedRecovery(event)) return;
-      const start = this.#run.begin.isOwnScenario
+      const prefix = this.#run.begin.isOwnScenario
         ? `Step "${event.step}"`
         : 'The scenario could not go on';
       this.#missed.push({
-        text: `${start}: ${event.detail}.`,
+        text: `${prefix}: ${event.detail}.`,
         line,
         afterFault: this.#run.faults.all.length > 0,
       });
     },
     clock: ({ by }) =>
-      this.#reasons.push(
+      this.#faultAndClockReasons.push(
         `This machine's wall clock moved by ${duration(Math.abs(by))}: it was suspended, or its clock was set. Run it again.`,
       ),
   };
@@ -66,7 +66,7 @@ export class InconclusiveReasons {
         ? []
         : healed.flatMap((fault) => overlongInWords(fault, timeout, fault.healedAt) ?? []);
     return {
-      unproved: [...this.#reasons, ...faults.all.flatMap(reasonIfNeverProved)],
+      unproved: [...this.#faultAndClockReasons, ...faults.all.flatMap(reasonIfNeverProved)],
       missed: this.#missed,
       overlong: overlong.map((text) => `${text}.`),
     };

@@ -109,7 +109,7 @@ const observationsOf = (input: JudgeInput, expectation: Expectation): Observatio
   );
   const violations = failedChecksDeciding('safety')
     .flatMap(violationsOf)
-    .filter((finding) => !isOfDoubtfulOverlap(finding, overlaps));
+    .filter((finding) => !isLostUpdateOfExcusedOverlap(finding, overlaps));
   const outages = failedChecksDeciding('availability').flatMap(violationsOf);
   // An application that stopped working before any fault fails, unless anything at all may happen.
   const hasStopped = outages.some(isStoppedWork);
@@ -338,7 +338,7 @@ const reasonsOfChecks = (
  * Whether this is a lost update that happened within an overlap of two holders, while no overlap of
  * those two counts against the lock. The lost update then does not count either.
  */
-const isOfDoubtfulOverlap = (
+const isLostUpdateOfExcusedOverlap = (
   { check, ofOverlap, key, contenders }: Finding,
   overlaps: readonly Finding[],
 ): boolean => {

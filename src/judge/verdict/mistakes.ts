@@ -239,8 +239,10 @@ const titleOfViolation = (name: string, result: RunResult): string | undefined =
  */
 export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   const { mistakes = [], precaution, advice, checks, causeUnknown } = result;
-  const counting = checks.flatMap(({ findings }) => findings.filter(({ counts }) => counts));
-  const breaches = breachesAmong(counting, mistakes);
+  const countingFindings = checks.flatMap(({ findings }) =>
+    findings.filter(({ counts }) => counts),
+  );
+  const breaches = breachesAmong(countingFindings, mistakes);
   if (breaches.length > 0) return breaches;
   const remedy = advice === undefined || causeUnknown ? {} : { advice };
   if (precaution) {
@@ -250,14 +252,15 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
         name: precaution,
         title: PRECAUTIONS[precaution]?.title ?? precaution,
         ...remedy,
-        ...evidenceAmong(counting),
+        ...evidenceAmong(countingFindings),
       },
     ];
   }
   // If the cause is unknown, the list of mistakes may be empty. The mistake is then named after the
   // first finding, and its title states only the harm.
   const name =
-    leadingMistake(mistakes) ?? (causeUnknown && counting[0] ? violationInWords(counting[0]) : '');
+    leadingMistake(mistakes) ??
+    (causeUnknown && countingFindings[0] ? violationInWords(countingFindings[0]) : '');
   const title = causeUnknown
     ? harmInWords(result).replace(/^./, (letter) => letter.toUpperCase())
     : titleOfViolation(name, result);
@@ -267,7 +270,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
   const isExplainedAsOverlap = overlap && violationInWords(overlap) === name;
   const findingOfMistake = isExplainedAsOverlap
     ? undefined
-    : counting.find((finding) => violationInWords(finding) === name);
+    : countingFindings.find((finding) => violationInWords(finding) === name);
   return [
     {
       kind: causeUnknown ? 'cause-unknown' : 'bug',
@@ -275,7 +278,7 @@ export const mistakesOf = (result: RunResult): readonly Mistake[] => {
       title,
       ...remedy,
       ...(findingOfMistake && { text: findingOfMistake.text }),
-      ...evidenceAmong(counting.filter((finding) => violationInWords(finding) === name)),
+      ...evidenceAmong(countingFindings.filter((finding) => violationInWords(finding) === name)),
     },
   ];
 };

@@ -64,7 +64,7 @@ export const answerOf = (reply: HttpReply<unknown>, said: NodeAnswer['said']): N
 export class HttpClient {
   readonly #context: LockContext;
   readonly #options: HttpClientOptions;
-  #current = 0;
+  #serverIndex = 0;
 
   constructor(context: LockContext, options: HttpClientOptions) {
     this.#context = context;
@@ -73,7 +73,7 @@ export class HttpClient {
 
   protected get server(): { readonly name: string; readonly url: string } {
     const { nodes } = this.#context.servers;
-    const { name, address } = nodes[this.#current % nodes.length] as (typeof nodes)[number];
+    const { name, address } = nodes[this.#serverIndex % nodes.length] as (typeof nodes)[number];
     return { name, url: `http://${address.host}:${address.port}` };
   }
 
@@ -87,16 +87,16 @@ export class HttpClient {
    * them, so this undoes the move to the next server that `#send` makes after a failure.
    */
   async sendPatiently<T>(request: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
-    const before = this.#current;
+    const indexBefore = this.#serverIndex;
     const reply = await this.#send<T>(request, Math.max(1, limit));
-    if (reply.failure === 'unknown' && !this.#options.rotates) this.#current = before;
+    if (reply.failure === 'unknown' && !this.#options.rotates) this.#serverIndex = indexBefore;
     return reply;
   }
 
   async #send<T>({ path, ...request }: HttpRequest, limit: Millis): Promise<HttpReply<T>> {
     const { clock } = this.#context;
     const { name, url } = this.server;
-    if (this.#options.rotates) this.#current += 1;
+    if (this.#options.rotates) this.#serverIndex += 1;
     const source = (detail?: string): AnswerSource => ({
       node: name,
       at: clock.now(),
@@ -127,7 +127,7 @@ export class HttpClient {
 
   /** With `rotates`, `#send` has moved on already. */
   #moveToNextServer(): void {
-    if (!this.#options.rotates) this.#current += 1;
+    if (!this.#options.rotates) this.#serverIndex += 1;
   }
 
   /**

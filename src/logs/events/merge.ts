@@ -41,13 +41,13 @@ export const mergeEvents = async (
     if (cursor) cursors.push(cursor);
   }
   while (cursors.length > 0) {
-    const [first, second] = earliestTwo(cursors);
+    const [earliest, secondEarliest] = earliestTwo(cursors);
     // The earliest log can pass on all its events up to the next event of any other log.
-    emitUntil(second?.at ?? Number.POSITIVE_INFINITY, first, see);
-    if (first.next < first.batch.events.count) continue;
+    emitUntil(secondEarliest?.at ?? Number.POSITIVE_INFINITY, earliest, see);
+    if (earliest.next < earliest.batch.events.count) continue;
     // The batch is used up. The cursor moves to the next one, or is dropped at the end of its log.
-    const refilled = await withNextBatch(first);
-    cursors = cursors.flatMap((cursor) => (cursor === first ? (refilled ?? []) : cursor));
+    const refilled = await withNextBatch(earliest);
+    cursors = cursors.flatMap((cursor) => (cursor === earliest ? (refilled ?? []) : cursor));
   }
 };
 
@@ -92,16 +92,16 @@ const withNextBatch = async ({
 };
 
 const earliestTwo = (cursors: readonly Cursor[]): readonly [Cursor, Cursor | undefined] => {
-  let first = cursors[0] as Cursor;
-  let second = undefined as Cursor | undefined;
+  let earliest = cursors[0] as Cursor;
+  let secondEarliest = undefined as Cursor | undefined;
   for (let index = 1; index < cursors.length; index += 1) {
     const cursor = cursors[index] as Cursor;
-    if (cursor.at < first.at) {
-      second = first;
-      first = cursor;
-    } else if (!second || cursor.at < second.at) {
-      second = cursor;
+    if (cursor.at < earliest.at) {
+      secondEarliest = earliest;
+      earliest = cursor;
+    } else if (!secondEarliest || cursor.at < secondEarliest.at) {
+      secondEarliest = cursor;
     }
   }
-  return [first, second];
+  return [earliest, secondEarliest];
 };

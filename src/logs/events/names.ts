@@ -42,11 +42,11 @@ export class Names {
     const mask = this.#slots.length - 1;
     for (let slot = (hash ^ (hash >>> 15)) & mask; ; slot = (slot + 1) & mask) {
       const idPlusOne = this.#slots[slot] ?? 0;
-      if (idPlusOne === 0 || this.#isSame(idPlusOne - 1, data, from, to)) return slot;
+      if (idPlusOne === 0 || this.#hasSameBytes(idPlusOne - 1, data, from, to)) return slot;
     }
   }
 
-  #isSame(id: number, data: Uint8Array, from: number, to: number): boolean {
+  #hasSameBytes(id: number, data: Uint8Array, from: number, to: number): boolean {
     const bytes = this.#bytes;
     const start = this.#starts[id] ?? 0;
     if ((this.#starts[id + 1] ?? 0) - start !== to - from) return false;

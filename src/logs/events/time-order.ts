@@ -48,10 +48,10 @@ export class TimeOrder {
   /** These tables number the workers (`who`) and the locks (`key`). */
   who = new Names();
   key = new Names();
-  readonly #name: string;
+  readonly #logName: string;
   readonly #sortBy: 'line' | 'at';
   readonly #events = new EventColumns();
-  #takenUpTo = Number.NEGATIVE_INFINITY;
+  #lastHandedOnSortValue = Number.NEGATIVE_INFINITY;
   /** The highest time or line so far, whichever the events are sorted by. */
   #highestSortValue = Number.NEGATIVE_INFINITY;
   /** The line with the latest time. */
@@ -71,7 +71,7 @@ export class TimeOrder {
   isInOrder = true;
 
   constructor(name: string, by: 'line' | 'at') {
-    this.#name = name;
+    this.#logName = name;
     this.#sortBy = by;
   }
 
@@ -84,9 +84,9 @@ export class TimeOrder {
     const sortValue = this.#sortBy === 'at' ? at : line;
     if (sortValue < this.#highestSortValue) {
       this.#isSorted = false;
-      if (sortValue < this.#takenUpTo) {
+      if (sortValue < this.#lastHandedOnSortValue) {
         throw new UsageError(
-          `${this.#name}:${line} is older than lines far above it, and the log is too long to be sorted here`,
+          `${this.#logName}:${line} is older than lines far above it, and the log is too long to be sorted here`,
           {
             hint: 'Sort it by time first.',
           },
@@ -126,8 +126,9 @@ export class TimeOrder {
       this.#isSorted = true;
     }
     const taken = this.#events.shift(Math.min(count, this.#events.count));
-    this.#takenUpTo =
-      (this.#sortBy === 'at' ? taken.at : taken.line)[taken.count - 1] ?? this.#takenUpTo;
+    this.#lastHandedOnSortValue =
+      (this.#sortBy === 'at' ? taken.at : taken.line)[taken.count - 1] ??
+      this.#lastHandedOnSortValue;
     const batch = { events: taken, who: this.who.all, key: this.key.all };
     this.who = this.#forgetNames('who');
     this.key = this.#forgetNames('key');

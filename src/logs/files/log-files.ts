@@ -163,10 +163,10 @@ const SPACE = 0x20;
  */
 async function* withLineFeeds(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
   // The first chunk decides for the whole file.
-  let hasReturns: boolean | undefined;
+  let usesBareReturns: boolean | undefined;
   for await (const chunk of chunks) {
-    hasReturns ??= chunk.includes(CARRIAGE_RETURN) && linesEndWithReturns(chunk);
-    yield hasReturns ? chunk.map(convertLineEnd) : chunk;
+    usesBareReturns ??= chunk.includes(CARRIAGE_RETURN) && linesEndWithReturns(chunk);
+    yield usesBareReturns ? chunk.map(convertLineEnd) : chunk;
   }
 }
 
@@ -189,7 +189,7 @@ class PipedLog implements LogFile {
   readonly name: string;
   readonly bytes = 0;
   readonly #unreadInput: AsyncIterator<Uint8Array>;
-  readonly #copy = unnamedFile();
+  readonly #copyDescriptor = unnamedFile();
   #copiedBytes = 0;
   readonly open = (): AsyncIterable<Uint8Array> => textOf(this.name, this.#chunks());
 
@@ -204,7 +204,7 @@ class PipedLog implements LogFile {
   async *#chunks(): AsyncGenerator<Uint8Array> {
     for (let at = 0; at < this.#copiedBytes || (await this.#copyNextChunk()); ) {
       const chunk = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, this.#copiedBytes - at));
-      const size = readSync(this.#copy, chunk, 0, chunk.length, at);
+      const size = readSync(this.#copyDescriptor, chunk, 0, chunk.length, at);
       at += size;
       yield chunk.subarray(0, size);
     }
@@ -215,7 +215,7 @@ class PipedLog implements LogFile {
     const { value, done } = await this.#unreadInput.next();
     if (done) return false;
     try {
-      appendFileSync(this.#copy, value);
+      appendFileSync(this.#copyDescriptor, value);
     } catch (cause) {
       throw new InfrastructureError(
         `${this.name} is too long to be kept in ${tmpdir()}: ${messageOf(cause)}`,

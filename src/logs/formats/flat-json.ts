@@ -12,11 +12,11 @@ const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
 const DOT = 0x2e;
 const COLON = 0x3a;
-const OPEN = 0x7b;
-const CLOSE = 0x7d;
+const OPEN_BRACE = 0x7b;
+const CLOSE_BRACE = 0x7d;
 const OPEN_LIST = 0x5b;
 const SPACE = 0x20;
-const RETURN = 0x0d;
+const CARRIAGE_RETURN = 0x0d;
 const FIRST_LETTER_OF_NULL = 0x6e;
 
 const LOWER_CASE_BIT = 0x20;
@@ -79,10 +79,10 @@ export class FlatJson {
    *   the value of a wanted field
    */
   scan(data: Buffer, begin: number, to: number): boolean {
-    const end = data[to - 1] === RETURN ? to - 1 : to;
+    const end = data[to - 1] === CARRIAGE_RETURN ? to - 1 : to;
     this.#reset();
     let at = begin;
-    if (data[at] !== OPEN) return false;
+    if (data[at] !== OPEN_BRACE) return false;
     // Each round scans one `"name": value`.
     do {
       at = skipSpaces(data, at + 1);
@@ -98,7 +98,7 @@ export class FlatJson {
       if (at === NEEDS_PARSER) return false;
       at = skipSpaces(data, at);
     } while (data[at] === COMMA && at < end);
-    return data[at] === CLOSE && at === end - 1;
+    return data[at] === CLOSE_BRACE && at === end - 1;
   }
 
   #reset(): void {
@@ -118,7 +118,7 @@ export class FlatJson {
       this.to[field] = to;
       return to + 1;
     }
-    if (first === OPEN || first === OPEN_LIST) return NEEDS_PARSER;
+    if (first === OPEN_BRACE || first === OPEN_LIST) return NEEDS_PARSER;
     const to = endOfLiteral(data, from, end);
     if (field !== UNWANTED && first !== FIRST_LETTER_OF_NULL) {
       this.from[field] = from;
@@ -194,7 +194,7 @@ const endOfLiteral = (data: Buffer, from: number, end: number): number => {
   let at = from;
   for (; at < end; at += 1) {
     const byte = data[at];
-    if (byte === COMMA || byte === CLOSE || byte === SPACE) break;
+    if (byte === COMMA || byte === CLOSE_BRACE || byte === SPACE) break;
   }
   return at;
 };

@@ -25,7 +25,7 @@ const AROUND_WORD = /^["'(<|{[\]-]+|(?<!["')>|}:,;-])["')>|}:,;-]+$/g;
 /** `leaderelection.go:258]` is a place in the source code, and names no worker. */
 const PLACE_IN_CODE = /\.(?:go|py|rb|rs|java|kt|scala|[cm]?[jt]s|cc?|cpp|cs|php):\d+/;
 /** A worker's name after a label, as in `on node 3` or `(instance: a)`. */
-const LABELLED =
+const LABELLED_WORKER =
   /\b(?:worker|node|thread|instance|pid|process|host|pod|client)(?:[ _-]?id)?:? +["'#[]?([\w.@:-]*\w)/i;
 /**
  * Matches the text between a statement and a time, if that is the time of the line itself. That is
@@ -336,7 +336,7 @@ export class RecordMaker {
    * statement.
    */
   #readTail(text: string, tail: string, record: LogRecord): void {
-    const labelled = LABELLED.exec(text)?.[1];
+    const labelled = LABELLED_WORKER.exec(text)?.[1];
     if (labelled !== undefined) record[ADDED.labelled] = labelled;
     if (tail === '') return;
     // `lock acquired by worker-2`. In the message of a source, the template names the worker

@@ -48,7 +48,7 @@ const PREAMBLE =
 
 class TextReader implements LineReader {
   readonly #maker: RecordMaker;
-  readonly #see: SeeRecord;
+  readonly #onRecord: SeeRecord;
   readonly #mayMatter: LineFilter;
   #line = 0;
   /**
@@ -66,7 +66,7 @@ class TextReader implements LineReader {
 
   constructor(maker: RecordMaker, see: SeeRecord, mayMatter: LineFilter) {
     this.#maker = maker;
-    this.#see = see;
+    this.#onRecord = see;
     this.#mayMatter = mayMatter;
   }
 
@@ -87,7 +87,7 @@ class TextReader implements LineReader {
       preambleAbove === undefined || isPreamble ? text : `${preambleAbove} ${text.trimStart()}`;
     const record = this.#maker.ofLine(entry);
     if (this.#heading !== undefined) record[ADDED.heading] = this.#heading;
-    this.#see(record, this.#line, text);
+    this.#onRecord(record, this.#line, text);
   }
 }
 
@@ -160,7 +160,7 @@ export const hasTable = (lines: readonly string[]): boolean =>
 
 class TableReader implements LineReader {
   readonly #maker: RecordMaker;
-  readonly #see: SeeRecord;
+  readonly #onRecord: SeeRecord;
   #line = 0;
   #delimiter: string | undefined;
   #columnNames: readonly string[] = [];
@@ -171,7 +171,7 @@ class TableReader implements LineReader {
 
   constructor(maker: RecordMaker, see: SeeRecord) {
     this.#maker = maker;
-    this.#see = see;
+    this.#onRecord = see;
   }
 
   see(bytes: Buffer, from: number, to: number): void {
@@ -186,7 +186,7 @@ class TableReader implements LineReader {
   end(): void {
     // A quote that never closes has swallowed all later lines.
     if (this.#pendingRow.includes('\n')) {
-      this.#see({ [ADDED.broken]: this.#pendingRow }, this.#firstLine, '');
+      this.#onRecord({ [ADDED.broken]: this.#pendingRow }, this.#firstLine, '');
     } else if (this.#pendingRow !== '') {
       this.#readRow();
     }
@@ -203,7 +203,7 @@ class TableReader implements LineReader {
     if (this.#columnNames.length === 0) {
       this.#columnNames = cells.map((name) => name.trim());
     } else {
-      this.#see(
+      this.#onRecord(
         this.#maker.ofObject(
           Object.fromEntries(this.#columnNames.map((name, at) => [name, cells[at] ?? ''])),
         ),
@@ -220,7 +220,7 @@ const LONGEST_OBJECT = 1 << 20;
 /** Reads objects that stand one after another or in a list, however their lines are broken. */
 class ObjectReader implements LineReader {
   readonly #maker: RecordMaker;
-  readonly #see: SeeRecord;
+  readonly #onRecord: SeeRecord;
   #line = 0;
   /** The earlier lines of the object that is still open. */
   #pendingObject = '';
@@ -230,7 +230,7 @@ class ObjectReader implements LineReader {
 
   constructor(maker: RecordMaker, see: SeeRecord) {
     this.#maker = maker;
-    this.#see = see;
+    this.#onRecord = see;
   }
 
   see(bytes: Buffer, from: number, to: number): void {
@@ -255,7 +255,7 @@ class ObjectReader implements LineReader {
 
   end(): void {
     if (this.#pendingObject !== '') {
-      this.#see({ [ADDED.broken]: this.#pendingObject }, this.#firstLine, '');
+      this.#onRecord({ [ADDED.broken]: this.#pendingObject }, this.#firstLine, '');
     }
     this.#pendingObject = '';
     this.#depth = 0;
@@ -276,7 +276,7 @@ class ObjectReader implements LineReader {
   #readObject(text: string): void {
     this.#pendingObject = '';
     const object = parseObject(text);
-    this.#see(
+    this.#onRecord(
       object ? this.#maker.ofObject(object) : { [ADDED.broken]: text },
       this.#firstLine,
       text,

@@ -125,12 +125,12 @@ export class MonitorLogReader implements LineReader {
     if (name === 'SET') {
       this.#applySet(key, value, command);
     } else if (name === 'SETNX') {
-      this.#grant(key, { who: client, token: value, until: NEVER }, moment);
+      this.#applyAttempt(key, { who: client, token: value, until: NEVER }, moment);
     } else if (name === 'EXPIRE' || name === 'PEXPIRE') {
       const holder = this.#holders.get(key);
       if (holder) this.#extend(key, holder, moment, leaseOfExpire(name, value));
     } else if (deletedToken !== undefined) {
-      this.#deleteIf(key, deletedToken, moment);
+      this.#deleteIfToken(key, deletedToken, moment);
     } else if (isPlainDelete(command)) {
       for (const each of args) this.#delete(database + each, client, moment);
     } else if (/^(?:EVAL|EVALSHA|FCALL)$/.test(name)) {
@@ -150,7 +150,11 @@ export class MonitorLogReader implements LineReader {
       this.#output.unknown(key, moment.line);
     }
     if (options.includes('NX')) {
-      this.#grant(key, { who: client, token: value, until: leaseEnd(options, moment.at) }, moment);
+      this.#applyAttempt(
+        key,
+        { who: client, token: value, until: leaseEnd(options, moment.at) },
+        moment,
+      );
     } else if (expectedToken !== undefined || (options.includes('XX') && holder?.token === value)) {
       this.#renew(key, { token: expectedToken ?? value, newToken: value, options }, moment);
     } else {
@@ -184,7 +188,7 @@ export class MonitorLogReader implements LineReader {
    * A release by token. It ends the work of that token's holder, whether or not the key is still
    * its own.
    */
-  #deleteIf(key: string, token: string, moment: LogMoment): void {
+  #deleteIfToken(key: string, token: string, moment: LogMoment): void {
     const holder = this.#holders.get(key);
     if (holder?.token === token) {
       this.#holders.delete(key);
@@ -198,7 +202,7 @@ export class MonitorLogReader implements LineReader {
   }
 
   /** Applies an attempt to acquire. It succeeds if the key is free or has expired. */
-  #grant(key: string, holder: Holder, moment: LogMoment): void {
+  #applyAttempt(key: string, holder: Holder, moment: LogMoment): void {
     if (this.#recentTokens.size >= TOKENS_KEPT) this.#recentTokens.clear();
     this.#recentTokens.add(holder.token);
     const current = this.#holders.get(key);
@@ -266,7 +270,7 @@ export class MonitorLogReader implements LineReader {
       this.#setByScript(key, script, set, renewingHolder);
     } else if (hashField !== '' && increment === '1' && isFree) {
       const until = leaseEndByPexpire(findCommand('PEXPIRE'), moment.at);
-      this.#grant(key, { who: hashField, token: hashField, until }, moment);
+      this.#applyAttempt(key, { who: hashField, token: hashField, until }, moment);
     } else if (renewingHolder && findCommand('PEXPIRE', 'EXPIRE')) {
       const [name, , lease] = findCommand('PEXPIRE', 'EXPIRE') ?? [];
       this.#extend(key, renewingHolder, moment, leaseOfExpire(name, lease));
@@ -289,7 +293,7 @@ export class MonitorLogReader implements LineReader {
     const [, , token = '', ...options] = set;
     const until = leaseEnd(options, moment.at);
     if (!renewingHolder) {
-      this.#grant(key, { who: client, token, until }, moment);
+      this.#applyAttempt(key, { who: client, token, until }, moment);
     } else if (!options.some((option) => /^(?:NX|KEEPTTL)$/i.test(option))) {
       this.#extend(key, renewingHolder, moment, until - moment.at);
     }

@@ -13,7 +13,7 @@ export class AnonymousRuns {
   readonly #open = new Map<string, string[]>();
   /** The jobs that have failed, and may still log an `exit` for that run. */
   readonly #failedKeys = new Set<string>();
-  #count = 0;
+  #runCount = 0;
   /** Whether the log has had a `releasing` event so far. */
   #hasReleasing = false;
 
@@ -28,8 +28,8 @@ export class AnonymousRuns {
   nameOf(type: LogEventType, key: string): string | undefined {
     const open = this.#open.get(key) ?? [];
     if (type === 'enter') {
-      this.#count += 1;
-      open.push(`run ${this.#count}`);
+      this.#runCount += 1;
+      open.push(`run ${this.#runCount}`);
       this.#open.set(key, open);
     }
     this.#hasReleasing ||= type === 'releasing';

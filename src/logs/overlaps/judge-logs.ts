@@ -163,13 +163,13 @@ const disorderOf = (allLogs: JudgedLogs['logs']): Disorder | undefined => {
     return { why: 'incomparable-logs', logs, epochs };
   }
   const dates = [...new Set(logsWithEvents.flatMap(({ reading }) => reading.unreadDates))];
-  return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLine(allLogs);
+  return dates.length > 1 ? { why: 'unread-dates', dates } : untimedLineDisorderOf(allLogs);
 };
 
 /**
  * @throws UsageError if the logs lack the dates that `--once-per` needs to tell its periods apart
  */
-const checkDates = (
+const requireDatesForPeriod = (
   files: readonly LogFile[],
   readings: readonly LogReading[],
   { words }: Period,
@@ -199,11 +199,11 @@ export const judgeLogs = async (
 ): Promise<JudgedLogs> => {
   const countsJobStarts = options.oncePer !== undefined;
   const readings = await readingsOf(files, options, countsJobStarts);
-  if (options.oncePer) checkDates(files, readings, options.oncePer);
+  if (options.oncePer) requireDatesForPeriod(files, readings, options.oncePer);
   const judged = await judgeInOrder(orderOf(readings), files, readings, options);
   const disorder =
     judged.disorder ??
-    (await linesContradictTimes(judged, () => judgeInOrder('at', files, readings, options)));
+    (await backwardsDisorderOf(judged, () => judgeInOrder('at', files, readings, options)));
   return { ...judged, ...(disorder && { disorder }) };
 };
 
@@ -212,7 +212,7 @@ export const judgeLogs = async (
  * those numbers go backwards, the file may be two machines' logs put together. That is reported if
  * the jump is large, or if two workers overlap only when the lines are ordered by time.
  */
-const linesContradictTimes = async (
+const backwardsDisorderOf = async (
   judged: JudgedLogs,
   judgeByTime: () => Promise<JudgedLogs>,
 ): Promise<Disorder | undefined> => {
@@ -392,7 +392,7 @@ const streamsOf = (
 };
 
 /** Finds a log in which some lock events have a time and others have none. */
-const untimedLine = (logs: JudgedLogs['logs']): Disorder | undefined => {
+const untimedLineDisorderOf = (logs: JudgedLogs['logs']): Disorder | undefined => {
   for (const [log, { untimed, timed }] of logs.entries()) {
     if (untimed !== undefined && timed !== undefined) {
       return {

@@ -228,7 +228,7 @@ export class OverlapFinder {
     } else if (type === 'holds' || type === 'inside') {
       this.#stillHolds(state, { who, key, line }, type);
     } else {
-      this.#adjust(state, who, type, until);
+      this.#adjustOpenHold(state, who, type, until);
     }
   }
 
@@ -256,18 +256,18 @@ export class OverlapFinder {
   }
 
   /** Handles the events that change an open hold without showing the worker inside. */
-  #adjust(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
+  #adjustOpenHold(state: KeyState, who: string, type: LogEventType, until: Nanos): void {
     if (type === 'interrupt') this.#interrupt(who);
     const own = state.open.findLast((hold) => hold.who === who);
     if (!own) return;
     if (type === 'extend') {
       own.leaseEnd = until;
     } else if (type === 'abandon') {
-      this.#end(state, own);
+      this.#endHold(state, own);
     } else if (type === 'undo') {
       own.isUndone = true;
       this.holds -= 1;
-      this.#end(state, own);
+      this.#endHold(state, own);
     }
   }
 
@@ -281,7 +281,7 @@ export class OverlapFinder {
   end(): void {
     this.#doubtVagueHolds();
     for (const state of this.#keys.values()) {
-      for (const hold of [...state.open]) this.#end(state, hold);
+      for (const hold of [...state.open]) this.#endHold(state, hold);
     }
   }
 
@@ -360,7 +360,7 @@ export class OverlapFinder {
     this.#addToTimeline(hold);
     if (own) {
       this.#doubtHolds('twice', [own, hold]);
-      this.#end(state, own);
+      this.#endHold(state, own);
     }
     const others = state.open.length === 0 ? undefined : [...state.open];
     this.#compareWithPrevious(state, hold, others);
@@ -440,7 +440,7 @@ export class OverlapFinder {
       own.exit = line;
       own.seen = line;
       state.latest = own;
-      this.#end(state, own);
+      this.#endHold(state, own);
     } else if (!mayHaveLeftAlready && this.#mayHaveOverlapped(state, who)) {
       this.#addDoubt('no-enter', [{ who, key, exit: line }]);
     }
@@ -462,11 +462,11 @@ export class OverlapFinder {
   /** Ends all holds of a worker without an exit. */
   #interrupt(who: string): void {
     for (const state of this.#keys.values()) {
-      for (const hold of state.open.filter((open) => open.who === who)) this.#end(state, hold);
+      for (const hold of state.open.filter((open) => open.who === who)) this.#endHold(state, hold);
     }
   }
 
-  #end(state: KeyState, hold: OpenHold): void {
+  #endHold(state: KeyState, hold: OpenHold): void {
     hold.hasEnded = true;
     this.#allOpen?.delete(hold);
     state.open.splice(state.open.indexOf(hold), 1);
@@ -485,17 +485,17 @@ export class OverlapFinder {
     if (later.isUndone) return;
     const contract = this.#options.contractOf(later.key);
     const granted = others.filter(({ isUndone }) => !isUndone);
-    const certain = granted.filter(
+    const certainlyOverlapping = granted.filter(
       (other) =>
         this.#chronology.isBefore(later.enter, other.seen) &&
         this.#chronology.isBefore(other.enter, later.seen),
     );
-    if (blockersOf(contract, later, certain).length > 0) {
+    if (blockersOf(contract, later, certainlyOverlapping).length > 0) {
       // With one permit, each pair is a violation. With more, only the whole group is.
       if (permitsFor(contract, later) === 1) {
-        for (const other of certain) this.#addOverlap([other, later]);
+        for (const other of certainlyOverlapping) this.#addOverlap([other, later]);
       } else {
-        this.#addOverlap([...certain, later]);
+        this.#addOverlap([...certainlyOverlapping, later]);
       }
       return;
     }

@@ -54,7 +54,7 @@ export class RepeatFinder {
   /** Starts in different periods that are at most this far apart are too close to call. */
   readonly #nearGap: Nanos;
   readonly period: Period;
-  readonly #latest = new Map<string, LatestRun>();
+  readonly #latestRunByJob = new Map<string, LatestRun>();
   /** The shortest time between two starts by the same worker, apart from bursts. */
   #shortestOwnGap = Number.POSITIVE_INFINITY;
   /** The first repeats. `count` counts the later ones too. */
@@ -107,7 +107,7 @@ export class RepeatFinder {
    */
   longestGapOfMostFrequent(fewestGaps: number): Nanos | undefined {
     let longest = Number.POSITIVE_INFINITY;
-    for (const { earlierStarts, longestGap } of this.#latest.values()) {
+    for (const { earlierStarts, longestGap } of this.#latestRunByJob.values()) {
       if (earlierStarts >= fewestGaps) longest = Math.min(longest, longestGap);
     }
     return longest === Number.POSITIVE_INFINITY ? undefined : longest;
@@ -121,9 +121,9 @@ export class RepeatFinder {
   /** An `enter` is the start of a run of the job `key`. */
   see(type: LogEventType, who: string, key: string, enter: LogLine): void {
     // After a failure, the next start is a retry and not a repeat.
-    if (type === 'failed') this.#latest.delete(key);
+    if (type === 'failed') this.#latestRunByJob.delete(key);
     if (type !== 'enter') return;
-    const previous = this.#latest.get(key);
+    const previous = this.#latestRunByJob.get(key);
     // The same line stands in two logs, such as one of a worker and one of all.
     if (
       previous &&
@@ -135,7 +135,14 @@ export class RepeatFinder {
     }
     const period = this.#periodOf(enter);
     if (!previous) {
-      this.#latest.set(key, { who, enter, period, earlierStarts: 0, longestGap: 0, gaps: [] });
+      this.#latestRunByJob.set(key, {
+        who,
+        enter,
+        period,
+        earlierStarts: 0,
+        longestGap: 0,
+        gaps: [],
+      });
       return;
     }
     // Each worker begins its work by its own clock, so the gap needs no allowance for clock error.
@@ -148,7 +155,7 @@ export class RepeatFinder {
       longestGap: Math.max(previous.longestGap, gap),
       gaps: [...previous.gaps.slice(1 - GAPS_KEPT), gap],
     };
-    this.#latest.set(key, run);
+    this.#latestRunByJob.set(key, run);
     this.#noteGap(key, previous, run, gap);
     this.#comparePeriods(key, previous, run, gap);
   }

@@ -110,13 +110,13 @@ const suggestionFor = async (
     const answer = { enter, ...choice.answer };
     // A choice that adds `--key` divides the starts among jobs differently, so the logs are judged
     // again.
-    const byDay = hasPossibleKey
+    const judgedByChoice = hasPossibleKey
       ? await judgeWithAnswer(files, options, { ...answer, oncePer: '1d' })
       : judgedByEnter;
-    const gapsBetweenStarts = byDay?.repeats?.tightest?.gaps ?? [];
+    const gapsBetweenStarts = judgedByChoice?.repeats?.tightest?.gaps ?? [];
     // If the gaps look like duplicates of a scheduled run (1 s, 24 h, 1 s), this gives the periods
     // to try.
-    const doubling = doublingIn(gapsBetweenStarts, byDay?.workers.count ?? 1);
+    const doubling = doublingIn(gapsBetweenStarts, judgedByChoice?.workers.count ?? 1);
     for (const oncePer of doubling?.periods ?? []) {
       const judged = await judgeWithAnswer(files, options, { ...answer, oncePer });
       if (!showsRepeat(judged)) continue;

@@ -17,8 +17,8 @@ const EXIT = wordSet(`
   succeeded end ends ended ending stopped stopping stop lost losing demoted demoting resigned resigning revoked stepping stepped exiting exited
   exit gave leaving left longer relinquished relinquishing`);
 const HOLDS = wordSet('still renewed renewing extended refreshed heartbeat holding holds remains');
-const HOLDER = wordSet('leader leading master primary active');
-const NON_HOLDER = wordSet('follower standby backup secondary passive slave replica');
+const HOLDER_ROLES = wordSet('leader leading master primary active');
+const NON_HOLDER_ROLES = wordSet('follower standby backup secondary passive slave replica');
 /** Words which say that the action failed, was skipped or is only being tried. */
 const NOT_DONE = wordSet(`
   not no cannot could couldn unable failed failure error trying try attempting attempt waiting wait acquiring skipping skipped skip already
@@ -61,8 +61,8 @@ const HINT_WORDS = new Set([
   ...ENTER,
   ...EXIT,
   ...HOLDS,
-  ...HOLDER,
-  ...NON_HOLDER,
+  ...HOLDER_ROLES,
+  ...NON_HOLDER_ROLES,
   ...NO_CHANGE,
   'lock',
   'acquire',
@@ -94,20 +94,23 @@ const transitionIn = (words: readonly string[]): Hints['meaning'] => {
   const [from = '', to = ''] = ['from', 'to'].map((word) =>
     words.includes(word) ? words[words.indexOf(word) + 1] : undefined,
   );
-  if (words.includes('longer') || (HOLDER.has(from) && NON_HOLDER.has(to))) return 'exit';
-  return HOLDER.has(to) && (NON_HOLDER.has(from) || from === 'candidate') ? 'enter' : undefined;
+  if (words.includes('longer') || (HOLDER_ROLES.has(from) && NON_HOLDER_ROLES.has(to)))
+    return 'exit';
+  return HOLDER_ROLES.has(to) && (NON_HOLDER_ROLES.has(from) || from === 'candidate')
+    ? 'enter'
+    : undefined;
 };
 
 /** `became follower`, `entering standby` */
 const becomesNonHolder = (words: readonly string[]): boolean =>
-  hasAny(words, NON_HOLDER) &&
-  !hasAny(words, HOLDER) &&
+  hasAny(words, NON_HOLDER_ROLES) &&
+  !hasAny(words, HOLDER_ROLES) &&
   !hasAny(words, WORK) &&
   hasMatch(words, /^(?:bec[ao]m|enter|now|switch|transit)/);
 
 /** `now master`, `have the lock` */
 const becomesHolder = (words: readonly string[]): boolean =>
-  (hasAny(words, HOLDER) && hasMatch(words, /^(?:now|switch|transit)/)) ||
+  (hasAny(words, HOLDER_ROLES) && hasMatch(words, /^(?:now|switch|transit)/)) ||
   (words.includes('lock') && hasMatch(words, /^(?:has|have|success(?:ful(?:ly)?)?)$/));
 
 /**
@@ -121,15 +124,16 @@ const meaningOf = (words: readonly string[]): Hints['meaning'] => {
   const verb = words.find((word) => ENTER.has(word) || EXIT.has(word) || HOLDS.has(word)) ?? '';
   if (EXIT.has(verb) || becomesNonHolder(words)) return 'exit';
   // If a message has words for both states, it is unclear which one this worker is in.
-  if (hasAny(words, NON_HOLDER) && hasAny(words, HOLDER)) return undefined;
+  if (hasAny(words, NON_HOLDER_ROLES) && hasAny(words, HOLDER_ROLES)) return undefined;
   if (HOLDS.has(verb)) return hasAny(words, LOCKS) ? 'holds' : undefined;
   if (ENTER.has(verb) || becomesHolder(words)) return 'enter';
   // `I am the leader`
-  return hasAny(words, HOLDER) && words.includes('am') ? 'holds' : undefined;
+  return hasAny(words, HOLDER_ROLES) && words.includes('am') ? 'holds' : undefined;
 };
 
 const topicOf = (words: readonly string[], meaning: Hints['meaning']): Hints['topic'] => {
-  if (hasAny(words, LOCKS) || (hasAny(words, NON_HOLDER) && meaning === 'exit')) return 'lock';
+  if (hasAny(words, LOCKS) || (hasAny(words, NON_HOLDER_ROLES) && meaning === 'exit'))
+    return 'lock';
   if (hasAny(words, WORK)) return 'work';
   return hasAny(words, SERVICES) ? 'service' : undefined;
 };

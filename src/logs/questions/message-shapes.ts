@@ -72,16 +72,16 @@ const messageWords = (text: string, time: string | undefined): string[] => {
   const words = text.slice(isTimeInHeader ? timeTo : 0).match(PART) ?? [];
   const isWord = (at: number): boolean =>
     WORD.test(words[at] ?? '') && !LEVEL.test(words[at] ?? '');
-  const firstPairAt = words.findIndex(
+  const firstProseAt = words.findIndex(
     (word, at) => isWord(at) && isWord(at + 1) && !word.endsWith(':'),
   );
   const firstHintAt = words.findIndex((word, at) => isWord(at) && isHint(word));
   // The earlier of these two places lies in the message. If the line has neither, its last word
   // does.
-  const [inMessage = words.findLastIndex((_, at) => isWord(at))] = [firstPairAt, firstHintAt]
+  const [indexInMessage = words.findLastIndex((_, at) => isWord(at))] = [firstProseAt, firstHintAt]
     .filter((at) => at !== -1)
     .toSorted((one, other) => one - other);
-  let first = Math.max(0, inMessage);
+  let first = Math.max(0, indexInMessage);
   while (
     first > 0 &&
     !IN_HEADER.test(words[first - 1] ?? '') &&

@@ -83,10 +83,11 @@ export const doublingIn = (gaps: readonly Nanos[], workerCount: number): Doublin
   // Three workers that each start the same scheduled run make only two short gaps in a row. So as
   // many short gaps in a row as there are workers show the job's normal pace, and no duplicates. A
   // series that begins with a gap of a second or less is not taken for a pace.
-  const paceLength = Math.max(2, workerCount);
+  const shortGapsThatShowPace = Math.max(2, workerCount);
   const hasPace = gaps.some(
     (gap, at) =>
-      gap > SECOND && gaps.slice(at, at + paceLength).filter(isShort).length >= paceLength,
+      gap > SECOND &&
+      gaps.slice(at, at + shortGapsThatShowPace).filter(isShort).length >= shortGapsThatShowPace,
   );
   if (longestShortGap === undefined || hasPace) return undefined;
   if (pause !== undefined) {
@@ -96,7 +97,7 @@ export const doublingIn = (gaps: readonly Nanos[], workerCount: number): Doublin
   // Without a pause, the logs show at most one scheduled run. Its starts must be nearly
   // simultaneous, or else less than a minute apart and no more numerous than the workers.
   const isOneBurst =
-    longestShortGap < MINUTE && (longestShortGap <= SECOND || gaps.length < paceLength);
+    longestShortGap < MINUTE && (longestShortGap <= SECOND || gaps.length < shortGapsThatShowPace);
   // Two starts may lie on either side of a full minute, so an hour is tried too.
   return isOneBurst ? { periods: ['1m', '1h'], hasRhythm: false } : undefined;
 };

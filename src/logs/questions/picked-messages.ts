@@ -78,7 +78,7 @@ const allValues = (shapes: readonly MessageShape[]): Set<string> =>
  * For each part of the first picked message that may name the lock or job, its values. Such a part
  * has values that recur in the other picked messages. Messages about leadership have none.
  */
-const possibleNames = (picks: Picks): Set<string>[] => {
+const possibleKeyValues = (picks: Picks): Set<string>[] => {
   // `first` is normally the `enter` message, and `others` are those picked for the other options.
   const [first] = ASKED_CHANGES.flatMap((change) => picks[change] ?? []);
   const others = ASKED_CHANGES.flatMap((change) =>
@@ -120,7 +120,7 @@ const optionsWith = (picks: Picks, names: ReadonlySet<string> = new Set()): Aske
  * There are at most two, and the part with more recurring values (the ID) comes first.
  */
 export const optionsFor = (picks: Picks): readonly [AskedOptions, ...AskedOptions[]] => {
-  const [first, second] = possibleNames(picks);
+  const [first, second] = possibleKeyValues(picks);
   return second && second.size > 1
     ? [optionsWith(picks, first), optionsWith(picks, second)]
     : [optionsWith(picks, first)];

@@ -181,11 +181,11 @@ export const secondLook = async (
   if (source.kind === 'leader') return { suggestions: [] };
   // A source that `logsResults`, such as Celery, logs only that a job has succeeded. A second
   // success was looked for already, and overlaps cannot be seen.
-  const again =
+  const rerunQuestion =
     source.kind === 'jobs' && !source.logsResults
       ? await jobRunAgain(files, options, judged)
       : undefined;
-  if (again) return again;
+  if (rerunQuestion) return rerunQuestion;
   if (options.key === undefined && source.group !== undefined) {
     const overlap = source.logsResults
       ? undefined

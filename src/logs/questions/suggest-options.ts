@@ -48,14 +48,14 @@ export const tryPeriods = async (
         },
       ]
     : [];
-  const unstated: Suggestion = {
+  const withUnstatedPeriod: Suggestion = {
     conditions: [periodCondition(byMinute.repeats)],
     answer: { oncePer: UNSTATED_PERIOD },
   };
   return {
     judged,
     hasSecondStart: byMinute.repeats.tightest !== undefined,
-    suggestions: [...proposed, unstated],
+    suggestions: [...proposed, withUnstatedPeriod],
   };
 };
 
@@ -194,9 +194,9 @@ export const repeatOrSettlingSuggestions = async (
   if (exits === 0) return repeats;
   // A command that passes must not stand before one that finds the repeat. So the settling
   // suggestions come first only if the first of them finds an overlap.
-  const overlaps =
+  const overlapsAfterSettling =
     settling[0] && (await judgeWithAnswer(files, options, settling[0].answer))?.finder.overlapCount;
-  return overlaps
+  return overlapsAfterSettling
     ? [...settling, ...repeats]
     : [...repeats, ...combineWithEach(ONLY_OVERLAPS, settling)];
 };
@@ -223,9 +223,9 @@ export const withoutGuessedPasses = async (
       Object.keys(answer).length > 1;
     const showsNoRepeat =
       mayHideRepeat && !(await judgeWithAnswer(files, options, answer))?.repeats?.count;
-    const unstated = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
+    const withUnstatedPeriod = JSON.stringify({ ...answer, oncePer: UNSTATED_PERIOD });
     const shown = showsNoRepeat
-      ? candidates.find((other) => JSON.stringify(other.answer) === unstated)
+      ? candidates.find((other) => JSON.stringify(other.answer) === withUnstatedPeriod)
       : suggestion;
     if (shown) suggestions.add(shown);
   }

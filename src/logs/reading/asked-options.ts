@@ -110,7 +110,7 @@ export class AskedLines {
     const found = this.#bestMatch(record, text, fileAndLine);
     const change =
       found?.matcher.change ??
-      (this.#matchers.length > 0 ? this.#unaskedChange(record) : undefined);
+      (this.#matchers.length > 0 ? this.#changeWithoutOptions(record) : undefined);
     if (change !== undefined) record[ADDED.asked.change] = change;
     if (found) copyGroupsInto(record, found);
     // With `--enter 'BEGIN {key}'` alone, the exit `released lock orders` matches no slot. The name
@@ -152,7 +152,7 @@ export class AskedLines {
    * For an entry that no option matches: the change that its own words state, or that a known
    * program means by them. Undefined if an option replaces that kind of message.
    */
-  #unaskedChange(record: LogRecord): string | undefined {
+  #changeWithoutOptions(record: LogRecord): string | undefined {
     const { enter, exit } = this.#asked;
     const isFromKnownProgram = record[ADDED.source] !== undefined;
     // With both `--enter` and `--exit`, the user has named all lines that count. Only a known
@@ -228,9 +228,10 @@ const matchIn = (matcher: Matcher, record: LogRecord, text: string): Match | und
       : undefined;
   }
   const message = record[ADDED.text] ?? text;
-  const [first, second] = matcher.isTemplate ? [message, text] : [text, message];
+  const [preferredText, fallbackText] = matcher.isTemplate ? [message, text] : [text, message];
   const match =
-    matchOf(option, pattern, first) ?? (second === first ? null : matchOf(option, pattern, second));
+    matchOf(option, pattern, preferredText) ??
+    (fallbackText === preferredText ? null : matchOf(option, pattern, fallbackText));
   if (!match) return undefined;
   // Positions count from the start of the whole entry, so that all matches can be compared.
   const offset = match.input === text ? 0 : Math.max(0, text.indexOf(message));

@@ -75,10 +75,10 @@ const DIGITS_OF_EPOCH_MILLIS = 13;
 const UNKNOWN_LEASE_END = Number.POSITIVE_INFINITY;
 
 // The index of each field in the offsets that a scan yields.
-const CHANGE = 0;
-const KEY = 1;
-const WHO = 2;
-const TIME = 3;
+const CHANGE_FIELD = 0;
+const KEY_FIELD = 1;
+const WHO_FIELD = 2;
+const TIME_FIELD = 3;
 
 export class FlatReader implements LineReader {
   readonly #options: FlatReaderOptions;
@@ -101,13 +101,13 @@ export class FlatReader implements LineReader {
     const isFlatJson = this.#json.scan(data, begin, end);
     // The offsets are not destructured, since an iterator for each line would take a tenth of the
     // time.
-    const change = from[CHANGE] ?? -1;
+    const change = from[CHANGE_FIELD] ?? -1;
     if (!isFlatJson || change === -1) {
       this.#options.generalReader.see(data, begin, end, lineEnd);
       return;
     }
-    const type = this.#cachedTypeOf(data, change, to[CHANGE] ?? 0);
-    const hasKey = from[KEY] !== -1;
+    const type = this.#cachedTypeOf(data, change, to[CHANGE_FIELD] ?? 0);
+    const hasKey = from[KEY_FIELD] !== -1;
     if (this.#needsRecord(type, hasKey)) {
       this.#options.generalReader.see(data, begin, end, lineEnd);
       return;
@@ -121,15 +121,15 @@ export class FlatReader implements LineReader {
   /** Adds the event of the line that was scanned last. */
   #addEvent(type: number, data: Buffer): void {
     const { from, to } = this.#json;
-    const key = from[KEY] ?? -1;
-    const who = from[WHO] ?? -1;
-    const time = from[TIME] ?? -1;
+    const key = from[KEY_FIELD] ?? -1;
+    const who = from[WHO_FIELD] ?? -1;
+    const time = from[TIME_FIELD] ?? -1;
     const { order, onMatch } = this.#options;
-    const at = time === -1 ? undefined : this.#timeIn(data, time, to[TIME] ?? 0);
+    const at = time === -1 ? undefined : this.#timeIn(data, time, to[TIME_FIELD] ?? 0);
     order.put(
       type,
-      who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[WHO] ?? 0),
-      key === -1 ? order.key.idOf('') : order.key.idIn(data, key, to[KEY] ?? 0),
+      who === -1 ? order.who.idOf(NO_NAME) : order.who.idIn(data, who, to[WHO_FIELD] ?? 0),
+      key === -1 ? order.key.idOf('') : order.key.idIn(data, key, to[KEY_FIELD] ?? 0),
       at ?? 0,
       this.#line,
       UNKNOWN_LEASE_END,
@@ -170,11 +170,13 @@ export class FlatReader implements LineReader {
   #cachedTypeOf(data: Buffer, from: number, to: number): number {
     if (this.#messages.all.length >= MESSAGES_KEPT) this.#messages = new Names();
     const nextNumber = this.#messages.all.length;
-    const message = this.#messages.idIn(data, from, to);
-    if (message === nextNumber) {
-      this.#typeByMessage[message] = this.#typeOfMessage(this.#messages.all[message] ?? '');
+    const messageNumber = this.#messages.idIn(data, from, to);
+    if (messageNumber === nextNumber) {
+      this.#typeByMessage[messageNumber] = this.#typeOfMessage(
+        this.#messages.all[messageNumber] ?? '',
+      );
     }
-    return this.#typeByMessage[message] ?? OTHER;
+    return this.#typeByMessage[messageNumber] ?? OTHER;
   }
 
   /**

@@ -37,10 +37,10 @@ export const stemOf = (name: string): string => /^(?![a-f]*\d)\W*[a-z]+/i.exec(n
  * values recur is preferred, since a token that is new for each hold is no name. Undefined if no
  * field does.
  */
-export const keyField = (samples: readonly Sample[], change: string): string | undefined => {
+export const keyField = (samples: readonly Sample[], changeField: string): string | undefined => {
   // The `enter` lines are the best evidence, since some programs do not say which lock they
   // release.
-  const enters = samples.filter(({ record }) => changeIn(record, change) === 'enter');
+  const enters = samples.filter(({ record }) => changeIn(record, changeField) === 'enter');
   // Lines about leadership, such as `became leader`, name no lock either.
   const notAboutLeadership = enters.filter(({ record }) => record[ADDED.leading] === undefined);
   const evidence = [notAboutLeadership, enters, samples].find(({ length }) => length > 0) ?? [];
@@ -56,7 +56,7 @@ export const keyField = (samples: readonly Sample[], change: string): string | u
       evidence.filter(({ record }) => record[field] !== undefined).length >=
       USUAL_SHARE * evidence.length,
   );
-  const candidates = [...fields.filter((field) => field !== change), ...inSentence];
+  const candidates = [...fields.filter((field) => field !== changeField), ...inSentence];
   const hasRecurringValues = (field: string): boolean =>
     new Set(evidence.map(({ record }) => record[field])).size < evidence.length;
   return candidates.find(hasRecurringValues) ?? candidates[0];
@@ -70,19 +70,20 @@ export const keyField = (samples: readonly Sample[], change: string): string | u
  */
 export const wholeKeyCertainty = (
   samples: readonly Sample[],
-  change: string,
-  who: readonly string[],
+  changeField: string,
+  workerFields: readonly string[],
   key: string | undefined,
 ): 'certain' | 'possible' | undefined => {
   const enters = samples.filter(
-    ({ record }) => changeIn(record, change) === 'enter' && record[ADDED.wholeKey] !== undefined,
+    ({ record }) =>
+      changeIn(record, changeField) === 'enter' && record[ADDED.wholeKey] !== undefined,
   );
   const workersByWholeName = new Map<string, Set<string>>();
   for (const { record } of enters) {
     const name = record[ADDED.wholeKey] ?? '';
     workersByWholeName.set(
       name,
-      (workersByWholeName.get(name) ?? new Set()).add(whoIn(record, { who })),
+      (workersByWholeName.get(name) ?? new Set()).add(whoIn(record, { who: workerFields })),
     );
   }
   const restTellsLocksApart =
@@ -90,24 +91,24 @@ export const wholeKeyCertainty = (
     workersByWholeName.size > new Set(enters.map(({ record }) => record[key])).size;
   // One hold of each worker does not tell whether the rest belongs to the lock or to the worker.
   const someEnteredTwice =
-    enters.length > new Set(enters.map(({ record }) => whoIn(record, { who }))).size;
+    enters.length > new Set(enters.map(({ record }) => whoIn(record, { who: workerFields }))).size;
   const exitsHaveNames = samples.some(
-    ({ record }) => changeIn(record, change) === 'exit' && record[ADDED.key] !== undefined,
+    ({ record }) => changeIn(record, changeField) === 'exit' && record[ADDED.key] !== undefined,
   );
   if (!restTellsLocksApart) return undefined;
   // If the rest were part of the name, the release would have it too.
-  if (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, change)) return undefined;
+  if (exitsHaveNames && !isPaired(samples, ADDED.wholeKey, changeField)) return undefined;
   // A rest that never changes for a worker describes the worker.
-  if (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, who)) return undefined;
+  if (someEnteredTwice && isFixedPerWorker(enters, ADDED.wholeKey, workerFields)) return undefined;
   const isSharedByWorkers = [...workersByWholeName.values()].some(({ size }) => size > 1);
-  return isSharedByWorkers && !countsOwnTurns(enters, who) ? 'certain' : 'possible';
+  return isSharedByWorkers && !countsOwnTurns(enters, workerFields) ? 'certain' : 'possible';
 };
 
 /** Whether each worker numbers its own turns: `lock for run 1`, `lock for run 2`. */
-const countsOwnTurns = (enters: readonly Sample[], who: readonly string[]): boolean => {
+const countsOwnTurns = (enters: readonly Sample[], workerFields: readonly string[]): boolean => {
   const turnNumbersByWorker = new Map<string, number[]>();
   for (const { record } of enters) {
-    const name = whoIn(record, { who });
+    const name = whoIn(record, { who: workerFields });
     turnNumbersByWorker.set(name, [
       ...(turnNumbersByWorker.get(name) ?? []),
       Number(/\d+$/.exec(record[ADDED.wholeKey] ?? '')?.[0]),
@@ -123,10 +124,12 @@ const countsOwnTurns = (enters: readonly Sample[], who: readonly string[]): bool
 };
 
 /** Whether most of the values in `enter` lines recur in `exit` lines. */
-const isPaired = (samples: readonly Sample[], field: string, change: string): boolean => {
+const isPaired = (samples: readonly Sample[], field: string, changeField: string): boolean => {
   const valuesOf = (type: LoggedChange): Set<string | undefined> =>
     new Set(
-      samples.flatMap(({ record }) => (changeIn(record, change) === type ? [record[field]] : [])),
+      samples.flatMap(({ record }) =>
+        changeIn(record, changeField) === type ? [record[field]] : [],
+      ),
     );
   const entered = valuesOf('enter');
   const left = valuesOf('exit');
@@ -217,7 +220,7 @@ export interface PossibleKeyOptions {
  */
 export const possibleKeyField = (
   samples: readonly Sample[],
-  { change, who, countsStarts }: PossibleKeyOptions,
+  { change: changeField, who: workerFields, countsStarts }: PossibleKeyOptions,
 ): string | undefined => {
   // A field with a usual name for a lock may be in too few entries to have been chosen, and yet
   // show that there are several locks.
@@ -232,19 +235,19 @@ export const possibleKeyField = (
     return rareKey;
   }
   const [enters = [], exits = []] = ['enter', 'exit'].map((type) =>
-    samples.filter(({ record }) => changeIn(record, change) === type),
+    samples.filter(({ record }) => changeIn(record, changeField) === type),
   );
   const someEnteredTwice =
-    new Set(enters.map(({ record }) => whoIn(record, { who }))).size < enters.length;
+    new Set(enters.map(({ record }) => whoIn(record, { who: workerFields }))).size < enters.length;
   const isAboutWorker = (name: string): boolean => {
     const isOwnFieldOfLog = !WORD_FIELDS.includes(name);
     if (isOwnFieldOfLog) {
       return (
-        who.includes(name) ||
-        ((someEnteredTwice || namesWorker(name)) && isFixedPerWorker(samples, name, who))
+        workerFields.includes(name) ||
+        ((someEnteredTwice || namesWorker(name)) && isFixedPerWorker(samples, name, workerFields))
       );
     }
-    const wasTakenForWorker = who.some(
+    const wasTakenForWorker = workerFields.some(
       (field) =>
         WORD_FIELDS.includes(field) && enters.every(({ record }) => record[field] === record[name]),
     );
@@ -253,11 +256,12 @@ export const possibleKeyField = (
     if (wasTakenForWorker) return looksLikeWorker(enters, name) && !namesPrograms(enters, name);
     // One hold of each worker does not show whether a word belongs to the lock or to the worker.
     return (
-      (someEnteredTwice || looksLikeWorker(enters, name)) && isFixedPerWorker(enters, name, who)
+      (someEnteredTwice || looksLikeWorker(enters, name)) &&
+      isFixedPerWorker(enters, name, workerFields)
     );
   };
   const fields = [...new Set(samples.flatMap(({ record }) => Object.keys(record)))].filter(
-    (name) => name !== change && !isAdded(name) && !REQUEST_FIELD.test(namesOf(name)[0] ?? ''),
+    (name) => name !== changeField && !isAdded(name) && !REQUEST_FIELD.test(namesOf(name)[0] ?? ''),
   );
   const onlyStarts = countsStarts && exits.length === 0;
   return [...fields, ...WORD_FIELDS].find((name) => {
@@ -281,11 +285,11 @@ export const possibleKeyField = (
 const isFixedPerWorker = (
   samples: readonly Sample[],
   field: string,
-  who: readonly string[],
+  workerFields: readonly string[],
 ): boolean => {
   const values = new Map<string, string | undefined>();
   return samples.every(({ record }) => {
-    const name = whoIn(record, { who });
+    const name = whoIn(record, { who: workerFields });
     if (!values.has(name)) values.set(name, record[field]);
     return values.get(name) === record[field];
   });

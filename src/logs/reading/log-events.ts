@@ -174,9 +174,9 @@ export class LogEvents implements LogStream {
     const see: EachLine = (bytes, from, to, end) => {
       this.#lines += 1;
       if (end === 'too-long') this.#tooLong ??= this.#lines;
-      const before = this.#matched;
+      const previous = this.#matched;
       reader.see(bytes, from, to, end);
-      const gaveNoEvent = this.#matched === before;
+      const gaveNoEvent = this.#matched === previous;
       if (
         isShortFormat &&
         gaveNoEvent &&
@@ -334,9 +334,9 @@ export class LogEvents implements LogStream {
     const pid = record['pid'];
     if (!this.#processes || pid === undefined || record[ADDED.source] === undefined) return false;
     const hold = `${who}\n${key}`;
-    const before = this.#processes.get(hold);
+    const previous = this.#processes.get(hold);
     this.#processes.set(hold, { pid, at });
-    return before !== undefined && before.pid !== pid && before.at <= at;
+    return previous !== undefined && previous.pid !== pid && previous.at <= at;
   }
 
   readonly #seeEntry: SeeEntry = (record, line) => {

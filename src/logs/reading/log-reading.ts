@@ -134,7 +134,7 @@ export const readingsOf = async (
     options.source !== undefined || firstSamples.some(({ sources }) => sources.size > 0);
   // The choice of sources changes what the lines mean, so the logs are sampled again.
   const logs = withoutNoise(hasSources ? await sampleAll(wording) : firstSamples);
-  checkAsked(asked, logs);
+  requireAskedNames(asked, logs);
   const context = {
     countsStarts,
     hasWhoOption: asked.who !== undefined,
@@ -220,7 +220,7 @@ const canShareFieldMaps = (
 };
 
 /** @throws UsageError if no lock event has the field that names the worker or the lock */
-const checkAsked = (asked: AskedOptions, logs: readonly SampledLog[]): void => {
+const requireAskedNames = (asked: AskedOptions, logs: readonly SampledLog[]): void => {
   const records = logs.flatMap((log) => log.records);
   for (const name of ['who', 'key'] as const) {
     if (

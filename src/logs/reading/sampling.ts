@@ -118,13 +118,13 @@ export const sample = async (
     records.push({ [ADDED.time]: time });
   }
   if (recognised.format !== 'records') return { ...recognised, records, times, sources };
-  const seen = { explicit: 0, known: 0, vague: 0 };
+  const countByWording = { explicit: 0, known: 0, vague: 0 };
   const userNamedMessages = namesMessages(wording.asked);
   // This cheap filter picks the lines that are worth parsing. Once there are enough vague entries,
   // a stricter one skips most further ones.
   const mayBePlain = {
     test: (text: string) =>
-      (seen.vague < SAMPLES_PER_WORDING ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
+      (countByWording.vague < SAMPLES_PER_WORDING ? MAY_BE_PLAIN : MAY_BE_EXPLICIT).test(text),
   };
   const reader = entryReader(
     file,
@@ -148,21 +148,24 @@ export const sample = async (
           ? undefined
           : wordingOf(record);
       if (!kind) return;
-      seen[kind] += 1;
-      if (seen[kind] <= SAMPLES_PER_WORDING) records.push(record);
+      countByWording[kind] += 1;
+      if (countByWording[kind] <= SAMPLES_PER_WORDING) records.push(record);
     },
   );
   const lines = new LogLines(
     file.name,
     (bytes, from, to, end) => {
       // The loop below can stop only after a whole chunk, so the surplus lines are skipped here.
-      if (seen.explicit < SAMPLES_PER_WORDING) reader.see(bytes, from, to, end);
+      if (countByWording.explicit < SAMPLES_PER_WORDING) reader.see(bytes, from, to, end);
     },
     hasPatterns(wording),
   );
   for await (const chunk of file.open()) {
     lines.push(chunk);
-    if (seen.explicit >= SAMPLES_PER_WORDING || seen.vague + seen.known >= MOST_VAGUE_OR_KNOWN)
+    if (
+      countByWording.explicit >= SAMPLES_PER_WORDING ||
+      countByWording.vague + countByWording.known >= MOST_VAGUE_OR_KNOWN
+    )
       break;
   }
   lines.end();

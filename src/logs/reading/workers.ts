@@ -80,7 +80,7 @@ export const whoFields = (
     USUAL_SHARE * samples.length;
   // The best field with a usual name, for each kind of name. Of several hosts, such as a pod and
   // its machine, the first that varies is taken.
-  const [worker, host, process, thread] = [
+  const [workerField, hostField, processField, threadField] = [
     WORKER_FIELD_NAMES,
     HOST_FIELD_NAMES,
     PROCESS_FIELD_NAMES,
@@ -92,23 +92,23 @@ export const whoFields = (
     ].filter(hasNoOtherPurpose);
     return (names === HOST_FIELD_NAMES ? fields.find(varies) : undefined) ?? fields[0];
   });
-  if (varies(worker)) return [worker];
+  if (varies(workerField)) return [workerField];
   // The words of the message that every sample has: those before the part about the lock, the name
   // in `acquired by a`, and the name in `on node 3`.
   const inText = [...WORDS, ADDED.by, ADDED.labelled].filter(isInAll);
-  const words = inText.filter(varies);
+  const varyingWordFields = inText.filter(varies);
   const enterCount = samples.filter(({ record }) => changeIn(record, change) === 'enter').length;
   // A second word may be part of the worker's name if its values recur. An ID, such as that of a
   // purchase, seldom recurs.
-  const secondWord = words
+  const secondWord = varyingWordFields
     .slice(1)
     .find((field) => field !== ADDED.labelled && distinctValuesOf(field) < enterCount / 2);
   const fileOrHeading = [ADDED.file, ADDED.heading].filter(varies);
   // The place of a line is where it comes from: its host, or else its file or heading.
-  const placeFields = varies(host) ? [host] : fileOrHeading;
+  const placeFields = varies(hostField) ? [hostField] : fileOrHeading;
   // The names that the messages of a known program give their worker.
   const speakers = [
-    ...words.filter((field) =>
+    ...varyingWordFields.filter((field) =>
       samples.some(({ record }) => record[field] === record[ADDED.speaker]),
     ),
     ...[ADDED.speaker].filter((field) => isInAll(field) && varies(field)),
@@ -118,9 +118,9 @@ export const whoFields = (
     samples.every(({ record }) => THREAD.test(record[field] ?? '')) &&
     new Set(samples.map(({ record }) => whoIn(record, { who: [...placeFields, field] }))).size >
       distinctValuesOf(field);
-  const isLocal = (field: string): boolean =>
-    field === process ||
-    field === thread ||
+  const isUniqueOnlyLocally = (field: string): boolean =>
+    field === processField ||
+    field === threadField ||
     isSharedThread(field) ||
     samples.every(({ record }) => LOCAL_NAME.test(record[field] ?? ''));
   // The last resort is a name that is the same in all lines, as in the log of a single worker.
@@ -131,31 +131,33 @@ export const whoFields = (
   const candidates = [
     // What the program says outright. If a whole process has the lock, the host comes even before
     // that.
-    ...(isProcess ? [[host].filter(varies), ...speakers, fileOrHeading] : speakers),
+    ...(isProcess ? [[hostField].filter(varies), ...speakers, fileOrHeading] : speakers),
     [ADDED.by].filter((field) => inText.includes(field)),
     // Fields with usual names, from the finest division to the coarsest.
-    [host, process, thread].filter(varies),
-    [host, process].filter(varies),
-    [host].filter(varies),
+    [hostField, processField, threadField].filter(varies),
+    [hostField, processField].filter(varies),
+    [hostField].filter(varies),
     // Words of the message, then the place of the line, and then both together.
-    words[0] !== undefined && secondWord !== undefined ? [words[0], secondWord] : [],
-    ...words.map((field) => [field]),
+    varyingWordFields[0] !== undefined && secondWord !== undefined
+      ? [varyingWordFields[0], secondWord]
+      : [],
+    ...varyingWordFields.map((field) => [field]),
     ...fileOrHeading.toReversed().map((field) => [field]),
     fileOrHeading,
-    ...words.map((field) => (placeFields.length > 0 ? [...placeFields, field] : [])),
-    [worker, host, constantName].flatMap((field) => field ?? []).slice(0, 1),
+    ...varyingWordFields.map((field) => (placeFields.length > 0 ? [...placeFields, field] : [])),
+    [workerField, hostField, constantName].flatMap((field) => field ?? []).slice(0, 1),
   ]
     .filter((fields) => fields.length > 0)
     // Two pods have threads of the same names, so a local name is combined with the place of its
     // line.
     .map((fields) =>
-      fields.every(isLocal) && !fields.includes(ADDED.speaker)
+      fields.every(isUniqueOnlyLocally) && !fields.includes(ADDED.speaker)
         ? [...new Set([...placeFields, ...fields])]
         : fields,
     );
   // Async code may release on any thread, so having no name at all may fit better than the
   // thread's.
-  if (varies(thread)) candidates.push([]);
+  if (varies(threadField)) candidates.push([]);
   const rated = candidates.map((fields) => ({
     fields,
     misfits: misfits(samples, fields, change, key) / samples.length,

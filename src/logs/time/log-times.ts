@@ -181,9 +181,9 @@ export class LogTimes {
   /** The first time in a line of text. */
   find(line: string): TimeInText | undefined {
     const head = line.slice(0, SEARCHED_CHARACTERS);
-    const known = this.#lastFoundForm?.exec(head);
+    const matchOfLastForm = this.#lastFoundForm?.exec(head);
     // At the start of the line, or after one bracket, no other time can come before it.
-    if (known && known.index <= 1) return withZoneName(known);
+    if (matchOfLastForm && matchOfLastForm.index <= 1) return withZoneName(matchOfLastForm);
     // A leading number of seconds, milli-, micro- or nanoseconds since 1970.
     const number = /^\W{0,3}(\d{10}(?:\.\d+)?|\d{13}|\d{16}|\d{19})(?!\d)/.exec(head);
     if (number?.[1] !== undefined) {

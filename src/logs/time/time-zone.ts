@@ -38,14 +38,14 @@ const HOUR = 3_600_000;
 const DAY = 86_400_000;
 /** A cache by zone and quarter of an hour, since asking `Intl` takes longer than reading a line. */
 const offsets = new Map<string, number>();
-const MOST_OFFSETS = 10_000;
+const MOST_CACHED_OFFSETS = 10_000;
 
 /** The zone's offset in minutes east of Greenwich, at a moment given in milliseconds since 1970. */
 const offsetAtMoment = (zone: string, millis: number): number => {
   const name = `${zone} ${Math.floor((4 * millis) / HOUR)}`;
   const known = offsets.get(name);
   if (known !== undefined) return known;
-  if (offsets.size >= MOST_OFFSETS) offsets.clear();
+  if (offsets.size >= MOST_CACHED_OFFSETS) offsets.clear();
   const offset = readOffset(zone, millis);
   offsets.set(name, offset);
   return offset;

@@ -63,7 +63,7 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
     return { writer: who, incarnation: 1, seq, at: line.at, type, op: seq, key };
   });
   // Maps a line of a log to its line in the history, whose line 1 is the `begin` event.
-  const lineOf = new Map(
+  const historyLineByLogLine = new Map(
     inOrder.map(({ line }, index) => [`${judged.logs[line.log]?.name}:${line.line}`, index + 2]),
   );
   const begin = beginOf(
@@ -80,7 +80,7 @@ export const drawnLog = (judged: JudgedLogs, result: RunResult): DrawnLog => {
         findings: check.findings.map((finding) => ({
           ...finding,
           lines: (finding.quotes ?? [])
-            .flatMap(({ file, line }) => lineOf.get(`${file}:${line}`) ?? [])
+            .flatMap(({ file, line }) => historyLineByLogLine.get(`${file}:${line}`) ?? [])
             .toSorted((one, other) => one - other),
         })),
       })),

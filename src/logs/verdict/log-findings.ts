@@ -37,7 +37,7 @@ export class LogWords {
       ? `had ended at ${leaseEnd}, and it worked on`
       : `ran until ${leaseEnd}`;
     const lease = leaseEnd === undefined ? '' : ` The lease of ${earlier?.who} ${leaseState}.`;
-    return `${inside} ${this.#length(to - from, later?.enter)}${when}.${lease}`;
+    return `${inside} ${this.#lengthInWords(to - from, later?.enter)}${when}.${lease}`;
   }
 
   repeat({ key, runs: [first, second] }: Repeat): string {
@@ -174,7 +174,7 @@ export class LogWords {
     );
   }
 
-  #length(length: Nanos, line: LogLine | undefined): string {
+  #lengthInWords(length: Nanos, line: LogLine | undefined): string {
     if (length <= 0) return 'at once';
     const precision = line ? this.#judged.chronology.precisionOf(line) : 1;
     return precision < COARSE
@@ -187,9 +187,11 @@ export class LogWords {
     const { clockError } = this.#judged.chronology;
     const who = first.who;
     const key = ofKey(first.key, '');
-    const [enter, secondEnter, exit] = [first.enter, second?.enter, first.exit].map((line) =>
-      line ? this.where(line) : '',
-    );
+    const [firstEnterPlace, secondEnterPlace, firstExitPlace] = [
+      first.enter,
+      second?.enter,
+      first.exit,
+    ].map((line) => (line ? this.where(line) : ''));
     const both = `${who} and ${second?.who} were both inside${key} by ${this.#whereAll([first.enter, second?.enter, first.exit].flatMap((line) => line ?? []))}`;
     switch (kind) {
       case 'close':
@@ -199,19 +201,19 @@ export class LogWords {
           ? `${both}, but for less than clocks may differ (${duration(nanosToMillis(clockError))}): too close to call. If yours differ by less, say so: --clock-error 10ms. A line that is written only after the release looks the same.`
           : `${both}, but their times are too coarse to tell. Log more precise times, or none if all workers append to one file.`;
       case 'coarse':
-        return `${who} left${key} (${exit}) and ${second?.who} entered it (${secondEnter}) at the same time, and their times are too coarse to tell which came first.`;
+        return `${who} left${key} (${firstExitPlace}) and ${second?.who} entered it (${secondEnterPlace}) at the same time, and their times are too coarse to tell which came first.`;
       case 'no-exit':
-        return `${who} entered${key} (${enter}), and no line says that it had left when ${second?.who} came (${secondEnter}). If it crashed there, its log cannot tell how long it was inside.`;
+        return `${who} entered${key} (${firstEnterPlace}), and no line says that it had left when ${second?.who} came (${secondEnterPlace}). If it crashed there, its log cannot tell how long it was inside.`;
       case 'twice':
-        return `${who} entered${key} (${enter}) and again (${secondEnter}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
+        return `${who} entered${key} (${firstEnterPlace}) and again (${secondEnterPlace}), and had not left. A line is missing; or several threads share that name, and --who can name a field that tells them apart; or the lock can be taken twice.`;
       case 'unnamed':
-        return `Some lines name their lock, and ${enter} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${secondEnter}). Say where the name is with --key; or --key '' if there is one lock.`;
+        return `Some lines name their lock, and ${firstEnterPlace} does not: ${who} may have had ${second?.key} while ${second?.who} had it (${secondEnterPlace}). Say where the name is with --key; or --key '' if there is one lock.`;
       case 'vague':
-        return `${enter} may be a lock event in other words: then ${who} had${key} until ${exit}, and so did ${second?.who} (${secondEnter}). Name the lines that count with --enter and --exit, such as --enter 'acquired|took' --exit 'released|freed'.`;
+        return `${firstEnterPlace} may be a lock event in other words: then ${who} had${key} until ${firstExitPlace}, and so did ${second?.who} (${secondEnterPlace}). Name the lines that count with --enter and --exit, such as --enter 'acquired|took' --exit 'released|freed'.`;
       case 'unseen':
-        return `${who} seems to have had${key || ' the lock'} (${exit}) while ${second?.who} had it (${secondEnter}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
+        return `${who} seems to have had${key || ' the lock'} (${firstExitPlace}) while ${second?.who} had it (${secondEnterPlace}), and no line says when it had entered. If that line proves a hold, name it with --holds.`;
       case 'no-enter':
-        return `${who} left${key} (${exit}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, list it as exit-if-held under sources in redlock-chaos.yaml.`;
+        return `${who} left${key} (${firstExitPlace}), and no line says when it had entered. Either that line is missing, or workers also log this message without the lock, as at their start. In that case, list it as exit-if-held under sources in redlock-chaos.yaml.`;
     }
   }
 }

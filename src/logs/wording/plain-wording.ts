@@ -156,7 +156,7 @@ const nounFirst = (tokens: Tokens, first: number): Phrase | undefined => {
   return { change, first, last: endOf(tokens, after[0], verb), names: [...names, ...after] };
 };
 
-const LOCKING = wordSet('locked unlocked unlocking');
+const LOCKING_VERBS = wordSet('locked unlocked unlocking');
 /** Before `locked`, these words show that it describes a state, or something other than a lock. */
 const NO_EVENT_BEFORE_LOCKED = wordSet("is are was still currently it's account user");
 const NAMED_AS_LOCK = /(?:^|[^a-z])(?:lock|mutex|lease)s?(?:[^a-z]|$)/i;
@@ -170,7 +170,7 @@ const verbAlone = (tokens: Tokens, first: number): Phrase | undefined => {
   const change = VERBS.get(verb);
   const [name] = change && change !== 'inside' ? nameAfter(tokens, first) : [];
   if (!change || name === undefined) return undefined;
-  const isExplicit = LOCKING.has(verb)
+  const isExplicit = LOCKING_VERBS.has(verb)
     ? !NO_EVENT_BEFORE_LOCKED.has(wordAt(tokens, first - 1))
     : !WEAK_VERBS.has(verb) && NAMED_AS_LOCK.test(tokens[name]?.text ?? '');
   return { change, first, last: name, names: [name], ...(!isExplicit && { isVague: true }) };

@@ -20,33 +20,34 @@ export interface Token extends Span {
 const TOKEN =
   /"[^"]{1,300}"|'[^']{1,300}'|`[^`]{1,300}`|\[[^[\]]{1,300}\]|<[^<>]{1,300}>|[^\s"'`[\]<>(),;=][^\s"`[\]<>(),;=]*|[(),;=]/g;
 const QUOTES = '"\'`[<';
-const STOPS = ':.!?';
+const TRAILING_PUNCTUATION = ':.!?';
 
 /**
  * The characters that are replaced by spaces, so that `lock.acquired` and `[LOCK] acquired` read as
  * `lock acquired`. The offsets of all words stay the same.
  */
-const JOINED =
+const PUNCTUATION_AROUND_LOCK =
   /(?<=(?:^|\s)lock)[._:-](?=(?:acquired|released)(?:\s|$))|\[(?=lock\] )|(?<=\[lock)\](?= )/gi;
 
 export const tokensOf = (text: string): Token[] => {
   // The first test is only a shortcut, which spares most lines the slower replacement.
-  const message = /lock[\]._:-]/i.test(text) ? text.replace(JOINED, ' ') : text;
+  const message = /lock[\]._:-]/i.test(text) ? text.replace(PUNCTUATION_AROUND_LOCK, ' ') : text;
   const tokens: Token[] = [];
   TOKEN.lastIndex = 0;
   for (let match = TOKEN.exec(message); match; match = TOKEN.exec(message)) {
     const raw = match[0];
     const isQuoted = QUOTES.includes(raw.charAt(0));
     let end = raw.length;
-    while (!isQuoted && end > 1 && STOPS.includes(raw.charAt(end - 1))) end -= 1;
+    while (!isQuoted && end > 1 && TRAILING_PUNCTUATION.includes(raw.charAt(end - 1))) end -= 1;
     const bare = isQuoted ? raw.slice(1, -1) : raw.slice(0, end);
-    const endsInStop = end < raw.length;
+    const endsInPunctuation = end < raw.length;
     tokens.push({
       text: bare,
       word: isQuoted ? '' : bare.toLowerCase(),
       isQuoted,
-      endsClause: endsInStop || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
-      endsSentence: endsInStop && !raw.endsWith(':'),
+      endsClause:
+        endsInPunctuation || raw === ',' || raw === ';' || raw === ')' || raw.charAt(0) === '[',
+      endsSentence: endsInPunctuation && !raw.endsWith(':'),
       from: match.index,
       to: match.index + raw.length,
     });

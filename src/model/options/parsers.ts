@@ -109,12 +109,15 @@ export const acceptance = (
 export const shard = (text: string): { readonly index: number; readonly total: number } => {
   const [, index = 0, total = 0] = (/^(\d{1,6})\/(\d{1,6})$/.exec(text) ?? []).map(Number);
   if (index >= 1 && index <= total) return { index, total };
-  const fromZero = total > 0 && index === 0;
-  throw new UsageError(`--shard ${text}: ${fromZero ? 'parts are counted from 1' : 'not a part'}`, {
-    hint: fromZero
-      ? `Add 1 to an index that begins with 0: --shard $((INDEX + 1))/${total}.`
-      : 'Such as --shard 2/4: the second of four.',
-  });
+  const isCountedFromZero = total > 0 && index === 0;
+  throw new UsageError(
+    `--shard ${text}: ${isCountedFromZero ? 'parts are counted from 1' : 'not a part'}`,
+    {
+      hint: isCountedFromZero
+        ? `Add 1 to an index that begins with 0: --shard $((INDEX + 1))/${total}.`
+        : 'Such as --shard 2/4: the second of four.',
+    },
+  );
 };
 
 const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
@@ -122,8 +125,8 @@ const UNITS = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 } as const;
 /** Parses a time such as `90s`. Undefined unless it is a number with one of these units. */
 const timeIn = (text: string, ...units: readonly (keyof typeof UNITS)[]): Millis | undefined => {
   const [, count, unit] = /^(\d{1,6}) ?(ms|s|m|h)$/.exec(text) ?? [];
-  const known = units.find((allowed) => allowed === unit);
-  return known && Number(count) * UNITS[known];
+  const allowedUnit = units.find((allowed) => allowed === unit);
+  return allowedUnit && Number(count) * UNITS[allowedUnit];
 };
 
 /**

@@ -55,8 +55,8 @@ export const INFRA_RULE = oneOfRule(['auto', 'docker', 'local'], "'auto', 'docke
  */
 export const isDatabaseAddress = (value: unknown): boolean => {
   if (typeof value !== 'string' || value.includes('://')) return false;
-  const [isHost, port] = /^(?:\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?$/i.exec(value) ?? [];
-  if (isHost) return port === undefined || (Number(port) > 0 && Number(port) < 2 ** 16);
+  const [hostMatch, port] = /^(?:\[[\da-f:]+\]|[\w.-]+)(?::(\d+))?$/i.exec(value) ?? [];
+  if (hostMatch) return port === undefined || (Number(port) > 0 && Number(port) < 2 ** 16);
   const isAbstractSocket = /^@[^@:]+$/.test(value);
   const isPath = /^[^@:]*\//.test(value);
   const isFileName = /^[^@:]+\.\w+$/.test(value);

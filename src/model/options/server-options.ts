@@ -51,7 +51,7 @@ export const serversInWords = (choices: readonly string[]): string =>
  * `postgresql` and `postgresql-single` do, so that a user can override the default of a script.
  * @throws UsageError
  */
-export const onlyServers = offering(ON_CHOICES, (text: string, earlier?: string): string => {
+export const parseOnOption = offering(ON_CHOICES, (text: string, earlier?: string): string => {
   const on = oneOf('--on', ON_CHOICES)(text);
   const [earlierKind, laterKind] = [earlier, on].map((name) =>
     CUSTOM_LOCK_SERVERS.find((kind) => kind === name),
@@ -139,7 +139,7 @@ export const SERVERS_OPTIONS = {
   on: {
     flags: '--on <servers>',
     description: `Start these servers, and pass their address to your program in a variable such as \`REDIS_URL\` or \`DATABASE_URL\`. The choices are ${serversInWords(ON_CHOICES)}.`,
-    parse: onlyServers,
+    parse: parseOnOption,
     groups: { test: 'program', run: 'common', hunt: 'common' },
     api: text("a kind of servers, such as 'sentinel'"),
     stored: 'recipe',

@@ -50,7 +50,7 @@ const truncateToLimit = (lines: readonly string[]): readonly string[] => {
     : [...lines.slice(0, count), `and ${lines.length - count} more`];
 };
 
-const propertiesOf = (place: CodeFrame | undefined): string =>
+const locationProperties = (place: CodeFrame | undefined): string =>
   place ? `file=${escapeProperty(escapeText(place.file))},line=${place.line},` : '';
 
 /**
@@ -72,7 +72,7 @@ const annotationLine = (
   level: 'error' | 'warning' | 'notice',
   { title, lines, place }: Annotation,
 ): string =>
-  `::${level} ${propertiesOf(place)}title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
+  `::${level} ${locationProperties(place)}title=${escapeProperty(escapeText(title))}::${escapeMessage(truncateToLimit(lines.map(escapeText)).join('\n'))}\n`;
 
 export const renderGithub = (reported: Reported): string => {
   const { skipped, failure, display } = reported;

@@ -139,7 +139,7 @@ const questionsOf = (rows: RowsByLock): QuestionEntry[] =>
     })),
   );
 
-const withoutFaultOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault'> => {
+const faultlessFailuresOf = (rows: RowsByLock): Pick<JsonDocument, 'withoutFault'> => {
   const withoutFault = rows.flatMap(({ lock, withoutFault: row }) => {
     if (!row) return [];
     const runs = row.runs.map(({ index }) => index);
@@ -206,7 +206,7 @@ export const renderJson = (commandRuns: Runs): string => {
     skipped,
     groups: groupsOf(card),
     questions: questionsOf(rows),
-    ...withoutFaultOf(rows),
+    ...faultlessFailuresOf(rows),
     trials: asTrials(runs),
     ...(failure !== undefined && { failure }),
     ...(shard && { shard }),

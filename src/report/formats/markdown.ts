@@ -48,7 +48,7 @@ const MAX_ANSWER_PARTS = 60;
 
 const SIGNS = { passed: '✅', failed: '❌', error: '⚠️' } as const;
 
-const EXPECTED_FAILURE = '🟡';
+const EXPECTED_FAILURE_SIGN = '🟡';
 
 /**
  * A limit or a missing precaution may fail the CI job too, but must not look like a bug. So it gets
@@ -60,7 +60,7 @@ const isLimitOrPrecaution = ({ failureClass }: ScoredRun): boolean =>
 const signOf = (run: ScoredRun): string => {
   // A run passes if it came out as expected. If it passed and is not green, its failure was
   // expected.
-  if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
+  if (run.status === 'passed') return run.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE_SIGN;
   return isLimitOrPrecaution(run) ? SIGNS.error : SIGNS[run.status];
 };
 
@@ -73,7 +73,7 @@ const headlineSign = ({ headline, groups, failure, test }: Scorecard): string =>
   const hasEndedEarly = failure !== undefined;
   if (hasNoRuns || hasEndedEarly || !failed.every(isLimitOrPrecaution)) return SIGNS.failed;
   if (failed.length > 0) return SIGNS.error;
-  return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE;
+  return headline.colour === 'green' ? SIGNS.passed : EXPECTED_FAILURE_SIGN;
 };
 
 /** Formats a name as code, so that `@name` mentions no user and `:key:` is no emoji. */
@@ -145,7 +145,7 @@ const table = (headings: readonly string[], rows: readonly (readonly string[])[]
 
 const ANSWER_SIGNS = {
   red: SIGNS.failed,
-  yellow: EXPECTED_FAILURE,
+  yellow: EXPECTED_FAILURE_SIGN,
   green: SIGNS.passed,
   grey: '➖',
 } as const;

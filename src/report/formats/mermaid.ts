@@ -118,7 +118,7 @@ class Diagram {
 
   constructor(contenders: readonly string[], zero: Nanos) {
     this.#zero = zero;
-    for (const contender of contenders) this.#id(contender);
+    for (const contender of contenders) this.#ensureParticipant(contender);
     this.#contenderCount = this.#participants.size;
   }
 
@@ -126,29 +126,31 @@ class Diagram {
    * Adds the participant if it is new, and returns its id. Ids are numbered, because names can
    * contain any character.
    */
-  #id(name: string): string {
+  #ensureParticipant(name: string): string {
     const id = this.#participants.get(name) ?? `p${this.#participants.size + 1}`;
     this.#participants.set(name, id);
     return id;
   }
 
-  #step(line: string): void {
+  #addStep(line: string): void {
     if (this.#steps.length < MAX_STEPS) this.#steps.push(line);
   }
 
   #note(names: readonly string[], words: string, at: Nanos): void {
-    const ids = names.map((name) => this.#id(name));
+    const ids = names.map((name) => this.#ensureParticipant(name));
     const participants = ids.length === 1 ? ids[0] : `${ids[0]},${ids.at(-1)}`;
-    this.#step(`Note over ${participants}: ${escapeMermaid(`${span(this.#zero, at)}: ${words}`)}`);
+    this.#addStep(
+      `Note over ${participants}: ${escapeMermaid(`${span(this.#zero, at)}: ${words}`)}`,
+    );
   }
 
   draw(event: HistoryEvent): void {
     if (event.type === 'ok') {
-      this.#ok(event);
+      this.#drawSuccess(event);
     } else if (event.type === 'enter') {
-      this.#enter(event);
+      this.#drawEnter(event);
     } else if (event.type === 'exit') {
-      this.#exit(event);
+      this.#drawExit(event);
     } else if (event.type === 'gap') {
       this.#note(
         [event.writer],
@@ -171,24 +173,26 @@ class Diagram {
    * Draws a successful operation, whose kind is `f`. A server says yes to an acquire with
    * `granted`, and to an extension or release with `1`. Each yes becomes an arrow.
    */
-  #ok({ writer, f, key, answers = [] }: EventOf<'ok'>): void {
+  #drawSuccess({ writer, f, key, answers = [] }: EventOf<'ok'>): void {
     if (f === 'write') {
-      this.#step(
-        `${this.#id(writer)}->>${this.#id(LEDGER)}: ${escapeMermaid(`writes for ${key}`)}`,
+      this.#addStep(
+        `${this.#ensureParticipant(writer)}->>${this.#ensureParticipant(LEDGER)}: ${escapeMermaid(`writes for ${key}`)}`,
       );
     }
     if (f === 'read') return;
     const words = { acquire: 'gets', extend: 'extends', release: 'releases', write: '' }[f];
     for (const { node, said } of answers) {
       if (said === 'granted' || said === '1') {
-        this.#step(`${this.#id(writer)}->>${this.#id(node)}: ${escapeMermaid(`${words} ${key}`)}`);
+        this.#addStep(
+          `${this.#ensureParticipant(writer)}->>${this.#ensureParticipant(node)}: ${escapeMermaid(`${words} ${key}`)}`,
+        );
       }
     }
   }
 
-  #enter({ writer, key, at }: EventOf<'enter'>): void {
+  #drawEnter({ writer, key, at }: EventOf<'enter'>): void {
     if (this.#inside.has(writer)) return;
-    this.#step(`activate ${this.#id(writer)}`);
+    this.#addStep(`activate ${this.#ensureParticipant(writer)}`);
     this.#inside.add(writer);
     this.#note([writer], `${writer} is inside ${key}`, at);
     if (this.#inside.size < 2 || this.#hasNotedOverlap) return;
@@ -196,10 +200,10 @@ class Diagram {
     this.#note([...this.#inside], 'BOTH ARE INSIDE', at);
   }
 
-  #exit({ writer, at }: EventOf<'exit'>): void {
+  #drawExit({ writer, at }: EventOf<'exit'>): void {
     if (!this.#inside.delete(writer)) return;
     this.#note([writer], `${writer} leaves`, at);
-    this.#step(`deactivate ${this.#id(writer)}`);
+    this.#addStep(`deactivate ${this.#ensureParticipant(writer)}`);
   }
 
   /** Participants in order: contenders, nodes, and the ledger last. */

@@ -29,7 +29,7 @@ const OVERLAP_TRACK = 'overlaps';
 /** Converts the events of one run, line by line. Only open spans are kept in memory. */
 class Trace {
   /** Empty unless there are several runs. */
-  readonly #title: string;
+  readonly #trackPrefix: string;
   /** The id of each track by its name. All runs share this map. */
   readonly #tracks: Map<string, number>;
   /** The spans that have begun and not ended, by id. */
@@ -37,7 +37,7 @@ class Trace {
   #text = '';
 
   constructor(title: string, tracks: Map<string, number>) {
-    this.#title = title;
+    this.#trackPrefix = title;
     this.#tracks = tracks;
   }
 
@@ -86,9 +86,9 @@ class Trace {
       this.#begin(writer, `${idPrefix} gap`, 'held up', event.from, args);
       this.#end(`${idPrefix} gap`, event.to);
     } else if (event.type === 'fault') {
-      this.#fault(event, args);
+      this.#addFault(event, args);
     } else if (event.type === 'milestone' || event.type === 'kill') {
-      this.#moment(writer, event.type === 'kill' ? args : event, at);
+      this.#addInstant(writer, event.type === 'kill' ? args : event, at);
     } else if (event.type === 'death') {
       const { contender, of: deadIncarnation } = event;
       this.#endSpansOfDead(contender, deadIncarnation, at);
@@ -96,7 +96,7 @@ class Trace {
   }
 
   /** A fault is one span, from its injection until it is undone. `step` identifies it. */
-  #fault(
+  #addFault(
     { phase, step, detail, writer, at }: Extract<HistoryEvent, { type: 'fault' }>,
     args: object,
   ): void {
@@ -105,7 +105,7 @@ class Trace {
   }
 
   /** Marks a kill, or a milestone such as a promotion. Only a milestone has `what` and `detail`. */
-  #moment(track: string, args: object, at: Nanos): void {
+  #addInstant(track: string, args: object, at: Nanos): void {
     const { what = 'kill', detail = '' } = args as { what?: string; detail?: string };
     this.#write(track, { ph: 'i', name: `${what} ${detail}`.trim(), at, args });
   }
@@ -131,7 +131,7 @@ class Trace {
 
   #write(writer: string, { at = 0, id, ...event }: TraceEvent): void {
     // The threads and jobs of a process, such as `c1/2`, share the track of `c1`.
-    const track = `${this.#title}${processOf(writer)}`;
+    const track = `${this.#trackPrefix}${processOf(writer)}`;
     let pid = this.#tracks.get(track);
     if (pid === undefined) {
       pid = this.#tracks.size + 1;

@@ -25,7 +25,8 @@ import { situationsOf } from './situations.ts';
 import { html } from './text.ts';
 
 /** The page loads nothing from the network. */
-const POLICY = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
+const CONTENT_SECURITY_POLICY =
+  "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'";
 
 /** The paragraph below a group's title, which explains the title and says what to do. */
 const adviceOf = ({ meaning, advice }: Group): string => {
@@ -37,7 +38,7 @@ const adviceOf = ({ meaning, advice }: Group): string => {
  * The row of a run. Its icon has the colour of its group, as in the bar at the top of the page, so
  * only a bug or an unexplained failure gets a red cross. In a green group, the label is green too.
  */
-const summaryOf = (
+const rowOfRun = (
   card: Scorecard,
   group: Group,
   { result, status, label, colour, why }: ScoredRun,
@@ -52,7 +53,7 @@ const summaryOf = (
 };
 
 const foldedRun = (card: Scorecard, group: Group, run: ScoredRun, details: string): string =>
-  `<details id="run-${run.index}" class="run">${summaryOf(card, group, run)}\n<div class="details">${details}</div></details>\n`;
+  `<details id="run-${run.index}" class="run">${rowOfRun(card, group, run)}\n<div class="details">${details}</div></details>\n`;
 
 /** The section of a group, with a box for each entry. */
 async function* groupOf(
@@ -129,7 +130,7 @@ export async function* renderHtml(reported: Reported): AsyncGenerator<string> {
   const onlyRun = runs.length + skipped.length === 1 ? runs[0] : undefined;
   yield `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
-<meta http-equiv="Content-Security-Policy" content="${POLICY}">
+<meta http-equiv="Content-Security-Policy" content="${CONTENT_SECURITY_POLICY}">
 <title>${html(headlineInWords(card.headline))} · redlock-chaos</title>
 <style>${readFileSync(reportPagePath('css'), 'utf8')}</style></head><body>
 <div class="top"><p class="brand"><b>redlock-chaos</b> ${html(version)}</p></div>

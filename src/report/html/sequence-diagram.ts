@@ -23,7 +23,7 @@ export const DECIDING_LABELS: Readonly<Record<DecidingPart, string>> = {
   read: 'the read that missed the latest data',
 };
 
-const labelWidth = (parties: number): number => (parties <= 3 ? 40 : 28);
+const charactersPerLabelLine = (parties: number): number => (parties <= 3 ? 40 : 28);
 
 /**
  * Orders the lifelines: the first client, the servers, the other clients, and the test. In this
@@ -135,7 +135,7 @@ const highlightOf = (
 export const sequenceDiagram = (shown: Proof, delayed?: DelayedQuery): string => {
   const parties = partiesOf(shown.proof);
   if (parties.length === 0) return '';
-  const characters = labelWidth(parties.length);
+  const characters = charactersPerLabelLine(parties.length);
   const laneWidth = Math.round(characters * CHARACTER_WIDTH) + 24;
   const layout: Layout = {
     xOf: (party) => TIME_COLUMN + laneWidth * (parties.indexOf(party) + 0.5),

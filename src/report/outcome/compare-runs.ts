@@ -86,10 +86,10 @@ const worseOrBetter = (
   before: CombinedTrials,
   after: CombinedTrials,
 ): RunChangeKind | undefined => {
-  const hasSameViolations =
+  const keepsAllViolations =
     before.violations.length > 0 &&
     before.violations.every((violation) => after.violations.includes(violation));
-  if (after.rank < before.rank && hasSameViolations) return undefined;
+  if (after.rank < before.rank && keepsAllViolations) return undefined;
   if (after.rank !== before.rank) return after.rank > before.rank ? 'worse' : 'better';
   if (after.unexpected.some((violation) => !before.unexpected.includes(violation))) return 'worse';
   return after.unexpected.length < before.unexpected.length ? 'better' : undefined;

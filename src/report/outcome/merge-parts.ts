@@ -246,10 +246,14 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
     const isSame = ({ scenario, lock }: Pick<SharedRun, 'scenario' | 'lock'>): boolean =>
       scenario === run.scenario && lock === run.lock;
     // `--until-violation` stops repeating a run once it was violated.
-    const hasEnded =
+    const hasStoppedAtViolation =
       wholeCommand.options['untilViolation'] !== undefined &&
       partRuns.some((result) => isSame(result) && result.verdict === 'violated');
-    return hasEnded || skipped.some(isSame) || test?.unfinished.includes(run.scenario) === true;
+    return (
+      hasStoppedAtViolation ||
+      skipped.some(isSame) ||
+      test?.unfinished.includes(run.scenario) === true
+    );
   };
   const missing = Array.from({ length: wholeCommand.total }, (_, at) => at + 1).flatMap((shard) => {
     const part = partsOfCommand.find(({ shard: { index } }) => index === shard);

@@ -162,7 +162,7 @@ export const verdictInWords = (
   run: RunResult,
 ): { readonly word: VerdictWord; readonly remark: string } => {
   const word = verdictWord(run);
-  if (isKnownBroken(run)) {
+  if (isUnexpectedFailureOfBrokenLock(run)) {
     return {
       word,
       remark: `this lock is known to be broken (violated; accept it by ${ACCEPTING_OPTION})`,
@@ -223,7 +223,7 @@ export const isBrokenOnPurpose = ({ lock }: RunResult): boolean =>
 export const ACCEPTING_OPTION = '--expect violated';
 
 /** A known-broken lock failed in a scenario that has no expectation of its own for it. */
-export const isKnownBroken = (result: RunResult): boolean =>
+export const isUnexpectedFailureOfBrokenLock = (result: RunResult): boolean =>
   result.verdict === 'violated' &&
   !result.asExpected &&
   prefersPass(result) &&

@@ -177,9 +177,11 @@ const SURVIVES = {
  * this takes all runs of the command.
  */
 const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts): Conclusion => {
-  const proofs = allRuns.filter(({ result }) => provedBy?.includes(result.scenario));
+  const provingRuns = allRuns.filter(({ result }) => provedBy?.includes(result.scenario));
   // The report of an earlier release does not say which of its bugs a fault has shown.
-  const candidates = provedBy ? proofs : allRuns.filter(({ mistakes }) => mistakes.some(isDataBug));
+  const candidates = provedBy
+    ? provingRuns
+    : allRuns.filter(({ mistakes }) => mistakes.some(isDataBug));
   const bugs = candidates.flatMap(({ mistakes }) => mistakes.filter(isDataBug));
   const areOnlyRepeatedCalls =
     bugs.length > 0 && bugs.every(({ name }) => name === 'data:repeated-call');
@@ -192,7 +194,7 @@ const dataBugIn = (allRuns: readonly ScoredRun[], { provedBy }: DataFaultFacts):
     colour: isIgnored ? 'yellow' : 'red',
     label: isIgnored ? ignoredLabel : LABELS.bug,
     ...saying((areOnlyRepeatedCalls ? BREACHES['data:repeated-call'] : CHECKS.data).harm.text),
-    bugRuns: proofs,
+    bugRuns: provingRuns,
   };
 };
 
@@ -299,9 +301,13 @@ const answerTo = (id: QuestionId, results: BlamedResults, index: EvidenceIndex):
   const unrelated = evidence.runs.filter((run) => blame.unrelated.includes(run));
   const failure = failureIn(evidence.runs.filter((run) => !unrelated.includes(run)));
   const trials = dataTrialsOf(data, id);
-  const ofRuns = failure && { ...failure, parts: withOtherScenarios(failure.parts, evidence) };
-  if (trials?.isBroken) return { ...row, ...withDataBug(ofRuns, dataBugIn(allRuns, trials)) };
-  if (ofRuns) return { ...row, ...ofRuns };
+  const failureOfRuns = failure && {
+    ...failure,
+    parts: withOtherScenarios(failure.parts, evidence),
+  };
+  if (trials?.isBroken)
+    return { ...row, ...withDataBug(failureOfRuns, dataBugIn(allRuns, trials)) };
+  if (failureOfRuns) return { ...row, ...failureOfRuns };
   if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, results) };
   const answerOfData = answerFromData(id, results, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
@@ -341,8 +347,8 @@ const answerFromData = (
   const trials = dataTrialsOf(data, id);
   const overlapsHarmlessly = evidence.runs.some(({ word }) => word === 'DATA SAFE');
   if (dataSurvives(data, id) || (overlapsHarmlessly && survives(evidence, index))) {
-    const isHarmless = overlapsHarmlessly && trials?.warned === undefined;
-    return isHarmless
+    const overlapsWithoutWarning = overlapsHarmlessly && trials?.warned === undefined;
+    return overlapsWithoutWarning
       ? { ...DATA_SURVIVES, ...saying('work overlaps, but does no harm') }
       : passOfData(trials);
   }

@@ -38,14 +38,15 @@ export const entriesByMistake = (runs: readonly ScoredRun[]): ScorecardEntry[] =
     (sameMistake): ScorecardEntry[] => {
       if (!sameMistake[0]) return [];
       // An error that a server kept returning often explains the mistake, so its run is preferred.
-      const shown = sameMistake.find(({ mistake }) => mistake.hasRepeatedError) ?? sameMistake[0];
-      const { kind, name, title, breach, evidence, text } = shown.mistake;
+      const shownSighting =
+        sameMistake.find(({ mistake }) => mistake.hasRepeatedError) ?? sameMistake[0];
+      const { kind, name, title, breach, evidence, text } = shownSighting.mistake;
       const summary = breach && (breach.summary ?? text);
       // Take only the advice that belongs to the proof that is shown.
       const advice = breach
         ? [breach.advice].filter(Boolean)
         : [...new Set(sameMistake.flatMap(({ mistake }) => mistake.advice ?? []))];
-      const shownBy = [...new Set([shown, ...sameMistake])].map(({ run }) => run);
+      const shownBy = [...new Set([shownSighting, ...sameMistake])].map(({ run }) => run);
       const ownRuns = shownBy.filter(({ mistakes }) => mistakes[0]?.title === title);
       return [
         {

@@ -86,7 +86,7 @@ const adviceOnLimits = (runs: readonly ScoredRun[]): string | undefined =>
   fencingAdvice(runs.filter(({ word }) => word === 'NOT SAFE').map(({ result }) => result));
 
 /** Says how close an application came to outlasting its lease, in the runs without faults. */
-const longestHoldOf = (runs: readonly ScoredRun[]): string | undefined => {
+const longestHoldInWords = (runs: readonly ScoredRun[]): string | undefined => {
   const figures = runs.flatMap(({ result: { checks } }) => {
     const { longestHoldMillis: hold, leaseMillis: lease } =
       checks.find(({ name }) => name === 'coverage')?.values ?? {};
@@ -231,7 +231,7 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'safe',
     colour: 'green',
     needsAction: false,
-    advice: longestHoldOf,
+    advice: longestHoldInWords,
     fits: () => true,
   },
 ];

@@ -70,7 +70,7 @@ const gapsIn = ({ inGroup, isIncomplete }: HeadlineFacts): string[] => [
 ];
 
 /** `a`, `a, and b`, `a, b, and c`. */
-const clauses = (all: readonly string[]): string =>
+const joinClauses = (all: readonly string[]): string =>
   all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')}, and ${all.at(-1)}`;
 
 /**
@@ -87,7 +87,7 @@ const failureHeadline = (
   const slow = facts.inGroup('slow');
   const withGaps = (colour: Colour, ...all: string[]): Headline => ({
     colour,
-    parts: [clauses([...all, ...gapsIn(facts)])],
+    parts: [joinClauses([...all, ...gapsIn(facts)])],
   });
   if (bugs.length > 0) {
     const harm = bugs.some(({ result }) => result.verdict === 'violated')
@@ -199,7 +199,7 @@ const noBugHeadline = (
   const passed = isRepeat ? `${shareInWords(runs)} passed` : `Your ${judged} passed ${allRuns}`;
   const noBug = `No bug found in ${isRepeat ? 'these runs' : `your ${judged}`}`;
   const start = reservations.length > 0 ? noBug : passed;
-  const qualification = clauses([...reservations, ...untestedClause]);
+  const qualification = joinClauses([...reservations, ...untestedClause]);
   const end = untestedClause.length === 0 ? `. All ${all} situations were tested` : '';
   return qualification === ''
     ? { colour: 'green', parts: [`${start}${end}`] }

@@ -101,7 +101,7 @@ export const indexEvidence = (
     ...topologies,
     ...topologies.map((topology) => `${topology}-single`),
   ]);
-  const runOrSkipped = new Set(
+  const coveredScenarios = new Set(
     [...runs.map(({ result }) => result), ...skipped].map(({ scenario }) => scenario),
   );
   const askedInSkip = ({ scenario, asked }: SkippedRun): Asked | undefined =>
@@ -111,7 +111,7 @@ export const indexEvidence = (
   // A mild scenario that was not run is no gap, unless it is a deciding one.
   const missing = builtIn.filter(
     ({ scenario, mild }) =>
-      (!mild || DECIDING_SCENARIOS.includes(scenario)) && !runOrSkipped.has(scenario),
+      (!mild || DECIDING_SCENARIOS.includes(scenario)) && !coveredScenarios.has(scenario),
   );
   return {
     askedInSkip,

@@ -90,12 +90,12 @@ const groupOf = (
     ...(advice !== undefined && { advice }),
   };
   // `test` lets missing precautions and ignored bugs pass, so their groups need no action.
-  const passes = test !== undefined && runs.every(({ status }) => status === 'passed');
+  const passesInTest = test !== undefined && runs.every(({ status }) => status === 'passed');
   return {
     name,
     label,
-    colour: passes && colour === 'red' ? 'yellow' : colour,
-    needsAction: needsAction && !passes,
+    colour: passesInTest && colour === 'red' ? 'yellow' : colour,
+    needsAction: needsAction && !passesInTest,
     ...texts,
     entries,
     runs,

@@ -74,7 +74,7 @@ export const unfinishedRaces = (data: DataFacts | undefined): string[] => {
 /** An entry is false or undefined if it does not apply. */
 type Gaps = (string | false | undefined)[];
 
-const WITHOUT_RACE =
+const BUGS_WITHOUT_RACE =
   'bugs that also occur with one request at a time (to find those, state a rule for your data with --verify-sql)';
 const LONG_DELAYS = 'requests that are delayed for more than';
 const EXACT_VALUES = 'the exact values of';
@@ -88,7 +88,12 @@ export const isUsualGap = (
   { blindSpot }: SubjectWords,
 ): boolean => {
   const hasOnlyIdsAndTimes = data?.serial?.columns.every((name) => ID_OR_TIME.test(name));
-  const usualPrefixes = [WITHOUT_RACE, LONG_DELAYS, blindSpot, hasOnlyIdsAndTimes && EXACT_VALUES];
+  const usualPrefixes = [
+    BUGS_WITHOUT_RACE,
+    LONG_DELAYS,
+    blindSpot,
+    hasOnlyIdsAndTimes && EXACT_VALUES,
+  ];
   return data !== undefined && usualPrefixes.some((start) => start && gap.startsWith(start));
 };
 
@@ -121,7 +126,7 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
 };
 
 const gapsOfTrials = (data: DataFacts, { hasLock }: SubjectWords): Gaps => [
-  data.serial && !data.hasInvariant && WITHOUT_RACE,
+  data.serial && !data.hasInvariant && BUGS_WITHOUT_RACE,
   ...gapsOfRecording(data.recording),
   data.requests === 0 && !data.recording && 'two requests at once (add --request or --load)',
   data.heldFor !== undefined &&
@@ -175,10 +180,10 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   // A subject's `blindSpot` says that no server was restarted. That is no gap of its own if the
   // restart has a row.
   const restart = subject.situations['server-restart'];
-  const isRestartTested = rows.some(({ question }) => question === restart);
+  const hasRestartRow = rows.some(({ question }) => question === restart);
   return [
     ...untestedSituations(rows),
-    !isRestartTested && subject.blindSpot,
+    !hasRestartRow && subject.blindSpot,
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of the situations above` : `when ${unverified.join(' or ')}`}`,
     !data &&

@@ -95,7 +95,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
   const unexplained = failing('cause-unknown');
   const slow = failing('too-slow');
   const unproved = failing(undefined);
-  const unmet = answers.filter(
+  const unmetRequirements = answers.filter(
     ({ id, outcome, hasOnlyCaveats }) =>
       facts.required.includes(id) &&
       !hasOnlyCaveats &&
@@ -107,8 +107,8 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
     forbiddenWarnings(facts).length > 0 && `Your ${subject.noun} has warnings`,
     unexplained.length > 0 && `${plural(unexplained.length, 'run')} failed for an unknown cause`,
     slow.length > 0 && `Your ${subject.judged} is too slow in ${plural(slow.length, 'run')}`,
-    unmet.length > 0 &&
-      `Your ${subject.judged} fails --require ${unmet.map(({ id }) => id).join(',')}`,
+    unmetRequirements.length > 0 &&
+      `Your ${subject.judged} fails --require ${unmetRequirements.map(({ id }) => id).join(',')}`,
   ].filter(Boolean);
   if (failures.length > 0) return { colour: 'red', parts: [failures.join('. ')] };
   const ignored = facts.ignored.filter((name) =>

@@ -68,7 +68,8 @@ export const remediesOf = (
       failureClass === 'bug' && mistakes.every(({ advice }) => !advice),
   );
   // If the user gave invariants for their data, only a broken invariant calls for a remedy.
-  const runsTwice = !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
+  const needsIdempotencyAdvice =
+    !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
   const isShownWithFinding = (warning: string): boolean =>
     data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
   return [
@@ -86,6 +87,6 @@ export const remediesOf = (
     precautions.size > 0
       ? `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`
       : '',
-    runsTwice ? IDEMPOTENCY_ADVICE : '',
+    needsIdempotencyAdvice ? IDEMPOTENCY_ADVICE : '',
   ].filter(Boolean);
 };

@@ -70,13 +70,13 @@ const pinOf = ({
   answers,
   isPart,
 }: TestResults): Pick<TestVerdict, 'pin'> => {
-  const isSteady = ({ outcome, runs }: QuestionAnswer): boolean =>
+  const survivesReliably = ({ outcome, runs }: QuestionAnswer): boolean =>
     outcome === 'survives' &&
     runs.every(
       ({ status, result }) => status === 'passed' && !occasional.includes(result.scenario),
     );
   const pinned = answers
-    .filter((row) => isSteady(row) || required.includes(row.id))
+    .filter((row) => survivesReliably(row) || required.includes(row.id))
     .map(({ id }) => id);
   return isPart || pinned.every((id) => required.includes(id))
     ? {}

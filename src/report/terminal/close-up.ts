@@ -36,7 +36,7 @@ export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Findi
   ) {
     return timeline;
   }
-  const start = firstEntry(
+  const start = firstEnterTime(
     lanes.filter(({ contender }) => contenders.includes(contender)),
     from,
   );
@@ -50,7 +50,7 @@ export const closeUp = (timeline: Timeline, { key, contenders, from, to }: Findi
 };
 
 /** When the earliest of the overlapping holders entered its critical section. */
-const firstEntry = (lanes: readonly TimelineLane[], overlapStart: number): number =>
+const firstEnterTime = (lanes: readonly TimelineLane[], overlapStart: number): number =>
   Math.min(
     overlapStart,
     ...lanes.flatMap(

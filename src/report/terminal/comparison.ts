@@ -28,8 +28,8 @@ export const renderComparison = (
 ): string => {
   const style = styleOf(options);
   const runs = results.map(scoredRun);
-  const pairs = [...results, ...skipped];
-  const locks = [...new Set(pairs.map(({ lock }) => lock))];
+  const runsAndSkips = [...results, ...skipped];
+  const locks = [...new Set(runsAndSkips.map(({ lock }) => lock))];
   const runsOf = (lock: string) => runs.filter(({ result }) => result.lock === lock);
   const cellOf = (scenario: string, lock: string): Cell => {
     const run = runsOf(lock).find(({ result }) => result.scenario === scenario);
@@ -43,7 +43,7 @@ export const renderComparison = (
   };
   const rowsUnder = (headings: readonly string[]): Cell[][] => [
     ['scenario', ...headings].map((text) => ({ text: style.text(text), paint: style.dim })),
-    ...[...grouped(pairs, ({ scenario }) => scenario).keys()].map((scenario) => [
+    ...[...grouped(runsAndSkips, ({ scenario }) => scenario).keys()].map((scenario) => [
       { text: style.text(scenario), paint: (text: string) => text },
       ...locks.map((lock) => cellOf(scenario, lock)),
     ]),

@@ -66,7 +66,7 @@ const drawKey = (
       .flatMap((lane) =>
         rows(nameOf(lane.contender, style), drawLane(lane, scale), (row) => paintLane(row, style)),
       ),
-    ...wrap(hiddenLanes(lanes, overlaps), style.width, ' '.repeat(margin + 1)),
+    ...wrap(noteOnHiddenLanes(lanes, overlaps), style.width, ' '.repeat(margin + 1)),
     ...rows('faults', drawNemesis(faults, scale, style.text)),
     ...(overlaps.length > 0
       ? rows('overlap', [drawOverlaps(overlaps, scale)], (row) => row.replace(/!+/g, style.red))
@@ -108,7 +108,10 @@ const lanesByRelevance = ({ lanes, overlaps }: KeyTimeline): readonly TimelineLa
 const involvedIn = (overlaps: KeyTimeline['overlaps']): Set<string> =>
   new Set(overlaps.flatMap(({ contenders }) => contenders));
 
-const hiddenLanes = (lanes: readonly TimelineLane[], overlaps: KeyTimeline['overlaps']): string => {
+const noteOnHiddenLanes = (
+  lanes: readonly TimelineLane[],
+  overlaps: KeyTimeline['overlaps'],
+): string => {
   const hidden = lanes.slice(LANES_SHOWN);
   if (hidden.length === 0) return '';
   const involved = involvedIn(overlaps);

@@ -104,17 +104,17 @@ const shortIntroductionOf = (finding: TestFinding): string[] =>
 
 const drawFinding = (
   finding: TestFinding,
-  number: string,
+  numberLabel: string,
   isWhole: boolean,
   style: Style,
 ): string[] => {
   const { title, id, breach } = finding;
   const paragraph = (text: string): string[] => wrap(style.text(text), style.width, '   ');
-  const prefix = ` ${signOf(finding, style)} ${number}`;
+  const prefix = ` ${signOf(finding, style)} ${numberLabel}`;
   return [
     ...wrapAfterPrefix(
       prefix,
-      3 + number.length,
+      3 + numberLabel.length,
       style.text(`${title} (${id})`),
       style,
       style.bold,

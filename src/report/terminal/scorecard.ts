@@ -65,7 +65,7 @@ export const renderScorecard = (
         : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
-    hasAccepted || test ? [] : nextStep(groups, isPartial, style),
+    hasAccepted || test ? [] : linesOnAcceptingLimits(groups, isPartial, style),
     [
       ...helpFor(card, offersBaseline, style).flatMap((text) => wrap(text, style.width, ' ')),
       ...(exampleRun
@@ -134,7 +134,11 @@ const RUN_ALL_FIRST =
  * After a partial run this asks for a full run first, because a baseline from a partial run would
  * fail the next full one. The options are never wrapped, so that they can be copied.
  */
-const nextStep = (groups: readonly Group[], isPartial: boolean, style: Style): string[] => {
+const linesOnAcceptingLimits = (
+  groups: readonly Group[],
+  isPartial: boolean,
+  style: Style,
+): string[] => {
   if (!hasOnlyLimits(groups)) return [];
   if (isPartial) return wrap(RUN_ALL_FIRST, style.width, ' ');
   return [

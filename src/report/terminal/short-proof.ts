@@ -27,17 +27,17 @@ const MAX_DIFFERENCES = 4;
 const shortened = (query: string, room: number, style: Style): string => {
   const text = style.text(query);
   if (widthOf(text) <= room) return text;
-  const gap = style.text(' … ');
+  const ellipsis = style.text(' … ');
   // The proof may already have replaced parts of the query by `…`. `start` then ends at the first
   // of those, or at the second in `SELECT … FROM orders`, so that the table stays.
   const [start = ''] = text
-    .split(gap)
-    .map((part, _, [, next]) => (part === 'SELECT' ? part + gap + next : part));
+    .split(ellipsis)
+    .map((part, _, [, next]) => (part === 'SELECT' ? part + ellipsis + next : part));
   const condition = / (WHERE .*)$/i.exec(text)?.[1] ?? '';
   const end = widthOf(condition) <= room / 2 ? condition : '';
   // The replacement drops the last word if it was cut.
-  const head = headOf(`${start} `, room - widthOf(gap + end)).replace(/,? \S*$/, '');
-  return `${head}${gap}${end}`.trimEnd();
+  const head = headOf(`${start} `, room - widthOf(ellipsis + end)).replace(/,? \S*$/, '');
+  return `${head}${ellipsis}${end}`.trimEnd();
 };
 
 /**

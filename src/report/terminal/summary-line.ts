@@ -8,7 +8,7 @@ import type { TrialSummary } from '../outcome/trials.ts';
 import {
   ACCEPTING_OPTION,
   expectedOutcomeInWords,
-  isKnownBroken,
+  isUnexpectedFailureOfBrokenLock,
   VERDICT_COLOURS,
   type VerdictWord,
   verdictWord,
@@ -75,7 +75,7 @@ const remarkOf = (
       ? [...new Set(runs.map(expectedOutcomeInWords))].join('; ')
       : `accepted: ${reason}`;
   }
-  return runs.some(isKnownBroken)
+  return runs.some(isUnexpectedFailureOfBrokenLock)
     ? `broken on purpose (accept that with ${ACCEPTING_OPTION})`
     : `unexpected (should be: ${expected})`;
 };

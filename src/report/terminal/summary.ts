@@ -36,9 +36,9 @@ export const renderSummary = (
 ): string => {
   const style = styleOf(options);
   const summaries = asTrials(results);
-  const runs = [...byScenarioAndLock(results).values()];
+  const runsOfEachSummary = [...byScenarioAndLock(results).values()];
   const rows = [
-    ...summaries.map((trials, index) => trialsRow(trials, runs[index] ?? [], style)),
+    ...summaries.map((trials, index) => trialsRow(trials, runsOfEachSummary[index] ?? [], style)),
     ...groupSkipped(skipped).map((run) => skippedRow(run, style)),
   ];
   const hasRepeats = summaries.some(({ count }) => count > 1);

@@ -11,7 +11,7 @@ import { CAUSE_UNKNOWN_IN_WORDS, isCustomLock, limitInWords } from '../outcome/l
 import { witnessInWords } from '../outcome/run-in-words.ts';
 import {
   hitsLimit,
-  isKnownBroken,
+  isUnexpectedFailureOfBrokenLock,
   VERDICT_WORDS,
   verdictWord,
 } from '../outcome/verdict-in-words.ts';
@@ -63,7 +63,7 @@ export const renderTerminal = (
       paragraphs(
         [
           ...result.outcome,
-          ...classLines(result),
+          ...failureClassSentences(result),
           ...witnessInWords([result]),
           ...lockAdvice(result, style),
         ],
@@ -127,7 +127,7 @@ const firstDoubts = (doubts: readonly string[]): readonly string[] =>
         `And ${plural(doubts.length - DOUBTS_SHOWN, 'more doubt')}: see --json.`,
       ];
 
-const classLines = (result: RunResult): string[] => {
+const failureClassSentences = (result: RunResult): string[] => {
   if (result.causeUnknown && isCustomLock(result)) return [CAUSE_UNKNOWN_IN_WORDS];
   return hitsLimit(result) ? [limitInWords(wordsOfRuns([result]))] : [];
 };
@@ -141,7 +141,7 @@ const lockAdvice = (result: RunResult, style: Style): readonly string[] => {
   if (!isUnsafe) return [];
   const isFromOtherTool = result.lock === '';
   // Another lock is no remedy for a lock that is broken on purpose, or if the cause is unknown.
-  if (isFromOtherTool || isKnownBroken(result) || result.causeUnknown) return [];
+  if (isFromOtherTool || isUnexpectedFailureOfBrokenLock(result) || result.causeUnknown) return [];
   const hasAdvice =
     isCustomLock(result) && mistakesOf(result).some(({ advice }) => advice !== undefined);
   if (hasAdvice) return [];

@@ -90,10 +90,11 @@ const failureLines = (
 ): string[] => {
   const entries = bugs.numbered(group.entries);
   // Explain a name such as `c1/2`, if a proof has one.
-  const task = entries
+  const taskName = entries
     .flatMap(({ mistake }) => mistake?.breach?.proof ?? [])
     .find(({ actor }) => actor !== processOf(actor))?.actor;
-  const taskNote = task === undefined ? '' : `; ${task} is a task in ${processOf(task)}`;
+  const taskNote =
+    taskName === undefined ? '' : `; ${taskName} is a task in ${processOf(taskName)}`;
   return drawGroup(
     {
       ...group,

@@ -25,7 +25,7 @@ export const wrap = (text: string, width: number, indent: string): string[] => {
   return line === '' ? lines : [...lines, indent + line];
 };
 
-const BELOW = ' '.repeat(6);
+const INDENT_BELOW_NAME = ' '.repeat(6);
 
 /**
  * Wraps a text whose lines have two columns: a name or a number, and a sentence. A sentence that is
@@ -42,7 +42,10 @@ export const wrapUnderColumns = (text: string, width: number): string =>
       if (widthOf(line) <= width || !line.trim().includes(' ')) return [line];
       // After a long name, the sentence stands below.
       if (start > width / 2) {
-        return [line.slice(0, start).trimEnd(), ...wrap(line.slice(start), width, BELOW)];
+        return [
+          line.slice(0, start).trimEnd(),
+          ...wrap(line.slice(start), width, INDENT_BELOW_NAME),
+        ];
       }
       const [first = '', ...more] = wrap(line.slice(start), width, ' '.repeat(start));
       return [line.slice(0, start) + first.slice(start), ...more];

@@ -54,7 +54,7 @@ export interface FindingTimeline {
   readonly trial?: TrialTimeline;
 }
 
-interface ReadHistory {
+interface ParsedHistory {
   readonly run: RunState;
   readonly faults: NemesisMarks;
   /** The lines that describe trials, and the first of the workload. */
@@ -63,12 +63,12 @@ interface ReadHistory {
 
 const LANDMARKS: readonly HistoryEvent['type'][] = ['call', 'call-profile', 'race', 'verify'];
 
-const readHistory = async (bytes: AsyncIterable<Uint8Array>): Promise<ReadHistory> => {
+const readHistory = async (bytes: AsyncIterable<Uint8Array>): Promise<ParsedHistory> => {
   let run = new RunState();
   let end: Nanos = 0;
   let hasWorkloadBegun = false;
   const faults = new NemesisMarks();
-  const landmarks: ReadHistory['landmarks'][number][] = [];
+  const landmarks: ParsedHistory['landmarks'][number][] = [];
   await new HistoryReader(bytes).read((event, line) => {
     if (event.type === 'begin') run = new RunState(event);
     run.observe(event, line);
@@ -108,7 +108,7 @@ const requestsOf = (calls: readonly EventOf<'call'>[], until: Nanos): TrialSpan[
  */
 const trialOf = (
   finding: Finding,
-  { run, faults, landmarks }: ReadHistory,
+  { run, faults, landmarks }: ParsedHistory,
 ): TrialTimeline | undefined => {
   const check = landmarks.find(({ line }) => line === finding.lines.at(-1));
   if (check?.type !== 'verify') return undefined;

@@ -33,10 +33,10 @@ export class NemesisMarks {
   readonly #formerPrimaries = new Set<string>();
 
   observe(event: HistoryEvent, line: number): void {
-    if (event.type === 'fault') this.#fault(event, line);
+    if (event.type === 'fault') this.#observeFault(event, line);
     const isSuccessfulAcquire = event.type === 'ok' && event.f === 'acquire';
     if (isSuccessfulAcquire) this.#noteGrants(event);
-    if (event.type === 'milestone' && event.what === 'promoted') this.#promoted(event);
+    if (event.type === 'milestone' && event.what === 'promoted') this.#markPromotion(event);
     // A kill that belongs to an active fault is drawn by that fault.
     if (
       event.type === 'kill' &&
@@ -62,7 +62,7 @@ export class NemesisMarks {
    * Replicas do not grant. So a grant shows that the node was promoted, even before we saw the
    * promotion.
    */
-  #promoted({ node = '', at }: EventOf<'milestone'>): void {
+  #markPromotion({ node = '', at }: EventOf<'milestone'>): void {
     const promotedAt = this.#formerPrimaries.has(node)
       ? at
       : Math.min(at, this.#firstGrantAt.get(node) ?? at);
@@ -70,7 +70,7 @@ export class NemesisMarks {
     for (const primary of [node, ...this.#firstGrantAt.keys()]) this.#formerPrimaries.add(primary);
   }
 
-  #fault(event: EventOf<'fault'>, line: number): void {
+  #observeFault(event: EventOf<'fault'>, line: number): void {
     // A fault is drawn once it is healed.
     const fault = this.#faults.see(event, line);
     if (!fault || event.phase !== 'healed') return;

@@ -68,10 +68,10 @@ export const timelineOf = async (
   // may still last.
   const keepIfStillRelevant = (text: Buffer): void => {
     if (!hasWorkloadBegun || text.includes('"type":"fault"')) beforeWindow.add(text);
-    const isFirstLine = beforeWindow.lines?.length === 1;
+    const isFirstKeptLine = beforeWindow.lines?.length === 1;
     // The workload begins with its first operation (`invoke`). A history that does not open with a
     // `begin` line has no beginning to keep.
-    hasWorkloadBegun ||= isFirstLine
+    hasWorkloadBegun ||= isFirstKeptLine
       ? !text.includes('"type":"begin"')
       : text.includes('"type":"invoke"');
   };
@@ -103,6 +103,6 @@ const NEWLINE = Buffer.from('\n');
 const eventsIn = (lines: readonly Buffer[]): Promise<HistoryEvent[]> =>
   readEvents(
     (async function* () {
-      for (const lineNumber of lines) yield* [lineNumber, NEWLINE];
+      for (const line of lines) yield* [line, NEWLINE];
     })(),
   );

@@ -41,7 +41,7 @@ const QUERIES_SEARCHED = 500;
 const touches = (one: TimeSpan, other: TimeSpan): boolean =>
   one.from <= other.to && other.from <= one.to;
 
-const holdOfSection = (hold: Hold, of: ShownHold['of']): ShownHold => {
+const holdOfCriticalSection = (hold: Hold, of: ShownHold['of']): ShownHold => {
   const { contender, key, enterAt: from, certainAt: to } = hold;
   const holder = of === 'work' ? processOf(contender) : contender;
   const leaseEnd = Math.max(from, hold.grant?.leaseEnd ?? to);
@@ -100,7 +100,7 @@ export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): 
   );
   const ofKey = inWindow.filter(({ key }) => key === finding.key);
   const sections = (ofKey.length > 0 ? ofKey : inWindow).map((hold) =>
-    holdOfSection(hold, seesOnlyWork ? 'work' : 'lock'),
+    holdOfCriticalSection(hold, seesOnlyWork ? 'work' : 'lock'),
   );
   if (!seesOnlyWork || !foundLock) return sections;
   // The lock behind a piece of work is the one that its instance had when that work began.

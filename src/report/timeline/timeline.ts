@@ -127,8 +127,8 @@ export const buildTimeline = (
   const nodes = grouped(nodeKeysIn(shownEvents, run.holds.grants), ({ key }) => key);
   // A self-driven program gets a new contender name for each job, so its names are not known in
   // advance.
-  const doesOwnWork = begin?.work;
-  const expectedNames = doesOwnWork ? [] : (begin?.contenders ?? []);
+  const isSelfDriven = begin?.work;
+  const expectedNames = isSelfDriven ? [] : (begin?.contenders ?? []);
   const contenders = [
     ...new Set([...expectedNames, ...activities.map(({ contender }) => contender)]),
   ];
@@ -148,7 +148,7 @@ export const buildTimeline = (
         ({ segments }): readonly Segment[] => segments,
       ),
       // A job such as `c1/job-7` shares the pauses of its process, `c1`.
-      pauses: paused.get(doesOwnWork ? processOf(contender) : contender) ?? [],
+      pauses: paused.get(isSelfDriven ? processOf(contender) : contender) ?? [],
     }));
   };
   return {

@@ -54,7 +54,7 @@ import { watchWallClock } from './wall-clock.ts';
 import { watchHarness } from './watch-harness.ts';
 
 const STOP_LIMIT: Millis = 5_000;
-const ANSWER_LIMIT: Millis = 5_000;
+const SERVER_ANSWER_LIMIT: Millis = 5_000;
 
 export interface ConductorOptions extends Pick<StoryContext, 'isWanted'> {
   readonly plan: RunPlan;
@@ -255,7 +255,7 @@ export class Conductor implements Disposable {
     this.#earlyEnd.signal.throwIfAborted();
     await checkPatiently(
       (limit) => cluster.checkServers(limit),
-      ANSWER_LIMIT,
+      SERVER_ANSWER_LIMIT,
       runtime,
       serversOf(this.#servers),
     );

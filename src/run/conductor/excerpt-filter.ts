@@ -6,7 +6,7 @@
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 
-interface Part {
+interface LineRange {
   readonly first: number;
   readonly last: number;
 }
@@ -38,7 +38,7 @@ const stepUnderWayAt = (event: HistoryEvent): string | undefined => {
  * everything between the last mark of the previous step and the first mark of the next. A step
  * without any mark may be anywhere, and gets the whole history.
  */
-const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): Part[] => {
+const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): LineRange[] => {
   const marks: { readonly step: string; readonly position: number }[] = [];
   events.forEach((event, position) => {
     const step = stepUnderWayAt(event);
@@ -58,7 +58,7 @@ const partsOf = (events: readonly HistoryEvent[], steps: readonly string[]): Par
 /** The queries that await their replies when a part begins, such as a worker's wait for a job. */
 const waitingQueries = (
   events: readonly HistoryEvent[],
-  parts: readonly Part[],
+  parts: readonly LineRange[],
 ): HistoryEvent[] => {
   const starts = new Set(parts.map(({ first }) => first));
   const unanswered = new Map<number | undefined, EventOf<'request'>>();
@@ -84,7 +84,7 @@ const entryIdOf = ({ node, db, key, entry }: EventOf<'change'>): string =>
  */
 const previousChanges = (
   events: readonly HistoryEvent[],
-  { first, last }: Part,
+  { first, last }: LineRange,
 ): HistoryEvent[] => {
   const changes = events.slice(first, last + 1).filter((event) => event.type === 'change');
   const keys = new Set(changes.map(({ key }) => key));
@@ -104,7 +104,7 @@ const previousChanges = (
  */
 const relevantFaults = (
   events: readonly HistoryEvent[],
-  parts: readonly Part[],
+  parts: readonly LineRange[],
 ): HistoryEvent[] => {
   const faultLines = events.filter((event) => event.type === 'fault');
   const timeAt = (position: number) => events[position]?.at ?? 0;

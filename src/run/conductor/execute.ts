@@ -133,7 +133,11 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   };
   const createFolderFor = (folderPlan: RunPlan): RunFolder => {
     const { scenario, workload } = folderPlan;
-    const created = createRunFolder(base, clock, [scenario.name, inFileName(workload.name), seed]);
+    const created = createRunFolder(base, clock, [
+      scenario.name,
+      safeForFileName(workload.name),
+      seed,
+    ]);
     writeRecipe(created, folderPlan, recipe);
     return created;
   };
@@ -283,7 +287,7 @@ const collectIn =
   };
 
 /** The name of a custom lock is its command, which may be long and have any characters. */
-const inFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);
+const safeForFileName = (name: string): string => name.replaceAll(/[^\w.-]+/g, '-').slice(0, 40);
 
 export const keptInWords = ({ hint, project }: Runtime): string =>
   `The servers are left running: ${hint}. Remove them with: npx redlock-chaos down ${project}`;

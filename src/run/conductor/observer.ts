@@ -118,18 +118,18 @@ export class Observer implements Disposable {
   async end(): Promise<void> {
     clearTimeout(this.#residueTimer);
     this.look('end');
-    await this.#finished();
+    await this.#awaitObservationsOrThrow();
     if (!this.#foundKey) return;
     await pause(RESIDUE_GRACE);
     this.look('end');
-    await this.#finished();
+    await this.#awaitObservationsOrThrow();
   }
 
   [Symbol.dispose](): void {
     clearTimeout(this.#residueTimer);
   }
 
-  async #finished(): Promise<void> {
+  async #awaitObservationsOrThrow(): Promise<void> {
     await this.observationsWritten();
     if (this.#failure !== undefined) throw this.#failure;
   }

@@ -18,7 +18,7 @@ export const outcomeOf = (
   judged: Judged,
   runErrors: readonly unknown[],
   removalErrors: readonly unknown[],
-  logs: string,
+  logFolder: string,
 ) => {
   const outcome = runErrors.length > 0 ? cutShort(judgedOutcome(judged)) : judgedOutcome(judged);
   const errors = [...runErrors, ...removalErrors];
@@ -32,7 +32,7 @@ export const outcomeOf = (
     ...outcome,
     ...(lastLines.length > 0 && { lastLines }),
     exitCode: combineExitCodes([codeOfViolation, exitCodeOf(errors[0])]),
-    failure: [...errors.map(inWords), ...machineLimitsIn(logs)].join('. '),
+    failure: [...errors.map(inWords), ...machineLimitsIn(logFolder)].join('. '),
   };
 };
 

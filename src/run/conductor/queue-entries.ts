@@ -36,7 +36,7 @@ export class QueueEntries {
    * restarted process from its predecessor of the same name.
    */
   readonly #waiters = new Map<string, Waiter>();
-  readonly #deadEntries: QueueEntry[] = [];
+  readonly #entriesOfDead: QueueEntry[] = [];
   #search: Promise<void> | undefined;
 
   constructor(cluster: Cluster, key: string) {
@@ -62,7 +62,7 @@ export class QueueEntries {
     }
     if (event.type === 'enter') this.#waiters.delete(incarnationOf(event));
     if (event.type === 'death') {
-      this.#deadEntries.push(...(this.#waiters.get(endedIncarnation(event))?.entries ?? []));
+      this.#entriesOfDead.push(...(this.#waiters.get(endedIncarnation(event))?.entries ?? []));
       this.#waiters.delete(endedIncarnation(event));
     }
   }
@@ -74,9 +74,9 @@ export class QueueEntries {
 
   /** The entries of dead contenders that are still there. */
   async entriesLeftBehind(): Promise<readonly QueueEntry[]> {
-    if (this.#deadEntries.length === 0) return [];
+    if (this.#entriesOfDead.length === 0) return [];
     const presentIds = new Set((await this.#read()).map(idOf));
-    return this.#deadEntries.filter((entry) => presentIds.has(idOf(entry)));
+    return this.#entriesOfDead.filter((entry) => presentIds.has(idOf(entry)));
   }
 
   /**

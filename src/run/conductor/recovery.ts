@@ -68,14 +68,14 @@ export const awaitRecovery = async ({
   if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
   let waited: Millis = 0;
-  let seen = 0;
+  let grantsSeen = 0;
   const awaitGrants = async (limit: Millis): Promise<boolean> => {
     // `watch.next` replays all events since the mark, so a second wait counts from 0 again.
-    seen = 0;
+    grantsSeen = 0;
     const isLastWantedGrant = (event: HistoryEvent): boolean => {
       if (!isGrant(event, begin)) return false;
-      seen += 1;
-      return seen === grants;
+      grantsSeen += 1;
+      return grantsSeen === grants;
     };
     waited += limit;
     const lastGrant = watch.next(isLastWantedGrant, limit, signal);
@@ -91,7 +91,7 @@ export const awaitRecovery = async ({
   if (recovered) {
     log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
   } else {
-    const missed = missedInWords({ seen, wanted: grants, within: waited });
+    const missed = missedInWords({ seen: grantsSeen, wanted: grants, within: waited });
     log.milestone(RECOVERY, 'missed', `${missed} ${when}`);
   }
   // Programs that a fault has ended come back one by one. The first may take all these grants

@@ -26,7 +26,7 @@ import type { RunHistory } from './run-history.ts';
 const LOOK_INTERVAL: Millis = 1_000;
 const REPEATS_STALL = 'the test did not wait again for the stall of the bug';
 
-const skipFor = (bug: string): UsageError => new UsageError(`${REPEATS_STALL} ${bug}`);
+const skipErrorFor = (bug: string): UsageError => new UsageError(`${REPEATS_STALL} ${bug}`);
 
 export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
   failure?.startsWith(REPEATS_STALL) === true;
@@ -89,7 +89,7 @@ export const awaitRepeatedStall = async (
 ): Promise<UsageError> => {
   const { run } = watch;
   let lastActivityAt = clock.now();
-  let patience = takeoverTimeOf(run);
+  let quietTimeBeforeLook = takeoverTimeOf(run);
   // Some stories give a contender one attempt while servers are out of its reach. If that fails,
   // the rest of the run only waits for its keys to expire, which is pointless once the lock is
   // known to need every server.
@@ -100,23 +100,24 @@ export const awaitRepeatedStall = async (
     }
     if (!['enter', 'exit', 'fault', 'roll-call'].includes(event.type)) return;
     lastActivityAt = event.at;
-    patience = takeoverTimeOf(run);
+    quietTimeBeforeLook = takeoverTimeOf(run);
   });
   for (;;) {
     await pause(LOOK_INTERVAL, signal);
-    if (hasFailedInOutage && knownBugs.has(NEEDS_EVERY_SERVER)) return skipFor(NEEDS_EVERY_SERVER);
+    if (hasFailedInOutage && knownBugs.has(NEEDS_EVERY_SERVER))
+      return skipErrorFor(NEEDS_EVERY_SERVER);
     const now = clock.now();
     const quietTime = nanosToMillis(now - lastActivityAt);
     const knowsStallingBug = [...knownBugs].some((name) => !isSafetyCheck(checkOf(name)));
-    const isStalled = run.turns.inside.length === 0 && quietTime >= patience;
+    const isStalled = run.turns.inside.length === 0 && quietTime >= quietTimeBeforeLook;
     if (!knowsStallingBug || !isStalled) continue;
     // Each look judges the whole history, so the looks get rarer.
-    patience = 1.5 * quietTime;
+    quietTimeBeforeLook = 1.5 * quietTime;
     const history = readFileSync(file, 'utf8');
     const bug = await knownBugBehind(
       { history, from: lastActivityAt, to: now, hasIdleInstance: run.rollCall.idle.size > 0 },
       knownBugs,
     );
-    if (bug !== undefined) return skipFor(bug);
+    if (bug !== undefined) return skipErrorFor(bug);
   }
 };

@@ -103,11 +103,12 @@ export class RollCall {
     const why =
       this.#options.whyNoRollCall ??
       (periodLengthOf(this.#run) > RARE_WORK ? 'its work is too rare' : undefined);
-    if (why === undefined) this.#record({ step: 'begin', instances: this.#survivors() });
+    if (why === undefined)
+      this.#record({ step: 'begin', instances: this.#instancesThatMustWork() });
     else this.#record({ step: 'skipped', instances: [], why });
   }
 
-  #survivors(): string[] {
+  #instancesThatMustWork(): string[] {
     const { faults, turns } = this.#run;
     const faultsEndedAt = faults.all.at(-1)?.healAt ?? 0;
     return this.#options.contenders.alive.filter((name) => {
@@ -176,7 +177,7 @@ export class RollCall {
       // one is spared.
       const spared = hasRecovered ? this.#idle : [survivor];
       progress(`waiting for ${list(spared)} to work without the others`);
-      if (!(await this.#leaveAlone(spared, longWait))) {
+      if (!(await this.#killOthersAndAwaitAnswer(spared, longWait))) {
         await this.#compareWithFresh(survivor);
         break;
       }
@@ -204,7 +205,7 @@ export class RollCall {
   }
 
   /** @returns whether one of the spared instances has answered within the limit */
-  async #leaveAlone(spared: readonly string[], limit: Millis): Promise<boolean> {
+  async #killOthersAndAwaitAnswer(spared: readonly string[], limit: Millis): Promise<boolean> {
     for (const name of spared) await this.#setGates(name, 'open');
     const others = this.#options.contenders.alive.filter((name) => !spared.includes(name));
     for (const name of others) await this.#kill(name);
@@ -226,7 +227,7 @@ export class RollCall {
     const workOfFresh = await this.#startFresh(freshName);
     await this.#until(() => hasAnswered() || workOfFresh().length > 0, takeoverTime + START_LIMIT);
     if (hasAnswered() || workOfFresh().length === 0) return;
-    if (await this.#leaveAlone([survivor], takeoverTime)) return;
+    if (await this.#killOthersAndAwaitAnswer([survivor], takeoverTime)) return;
 
     await this.#kill(survivor);
     const workOfSuccessor = await this.#startFresh(survivor);
@@ -244,10 +245,10 @@ export class RollCall {
   async #startFresh(name: string): Promise<() => SeenWork[]> {
     const { work } = this.#run.rollCall;
     this.#record({ step: 'fresh', instances: [name] });
-    const earlier = work.length;
+    const earlierWorkCount = work.length;
     await this.#setGates(name, 'open');
     await this.#options.contenders.restart(name);
-    return () => work.slice(earlier).filter(({ instance }) => instance === name);
+    return () => work.slice(earlierWorkCount).filter(({ instance }) => instance === name);
   }
 
   /**

@@ -41,8 +41,8 @@ const longestTrial = ({ lasts, probe }: Trial, ttl: Millis): Millis => {
   // A fault's length may also be a word, such as `moment`. `TRIAL_LIMIT` and `TRIAL_LEASES` leave
   // time for those.
   const faultTime = typeof lasts === 'number' ? lasts : 0;
-  const round = TRIAL_LIMIT + TRIAL_LEASES * ttl + faultTime;
-  return probe ? PROBE_ROUNDS * round : round;
+  const timePerRound = TRIAL_LIMIT + TRIAL_LEASES * ttl + faultTime;
+  return probe ? PROBE_ROUNDS * timePerRound : timePerRound;
 };
 
 /** The wait for the trigger and the proof of the fault may each take the step's limit. */
@@ -73,8 +73,8 @@ export const deadlineOf = (
   workload: Pick<Workload, 'timeLimitOf' | 'program'> = {},
 ): Millis => {
   const limitOf = (step: Step): Millis => {
-    const ownLimit = 'trial' in step ? workload.timeLimitOf?.(step.trial) : undefined;
-    return ownLimit ?? longestStep(step, ttl);
+    const limitFromWorkload = 'trial' in step ? workload.timeLimitOf?.(step.trial) : undefined;
+    return limitFromWorkload ?? longestStep(step, ttl);
   };
   const timeOfSteps = steps.reduce((sum, step) => sum + limitOf(step), 0);
   const timeToRecover = recovery.within + 2 * ttl;
@@ -94,13 +94,13 @@ export const withDeadline = (
   limit: Millis,
   signal: AbortSignal,
 ): { readonly signal: AbortSignal } & Disposable => {
-  const late = new AbortController();
+  const deadline = new AbortController();
   const timer = setTimeout(
-    () => late.abort(new InfrastructureError(`the run did not end within ${duration(limit)}`)),
+    () => deadline.abort(new InfrastructureError(`the run did not end within ${duration(limit)}`)),
     Math.min(limit, LONGEST_TIMER),
   );
   return {
-    signal: AbortSignal.any([signal, late.signal]),
+    signal: AbortSignal.any([signal, deadline.signal]),
     [Symbol.dispose]: () => clearTimeout(timer),
   };
 };

@@ -72,11 +72,11 @@ export class Companions {
    */
   async finish(): Promise<void> {
     const { watch, signal } = this.#options;
-    const isAnswer = (event: HistoryEvent): boolean =>
+    const isGrantOrRefusal = (event: HistoryEvent): boolean =>
       event.type === 'enter' || (event.type === 'fail' && event.f === 'acquire');
     if (this.#isHolderDead) {
       watch.mark();
-      await unlessLate(watch.next(isAnswer, ANSWER_LIMIT, signal), undefined, signal);
+      await unlessLate(watch.next(isGrantOrRefusal, ANSWER_LIMIT, signal), undefined, signal);
     }
     await this.#dismiss();
   }
@@ -94,17 +94,17 @@ export class Companions {
     // The holder may have left during that wait.
     if (this.#holder === holder) await this.#acquireGates.let(this.#names);
     // Nobody is awaited once the holder has left or died.
-    const outside = (): string[] =>
+    const awaitedCompanions = (): string[] =>
       this.#holder === holder && !this.#isHolderDead
         ? this.#names.filter((name) => !this.#isInside(name))
         : [];
-    const isFilled = (): boolean => outside().length === 0;
+    const isFilled = (): boolean => awaitedCompanions().length === 0;
     if (!isFilled()) await unlessLate(watch.next(isFilled, FILL_LIMIT, signal), undefined, signal);
     if (!isFilled()) {
       log.milestone(
         step,
         'missed',
-        `${list(outside())} got no permit beside ${holder}, so the semaphore was not full. Check --permits`,
+        `${list(awaitedCompanions())} got no permit beside ${holder}, so the semaphore was not full. Check --permits`,
       );
     }
   }

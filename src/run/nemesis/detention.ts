@@ -52,7 +52,7 @@ export class Detention {
    * Contenders that already held the lock when `prepare` was called for a step that waits for an
    * `enter`. Their present hold cannot trigger the step, so their exit gates close only after it.
    */
-  #previousHolders: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
+  #gatesToCloseAfterExit: { readonly names: Set<string>; readonly atMost: Millis } | undefined;
   #released: Promise<void> = Promise.resolve();
 
   constructor(options: DetentionOptions, workload: ContenderSettings) {
@@ -64,13 +64,13 @@ export class Detention {
   /** Call with every event. */
   see(event: HistoryEvent): void {
     this.#holdObserver.see(event, this.#options.watch.run.turns);
-    if (event.type === 'exit') this.#exited(event.writer);
+    if (event.type === 'exit') this.#closeGateAfterExit(event.writer);
   }
 
-  #exited(contender: string): void {
-    if (!this.#previousHolders?.names.delete(contender)) return;
+  #closeGateAfterExit(contender: string): void {
+    if (!this.#gatesToCloseAfterExit?.names.delete(contender)) return;
     // Closing fails if the contender has died, and then it needs no gate.
-    this.#close([contender], this.#previousHolders.atMost).catch(() => {});
+    this.#close([contender], this.#gatesToCloseAfterExit.atMost).catch(() => {});
   }
 
   /** Closes the exit gates of all contenders that can trigger the step. */
@@ -82,7 +82,7 @@ export class Detention {
       when.type === 'enter'
         ? candidates.filter((name) => this.#options.watch.run.turns.isInside(name))
         : [];
-    this.#previousHolders = { names: new Set(holders), atMost: detain.atMost };
+    this.#gatesToCloseAfterExit = { names: new Set(holders), atMost: detain.atMost };
     await this.#close(
       candidates.filter((name) => !holders.includes(name)),
       detain.atMost,
@@ -104,7 +104,7 @@ export class Detention {
   }
 
   stopClosingGates(): void {
-    this.#previousHolders = undefined;
+    this.#gatesToCloseAfterExit = undefined;
   }
 
   /**

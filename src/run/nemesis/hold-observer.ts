@@ -57,12 +57,14 @@ export class HoldObserver {
    * The lock is a semaphore or a read-write lock, so others may rightly be inside beside a holder.
    * Their grants and exits then test nothing, unless the lock had no room for them.
    */
-  readonly #allowsCompany: boolean;
+  readonly #allowsSeveralHolders: boolean;
 
   constructor(settings: ContenderSettings) {
     this.#settings = settings;
     this.#contract = settings.contract ?? MUTEX;
-    this.#allowsCompany = Boolean(settings.contract?.permits ?? settings.contract?.readWrite);
+    this.#allowsSeveralHolders = Boolean(
+      settings.contract?.permits ?? settings.contract?.readWrite,
+    );
   }
 
   /**
@@ -77,7 +79,7 @@ export class HoldObserver {
       case 'exit':
         this.#end(event.writer, 'left');
         for (const hold of this.#openHolds(event.writer)) {
-          if (!this.#allowsCompany || hold.overlapped.has(event.writer)) {
+          if (!this.#allowsSeveralHolders || hold.overlapped.has(event.writer)) {
             hold.exits.add(event.writer);
           }
         }
@@ -169,7 +171,7 @@ export class HoldObserver {
     const wasSentBeforeFault = this.#askedSinceFault?.has(writer) === false;
     if (wasSentBeforeFault) return;
     // A lock that admits several holders is tested only by a refusal while it is full.
-    if (this.#allowsCompany && (type === 'ok' || !turns.isFull(this.#contract))) return;
+    if (this.#allowsSeveralHolders && (type === 'ok' || !turns.isFull(this.#contract))) return;
     // An acquire that only timed out does not count. An empty list means that the lock does not
     // report its servers' answers, and then one is assumed.
     const wasAnswered =
@@ -197,11 +199,15 @@ export class HoldObserver {
   isOver(holder: string, until: DetainedUntil): boolean {
     const hold = this.#holdOf(holder);
     if (hold === undefined) return false;
-    return hold.end !== undefined || includesAwaited(hold.exits, until) || this.#allOthersFinished;
+    return (
+      hold.end !== undefined ||
+      includesAwaited(hold.exits, until) ||
+      this.#areAllOthersOutOfAttempts
+    );
   }
 
   /** The companions and the holder (the 1) are not counted. */
-  get #allOthersFinished(): boolean {
+  get #areAllOthersOutOfAttempts(): boolean {
     return (
       this.#outOfAttempts.size ===
       askerNames(this.#settings).length - (this.#settings.companions?.length ?? 0) - 1
@@ -221,7 +227,8 @@ export class HoldObserver {
   whyUntested(holder: string, until: DetainedUntil): string | undefined {
     const hold = this.#holdOf(holder);
     // If all others have used up their attempts, the checks judge what those showed.
-    if (hold === undefined || hold.end === 'left' || this.#allOthersFinished) return undefined;
+    if (hold === undefined || hold.end === 'left' || this.#areAllOthersOutOfAttempts)
+      return undefined;
     const wasChallenged = [hold.overlapped, hold.exits, hold.answered].some((names) =>
       includesAwaited(names, until),
     );

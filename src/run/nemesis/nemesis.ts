@@ -94,7 +94,7 @@ export interface NemesisOptions {
 /** After so many refusals in a row, the lock is taken to refuse all contenders on purpose. */
 const REFUSALS = 3;
 /** How long an interrupted run waits for an injection that is under way. */
-const SETTLE_LIMIT: Millis = 2_000;
+const PENDING_INJECTION_LIMIT: Millis = 2_000;
 
 const PROMOTION_LIMIT: Millis = 30_000;
 
@@ -134,7 +134,7 @@ export class Nemesis {
   #refusals = 0;
   /** Whether an acquire has had to wait since the step was armed, or since the last grant. */
   #hasWaited = false;
-  #enters = 0;
+  #enterCount = 0;
 
   constructor(options: NemesisOptions) {
     this.#options = options;
@@ -228,7 +228,7 @@ export class Nemesis {
       event.type === 'enter' ||
       (this.#options.begin.witness && event.type === 'change' && event.what === 'created')
     ) {
-      this.#enters += 1;
+      this.#enterCount += 1;
     }
     // A death counts, because a program may exit when its lock refuses it.
     if (event.type === 'death' || isRefusal(event)) this.#refusals += 1;
@@ -268,7 +268,7 @@ export class Nemesis {
     const outcome = await this.#awaitTrigger(step, start);
     if (outcome.kind === 'missed') return false;
     const trigger = outcome.event;
-    if (trigger) await this.#takeHolder(step, trigger);
+    if (trigger) await this.#adoptHolder(step, trigger);
     // The next step's event may follow a `let` or a `heal` at once, so that step is armed before
     // the action.
     const armsNextFirst = 'let' in step || 'heal' in step;
@@ -277,15 +277,15 @@ export class Nemesis {
     const detained = step.detain?.until === 'done' ? trigger?.writer : undefined;
     const holderCheck =
       detained === undefined ? undefined : this.#detention.watchHolder?.(step.name, detained);
-    const checkHolderIsInside = holderCheck ?? (() => {});
-    const done = await this.#act(step, step.limit ?? DEFAULT_LIMIT, checkHolderIsInside, trigger);
+    const reportIfHolderLeft = holderCheck ?? (() => {});
+    const canGoOn = await this.#act(step, step.limit ?? DEFAULT_LIMIT, reportIfHolderLeft, trigger);
     if (next && !armsNextFirst) await this.#arm(next);
     if (detained !== undefined) await this.#detention.release(detained);
-    return done;
+    return canGoOn;
   }
 
   /** Makes the writer of the trigger `the holder`, and keeps it inside if the step says so. */
-  async #takeHolder(step: Step, trigger: HistoryEvent): Promise<void> {
+  async #adoptHolder(step: Step, trigger: HistoryEvent): Promise<void> {
     this.#triggeredBy = processOf(trigger.writer);
     this.#heldKey = 'key' in trigger ? trigger.key : undefined;
     if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
@@ -308,11 +308,11 @@ export class Nemesis {
       rulesOutTrigger: (event: HistoryEvent) => this.#losesOnlyAttempt(step, event),
       atGate: this.#acquireGates.waiting,
     };
-    const entersBefore = this.#enters;
+    const entersBefore = this.#enterCount;
     const trigger =
       this.#detention.presentHolder?.(step) ?? (await this.#waitForTrigger(step, context));
     this.#detention.stopClosingGates?.();
-    if (trigger === 'late') return this.#withoutTrigger(step, this.#enters > entersBefore);
+    if (trigger === 'late') return this.#withoutTrigger(step, this.#enterCount > entersBefore);
     if (trigger && this.#losesOnlyAttempt(step, trigger)) {
       log.milestone(
         step.name,
@@ -402,7 +402,7 @@ export class Nemesis {
   async #act(
     step: Step,
     limit: Millis,
-    checkHolderIsInside: () => void,
+    reportIfHolderLeft: () => void,
     trigger: HistoryEvent | undefined,
   ): Promise<boolean> {
     if ('inject' in step) {
@@ -410,17 +410,18 @@ export class Nemesis {
         step,
         checkFault(step.inject),
         limit,
-        checkHolderIsInside,
+        reportIfHolderLeft,
       );
       if (injectedAt === undefined) return false;
-      const lateness = trigger && whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
-      if (lateness) this.#options.log.milestone(step.name, 'missed', lateness);
+      const whyTooLate =
+        trigger && whyLate(step, trigger, injectedAt, this.#options.watch.run.turns);
+      if (whyTooLate) this.#options.log.milestone(step.name, 'missed', whyTooLate);
       if (step.for !== undefined) {
         this.#selfHealing.push(this.#healLater(step.name, step.for, injectedAt));
       }
       return true;
     }
-    checkHolderIsInside();
+    reportIfHolderLeft();
     if ('heal' in step) return this.#heal(step);
     if ('trial' in step) return this.#trials?.run(step.name, step.trial) ?? false;
     if ('await' in step) return this.#promotions.waitFor(step.name, step.await, limit);
@@ -467,10 +468,10 @@ export class Nemesis {
 
   /** @returns when the fault was injected; undefined if it was not, or could not be proved */
   async #inject(
-    { name: step, for: meantFor }: Pick<InjectStep, 'name' | 'for'>,
+    { name: step, for: plannedDuration }: Pick<InjectStep, 'name' | 'for'>,
     aimableFault: AimableFault,
     limit: Millis,
-    checkHolderIsInside: () => void,
+    reportIfHolderLeft: () => void,
   ): Promise<Nanos | undefined> {
     const { log, injectedFaults, signal, progress, clock, story } = this.#options;
     const fault = await this.#aim(step, aimableFault);
@@ -479,24 +480,25 @@ export class Nemesis {
     injectedFaults.push(injected);
     log.injection(
       injected,
-      meantFor === undefined ? undefined : inMillis(meantFor, story.workload.ttl),
+      plannedDuration === undefined ? undefined : inMillis(plannedDuration, story.workload.ttl),
     );
     progress(fault.words);
     // A fault on servers tests the lock from its first moment. A fault on the holder does so only
     // once it has taken effect.
     const hitsHolder = this.#triggeredBy !== undefined && fault.targets.includes(this.#triggeredBy);
-    if (!hitsHolder) checkHolderIsInside();
+    if (!hitsHolder) reportIfHolderLeft();
     const injecting = fault.inject();
     await within(limit, `injecting ${fault.words}`, injecting, signal).catch(
       async (error: unknown) => {
         // A healing that overtook its injection would leave the fault in place, and wait for its
         // proof in vain.
-        if (signal.aborted) await within(SETTLE_LIMIT, fault.words, injecting).catch(() => {});
+        if (signal.aborted)
+          await within(PENDING_INJECTION_LIMIT, fault.words, injecting).catch(() => {});
         throw error;
       },
     );
     const injectedAt = clock.now();
-    if (hitsHolder) checkHolderIsInside();
+    if (hitsHolder) reportIfHolderLeft();
     const proof = await within(limit, `proving ${fault.words}`, fault.prove(), signal).catch(
       (error: unknown): Proof => {
         signal.throwIfAborted();
@@ -535,8 +537,8 @@ export class Nemesis {
    */
   #healLater(step: string, after: Millis | 'ttl', injectedAt: Nanos): Promise<boolean> {
     const { injectedFaults, signal, story, clock } = this.#options;
-    const left = inMillis(after, story.workload.ttl) - nanosToMillis(clock.now() - injectedAt);
-    return pause(Math.max(0, left), signal).then(
+    const timeLeft = inMillis(after, story.workload.ttl) - nanosToMillis(clock.now() - injectedAt);
+    return pause(Math.max(0, timeLeft), signal).then(
       () => injectedFaults.heal([step]),
       () => true,
     );

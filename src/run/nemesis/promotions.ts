@@ -44,7 +44,7 @@ export class Promotions {
   async waitFor(step: string, what: 'promotion' | 'demotion', limit: Millis): Promise<boolean> {
     const { log, signal, progress } = this.#options;
     progress(`waiting for ${what}`);
-    const poll = what === 'promotion' ? this.#pollForNewPrimary() : this.#pollForDemotedPrimary();
+    const poll = what === 'promotion' ? this.#newPrimaryPoller() : this.#demotedPrimaryPoller();
     const node = await unlessLate(
       until(limit, what, poll, signal, SUCCESSION_INTERVAL),
       undefined,
@@ -71,14 +71,14 @@ export class Promotions {
     return this.#options.cluster.succession;
   }
 
-  #pollForNewPrimary(): () => Promise<string | undefined> {
+  #newPrimaryPoller(): () => Promise<string | undefined> {
     return async () => {
       const primary = await this.#succession?.primary();
       return primary === this.#primary ? undefined : primary;
     };
   }
 
-  #pollForDemotedPrimary(): () => Promise<string | undefined> {
+  #demotedPrimaryPoller(): () => Promise<string | undefined> {
     const former = this.#formerPrimary ?? '';
     return async () => ((await this.#succession?.follows(former)) ? former : undefined);
   }

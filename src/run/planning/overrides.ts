@@ -70,10 +70,10 @@ export const lockOptionsOf = (
 
 /** @throws UsageError if the story cannot run with this number of contenders */
 export const withContenders = (story: Story, contenders = story.workload.contenders): Story => {
-  const usualCount = `The scenario has ${story.workload.contenders}.`;
+  const usualCountHint = `The scenario has ${story.workload.contenders}.`;
   if (!Number.isInteger(contenders) || contenders < 1) {
     throw new UsageError(`--contenders ${contenders}: too few instances`, {
-      hint: `Give 1 or more. ${usualCount}`,
+      hint: `Give 1 or more. ${usualCountHint}`,
     });
   }
   const changed = { ...story, workload: { ...story.workload, contenders } };
@@ -81,7 +81,7 @@ export const withContenders = (story: Story, contenders = story.workload.contend
   const [unknown] = unknownReferences(changed);
   if (unknown) {
     throw new UsageError(`--contenders ${contenders}: ${unknown.message}`, {
-      hint: usualCount,
+      hint: usualCountHint,
     });
   }
   return changed;
@@ -98,14 +98,14 @@ export const checkLease = (
   lockOptions: LockOptions,
 ): void => {
   // A lock such as Redlock subtracts an allowance for clock drift, which the lease must exceed.
-  const least = lock.leastTtl?.(lockOptions) ?? 0;
-  if (!Number.isInteger(ttl) || ttl <= least) {
+  const driftAllowance = lock.leastTtl?.(lockOptions) ?? 0;
+  if (!Number.isInteger(ttl) || ttl <= driftAllowance) {
     const why =
       ttl > 0
         ? `not longer than the drift that ${lock.name} allows for, so it could never be granted`
         : 'not a lease in milliseconds';
     throw new UsageError(`--ttl ${ttl}: ${why}`, {
-      hint: `Give whole milliseconds above ${Math.max(1, Math.ceil(least))}; the scenario has ${usualTtl}.`,
+      hint: `Give whole milliseconds above ${Math.max(1, Math.ceil(driftAllowance))}; the scenario has ${usualTtl}.`,
     });
   }
   if (lock.wholeSeconds && ttl % 1_000 !== 0) {

@@ -92,7 +92,7 @@ export class Link {
    * reused. To delete it, Toxiproxy would wait five seconds for each piece of data whose receiver
    * has left, and answer no request about the link meanwhile.
    */
-  readonly #placed = new Map<string, ToxiproxyToxic<unknown>>();
+  readonly #inToxiproxy = new Map<string, ToxiproxyToxic<unknown>>();
   readonly #outage: Outage;
   readonly #switchListeners: ((state: LinkState) => Promise<void>)[] = [];
   #isEnabled = true;
@@ -123,17 +123,17 @@ export class Link {
    */
   async add(toxic: Toxic): Promise<string> {
     if (isOutageToxic(toxic)) {
-      const name = this.#freeName(toxic.name);
+      const name = this.#unusedName(toxic.name);
       this.#wanted.set(name, toxic);
       await this.#updateOutage();
       return name;
     }
     const { type, direction: stream, attributes } = toxic;
     // Reuse a latency that an earlier fault has left at 0 ms (see `#inToxiproxy`).
-    const idle = [...this.#placed.values()].find(
+    const idle = [...this.#inToxiproxy.values()].find(
       (placed) => this.#isIdle(placed) && placed.type === type && placed.stream === stream,
     );
-    const name = idle?.name ?? this.#freeName(toxic.name);
+    const name = idle?.name ?? this.#unusedName(toxic.name);
     this.#wanted.set(name, toxic);
     // A toxicity of 1 applies the toxic to all connections.
     const body = { name, type, stream, toxicity: 1, attributes };
@@ -151,7 +151,7 @@ export class Link {
       `adding ${body.type} to ${this.name}`,
       this.#toxiproxyLink.addToxic(body),
     );
-    this.#placed.set(body.name, placed);
+    this.#inToxiproxy.set(body.name, placed);
     return placed;
   }
 
@@ -165,9 +165,9 @@ export class Link {
     return placed;
   }
 
-  #freeName(preferred: string): string {
+  #unusedName(preferred: string): string {
     let name = preferred;
-    for (let number = 2; this.#wanted.has(name) || this.#placed.has(name); number += 1) {
+    for (let number = 2; this.#wanted.has(name) || this.#inToxiproxy.has(name); number += 1) {
       name = `${preferred}-${number}`;
     }
     return name;
@@ -175,7 +175,7 @@ export class Link {
 
   /** Whether a toxic exists in Toxiproxy although no fault wants it: a latency of 0 ms. */
   #isIdle({ name }: Pick<ListedToxic, 'name'>): boolean {
-    return this.#placed.has(name) && !this.#wanted.has(name);
+    return this.#inToxiproxy.has(name) && !this.#wanted.has(name);
   }
 
   /** Applies all wanted outages. A direction is down as long as at least one fault requires it. */
@@ -209,7 +209,7 @@ export class Link {
       });
       return;
     }
-    const placed = this.#placed.get(name);
+    const placed = this.#inToxiproxy.get(name);
     if (placed) await this.#deactivate(placed);
     this.#wanted.delete(name);
   }
@@ -231,7 +231,7 @@ export class Link {
       // process removed it.
       if ((await this.toxics()).includes(name)) throw cause;
     }
-    this.#placed.delete(name);
+    this.#inToxiproxy.delete(name);
   }
 
   /** The names of the toxics that are in effect, as Toxiproxy reports them. */
@@ -269,17 +269,17 @@ export class Link {
 
   /** Closes all connections, and refuses new ones. */
   disable(): Promise<void> {
-    return this.#setEnabled('closing', false);
+    return this.#updateEnabledAndUpstream('closing', false);
   }
 
   enable(): Promise<void> {
-    return this.#setEnabled('opening', true);
+    return this.#updateEnabledAndUpstream('opening', true);
   }
 
   /** Points the link to another server address. That closes its connections. */
   leadTo({ host, port }: Address): Promise<void> {
     this.#upstream = `${host}:${port}`;
-    return this.#setEnabled('redirecting', true);
+    return this.#updateEnabledAndUpstream('redirecting', true);
   }
 
   /** `listener` is awaited before the link goes down or closes, and after it has come back. */
@@ -296,7 +296,7 @@ export class Link {
     await Promise.all(this.#switchListeners.map((listener) => listener(this.#wantedState)));
   }
 
-  async #setEnabled(action: string, enabled: boolean): Promise<void> {
+  async #updateEnabledAndUpstream(action: string, enabled: boolean): Promise<void> {
     this.#isEnabled = enabled;
     if (!enabled) await this.#notifyListeners();
     const { listen } = this.#toxiproxyLink;

@@ -56,7 +56,7 @@ export class ChildProgram implements AsyncDisposable {
       output = `${output}${chunk}`.slice(-KEPT_OUTPUT_CHARACTERS);
     });
     this.#child.on('message', (message: FromChild) =>
-      'say' in message ? say(message.say) : this.#settle(message),
+      'say' in message ? say(message.say) : this.#onReply(message),
     );
     this.#ended = new Promise((resolve) => {
       const end = (why: string): void => {
@@ -98,7 +98,7 @@ export class ChildProgram implements AsyncDisposable {
     });
   }
 
-  #settle(reply: Exclude<FromChild, { readonly say: string }>): void {
+  #onReply(reply: Exclude<FromChild, { readonly say: string }>): void {
     const pending = this.#pending.get(reply.id);
     this.#pending.delete(reply.id);
     if (this.#pending.size === 0) this.#keepAlive(false);

@@ -17,7 +17,7 @@ import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
 import { membersOf } from './group-members.ts';
 
 const LISTENING_STATE = '0A';
-const STANDARD_STREAMS = 3;
+const STANDARD_STREAM_COUNT = 3;
 
 /**
  * Decodes an address of /proc/net/tcp: `0100007F:1F90` is `127.0.0.1:8080`. Of an IPv6 address,
@@ -46,7 +46,7 @@ export const orEmpty = <T>(read: () => readonly T[]): readonly T[] => {
  */
 const socketsOf = (pid: number): readonly string[] =>
   orEmpty(() => readdirSync(`/proc/${pid}/fd`))
-    .filter((fd) => Number(fd) >= STANDARD_STREAMS)
+    .filter((fd) => Number(fd) >= STANDARD_STREAM_COUNT)
     .flatMap((fd) =>
       orEmpty(
         () => /^socket:\[(\d+)\]$/.exec(readlinkSync(`/proc/${pid}/fd/${fd}`))?.slice(1) ?? [],
@@ -83,7 +83,7 @@ let peerless = { sockets: new Set<string>(), until: 0 };
  * Brings `peers` up to date for these sockets. The kernel takes 5 ms or more for each table, and a
  * socket never changes its peer, so a table is read again only for an unknown socket.
  */
-const findPeers = (sockets: readonly string[]): void => {
+const refreshPeers = (sockets: readonly string[]): void => {
   const isKnown = (socket: string) => peerOf(socket) ?? peerless.sockets.has(socket);
   if (now() < peerless.until && sockets.every(isKnown)) return;
   for (const table of TABLES) {
@@ -128,7 +128,7 @@ export const connectionsFromProc = (leaders: readonly number[]): GroupConnection
   for (const [pid, { group }] of membersOf(leaders)) {
     if (pid !== group) sockets.get(group)?.push(...socketsOf(pid));
   }
-  findPeers([...sockets.values()].flat());
+  refreshPeers([...sockets.values()].flat());
   return new Map(
     [...sockets].map(([leader, groupSockets]) => [
       leader,

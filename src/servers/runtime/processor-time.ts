@@ -69,9 +69,9 @@ const timeIn = (schedstat: string): ThreadTime => {
 class ProcessMeter implements Disposable {
   readonly #pid: number;
   /** The descriptor of the process's `stat` file, which has its state and its number of threads. */
-  #stat: number | undefined;
+  #statFile: number | undefined;
   /** The descriptor of each thread's `schedstat` file, by thread id. */
-  readonly #threads = new Map<number, number>();
+  readonly #schedstatFiles = new Map<number, number>();
 
   constructor(pid: number) {
     this.#pid = pid;
@@ -84,13 +84,13 @@ class ProcessMeter implements Disposable {
    */
   measure(times: Map<number, ThreadTime>): string {
     try {
-      this.#stat ??= openSync(`/proc/${this.#pid}/stat`, 'r');
-      const stat = reread(this.#stat);
-      for (const thread of this.#threads.keys()) this.#measureThread(thread, times);
+      this.#statFile ??= openSync(`/proc/${this.#pid}/stat`, 'r');
+      const stat = reread(this.#statFile);
+      for (const thread of this.#schedstatFiles.keys()) this.#measureThread(thread, times);
       // Threads are listed only if their number shows that there are new ones.
-      if (this.#threads.size !== threadCountIn(stat)) {
+      if (this.#schedstatFiles.size !== threadCountIn(stat)) {
         for (const thread of threadsOf(this.#pid)) {
-          if (!this.#threads.has(thread)) this.#measureThread(thread, times);
+          if (!this.#schedstatFiles.has(thread)) this.#measureThread(thread, times);
         }
       }
       return stateIn(stat);
@@ -100,19 +100,19 @@ class ProcessMeter implements Disposable {
   }
 
   #measureThread(thread: number, times: Map<number, ThreadTime>): void {
-    let descriptor = this.#threads.get(thread);
+    let descriptor = this.#schedstatFiles.get(thread);
     try {
       descriptor ??= openSync(`/proc/${this.#pid}/task/${thread}/schedstat`, 'r');
       times.set(thread, timeIn(reread(descriptor)));
-      this.#threads.set(thread, descriptor);
+      this.#schedstatFiles.set(thread, descriptor);
     } catch {
       if (descriptor !== undefined) closeSync(descriptor);
-      this.#threads.delete(thread);
+      this.#schedstatFiles.delete(thread);
     }
   }
 
   [Symbol.dispose](): void {
-    for (const descriptor of [this.#stat, ...this.#threads.values()]) {
+    for (const descriptor of [this.#statFile, ...this.#schedstatFiles.values()]) {
       if (descriptor !== undefined) closeSync(descriptor);
     }
   }

@@ -124,7 +124,7 @@ export const ownProgram = async (name: string): Promise<Program> => {
  */
 const CONTAINER_MARKS = ['/.dockerenv', '/run/.containerenv'];
 
-let hasUserNamespaces = false;
+let hasVerifiedUserNamespaces = false;
 
 /**
  * Checks that local mode works on this machine.
@@ -141,8 +141,9 @@ export const checkLocalMode = async (): Promise<void> => {
   }
   for (const name of LOCAL_MODE_PROGRAMS) findProgram(name);
   try {
-    if (!hasUserNamespaces) await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
-    hasUserNamespaces = true;
+    if (!hasVerifiedUserNamespaces)
+      await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);
+    hasVerifiedUserNamespaces = true;
   } catch (cause) {
     throw new InfrastructureError(
       'local mode needs user namespaces, and `unshare -rm true` fails here',

@@ -113,7 +113,7 @@ export class Loop {
       await this.#awaitTimer(attempt);
       if (stop.aborted) return;
       const isOptimistic = lock.resource?.compares;
-      const granted = isOptimistic ? await this.#attemptChange() : await this.#attempt();
+      const granted = isOptimistic ? await this.#attemptOptimisticWrite() : await this.#attempt();
       await this.#pause(draw(random, granted ? behaviour.think : behaviour.retry), stop);
     }
   }
@@ -150,7 +150,7 @@ export class Loop {
    * For optimistic locks, which have no critical section: reads, and tries to store a change.
    * @returns whether it was stored
    */
-  async #attemptChange(): Promise<boolean> {
+  async #attemptOptimisticWrite(): Promise<boolean> {
     const { behaviour, key, lock, random, stop } = this.#options;
     const op = this.#invoke('acquire');
     // Here `acquire` locks nothing. Its token is the current version, which the write must still
@@ -255,7 +255,7 @@ export class Loop {
     // The read and the write count towards the hold time, so the wait between them is shorter by
     // that much.
     const writeTime = Math.min(nanosToMillis(readEnded - readStarted), LONGEST_WRITE);
-    await this.#stay(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
+    await this.#waitInside(grant, nanosToMillis(readEnded - grant.since) + writeTime, stay);
     earlyEnd[Symbol.dispose]();
 
     const mayWrite = await hold.mayWrite().finally(whenUnpaused);
@@ -275,7 +275,7 @@ export class Loop {
    * Waits for the rest of the hold time, and then at the exit gate, unless `stay` aborts first.
    * Then it aborts `stay`, which ends the extensions of the lease.
    */
-  async #stay({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
+  async #waitInside({ holder }: GrantedLock, spent: Millis, stay: AbortController): Promise<void> {
     const { gates, behaviour, random } = this.#options;
     const holdTime = draw(random, this.#isRecovering ? behaviour.recoveryHold : behaviour.hold);
     await this.#pause(Math.max(0, holdTime - spent), stay.signal);

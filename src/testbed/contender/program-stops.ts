@@ -18,7 +18,7 @@ import {
 
 /** The time between two measurements. */
 export const LOOK_EVERY: Millis = 100;
-const SHORTEST_STOP: Nanos = millisToNanos(50);
+const SHORTEST_RECORDED_STOP: Nanos = millisToNanos(50);
 /** The program's processes are listed anew once in this many measurements. */
 const SEARCH_EVERY = 10;
 /**
@@ -107,7 +107,7 @@ export class ProgramStops implements Disposable {
   #recordStop(): void {
     const stop = this.#openStop;
     this.#openStop = undefined;
-    if (stop && stop.to - stop.from > SHORTEST_STOP) {
+    if (stop && stop.to - stop.from > SHORTEST_RECORDED_STOP) {
       this.#options.record({ ...stop, cpu: this.#ranBetween(stop.from, stop.to) });
     }
   }
@@ -145,13 +145,13 @@ const measurerOf = (
   leader: ProgramStopsOptions['leader'],
 ): (() => ProgramTime) => {
   let pids: number[] = [];
-  let looks = 0;
+  let measurementCount = 0;
   return () => {
     const pid = leader();
-    if (looks % SEARCH_EVERY === 0 || pids.length === 0) {
+    if (measurementCount % SEARCH_EVERY === 0 || pids.length === 0) {
       pids = pid === undefined ? [] : descendantsOf(pid);
     }
-    looks += 1;
+    measurementCount += 1;
     return meter.measure(pids);
   };
 };

@@ -99,7 +99,7 @@ export const slowDownRestarts = async (
 const hasOwnWork = ({ traits }: CustomLockAssignment): boolean =>
   traits !== undefined && (traits.service?.hasOwnWork ?? true);
 
-const isNormalExit = (
+const shouldRerun = (
   { code }: EndedError,
   isFirstExit: boolean,
   { name, incarnation, workload }: Assignment,
@@ -127,7 +127,7 @@ const runRepeatedly = async (
       await runUntilExit(assignment, customLock, context);
     } catch (error) {
       if (!(error instanceof EndedError)) throw error;
-      if (!isNormalExit(error, reruns === 0, assignment, customLock)) throw error;
+      if (!shouldRerun(error, reruns === 0, assignment, customLock)) throw error;
       recordRerun(error.code);
       const rerunPause = worksOnce && reruns >= QUICK_RERUNS ? SLOW_RERUN_PAUSE : RERUN_PAUSE;
       await pause(rerunPause, stop).catch(() => {});

@@ -75,7 +75,7 @@ const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): st
 export class DatabaseGuard implements Disposable {
   readonly #options: DatabaseGuardOptions;
   readonly #folder: string;
-  readonly #sqlServer: OwnSqlServer | undefined;
+  readonly #ownSqlServer: OwnSqlServer | undefined;
   readonly #allowed: readonly DatabaseAddress[];
   /**
    * The databases that the user has named, by an SQL URL or with `--allow-database`. They are a
@@ -84,7 +84,7 @@ export class DatabaseGuard implements Disposable {
    */
   readonly #declaredDatabases: readonly DatabaseAddress[];
   readonly #usedDatabases = new Set<string>();
-  readonly #own: DatabaseAddress[] = [];
+  readonly #runAddresses: DatabaseAddress[] = [];
   /** This and `#server` are undefined if no guard runs. */
   #guardCommand: InstanceAssignment['databaseGuard'];
   #server: GuardServer | undefined;
@@ -93,7 +93,7 @@ export class DatabaseGuard implements Disposable {
   private constructor(options: DatabaseGuardOptions) {
     const { program, plan, project } = options;
     this.#options = options;
-    this.#sqlServer = ownSqlServerOf(program, plan);
+    this.#ownSqlServer = ownSqlServerOf(program, plan);
     const variables = variablesOf(program);
     const { files } = templatesOf(variables, false);
     const texts = [
@@ -106,7 +106,7 @@ export class DatabaseGuard implements Disposable {
       ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
     ];
     this.#allowed = [
-      ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#sqlServer) }),
+      ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#ownSqlServer) }),
       ...this.#declaredDatabases,
     ];
     this.#folder = makeTempFolder(project);
@@ -140,7 +140,7 @@ export class DatabaseGuard implements Disposable {
         commands,
         runsProject: !runsInContainers(program.source),
         allowed: this.#allowed,
-        hasSqlServer: Boolean(this.#sqlServer),
+        hasSqlServer: Boolean(this.#ownSqlServer),
         advice: this.advice,
       });
     }
@@ -154,12 +154,12 @@ export class DatabaseGuard implements Disposable {
     });
     // SQLite files are guarded only if the test has an SQL server. Without one, a SQLite file is
     // how the application keeps its data.
-    const options = this.#sqlServer ? ['--sqlite'] : [];
+    const options = this.#ownSqlServer ? ['--sqlite'] : [];
     this.#guardCommand = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
   }
 
   async #isAllowed(destination: Destination): Promise<boolean> {
-    if (await anyLeadsTo(this.#own, destination)) return true;
+    if (await anyLeadsTo(this.#runAddresses, destination)) return true;
     if (await anyLeadsTo(this.#declaredDatabases, destination))
       this.#usedDatabases.add(addressInWords(destination));
     return await anyLeadsTo(this.#allowed, destination);
@@ -176,7 +176,7 @@ export class DatabaseGuard implements Disposable {
 
   /** A hint that tells the user how to point the application at the test's database. */
   get advice(): string {
-    return adviceFor(this.#sqlServer);
+    return adviceFor(this.#ownSqlServer);
   }
 
   /** Whether the user has said that the application uses another database. */
@@ -222,7 +222,7 @@ export class DatabaseGuard implements Disposable {
       .filter((address) => 'host' in address && !isLocalhost(address.host));
     const { data } = cluster.serversFor('');
     const links = cluster.links.map(({ address }) => address);
-    this.#own.push(
+    this.#runAddresses.push(
       ...cluster.addresses.values(),
       ...links,
       ...ofContainers,
@@ -236,7 +236,7 @@ export class DatabaseGuard implements Disposable {
    */
   addInstance({ values }: InstanceAssignment, { nodes, data }: LockServers): void {
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
-    this.#own.push(
+    this.#runAddresses.push(
       ...nodes.map(({ address }) => address),
       ...(data ? [data] : []),
       ...ports.map(([, port]) => ({ host: 'localhost', port: Number(port) })),

@@ -11,7 +11,7 @@ const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
 ];
 
 /** The scheme, the hosts behind any credentials, and the rest. */
-const URL = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
+const URL_PARTS = /\b([a-z][\w+]*):\/\/(?:[^\s/"'`]*@)?([^\s/?;"'`]*)([^\s"'`]*)/gi;
 const HOST_AND_PORT = /^(?:\[([\da-f:]+)\]|([\w.%-]*))(?::(\d+))?$/i;
 
 /** The usual port of the product that a word names, such as the scheme `mysql+pymysql`. */
@@ -38,7 +38,7 @@ export const hostAddressIn = (text: string, usualPort?: number): DatabaseAddress
 
 /** A URL with a placeholder or a variable for its host or its port is left out. */
 export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
-  [...text.matchAll(URL)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
+  [...text.matchAll(URL_PARTS)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
     const usualPort = usualPortOf(scheme);
     // A bare scheme is no address, as in `replace('postgres://', 'postgresql://')`.
     if (usualPort === undefined || `${hosts}${rest}` === '') return [];

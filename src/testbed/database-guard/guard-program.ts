@@ -17,7 +17,7 @@ import { OWN_ARCHITECTURE } from '../../servers/runtime/preload.ts';
 export class UnguardableError extends BypassError {}
 
 /** Resolves to the reason why no guard can be used, as a clause. */
-let obstacle: Promise<string | undefined> | undefined;
+let reasonForNoGuard: Promise<string | undefined> | undefined;
 
 /**
  * The path of the guard's executable. Some package managers drop the permission to execute a file,
@@ -50,8 +50,8 @@ const findObstacle = async (folder: string): Promise<string | undefined> => {
 
 /** Undefined if the guard works here. All runs of this process share one check. */
 export const whyNoGuard = (folder: string): Promise<string | undefined> => {
-  obstacle ??= findObstacle(folder);
-  return obstacle;
+  reasonForNoGuard ??= findObstacle(folder);
+  return reasonForNoGuard;
 };
 
 /**
@@ -79,7 +79,7 @@ export const withGuardFallback = async <T>(command: () => Promise<T>): Promise<T
     return await command().catch(throwCause);
   } catch (error) {
     if (!(error instanceof UnguardableError)) throw error;
-    obstacle = Promise.resolve(error.message);
+    reasonForNoGuard = Promise.resolve(error.message);
     return await command().catch(throwCause);
   }
 };

@@ -96,7 +96,7 @@ export class GuardServer implements Disposable {
   readonly #owners = new Map<string, ReturnType<typeof ownerOf>>();
   /** The real destination for each address to which a process has been redirected. */
   readonly #redirects = new Map<string, string>();
-  #lastConnection = 0;
+  #connectionCount = 0;
 
   private constructor(options: GuardServerOptions) {
     this.#options = options;
@@ -213,10 +213,10 @@ export class GuardServer implements Disposable {
   async #watch(destination: Destination, { id, data }: Message, guard: Guard): Promise<Answer> {
     const { folder, project, onTrespass } = this.#options;
     let redirect = '';
-    this.#lastConnection += 1;
+    this.#connectionCount += 1;
     const connection = new WatchedConnection({
       destination,
-      socketPath: join(folder, String(this.#lastConnection)),
+      socketPath: join(folder, String(this.#connectionCount)),
       // A server of the test may have begun to listen since the first look.
       mayLogIn: () => ownerOf(destination, project) === 'test',
       onStopped: (product) => onTrespass({ by: guard.name, product, destination }),

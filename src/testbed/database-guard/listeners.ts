@@ -16,11 +16,11 @@ import { type Destination, ipAddressIn, realPathOf } from './database-address.ts
 const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 /** Captures the inode and the path of a listening socket (flags 00010000) in /proc/net/unix. */
 const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
-const EVERY_ADDRESS = ['0.0.0.0', '::'];
+const WILDCARD_ADDRESSES = ['0.0.0.0', '::'];
 
 const isOfThisMachine = (host: string): boolean =>
   host.startsWith('127.') ||
-  EVERY_ADDRESS.includes(host) ||
+  WILDCARD_ADDRESSES.includes(host) ||
   Object.values(networkInterfaces()).some((addresses) =>
     addresses?.some(({ address }) => address === host),
   );
@@ -36,7 +36,7 @@ const listenersAt = (destination: Destination): string[] => {
     );
   }
   if (!isOfThisMachine(destination.host)) return [];
-  const accepted = [...EVERY_ADDRESS, destination.host];
+  const accepted = [...WILDCARD_ADDRESSES, destination.host];
   // The tables are in hexadecimal, and each four bytes of an address are in reverse order.
   return ['tcp', 'tcp6']
     .flatMap((table) => linesOf(table, TCP_LISTENER))

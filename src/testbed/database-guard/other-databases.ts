@@ -30,7 +30,7 @@ import {
 import { databasesInSettings } from './settings-patterns.ts';
 
 /** The file with the databases that the user has confirmed as unused, one address on each line. */
-const ANSWERS = join(RUNS, 'unused-databases.txt');
+const UNUSED_DATABASES_FILE = join(RUNS, 'unused-databases.txt');
 const CONNECT_LIMIT: Millis = 2_000;
 
 export interface OtherDatabasesOptions {
@@ -76,8 +76,10 @@ const isAtRisk = async (
   return (await Promise.all(risks)).includes(true);
 };
 
-const earlierAnswers = (): string[] =>
-  existsSync(ANSWERS) ? readFileSync(ANSWERS, 'utf8').split(/\r?\n/) : [];
+const databasesConfirmedUnused = (): string[] =>
+  existsSync(UNUSED_DATABASES_FILE)
+    ? readFileSync(UNUSED_DATABASES_FILE, 'utf8').split(/\r?\n/)
+    : [];
 
 export class OtherDatabases {
   readonly #options: OtherDatabasesOptions;
@@ -105,7 +107,7 @@ export class OtherDatabases {
   }
 
   async #databasesAtRisk(start: UnguardedStart): Promise<ProjectDatabase[]> {
-    const answered = earlierAnswers();
+    const answered = databasesConfirmedUnused();
     const named = [
       ...(start.runsProject ? projectDatabases() : []),
       ...start.commands
@@ -131,7 +133,7 @@ export class OtherDatabases {
     const addresses = found.map(({ address }) => addressInWords(address));
     const warning = `your project names ${list(found.map(projectDatabaseInWords))}, and ${cannotStop}`;
     const agreed = await ask?.(
-      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? If you answer yes, the test notes that in ${ANSWERS}, and does not ask again.`,
+      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? If you answer yes, the test notes that in ${UNUSED_DATABASES_FILE}, and does not ask again.`,
     );
     if (!agreed) {
       const options = shellWords(addresses.flatMap((address) => ['--allow-database', address]));
@@ -139,7 +141,7 @@ export class OtherDatabases {
         hint: `${start.advice} If you have checked that, or if the test may change that database, add ${options}.`,
       });
     }
-    mkdirSync(dirname(ANSWERS), { recursive: true });
-    appendFileSync(ANSWERS, `${addresses.join('\n')}\n`);
+    mkdirSync(dirname(UNUSED_DATABASES_FILE), { recursive: true });
+    appendFileSync(UNUSED_DATABASES_FILE, `${addresses.join('\n')}\n`);
   }
 }

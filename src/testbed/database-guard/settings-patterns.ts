@@ -11,10 +11,10 @@ import { addressAt, databaseUrlsIn, usualPortOf } from './database-urls.ts';
 const ENGINE =
   /(?:adapter|engine|client|dialect|type|driver|db_connection)["']?\s*(?:=>|[:=]).*?\b(postgres(?:ql)?|postgis|pgsql|pg|mysql2?|mariadb|trilogy|mssql)(?:_psycopg2)?\b/i;
 /** The settings of one database stand within this many lines of its engine. */
-const BLOCK_REACH = 14;
+const MAX_BLOCK_LINES = 14;
 const LONGEST_LINE = 2_000;
 /** The host and the port stand within this many characters of the database's name. */
-const ARGUMENT_REACH = 300;
+const MAX_ARGUMENT_DISTANCE = 300;
 /**
  * As in `sudo -u postgres psql`. sudo drops the variables that lead to the test's server, so the
  * client reaches the usual port on localhost.
@@ -88,7 +88,7 @@ const inBlocks = (text: string): DatabaseAddress[] => {
     return port === undefined ? [] : [{ at, port }];
   });
   return engines.flatMap(({ at, port }, index) => {
-    const end = Math.min(at + BLOCK_REACH, engines[index + 1]?.at ?? lines.length);
+    const end = Math.min(at + MAX_BLOCK_LINES, engines[index + 1]?.at ?? lines.length);
     const block = lines.slice(at, end);
     const host = valueIn(block, '(?:db_)?(?:host|socket)');
     if (host === undefined && !valueIn(block, '(?:db_)?(?:database|name)')) return [];
@@ -124,10 +124,10 @@ const ARGUMENT_SEPARATOR = /\n|[(,](?=\s*["']?\w+["']?\s*[:=])/;
 const inArguments = (text: string): DatabaseAddress[] =>
   [...text.matchAll(DATABASE_KEY)].flatMap(({ index }) => {
     const before = text
-      .slice(Math.max(0, index - ARGUMENT_REACH), index)
+      .slice(Math.max(0, index - MAX_ARGUMENT_DISTANCE), index)
       .split(ARGUMENTS_START)
       .at(-1);
-    const [after] = text.slice(index, index + ARGUMENT_REACH).split(ARGUMENTS_END);
+    const [after] = text.slice(index, index + MAX_ARGUMENT_DISTANCE).split(ARGUMENTS_END);
     const lines = `${before}${after}`.split(ARGUMENT_SEPARATOR);
     const host = valueIn(lines, 'host|unix_socket|socketPath', literalInCode);
     const port = Number(valueIn(lines, 'port')) || undefined;

@@ -47,16 +47,16 @@ const abort = (socket: Socket | undefined): void => {
 
 export class WatchedConnection implements Disposable {
   readonly #options: WatchOptions;
-  readonly #server: Socket;
-  readonly #entrance: Server;
-  #client: Socket | undefined;
+  readonly #serverSocket: Socket;
+  readonly #listener: Server;
+  #clientSocket: Socket | undefined;
 
   constructor(options: WatchOptions) {
     this.#options = options;
-    this.#server = connect({ ...options.destination, allowHalfOpen: true, noDelay: true });
-    this.#server.on('error', () => abort(this.#client));
-    this.#entrance = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
-      this.#entrance.close();
+    this.#serverSocket = connect({ ...options.destination, allowHalfOpen: true, noDelay: true });
+    this.#serverSocket.on('error', () => abort(this.#clientSocket));
+    this.#listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) => {
+      this.#listener.close();
       this.#carry(client);
     });
   }
@@ -67,23 +67,23 @@ export class WatchedConnection implements Disposable {
    */
   async open(): Promise<Destination> {
     const { destination, socketPath } = this.#options;
-    await within(LONGEST_WAIT, 'the server', once(this.#server, 'connect')).catch((error) => {
+    await within(LONGEST_WAIT, 'the server', once(this.#serverSocket, 'connect')).catch((error) => {
       const isTimeout = error instanceof InfrastructureError;
       if (!isTimeout) throw error;
     });
     if ('path' in destination) {
-      await once(this.#entrance.listen(socketPath), 'listening');
+      await once(this.#listener.listen(socketPath), 'listening');
       return { path: socketPath };
     }
     // A socket for IPv6 may be unable to reach 127.0.0.1.
     const host = destination.host.includes(':') ? '::1' : '127.0.0.1';
-    await once(this.#entrance.listen(0, host), 'listening');
-    return { host, port: (this.#entrance.address() as AddressInfo).port };
+    await once(this.#listener.listen(0, host), 'listening');
+    return { host, port: (this.#listener.address() as AddressInfo).port };
   }
 
   #carry(client: Socket): void {
-    const server = this.#server;
-    this.#client = client;
+    const server = this.#serverSocket;
+    this.#clientSocket = client;
     client.on('error', () => abort(server));
     const opening = { client: Buffer.alloc(0) as Buffer, server: Buffer.alloc(0) as Buffer };
     const inspect = (chunk: Buffer): void => {
@@ -110,14 +110,14 @@ export class WatchedConnection implements Disposable {
 
   /** Whether the process has connected to the address from `open`. */
   get isInUse(): boolean {
-    return this.#client !== undefined;
+    return this.#clientSocket !== undefined;
   }
 
   [Symbol.dispose](): void {
-    this.#entrance.close();
-    this.#server.destroy();
-    this.#client?.destroy();
+    this.#listener.close();
+    this.#serverSocket.destroy();
+    this.#clientSocket?.destroy();
     // With a client, `#carry` calls this when both sockets have closed.
-    if (!this.#client) this.#options.onClose();
+    if (!this.#clientSocket) this.#options.onClose();
   }
 }

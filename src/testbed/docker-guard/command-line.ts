@@ -50,12 +50,12 @@ const COMPOSE_OPTIONS = valueOptions(
 );
 const COMMAND_OPTIONS = valueOptions('env/e user/u workdir/w entrypoint index pull env-file');
 
-const SETTINGS = ['user', 'workdir', 'entrypoint'];
+const PASSED_ON_OPTIONS = ['user', 'workdir', 'entrypoint'];
 /**
  * These options are ignored. They concern the terminal, the replica, the image or the clean-up,
  * which the test decides itself.
  */
-const SKIPPED_OPTION =
+const IGNORED_OPTION =
   /^(?:[Titq]|rm|no-deps|no-tty|tty|interactive|build|quiet.*|remove-orphans|index|pull)$/i;
 
 /** The verbs of Compose that may run on the user's own project. */
@@ -87,7 +87,7 @@ const splitOptions = (
 };
 
 const isUnsupported = ({ name }: Option): boolean =>
-  name !== 'env' && !SETTINGS.includes(name) && !SKIPPED_OPTION.test(name);
+  name !== 'env' && !PASSED_ON_OPTIONS.includes(name) && !IGNORED_OPTION.test(name);
 
 /** `-e NAME` takes its value from the environment of the caller. */
 const settingsOf = (options: readonly Option[], { environment }: StandInCall) => {
@@ -97,7 +97,7 @@ const settingsOf = (options: readonly Option[], { environment }: StandInCall) =>
       const [name = '', ...value] = text.split('=');
       return [name, value.length > 0 ? value.join('=') : (environment[name] ?? '')];
     });
-  const settings = options.filter(({ name }) => SETTINGS.includes(name));
+  const settings = options.filter(({ name }) => PASSED_ON_OPTIONS.includes(name));
   return {
     variables: Object.fromEntries(variables),
     ...Object.fromEntries(settings.map(({ name, value }) => [name, value])),

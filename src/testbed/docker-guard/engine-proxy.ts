@@ -59,21 +59,21 @@ export class EngineProxy implements Disposable {
   /** Requests have no timeout, since a build may take any time to send its files. */
   readonly server = createServer({ requestTimeout: 0 }, (incoming, response) => {
     this.#forward(incoming, response).catch((error: unknown) => {
-      const { status, body } = this.#failureOf(error);
+      const { status, body } = this.#reportFailure(error);
       if (response.headersSent) response.destroy();
       else response.writeHead(status, { 'content-type': 'application/json' }).end(body);
     });
   }).on('upgrade', (incoming, client: Duplex, head: Buffer) => {
     client.on('error', () => {});
     this.#upgrade(incoming, client, head).catch((error: unknown) => {
-      const { status, body } = this.#failureOf(error);
+      const { status, body } = this.#reportFailure(error);
       client.end(`HTTP/1.1 ${status} Failed\r\nConnection: close\r\n\r\n${body}`);
     });
   });
 
   constructor(options: EngineProxyOptions) {
     this.#options = options;
-    this.#rules = new RequestRules(this.#ask, options.services);
+    this.#rules = new RequestRules(this.#sendOwnRequest, options.services);
   }
 
   #dial(): Duplex {
@@ -98,7 +98,7 @@ export class EngineProxy implements Disposable {
     return outgoing.on('error', () => {});
   }
 
-  readonly #ask: Engine = async (method, path, body) => {
+  readonly #sendOwnRequest: Engine = async (method, path, body) => {
     const outgoing = this.#request(method, path, { 'content-type': 'application/json' });
     const [answer] = await once(outgoing.end(body && JSON.stringify(body)), 'response');
     const content = await text(answer);
@@ -108,8 +108,8 @@ export class EngineProxy implements Disposable {
   };
 
   async #forward(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const asked = requestOf(incoming);
-    const { path, body } = await this.#rules.admit(asked);
+    const clientRequest = requestOf(incoming);
+    const { path, body } = await this.#rules.admit(clientRequest);
     // A body that the rules have replaced may have another length.
     const {
       'content-length': _,
@@ -117,7 +117,7 @@ export class EngineProxy implements Disposable {
       ...headersWithoutLength
     } = incoming.headers;
     const outgoing = this.#request(
-      asked.method,
+      clientRequest.method,
       path,
       body ? headersWithoutLength : incoming.headers,
     );
@@ -146,7 +146,7 @@ export class EngineProxy implements Disposable {
     client.pipe(engine).pipe(client);
   }
 
-  #failureOf(error: unknown): { status: number; body: string } {
+  #reportFailure(error: unknown): { status: number; body: string } {
     const isRefusal = error instanceof BypassError;
     if (isRefusal) this.#options.onRefusal(error);
     const message = isRefusal ? error.sentence : `the Docker engine: ${messageOf(error)}`;

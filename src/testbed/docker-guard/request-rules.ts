@@ -66,7 +66,7 @@ const PATH = /^(?<version>\/v[\d.]+)?\/(?<group>[^/?]*)\/?(?<name>[^/?]*)\/?(?<a
  * These parts of the API have no data of the user. `exec` is safe, since its id comes from an
  * earlier request that was admitted.
  */
-const FREE_GROUPS = ['images', 'build', 'session', 'grpc', 'auth', 'exec'];
+const UNRESTRICTED_GROUPS = ['images', 'build', 'session', 'grpc', 'auth', 'exec'];
 const KINDS = new Map<string, Kind>([
   ['containers', 'container'],
   ['volumes', 'volume'],
@@ -81,8 +81,12 @@ const BUILT_IN_NETWORK = /^(?:|default|bridge|host|none|container:.*)$/;
 const ENGINE_SOCKET = /\/(?:docker|podman)\.sock$/;
 
 const labelsOf = ({ Labels, Config }: Inspected): Labels => Config?.Labels ?? Labels;
-const isAllowed = (labels: Labels): boolean => labels?.[ALLOWED_LABEL.name] === ALLOWED_LABEL.value;
-const withLabel = (labels: Labels) => ({ ...labels, [ALLOWED_LABEL.name]: ALLOWED_LABEL.value });
+const hasAllowedLabel = (labels: Labels): boolean =>
+  labels?.[ALLOWED_LABEL.name] === ALLOWED_LABEL.value;
+const withAllowedLabel = (labels: Labels) => ({
+  ...labels,
+  [ALLOWED_LABEL.name]: ALLOWED_LABEL.value,
+});
 const beforeColon = (text: string): string => text.replace(/:.*/s, '');
 
 /** The names of all that a new container would share with others. */
@@ -132,7 +136,7 @@ export class RequestRules {
       const start = `${version}/containers/`;
       return { path: path.replace(`${start}${name}`, `${start}${encodeURIComponent(container)}`) };
     }
-    if (onlyReads || FREE_GROUPS.includes(group)) return { path };
+    if (onlyReads || UNRESTRICTED_GROUPS.includes(group)) return { path };
     if (!kind) throw this.#refusal(`would change your engine (${method} /${group})`);
     if (method === 'DELETE') {
       await this.#checkAllowed(kind, decodeURIComponent(name));
@@ -140,7 +144,7 @@ export class RequestRules {
     }
     if (name === 'prune') throw this.#refusal(`would prune your own ${group}`);
     const body = (await readBody()) as RequestBody;
-    if (name === 'create') return { path, body: await this.#creation(kind, body) };
+    if (name === 'create') return { path, body: await this.#admitCreation(kind, body) };
     // What is left changes an existing object, such as connecting a container to a network.
     await this.#checkAllowed(kind, decodeURIComponent(name));
     if (body.Container) await this.#checkAllowed('container', body.Container);
@@ -162,7 +166,7 @@ export class RequestRules {
    */
   async #checkAllowed(kind: Kind, name: string): Promise<boolean> {
     const found = await this.#inspect(kind, name);
-    if (!found || isAllowed(labelsOf(found))) return found !== undefined;
+    if (!found || hasAllowedLabel(labelsOf(found))) return found !== undefined;
     throw this.#refusal(
       `would reach your own ${kind} ${found.Name.replace(/^\//, '')}`,
       HOW_TO_ALLOW,
@@ -196,7 +200,7 @@ export class RequestRules {
     const isOfStack = Object.values(this.#services.projects).includes(
       labels?.[PROJECT_LABEL] ?? '',
     );
-    return isOfStack && !isAllowed(labels) ? labels?.[SERVICE_LABEL] : undefined;
+    return isOfStack && !hasAllowedLabel(labels) ? labels?.[SERVICE_LABEL] : undefined;
   }
 
   /** The container that the action is sent to: the copy of a service, or else the named one. */
@@ -217,17 +221,17 @@ export class RequestRules {
    * Checks a request that creates something, and adds our label to its body. A volume or a network
    * that Compose creates is part of the user's own project, so it gets no label.
    */
-  async #creation(kind: Kind, options: RequestBody): Promise<object> {
+  async #admitCreation(kind: Kind, options: RequestBody): Promise<object> {
     const { Labels } = options;
     const project = Labels?.[PROJECT_LABEL];
     if (kind !== 'container') {
-      return project === undefined ? { ...options, Labels: withLabel(Labels) } : options;
+      return project === undefined ? { ...options, Labels: withAllowedLabel(Labels) } : options;
     }
-    if (project !== undefined && Labels?.[ONE_OFF_LABEL] !== 'True' && !isAllowed(Labels)) {
+    if (project !== undefined && Labels?.[ONE_OFF_LABEL] !== 'True' && !hasAllowedLabel(Labels)) {
       throw this.#refusal(`would start a container of your own project ${project}`);
     }
     await this.#checkShared(options);
-    return { ...options, Labels: withLabel(Labels) };
+    return { ...options, Labels: withAllowedLabel(Labels) };
   }
 
   async #checkShared(options: RequestBody): Promise<void> {
@@ -241,7 +245,7 @@ export class RequestRules {
       if (await this.#checkAllowed('volume', Name)) continue;
       // The volume is new. The engine would create it without our label, and the next command could
       // then not use it.
-      await this.#engine('POST', '/volumes/create', { Name, Labels: withLabel({}) });
+      await this.#engine('POST', '/volumes/create', { Name, Labels: withAllowedLabel({}) });
     }
   }
 }

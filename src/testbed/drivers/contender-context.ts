@@ -4,7 +4,7 @@
  */
 
 import { MUTEX } from '../../model/contract.ts';
-import { type CustomLockAssignment, isOnRecord } from '../../model/custom-lock.ts';
+import { type CustomLockAssignment, isLockVisibleOnServers } from '../../model/custom-lock.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
@@ -30,7 +30,7 @@ export interface ContenderContext {
 }
 
 export const isVisibleOnServers = ({ on, traits }: CustomLockAssignment): boolean =>
-  isOnRecord(on, traits);
+  isLockVisibleOnServers(on, traits);
 
 /** How the user's clients reach this kind of server. */
 export const clientsFor = (on: TopologyKind): ClientSupport => {

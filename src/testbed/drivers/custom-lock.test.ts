@@ -24,7 +24,7 @@ it('asks servers that do not show the lock only when an attempt is over', async 
     ttl: 1_000,
     hasLease: true,
     clock,
-    otherHolders: { has: () => false, knows: () => false } as never,
+    otherHolders: { ownsKey: () => false, hadLatestGrant: () => false } as never,
     attemptLength: 20,
     close: async () => {},
   });
@@ -58,7 +58,7 @@ it.each([
     driver: { acquire: async () => ({}) },
     lookup: { find },
     refusals: async () => [],
-    otherHolders: { has: () => false, knows: () => false },
+    otherHolders: { ownsKey: () => false, hadLatestGrant: () => false },
     key: 'orders',
     ttl: 60_000,
     attemptLength: 60_000,

@@ -48,7 +48,7 @@ const REMOVAL_LIMIT: Nanos = millisToNanos(800);
  * over. That release may still delete the next holder's key, so the driver gets this long to report
  * its end.
  */
-const LATE_RELEASE: Millis = 2_000;
+const LATE_RELEASE_WAIT: Millis = 2_000;
 /** How often the lookup after a grant is repeated if its result is unclear. */
 const LOOKUP_RETRIES = 4;
 /**
@@ -340,7 +340,7 @@ export class ObservedCustomLock implements Lock {
     const done = new AbortController();
     const keyGone = async (): Promise<void> => {
       if (beforeLateRelease && !isHeldBy(beforeLateRelease, token)) {
-        await pause(LATE_RELEASE, done.signal);
+        await pause(LATE_RELEASE_WAIT, done.signal);
       }
       for (;;) {
         await pause(LOOKUP_INTERVAL, done.signal);

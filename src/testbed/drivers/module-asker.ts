@@ -26,7 +26,7 @@ const takesShared = (operation: Operation<never>): boolean =>
  * Calls a function of the module. It gets the signal only if it declares a parameter for the signal
  * or for `shared`, since an optional second parameter may mean something else.
  */
-const call = <Subject>(
+const callModule = <Subject>(
   lock: OwnLock,
   operation: Operation<Subject>,
   subject: Subject,
@@ -48,10 +48,10 @@ export class ModuleAsker implements AskerDriver {
   unreadable: string | undefined;
   /** Its `acquire` has looked at `shared`, so it is a read-write lock. */
   hasReadShared = false;
-  readonly #shared: boolean;
+  readonly #isReader: boolean;
 
   constructor(lock: OwnLock, key: string, shared = false) {
-    this.#shared = shared;
+    this.#isReader = shared;
     this.#lock = lock;
     this.#key = key;
     if (lock.extend) {
@@ -70,7 +70,12 @@ export class ModuleAsker implements AskerDriver {
   /** `acquire` returns nothing, or throws, where the lock is refused. */
   async acquire(cancel?: AbortSignal): Promise<DriverGrant | DriverRefusal> {
     try {
-      this.#grant = await call(this.#lock, this.#lock.acquire, this.#key, this.#withShared(cancel));
+      this.#grant = await callModule(
+        this.#lock,
+        this.#lock.acquire,
+        this.#key,
+        this.#withShared(cancel),
+      );
     } catch (error) {
       return { refused: messageOf(error) };
     }
@@ -86,7 +91,7 @@ export class ModuleAsker implements AskerDriver {
     }
     return {
       // A module that ignores `shared` has granted an exclusive lock.
-      ...(this.#shared && this.hasReadShared && { shared: true }),
+      ...(this.#isReader && this.hasReadShared && { shared: true }),
       ...(token !== undefined && { token }),
       ...(fencingToken !== undefined && { fencing: fencingToken }),
       ...(validity !== undefined && { validity }),
@@ -103,7 +108,7 @@ export class ModuleAsker implements AskerDriver {
   #withShared(cancel = new AbortController().signal): AbortSignal {
     const get = (): boolean => {
       this.hasReadShared = true;
-      return this.#shared;
+      return this.#isReader;
     };
     return Object.defineProperty(cancel, 'shared', { get, configurable: true });
   }
@@ -113,10 +118,10 @@ export class ModuleAsker implements AskerDriver {
     const lock = this.#lock;
     const grant = this.#grant;
     try {
-      await call(lock, lock.release, grant, cancel);
+      await callModule(lock, lock.release, grant, cancel);
     } catch (error) {
       if (!cancel?.aborted || !takesSignal(lock.release)) throw error;
-      await call(lock, lock.release, grant);
+      await callModule(lock, lock.release, grant);
     }
     return 'released';
   }

@@ -35,7 +35,7 @@ export const importFile = async (file: string): Promise<ModuleExports> => {
         (await import('tsx/esm/api')).tsImport(url, import.meta.url) as Promise<ModuleExports>
     : () => import(/* @vite-ignore */ url) as Promise<ModuleExports>;
   const exported = await load().catch((error: unknown) => {
-    throw unloadable(file, error);
+    throw loadErrorOf(file, error);
   });
   // Without `"type": "module"` in its package.json, a module may be loaded as CommonJS. Then all
   // its exports are in the default export.
@@ -68,7 +68,7 @@ export const loadModule = async (file: string): Promise<OwnLockModule> => {
 };
 
 /** Names the missing package, or the line of the error. */
-const unloadable = (file: string, error: unknown): UsageError => {
+const loadErrorOf = (file: string, error: unknown): UsageError => {
   const { message, stack = '' } = error instanceof Error ? error : new Error(String(error));
   const [first = ''] = message.split('\n');
   const missing = /Cannot find (?:package|module) '((?:@[^/']+\/)?[^./'][^/']*)/.exec(first)?.[1];

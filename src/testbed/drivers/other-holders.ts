@@ -14,7 +14,7 @@ const REMEMBERED_GRANTS = 1_000;
 /**
  * Two ends this close belong to one lease. They differ a little, because each lookup takes time.
  */
-const SAME_END: Nanos = millisToNanos(50);
+const LEASE_END_TOLERANCE: Nanos = millisToNanos(50);
 
 interface OtherGrant {
   readonly key: string;
@@ -59,7 +59,7 @@ export class OtherHolders implements AsyncDisposable {
     // both leases end at the same time. `===` covers two endless leases.
     return (
       !grant.hasEnded &&
-      (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < SAME_END)
+      (grant.leaseEnd === leaseEnd || Math.abs(grant.leaseEnd - leaseEnd) < LEASE_END_TOLERANCE)
     );
   }
 

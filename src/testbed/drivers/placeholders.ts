@@ -120,7 +120,7 @@ export const scriptsOf = (source: Source): string[] =>
 /**
  * Turns `redis://db:6379/0` into `db:6379`, `db` and `6379`. Of a list, the first address counts.
  */
-const partsOf = (address: string): string[] =>
+const addressHostAndPortOf = (address: string): string[] =>
   /([^/@,]+):(\d+)(?=$|[/,?])/.exec(address)?.slice(0, 3) ?? [];
 
 /**
@@ -137,7 +137,7 @@ const serverValues = (
   const parts = [
     ...names.map((_, index) => addresses.nodes[index] ?? addresses.url),
     addresses.url,
-  ].flatMap(partsOf);
+  ].flatMap(addressHostAndPortOf);
   // Our own servers always have a default address. The user's (`other`) do only if there is one
   // server.
   const hasDefault = on !== 'other' || names.length === 1;
@@ -154,7 +154,7 @@ const serverValues = (
     data &&
       serverPlaceholders([DATA_NODE], false).map((name, index) => [
         name,
-        partsOf(`${data.host}:${data.port}`)[index],
+        addressHostAndPortOf(`${data.host}:${data.port}`)[index],
       ]),
   );
   return (name) =>

@@ -31,7 +31,7 @@ interface TryMessage {
   readonly unreadable?: string;
 }
 
-type UnnamedMessage =
+type MessageWithoutAsker =
   | TryMessage
   | EnterMessage
   | { readonly type: 'refused' | 'lost'; readonly key: string; readonly reason: string }
@@ -42,7 +42,7 @@ type UnnamedMessage =
  * `key` is the lock's name, such as `orders`. `unreleased` follows a cancelled release. `asker` is
  * the number in `as=2`.
  */
-export type ProgramMessage = UnnamedMessage & { readonly asker?: number };
+export type ProgramMessage = MessageWithoutAsker & { readonly asker?: number };
 
 const MESSAGE = /^(try|enter|refused|lost|renewed|unreleased)\s+(\S+)\s*(.*)$/i;
 const ASKER = /(?:^|\s)as=([1-9]\d*)(?=\s|$)/i;
@@ -66,7 +66,7 @@ export const parseMessage = (line: string): ProgramMessage | undefined => {
   return message && asker !== undefined ? { ...message, asker: Number(asker) } : message;
 };
 
-const messageFrom = (type: string, key: string, rest: string): UnnamedMessage | undefined => {
+const messageFrom = (type: string, key: string, rest: string): MessageWithoutAsker | undefined => {
   if (type === 'try') return tryMessage(key, rest === '' ? [] : rest.split(/\s+/));
   if (type === 'refused' || type === 'lost') {
     return { type, key, reason: rest || 'it gave no reason' };

@@ -133,12 +133,12 @@ export class ProgramProcess {
   }
 
   #endOf(program: string, code: number, leadersSignal: string | null): ProgramEnd {
-    const [first, leadersComplaint] = this.#report.split('\n');
-    if (first === MISSING) return { how: `there is no program ${program}` };
+    const [firstLine, signalLine] = this.#report.split('\n');
+    if (firstLine === MISSING) return { how: `there is no program ${program}` };
     // An exit code of 137 may be the program's own. It means SIGKILL only if the shell has also
     // printed a line such as `Killed`.
     const reportedSignal =
-      leadersComplaint &&
+      signalLine &&
       Object.entries(constants.signals).find(
         ([, number]) => number === code - SIGNAL_EXIT_BASE,
       )?.[0];

@@ -62,7 +62,7 @@ export const newJobNumber = (): string => String(randomInt(1e8, 1e9));
 
 export class ServiceProcess implements AsyncDisposable {
   readonly #options: ServiceProcessOptions;
-  readonly #output: number;
+  readonly #outputDescriptor: number;
   readonly #family: ProgramFamily;
   /** Rejects when the service ends. */
   readonly ended: Promise<never>;
@@ -90,7 +90,7 @@ export class ServiceProcess implements AsyncDisposable {
   ) {
     this.#options = options;
     this.#family = family;
-    this.#output = output;
+    this.#outputDescriptor = output;
     this.ended = program.ended.then(({ how, code }) => this.#throwEnded(how, code));
     this.ended.catch(() => {});
   }
@@ -159,6 +159,6 @@ export class ServiceProcess implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.#family.end();
     await this.ended.catch(() => {});
-    closeSync(this.#output);
+    closeSync(this.#outputDescriptor);
   }
 }

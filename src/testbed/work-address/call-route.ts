@@ -48,8 +48,8 @@ const bodyOf = ({ body, headers }: ApiRequest): Readonly<Record<string, unknown>
 /**
  * `fieldPath` is a value of `--call-key`, such as `body.order.id`, `query.id` or `header.X-Order`.
  */
-const valueAt = (call: ApiRequest, place: string): unknown => {
-  const [part, ...names] = place.split('.');
+const valueAt = (call: ApiRequest, fieldPath: string): unknown => {
+  const [part, ...names] = fieldPath.split('.');
   if (part === 'query') return call.query.get(names.join('.'));
   if (part !== 'body') return call.headers[names.join('.').toLowerCase()];
   return names.reduce<unknown>(
@@ -58,8 +58,8 @@ const valueAt = (call: ApiRequest, place: string): unknown => {
   );
 };
 
-export const fieldOf = (call: ApiRequest, place: string): string | undefined => {
-  const value = valueAt(call, place);
+export const fieldOf = (call: ApiRequest, fieldPath: string): string | undefined => {
+  const value = valueAt(call, fieldPath);
   return typeof value === 'string' || typeof value === 'number' ? String(value) : undefined;
 };
 
@@ -104,14 +104,14 @@ export interface SeenCall {
   readonly fields: readonly string[];
 }
 
-const fieldsIn = (value: unknown, place: string, depth: number): string[] => {
+const fieldsIn = (value: unknown, fieldPath: string, depth: number): string[] => {
   if (!isRecord(value)) {
-    return typeof value === 'string' || typeof value === 'number' ? [place] : [];
+    return typeof value === 'string' || typeof value === 'number' ? [fieldPath] : [];
   }
   return depth === 0
     ? []
     : Object.entries(value).flatMap(([name, inner]) =>
-        fieldsIn(inner, `${place}.${name}`, depth - 1),
+        fieldsIn(inner, `${fieldPath}.${name}`, depth - 1),
       );
 };
 

@@ -5,7 +5,7 @@
 
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
-import { applicationOf, isOnRecord, type LockTraits } from '../../model/custom-lock.ts';
+import { applicationOf, isLockVisibleOnServers, type LockTraits } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasTrials, type Story } from '../../model/scenario.ts';
 import { type ServiceTraits, witnessOf } from '../../model/service.ts';
@@ -21,8 +21,8 @@ export const traitsOfApplication = (
 ): WorkloadTraits => {
   const { service, foundLock } = traits;
   const traitsOfKind = service?.application
-    ? ofMeasuredApplication(traits, service, service.application, plan)
-    : ofProgramWithReadLock(lock, traits, plan);
+    ? traitsFromExperiments(traits, service, service.application, plan)
+    : traitsFromServers(lock, traits, plan);
   return {
     work: true, // it takes locks for its own work, and not on the test's orders
     ...promisesOf(lock, plan),
@@ -46,7 +46,7 @@ const lockPerKey = ({ isQueue }: LockTraits): WorkloadTraits => ({
  * The traits of an application that is judged by its work alone. The preflight has measured its
  * lease by killing a holder, so it does not matter what kind of lease its servers offer.
  */
-const ofMeasuredApplication = (
+const traitsFromExperiments = (
   traits: LockTraits,
   service: ServiceTraits,
   { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
@@ -94,12 +94,12 @@ const keepsHoldersInside = (story: Story, { callsWork }: ServiceTraits): boolean
  * The traits of a service whose lock is known, or a program that reports its jobs in the events
  * file (REDLOCK_CHAOS_EVENTS). Its lease is read from the servers, like that of any other lock.
  */
-const ofProgramWithReadLock = (
+const traitsFromServers = (
   lock: LockDefinition,
   traits: LockTraits,
   plan: ScenarioPlan,
 ): WorkloadTraits => {
-  const isUnseen = !isOnRecord(plan.topology, traits);
+  const isUnseen = !isLockVisibleOnServers(plan.topology, traits);
   // A program that reports its jobs, and whose locks on Redis expire. `ownTtl: null` means that
   // they do not.
   const hasLeasedJobs =

@@ -4,7 +4,7 @@
  */
 
 import { hasOneHolder } from '../../model/contract.ts';
-import { type CustomLock, isOnRecord } from '../../model/custom-lock.ts';
+import { type CustomLock, isLockVisibleOnServers } from '../../model/custom-lock.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasTrials } from '../../model/scenario.ts';
 import type { Stage } from '../../run/stage.ts';
@@ -42,7 +42,7 @@ export const lockWorkload = (lock: LockDefinition): Workload => ({
 
 const traitsOf = (lock: LockDefinition, plan: ScenarioPlan): WorkloadTraits => {
   const traits = lock.customLock?.traits;
-  const serversShowLock = isOnRecord(plan.topology, traits);
+  const serversShowLock = isLockVisibleOnServers(plan.topology, traits);
   // The judge cannot see a holder's lease if the servers do not show the lock. Nor can it if the
   // key has several holders, as a semaphore's has.
   const isUnseen = !serversShowLock || !hasOneHolder(plan.story.workload.contract);

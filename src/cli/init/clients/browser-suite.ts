@@ -29,7 +29,7 @@ const BEFORE_DEFAULT_ADDRESS =
 /** The number of characters before an address that are searched for its use or its variable. */
 const LOOK_BEHIND = 120;
 
-export const VARIABLES_OF_TEST = ['BASE_URL', 'CYPRESS_BASE_URL', 'PLAYWRIGHT_TEST_BASE_URL'];
+export const VARIABLES_SET_BY_TEST = ['BASE_URL', 'CYPRESS_BASE_URL', 'PLAYWRIGHT_TEST_BASE_URL'];
 
 /** Reads a file without its comments. */
 export const readCode = (path: string): TextFile => ({
@@ -103,7 +103,7 @@ export const addressChanges = (
   redirected: RedirectedAddresses = {},
 ): string[] => {
   const variables = [
-    ...VARIABLES_OF_TEST,
+    ...VARIABLES_SET_BY_TEST,
     'DATABASE_URL',
     'REDIS_URL',
     ...(redirected.variables ?? []),

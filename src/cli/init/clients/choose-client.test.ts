@@ -6,7 +6,7 @@ import { readConfiguration } from '../../configuration/read-configuration.ts';
 import { useWorkingFolder } from '../../working-folder.fixture.ts';
 import { type Files, writeProject } from '../folder.fixture.ts';
 import { initProject } from '../init-project.ts';
-import { LARGEST_FILE } from './client-files.ts';
+import { LARGEST_FILE_BYTES } from './client-files.ts';
 
 useWorkingFolder();
 
@@ -164,7 +164,7 @@ describe('Hurl', () => {
 
   it('does not vouch for a file that is too large to read', () => {
     writeProject({ 'b.hurl': '' });
-    truncateSync('b.hurl', LARGEST_FILE + 1);
+    truncateSync('b.hurl', LARGEST_FILE_BYTES + 1);
     expectCommentedOut({ 'a.hurl': 'GET {{host}}' }, 'b.hurl is broken, unreadable or larger');
   });
 });

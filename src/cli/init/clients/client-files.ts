@@ -9,7 +9,7 @@ import { decodeText } from '../../../model/text-encoding.ts';
 const FOREIGN_FOLDER =
   /^(\.(?!(postman|bruno)$).*|node_modules|bower_components|vendor|venv|site-packages|__pycache__|playwright-report|test-results)$/;
 const BUILD_FOLDER = /^(dist|_?build|target|tmp|deps|coverage)$/;
-export const LARGEST_FILE = 32 * 2 ** 20;
+export const LARGEST_FILE_BYTES = 32 * 2 ** 20;
 
 export interface TextFile {
   readonly path: string;
@@ -59,7 +59,7 @@ export const readText = (path: string, firstBytes?: number): string | undefined 
   try {
     const stats = statSync(path);
     const length = firstBytes ?? stats.size;
-    if (!stats.isFile() || length > LARGEST_FILE) return undefined;
+    if (!stats.isFile() || length > LARGEST_FILE_BYTES) return undefined;
     const bytes = Buffer.alloc(length);
     const descriptor = openSync(path, 'r');
     try {
@@ -75,7 +75,7 @@ export const readText = (path: string, firstBytes?: number): string | undefined 
 export const readFile = (path: string): TextFile => ({ path, text: readText(path) });
 
 export const unreadable = (path: string): string =>
-  `${path} is broken, unreadable or larger than ${LARGEST_FILE / 2 ** 20} MB, so check yourself where its requests go.`;
+  `${path} is broken, unreadable or larger than ${LARGEST_FILE_BYTES / 2 ** 20} MB, so check yourself where its requests go.`;
 
 export const unreadableAmong = (files: readonly TextFile[]): string[] =>
   files.filter(({ text }) => text === undefined).map(({ path }) => unreadable(path));

@@ -40,14 +40,14 @@ export interface Collection {
 
 const README_OR_SCRIPT = /(^|\/)(Makefile|justfile|package\.json|readme\.md|[^/]+\.sh)$/i;
 /** Matches `host=http://localhost/api` as well as `URL=${URL:-http://localhost/api}`. */
-const DOCUMENTED = /\b([\w-]{1,64})(?:=|:-)["']?(https?:\/\/[\w.:/-]+)/g;
+const URL_ASSIGNMENT = /\b([\w-]{1,64})(?:=|:-)["']?(https?:\/\/[\w.:/-]+)/g;
 
 /** The addresses that the scripts and the READMEs around a collection give to its variables. */
 const documentedAddresses = (folder: string, paths: readonly string[]): Variables =>
   new Map(
     paths
       .filter((path) => README_OR_SCRIPT.test(path) && isBelow(posix.dirname(path), `${folder}/`))
-      .flatMap((path) => [...(readText(path) ?? '').matchAll(DOCUMENTED)])
+      .flatMap((path) => [...(readText(path) ?? '').matchAll(URL_ASSIGNMENT)])
       .map(([, name = '', url = '']) => [name, url]),
   );
 
@@ -75,15 +75,15 @@ export const scriptChanges = (path: string, scripts: string): string[] => {
 const changesForOtherOrigins = (
   collection: Collection,
   values: Variables,
-  addresses: Variables,
+  variablesToSet: Variables,
 ): string[] => {
   const requestsElsewhere = collection.requests.filter(({ url }) => !leadsToTest(url, values));
   if (requestsElsewhere.length === 0) return [];
   const files = firstFew(requestsElsewhere.map(({ path }) => path));
   const origins = firstFew(originsOf(requestsElsewhere.map(({ url }) => url)));
-  const [name] = [...addresses].find(([, value]) => value.startsWith('{url}')) ?? [];
+  const [name] = [...variablesToSet].find(([, value]) => value.startsWith('{url}')) ?? [];
   const replacement = name
-    ? `{{${name}}}, which \`client\` sets to ${addresses.get(name)}`
+    ? `{{${name}}}, which \`client\` sets to ${variablesToSet.get(name)}`
     : `{{appUrl}}, and add \`${collection.variableOption} appUrl={url}\` to \`client\``;
   return [
     `In ${files}, requests go to ${origins}. If that is your application, let them begin with ${replacement}. Otherwise remove those requests.`,
@@ -119,10 +119,10 @@ export const collectionClient = (collection: Collection, paths: readonly string[
   );
   const recordPort = recordPortFor(urls);
   const foundAddresses = addressVariables(urls, usualValues);
-  const addresses =
+  const variablesToSet =
     foundAddresses.size > 0 || recordPort ? foundAddresses : new Map([['baseUrl', '{url}']]);
-  const values = new Map([...defaults, ...(localEnvironment?.values ?? []), ...addresses]);
-  const overridden = assigned.filter((variable) => addresses.has(variable));
+  const values = new Map([...defaults, ...(localEnvironment?.values ?? []), ...variablesToSet]);
+  const overridden = assigned.filter((variable) => variablesToSet.has(variable));
   const removeAssignment = `The requests or their scripts set ${firstFew(overridden)} themselves, which overrides the test's address. Remove that assignment.`;
   const isPathUnknown =
     originOf(expanded(mainOrigin, usualValues)).endsWith('}}') && foundAddresses.size > 0;
@@ -132,11 +132,11 @@ export const collectionClient = (collection: Collection, paths: readonly string[
     recordPort,
     command: collection.command([
       ...(localEnvironment ? [localEnvironment.option] : []),
-      ...[...addresses].map((entry) => `${variableOption} ${addressWord(entry.join('='))}`),
+      ...[...variablesToSet].map((entry) => `${variableOption} ${addressWord(entry.join('='))}`),
     ]),
     changes: [
       ...collection.changes,
-      ...(recordPort ? [] : changesForOtherOrigins(collection, values, addresses)),
+      ...(recordPort ? [] : changesForOtherOrigins(collection, values, variablesToSet)),
       ...(overridden.length > 0 ? [removeAssignment] : []),
     ],
     advice: [

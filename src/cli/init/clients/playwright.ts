@@ -11,7 +11,7 @@ import {
   readCode,
   SCRIPT,
   suitesIn,
-  VARIABLES_OF_TEST,
+  VARIABLES_SET_BY_TEST,
   valuesOf,
 } from './browser-suite.ts';
 import { addressWord, type Client, captures, nameIn, pathWord, runIn } from './client.ts';
@@ -111,7 +111,7 @@ const baseUrlChanges = ({ path, text = '' }: TextFile, { isFixed }: Addressing):
 const commandWords = ({ path }: TextFile, { variables }: Addressing): string[] => {
   const assignments = [...variables]
     // The test already sets its own variables to `{url}`.
-    .filter(([name, value]) => value !== '{url}' || !VARIABLES_OF_TEST.includes(name))
+    .filter(([name, value]) => value !== '{url}' || !VARIABLES_SET_BY_TEST.includes(name))
     .map(([name, value]) => `${name}=${addressWord(value)}`);
   const fileName = posix.basename(path);
   const option = fileName.startsWith('playwright.config.') ? [] : ['--config', pathWord(fileName)];
@@ -121,8 +121,8 @@ const commandWords = ({ path }: TextFile, { variables }: Addressing): string[] =
 const playwrightClient = (folder: string, file: TextFile, paths: readonly string[]): Client => {
   const { path, text: code = '' } = file;
   const addressing = addressingOf(code);
-  const variables = [...VARIABLES_OF_TEST, ...addressing.variables.keys()];
-  const covered = { variables, origins: addressing.origins };
+  const variables = [...VARIABLES_SET_BY_TEST, ...addressing.variables.keys()];
+  const redirected = { variables, origins: addressing.origins };
   const named = namedFiles(folder, code, paths);
   const otherOptions = { path, text: code.match(OTHER_ADDRESS)?.join('\n') ?? '' };
   return {
@@ -133,7 +133,7 @@ const playwrightClient = (folder: string, file: TextFile, paths: readonly string
       ...unreadableAmong([file]),
       ...baseUrlChanges(file, addressing),
       ...[file, ...named].flatMap((one) => webServerChanges(one, variables)),
-      ...addressChanges([otherOptions, ...named, ...testFiles(folder, code, paths)], covered),
+      ...addressChanges([otherOptions, ...named, ...testFiles(folder, code, paths)], redirected),
     ],
     advice: frontEndAdvice(folder),
   };

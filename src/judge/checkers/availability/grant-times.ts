@@ -129,7 +129,7 @@ export class GrantTimes {
       ({ since, took }) => took ?? (failedAt > since ? failedAt - since : []),
     );
     return {
-      measured: this.#measured(),
+      measured: this.#headlineFigure(),
       values: {
         longestWithoutGrantMillis: inMillis(this.#longestWait),
         longestRecoveryMillis: inMillis(
@@ -147,7 +147,7 @@ export class GrantTimes {
     };
   }
 
-  #measured(): CheckResult['measured'] {
+  #headlineFigure(): CheckResult['measured'] {
     const afterPromotion = this.#promotion?.took;
     const afterHealing = this.#lastHealing?.took;
     if (!this.#lastGrant) {

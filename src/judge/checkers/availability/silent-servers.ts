@@ -50,8 +50,8 @@ export class SilentServers {
   }
 
   readonly on: Handlers = {
-    'fail acquire': (event) => this.#refused(event),
-    'info acquire': (event) => this.#refused(event),
+    'fail acquire': (event) => this.#noteFailedAttempt(event),
+    'info acquire': (event) => this.#noteFailedAttempt(event),
     request: (event) => {
       // A query that listens, such as SUBSCRIBE or a blocking read, is not due a prompt reply.
       if (!event.listens) this.#pending.set(event.connection, event.at);
@@ -66,7 +66,7 @@ export class SilentServers {
   };
 
   /** Silence explains a failed attempt if too few servers answered to grant the lock. */
-  #refused({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
+  #noteFailedAttempt({ writer, at, answers = [] }: EventOf<'fail' | 'info'>): void {
     const { faults, servers } = this.#run;
     // A timeout is no excuse on a node that a fault has hit since its last reply to this contender
     // (`writer`). The fault may have broken the connection, which the lock must restore by itself.

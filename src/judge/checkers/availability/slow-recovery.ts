@@ -47,7 +47,7 @@ const slowInstances = (run: RunState): SlowWait[] => {
 export class SlowRecovery {
   readonly #run: RunState;
   readonly #blockingKeys: BlockingKeys;
-  readonly #lateGrants: SlowWait[] = [];
+  readonly #waitsEndedInOvertime: SlowWait[] = [];
   /** The start of the stall that the test is waiting out, and the line of its missed deadline. */
   #overdue: Moment | undefined;
   #lastExitAt: Nanos = 0;
@@ -79,7 +79,13 @@ export class SlowRecovery {
       // After a short idle time, the lock was in use. The step then missed its deadline only
       // because the lock never went to the contender that it waited for.
       if (to - from > BACKOFF) {
-        this.#lateGrants.push({ text, contenders: [writer], from, to, lines: [firstLine, line] });
+        this.#waitsEndedInOvertime.push({
+          text,
+          contenders: [writer],
+          from,
+          to,
+          lines: [firstLine, line],
+        });
       }
       this.#overdue = undefined;
     },
@@ -91,7 +97,10 @@ export class SlowRecovery {
    * waits that this class has measured, and replace them
    */
   conclude(stalls: readonly SlowWait[]): Finding | undefined {
-    const waits = [...(stalls.length > 0 ? stalls : this.#lateGrants), ...slowInstances(this.#run)];
+    const waits = [
+      ...(stalls.length > 0 ? stalls : this.#waitsEndedInOvertime),
+      ...slowInstances(this.#run),
+    ];
     const [slowest] = waits.toSorted((one, other) => other.to - other.from - (one.to - one.from));
     if (!slowest) return undefined;
     const fault = this.#run.faults.all.findLast(({ injectAt }) => injectAt <= slowest.from);

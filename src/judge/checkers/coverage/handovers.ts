@@ -32,7 +32,7 @@ export const isPromptHandover = (enterAt: Nanos, exitAt: Nanos, nextEnterAt: Nan
 
 export class Handovers {
   readonly #keys = new Map<string, KeyHolders>();
-  readonly #keysOfInstance = new Map<string, string[]>();
+  readonly #firstKeysByInstance = new Map<string, string[]>();
   #handoverCount = 0;
   #promptCount = 0;
   #hasInstanceReusedKey = false;
@@ -55,7 +55,7 @@ export class Handovers {
    * Otherwise empty.
    */
   get ownKeys(): string[] {
-    const keys = [...this.#keysOfInstance.values()];
+    const keys = [...this.#firstKeysByInstance.values()];
     return keys.every((own) => own.length > 1 && own.every((key) => key === own[0]))
       ? keys.flatMap((own) => own.slice(0, 1))
       : [];
@@ -64,9 +64,9 @@ export class Handovers {
   /** @returns whether this instance had waited for the previous holder */
   entered({ writer, key, at }: EventOf<'enter'>): boolean {
     const instance = processOf(writer);
-    this.#keysOfInstance.set(
+    this.#firstKeysByInstance.set(
       instance,
-      [...(this.#keysOfInstance.get(instance) ?? []), key].slice(0, KEYS_KEPT_PER_INSTANCE),
+      [...(this.#firstKeysByInstance.get(instance) ?? []), key].slice(0, KEYS_KEPT_PER_INSTANCE),
     );
     const holders = this.#keys.get(key) ?? { key, instances: new Set(), holds: 0, last: undefined };
     const { last, instances } = holders;

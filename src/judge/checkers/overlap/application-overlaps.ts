@@ -18,7 +18,7 @@ import { leastRemaining, renewalInterval } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 import { earliestGrantOf } from './earliest-grant.ts';
 import { classOfUnseen } from './inferred-class.ts';
-import { classOfService, excuseOfService, lateHoldOf } from './service-overlaps.ts';
+import { classOfService, excuseOfService, expiredHoldOf } from './service-overlaps.ts';
 
 /** The faults that kept the holder's instance from renewing its lock at this moment. */
 const holdUpsAt = ({ contender }: Hold, at: Nanos, run: RunState): readonly FaultSpan[] =>
@@ -143,7 +143,9 @@ export const excuseOfApplication = (
   run: RunState,
 ): string | undefined => {
   const { begin, lock } = run;
-  const expiredHold = hasWatchedLease(earlier, run) ? lateHoldOf([earlier, later], run) : undefined;
+  const expiredHold = hasWatchedLease(earlier, run)
+    ? expiredHoldOf([earlier, later], run)
+    : undefined;
   if (!expiredHold && isOfSlowStart(later, run)) {
     return 'a lease may have ended while the instances were starting';
   }

@@ -20,7 +20,7 @@ import { CLOCK_ERROR } from '../../../model/tolerances.ts';
  * The earliest start of a lease that expired before this program entered; undefined if it cannot
  * have had one.
  */
-export const leaseBefore = (hold: Hold, run: RunState): Nanos | undefined => {
+export const expiredLeaseStartOf = (hold: Hold, run: RunState): Nanos | undefined => {
   const { keylessSince, enterAt } = hold;
   const { lease = NEVER } = run.lock;
   if (keylessSince === undefined) return undefined;

@@ -36,7 +36,7 @@ import {
 } from '../../../model/tolerances.ts';
 import { serverFreezes } from '../hold-ups.ts';
 import { classOfApplication } from './application-overlaps.ts';
-import { leaseBefore, mayHaveHadLease } from './free-periods.ts';
+import { expiredLeaseStartOf, mayHaveHadLease } from './free-periods.ts';
 import { classOfSelfDriven, classOfUnseen } from './inferred-class.ts';
 import { classOfService } from './service-overlaps.ts';
 
@@ -48,7 +48,7 @@ export const inGrantOrder = (one: Hold, other: Hold, run: RunState): readonly [H
   // the position 0. A program that never had a lease is sorted by its `enter`, however long it had
   // waited.
   const position = (hold: Hold): number =>
-    leaseBefore(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0;
+    expiredLeaseStartOf(hold, run) === undefined ? (hold.grant?.okLine ?? hold.enterLine) : 0;
   return position(one) <= position(other) ? [one, other] : [other, one];
 };
 
@@ -56,7 +56,7 @@ type Classifier = (earlier: Hold, later: Hold, run: RunState) => OverlapClass;
 
 /** For an overlap in which at least one holder has no recorded grant. */
 const classWithoutGrant: Classifier = (earlier, later, run) => {
-  if (leaseBefore(earlier, run) !== undefined) return 'overrun';
+  if (expiredLeaseStartOf(earlier, run) !== undefined) return 'overrun';
   if ([earlier, later].some((hold) => hasOnlyExpiredKeys(hold, run))) return 'overrun';
   if (run.lock.lease === undefined) return 'split-brain';
   // `keylessSince` marks a holder that is known to have entered without a running lease. It had no

@@ -24,7 +24,7 @@ import {
 } from '../../../model/tolerances.ts';
 import { metFault } from '../hold-ups.ts';
 import { excuseOfApplication } from './application-overlaps.ts';
-import { leaseBefore } from './free-periods.ts';
+import { expiredLeaseStartOf } from './free-periods.ts';
 import { excuseOfService } from './service-overlaps.ts';
 
 /** A lease that ended during its hold. */
@@ -97,7 +97,7 @@ const overrunOf = (hold: Hold, later: Hold, run: RunState): Overrun => {
   // entered.
   const leaseEnd = grant
     ? Math.min(grant.leaseEnd, lostAt, lapseOf(hold, run))
-    : (leaseBefore(hold, run) ?? enterAt) + lease;
+    : (expiredLeaseStartOf(hold, run) ?? enterAt) + lease;
   return {
     hold,
     leaseStart: Math.max(leaseEnd - lease, grant?.start ?? -NEVER),

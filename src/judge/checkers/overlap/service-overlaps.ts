@@ -72,7 +72,7 @@ export const isCertainOverlap = (
 };
 
 /** The hold whose lease had run out when both were inside, if any. */
-export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
+export const expiredHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefined => {
   const bothInsideAt = Math.max(...holds.map(({ enterAt }) => enterAt));
   return holds.find((hold) => {
     // A lease ends with its ttl on the server, or at a time that only the lock knows (a lapse).
@@ -86,7 +86,7 @@ export const lateHoldOf = (holds: readonly Hold[], run: RunState): Hold | undefi
 export const classOfService = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
   // If the servers showed neither lease, the class can only be inferred from times.
   if (!leaseOf(earlier, run) && !leaseOf(later, run)) return classOfUnseen(earlier, later, run);
-  if (lateHoldOf([earlier, later], run)) return 'overrun';
+  if (expiredHoldOf([earlier, later], run)) return 'overrun';
   const isStolen = (hold: Hold): boolean => {
     const { how, entry, at = NEVER } = lossOf(hold, run) ?? {};
     // If it is unknown who removed the entry, its owner is assumed.
@@ -123,7 +123,7 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
  * excuse, because it is what the scenario tests.
  */
 export const excuseOfService = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
-  const late = lateHoldOf([earlier, later], run);
+  const late = expiredHoldOf([earlier, later], run);
   const since = late && leaseOf(late, run)?.grantedAt;
   if (!late || since === undefined) return undefined;
   return longestOf(faultsHoldingUp(processOf(late.contender), run), since, late.certainAt) > 0

@@ -19,7 +19,8 @@ import {
  * Whether a query may concern the lock, for example by acquiring or releasing it. A `burst` counts,
  * because the proxy cannot tell what it says.
  */
-export const isAttempt = ({ topic }: Exchange): boolean => topic === 'lock' || topic === 'burst';
+export const mayConcernLock = ({ topic }: Exchange): boolean =>
+  topic === 'lock' || topic === 'burst';
 
 /**
  * Pauses and slow replies are checked only for the last lease period of the hold, which decides

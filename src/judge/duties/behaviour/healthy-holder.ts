@@ -20,7 +20,7 @@ import {
   enterLine,
   exchangeLine,
 } from '../proof.ts';
-import { calmHoldsIn, holdsIn, isAttempt } from './calm-holds.ts';
+import { calmHoldsIn, holdsIn, mayConcernLock } from './calm-holds.ts';
 
 /** A lock that renews its lease lost it, or reported it lost, in two undisturbed holds. */
 const needlessLoss = (holds: readonly HeldTurn[], run: RunState): Accusation | undefined => {
@@ -78,7 +78,7 @@ const lateReport = (holds: readonly HeldTurn[], { pauses }: RunState): Accusatio
  * are exempt, because they stay taken on purpose.
  */
 const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
-  const [holder, next] = holdsIn(round, run);
+  const [holder, nextHold] = holdsIn(round, run);
   const rival =
     holder &&
     run.turns.all.find(({ from, process }) => from > holder.to && process !== holder.process);
@@ -86,17 +86,21 @@ const stillHeld = (round: Round, run: RunState): Accusation | undefined => {
   const staysTakenOnPurpose = run.contract.leader || run.contract.oncePer;
   if (staysTakenOnPurpose) return undefined;
   // The rival waited until the next hold, or until the experiment gave up.
-  const end = next?.entered.at ?? round.to;
+  const end = nextHold?.entered.at ?? round.to;
   // A query that the rival sent well before the end of its wait shows that it really asked, and was
   // kept out.
-  const query = run.traffic.sentBy(rival.process, rival.from, end - BUSY_DELAY).findLast(isAttempt);
-  if (!query) return undefined;
+  const refusedQuery = run.traffic
+    .sentBy(rival.process, rival.from, end - BUSY_DELAY)
+    .findLast(mayConcernLock);
+  if (!refusedQuery) return undefined;
   const keptOutFor = end - holder.to - run.pauses.longest(rival.process, holder.to, end);
   // The rival may sleep between two attempts (`BACKOFF`), and some servers keep a lock closed for a
   // while after its session has ended (`lockDelay`).
   if (keptOutFor < BACKOFF + millisToNanos(run.begin.lockDelay ?? 0)) return undefined;
   // The holder's last query about the lock after it has left is its release.
-  const release = run.traffic.sentBy(holder.process, holder.exited.at, end).findLast(isAttempt);
+  const release = run.traffic
+    .sentBy(holder.process, holder.exited.at, end)
+    .findLast(mayConcernLock);
   return {
     name: 'residue:still-held',
     contenders: [holder.asker, rival.asker],

@@ -27,7 +27,7 @@ import {
 import type { RoundKind } from '../../../model/trial.ts';
 import { type Accusation, askLine, endLine, enterLine } from '../proof.ts';
 import { orphanLifetimeOf } from '../stalls.ts';
-import { isAttempt } from './calm-holds.ts';
+import { mayConcernLock } from './calm-holds.ts';
 
 interface Takeover {
   readonly holder: HeldTurn;
@@ -75,7 +75,7 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
   // First, a query that was sent well before the rival entered must have been refused.
   const lastRefusedQuery = run.traffic
     .sentBy(firstAttempt.process, firstAttempt.from, end - REACTION_TIME - pausedAtEnd)
-    .findLast(isAttempt);
+    .findLast(mayConcernLock);
   // Second, a rival sleeps for at most `BACKOFF` between attempts, so the lock was not free for
   // longer.
   const certainlyTakenUntil = Math.max(lastRefusedQuery?.at ?? 0, end - BACKOFF - pausedInTotal);
@@ -96,7 +96,7 @@ const takeoverIn = ({ from, to }: Round, run: RunState): Takeover[] => {
 const takeoversOf = (kind: RoundKind, run: RunState): Takeover[] =>
   run.rounds.of(kind).flatMap((round) => takeoverIn(round, run));
 
-const linesOf = (
+const proofLinesOf = (
   { holder, firstAttempt, lastAttempt, minDelay, maxDelay }: Takeover,
   remark: string,
 ): ProofLine[] => [
@@ -149,26 +149,26 @@ const growingLease = (
   { slowest, maxNormalDelay }: Control,
   run: RunState,
 ): Accusation | undefined => {
-  const [afterLittle, afterMuch] = takeoversOf(`takeover-after-${cause}`, run);
+  const [firstRound, secondRound] = takeoversOf(`takeover-after-${cause}`, run);
   // A holder dies at any point between two renewals, so equal leases can give unequal delays. They
   // may differ by half of the time for which a dead holder's lock can last.
   const tolerance = Math.max(BUSY_DELAY, leastRemaining(orphanLifetimeOf(run)));
-  if (!afterLittle || !afterMuch) return undefined;
-  if (afterLittle.maxDelay <= maxNormalDelay) return undefined;
-  if (afterMuch.minDelay <= afterLittle.maxDelay + tolerance) return undefined;
+  if (!firstRound || !secondRound) return undefined;
+  if (firstRound.maxDelay <= maxNormalDelay) return undefined;
+  if (secondRound.minDelay <= firstRound.maxDelay + tolerance) return undefined;
   const circumstanceOf = (takeover: Takeover): string =>
     cause === 'work'
       ? `after ${span(takeover.holder.entered.at, takeover.diedAt)} of work`
-      : `after ${CAUSES_IN_WORDS[cause][takeover === afterLittle ? 0 : 1]}`;
+      : `after ${CAUSES_IN_WORDS[cause][takeover === firstRound ? 0 : 1]}`;
   return {
     name: 'residue:growing-lease',
-    contenders: [afterLittle.holder.asker],
-    key: afterLittle.holder.key,
-    text: `A fresh holder's lock was free ${span(0, slowest.maxDelay)} after its death. That took ${span(0, afterLittle.maxDelay)} ${circumstanceOf(afterLittle)}, and over ${span(0, afterMuch.minDelay)} ${circumstanceOf(afterMuch)}.`,
+    contenders: [firstRound.holder.asker],
+    key: firstRound.holder.key,
+    text: `A fresh holder's lock was free ${span(0, slowest.maxDelay)} after its death. That took ${span(0, firstRound.maxDelay)} ${circumstanceOf(firstRound)}, and over ${span(0, secondRound.minDelay)} ${circumstanceOf(secondRound)}.`,
     proof: [
-      ...linesOf(afterLittle, circumstanceOf(afterLittle)),
-      ...linesOf(slowest, 'just after it entered'),
-      ...linesOf(afterMuch, circumstanceOf(afterMuch)),
+      ...proofLinesOf(firstRound, circumstanceOf(firstRound)),
+      ...proofLinesOf(slowest, 'just after it entered'),
+      ...proofLinesOf(secondRound, circumstanceOf(secondRound)),
     ],
     // `findingOf` would add the kills to the proof, which already shows the deaths.
     faultsSince: NEVER,
@@ -202,8 +202,8 @@ const keptAlive = (
     key: holder.key,
     text: `The lock of the dead ${holder.asker} stayed taken for ${span(0, culpritLivedFor)}, while ${culprit} ${culpritState}. It ended once ${culprit} was killed too. A usual takeover takes ${span(0, slowest.maxDelay)}.`,
     proof: [
-      ...linesOf(takeover, `while ${culprit} ${culpritState}`),
-      ...linesOf(slowest, `after ${culprit} was restarted`),
+      ...proofLinesOf(takeover, `while ${culprit} ${culpritState}`),
+      ...proofLinesOf(slowest, `after ${culprit} was restarted`),
     ],
     // The report adds the latest faults that hit the culprit, however early they came.
     faultsSince: 0,

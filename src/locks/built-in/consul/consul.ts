@@ -69,7 +69,7 @@ class ConsulLock {
     };
   }
 
-  #until({ sentAt }: { readonly sentAt: Nanos }): Nanos {
+  #certainlyValidUntil({ sentAt }: { readonly sentAt: Nanos }): Nanos {
     return sentAt + millisToNanos(this.#ttl);
   }
 
@@ -110,7 +110,7 @@ class ConsulLock {
         outcome: 'granted',
         token,
         start: session.sentAt,
-        until: this.#until(session),
+        until: this.#certainlyValidUntil(session),
         ...this.#fencingIn(reply.value),
         answers,
       };
@@ -149,14 +149,14 @@ class ConsulLock {
     return outcomeOf(
       reply,
       'the session is gone',
-      reply.failure === undefined ? this.#until(reply) : undefined,
+      reply.failure === undefined ? this.#certainlyValidUntil(reply) : undefined,
     );
   }
 }
 
 const outcomeOf = (
   reply: HttpReply<unknown>,
-  refusal: string,
+  reasonIfRefused: string,
   until?: Nanos,
 ): ReleaseOrExtension => {
   if (reply.failure === undefined) {
@@ -169,7 +169,7 @@ const outcomeOf = (
   const answers = [answerOf(reply, '0')];
   // A refusal proves nothing if a server that was asked earlier may have applied the query.
   if (reply.failure === 'refused' && !reply.uncertain) {
-    return { outcome: 'refused', reason: refusal, answers };
+    return { outcome: 'refused', reason: reasonIfRefused, answers };
   }
   return { outcome: 'unknown', reason: reply.source.detail ?? 'no answer', answers };
 };

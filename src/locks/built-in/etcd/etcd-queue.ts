@@ -52,7 +52,7 @@ interface EtcdLockMistakes {
   readonly skipsCheck?: true;
 }
 
-const renewEvery = (ttl: Millis): Millis => ttl / 3;
+const renewalIntervalWhileWaiting = (ttl: Millis): Millis => ttl / 3;
 
 /** The ID of a contender's lease is also its token for the release. */
 class Queue {
@@ -124,7 +124,7 @@ class Queue {
     signal: AbortSignal,
   ): Promise<Granted | Refused | Unanswered> {
     const { clock, ttl, options } = this.#context;
-    const began = clock.now();
+    const waitingSince = clock.now();
     const maxWait = QUEUE_OPTIONS.wait.read(options);
     let renewedAt = entry.start;
     for (;;) {
@@ -134,7 +134,7 @@ class Queue {
       }
       const [predecessor] = reply.value.kvs ?? [];
       if (!predecessor) return this.#takeLock(entry, reply);
-      const waited = nanosToMillis(clock.now() - began);
+      const waited = nanosToMillis(clock.now() - waitingSince);
       if (waited >= maxWait || signal.aborted) {
         return this.#abandon(entry.token, reply, 'others are before it');
       }
@@ -145,7 +145,7 @@ class Queue {
       await this.#client.waitUntilDeleted(
         predecessor.key,
         reply.value.header.revision,
-        Math.min(maxWait - waited, renewEvery(ttl)),
+        Math.min(maxWait - waited, renewalIntervalWhileWaiting(ttl)),
       );
       if (this.#mistakes.skipsCheck && (await this.#hasGone(predecessor.key))) {
         return this.#takeLock(entry, reply);
@@ -156,7 +156,8 @@ class Queue {
   #isRenewalDue(renewedAt: Nanos): boolean {
     const { clock, ttl } = this.#context;
     return (
-      !this.#mistakes.skipsRenewal && nanosToMillis(clock.now() - renewedAt) >= renewEvery(ttl)
+      !this.#mistakes.skipsRenewal &&
+      nanosToMillis(clock.now() - renewedAt) >= renewalIntervalWhileWaiting(ttl)
     );
   }
 

@@ -47,9 +47,9 @@ const dropSilentConnections = (redis: Redis): void => {
 };
 
 /** The script is from https://redis.io/docs/latest/develop/use/patterns/distributed-locks/ */
-const RELEASE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end`;
+const COMPARE_AND_DELETE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('del', KEYS[1]) else return 0 end`;
 
-const EXTEND = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end`;
+const COMPARE_AND_EXPIRE = `if redis.call('get', KEYS[1]) == ARGV[1] then return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end`;
 
 /** Extends the key if it belongs to the owner, and sets it again if it is missing. */
 const EXTEND_OR_SET = `local owner = redis.call('get', KEYS[1])
@@ -61,7 +61,7 @@ return 1`;
 /** SET NX PX, and a fencing token: the next number of a counter that is never deleted. */
 const SET_AND_COUNT = `if redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') then return redis.call('incr', KEYS[2]) end return 0`;
 
-const SET = `return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') and 1 or 0`;
+const SET_IF_FREE = `return redis.call('set', KEYS[1], ARGV[1], 'PX', ARGV[2], 'NX') and 1 or 0`;
 
 export class RedisNode {
   readonly #redis: Redis | Cluster;
@@ -132,7 +132,7 @@ export class RedisNode {
    * @returns its SHA
    */
   async loadSet(): Promise<string> {
-    return String(await this.#redis.script('LOAD', SET));
+    return String(await this.#redis.script('LOAD', SET_IF_FREE));
   }
 
   async setByScript(script: string, key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
@@ -151,7 +151,9 @@ export class RedisNode {
   }
 
   async compareAndDelete(key: string, token: string): Promise<NodeAnswer> {
-    return this.#ask(async () => booleanAnswer(await this.#redis.eval(RELEASE, 1, key, token)));
+    return this.#ask(async () =>
+      booleanAnswer(await this.#redis.eval(COMPARE_AND_DELETE, 1, key, token)),
+    );
   }
 
   async setForever(key: string, token: string): Promise<NodeAnswer> {
@@ -169,7 +171,9 @@ export class RedisNode {
   }
 
   async compareAndExpire(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {
-    return this.#ask(async () => booleanAnswer(await this.#redis.eval(EXTEND, 1, key, token, ttl)));
+    return this.#ask(async () =>
+      booleanAnswer(await this.#redis.eval(COMPARE_AND_EXPIRE, 1, key, token, ttl)),
+    );
   }
 
   async extendOrSet(key: string, token: string, ttl: Millis): Promise<NodeAnswer> {

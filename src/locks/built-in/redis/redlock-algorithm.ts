@@ -50,7 +50,7 @@ export interface RedlockRules {
   readonly extendedBy?: number;
 }
 
-export const REFERENCE: RedlockRules = {
+export const PUBLISHED_RULES: RedlockRules = {
   quorum: (nodes) => Math.floor(nodes / 2) + 1,
   nodes: 'configured',
   validity: 'monotonic',
@@ -140,13 +140,15 @@ class Redlock implements Lock {
     const { ttl } = this.#context;
     const token = randomBytes(16).toString('hex');
     const lease = this.#startLease();
-    const answers = await this.#ask(this.#nodes, (node) => node.set(key, token, ttl));
+    const answers = await this.#askNodes(this.#nodes, (node) => node.set(key, token, ttl));
     const grants = count(answers, 'granted');
     const needed = this.#rules.quorum(this.#nodes.length);
     if (grants >= needed && lease.timeLeft() > 0) {
       return { outcome: 'granted', token, start: lease.start, ...lease.reportedEnd, answers };
     }
-    await this.#ask(this.#nodesToRollBack(answers), (node) => this.#rollBack(node, key, token));
+    await this.#askNodes(this.#nodesToRollBack(answers), (node) =>
+      this.#rollBack(node, key, token),
+    );
     const reason =
       grants >= needed
         ? 'no validity left after the quorum'
@@ -156,7 +158,7 @@ class Redlock implements Lock {
 
   async release(key: string, token: string): Promise<ReleaseOrExtension> {
     // On all nodes: a SET may have been applied even if its answer was lost.
-    const answers = await this.#ask(this.#nodes, (node) => this.#release(node, key, token));
+    const answers = await this.#askNodes(this.#nodes, (node) => this.#release(node, key, token));
     if (count(answers, '1') > 0) return { outcome: 'done', answers };
     const confirmationsNeeded = 1;
     return unconfirmedOutcome(answers, confirmationsNeeded, 'no longer held');
@@ -165,7 +167,9 @@ class Redlock implements Lock {
   async extend(key: string, token: string): Promise<ReleaseOrExtension> {
     const { ttl } = this.#context;
     const lease = this.#startLease();
-    const answers = await this.#ask(this.#nodes, (node) => this.#extend(node, key, token, ttl));
+    const answers = await this.#askNodes(this.#nodes, (node) =>
+      this.#extend(node, key, token, ttl),
+    );
     const needed = this.#rules.extendedBy ?? this.#rules.quorum(this.#nodes.length);
     if (count(answers, '1') < needed) {
       return unconfirmedOutcome(answers, needed, 'a majority no longer has it');
@@ -204,7 +208,7 @@ class Redlock implements Lock {
     return { start, timeLeft: () => until - clock.now(), reportedEnd: { until } };
   }
 
-  async #ask(
+  async #askNodes(
     nodes: readonly RedisNode[],
     query: (node: RedisNode) => Promise<NodeAnswer>,
   ): Promise<NodeAnswer[]> {
@@ -267,7 +271,7 @@ export const defineRedlock = (
   leastTtl: (options) => DRIFT_CONSTANT / (1 - OPTIONS.driftFactor.read(options)),
   keys: (resource) => [`lock:${resource}`],
   async connect(context) {
-    const rules = { ...REFERENCE, ...differences };
+    const rules = { ...PUBLISHED_RULES, ...differences };
     const nodes = await connectNodes(rules, context, OPTIONS.nodeTimeout.read(context.options));
     return new Redlock(rules, nodes, context);
   },

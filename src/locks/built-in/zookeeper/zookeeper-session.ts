@@ -132,7 +132,7 @@ export class ZookeeperSession implements AsyncDisposable {
     const { clock, ttl } = this.#context;
     // Do not resume a session that may have expired. The last seen transaction is forgotten too,
     // because a server that has lost its data refuses clients that have seen later ones.
-    if (this.#alive.signal.aborted) this.#reset();
+    if (this.#alive.signal.aborted) this.#forgetSession();
     const sentAt = clock.now();
     const signal = abortedAfter(Math.min(ttl * SILENCE_SHARE, this.#queryLimit), this.#stop.signal);
     try {
@@ -197,7 +197,7 @@ export class ZookeeperSession implements AsyncDisposable {
     );
   }
 
-  #reset(): void {
+  #forgetSession(): void {
     this.#session = undefined;
     this.#lastSeenTransaction = 0n;
   }

@@ -90,7 +90,7 @@ class WaitQueue {
    * The `alive` signal of the session at the last grant. It is kept because the session's own
    * signal may be replaced by that of a new session, which does not hold the lock.
    */
-  #alive = AbortSignal.abort();
+  #aliveSinceGrant = AbortSignal.abort();
 
   constructor(session: ZookeeperSession, context: LockContext, mistakes: ZookeeperLockMistakes) {
     this.#session = session;
@@ -125,7 +125,7 @@ class WaitQueue {
     return this.#create(queuePath, prefix);
   }
 
-  async #queuedNames(queuePath: string): Promise<string[]> {
+  async #namesInQueueOrder(queuePath: string): Promise<string[]> {
     const answer = await this.#session.ask('children', text(queuePath), NO_WATCH);
     // The answer is a count, followed by that many names.
     return Array.from({ length: answer.int() }, answer.text).sort(
@@ -182,7 +182,7 @@ class WaitQueue {
     const began = clock.now();
     const maxWait = ZOOKEEPER_OPTIONS.wait.read(options);
     for (;;) {
-      const names = await this.#queuedNames(queuePath);
+      const names = await this.#namesInQueueOrder(queuePath);
       const place = names.indexOf(ownName);
       if (place === 0) return undefined;
       if (place < 0) return 'its session has ended meanwhile';
@@ -194,7 +194,7 @@ class WaitQueue {
 
   #granted(ownName: string, fencing: string): Granted {
     const { confirmedAt, until, alive } = this.#session;
-    this.#alive = alive;
+    this.#aliveSinceGrant = alive;
     const reportsLoss =
       !this.#mistakes.hidesLoss && ZOOKEEPER_OPTIONS.lost.read(this.#context.options) === 'leave';
     // Through `leaveSignal`, the holder is told to stop its work when the session may have expired.
@@ -222,7 +222,7 @@ class WaitQueue {
     while (!this.#mistakes.skipsCleanUp && !this.#stop.signal.aborted) {
       try {
         await this.#session.ask('sync', text(queuePath));
-        const leftovers = (await this.#queuedNames(queuePath)).filter((name) =>
+        const leftovers = (await this.#namesInQueueOrder(queuePath)).filter((name) =>
           name.startsWith(prefix),
         );
         for (const name of leftovers) await this.#delete(`${queuePath}/${name}`);
@@ -272,7 +272,7 @@ class WaitQueue {
   /** Until when the lock is certainly held. Undefined if its session may have expired. */
   currentLease(): ReturnType<NonNullable<Lock['currentLease']>> {
     const { until } = this.#session;
-    return Promise.resolve(this.#alive.aborted ? undefined : { until, latestEnd: until });
+    return Promise.resolve(this.#aliveSinceGrant.aborted ? undefined : { until, latestEnd: until });
   }
 
   end(): void {

@@ -38,7 +38,7 @@ const periodInWords = (from: number, to: number): string =>
   `${seconds(from)}, for ${Math.round((to - from) * 10) / 10} ms`;
 
 /** Similar names, such as those of Kubernetes pods, differ at the end. */
-const shortened = (name: string, room: number): string =>
+const cutFromStart = (name: string, room: number): string =>
   name.length > room ? `…${name.slice(1 - Math.floor(room))}` : name;
 
 /** The caption for the bar under the pointer. */
@@ -77,7 +77,7 @@ export class Lanes {
             splits: () => this.#lanes.map((_, index) => index + 0.5),
             values: () =>
               this.#lanes.map(({ name }) =>
-                shortened(name, (context.margin - LABEL_GAP) / CHARACTER_WIDTH),
+                cutFromStart(name, (context.margin - LABEL_GAP) / CHARACTER_WIDTH),
               ),
           }),
         ],

@@ -76,7 +76,7 @@ export const mistakesIn = (value: unknown): FileMistake[] => [
 ];
 
 /** A failover takes seconds, and a lease that ends sooner would show nothing. */
-const ttlFor = (topology: TopologyKind): Millis => {
+const defaultTtlFor = (topology: TopologyKind): Millis => {
   const hasFailover = hasAbility(topology, 'succession');
   return hasFailover ? 10_000 : 2_000;
 };
@@ -104,7 +104,7 @@ const completeStory = (
   topology: TopologyKind,
   { workload, steps, recovery, ...otherFields }: ParsedStory,
 ): object => {
-  const ttl = workload.ttl ?? ttlFor(topology);
+  const ttl = workload.ttl ?? defaultTtlFor(topology);
   return {
     ...otherFields,
     workload: { ...workload, ttl },
@@ -124,7 +124,7 @@ const completeStory = (
  * The default for `locks`: the first correct built-in lock for these servers, if there is one. It
  * must have fencing tokens if the story needs them.
  */
-const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] => {
+const defaultLockNames = (topology: TopologyKind, { workload }: ParsedStory): string[] => {
   const lock = SOUND_LOCKS.find(
     ({ topologies, fenced }) => topologies.includes(topology) && (!workload.fenced || fenced),
   );
@@ -132,7 +132,7 @@ const usualLock = (topology: TopologyKind, { workload }: ParsedStory): string[] 
 };
 
 /** Adds all defaults, and drops `$schema`, which is only for editors. */
-const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario): Scenario => {
+const withDefaults = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario): Scenario => {
   const topologyStories = TOPOLOGY_KINDS.flatMap((topology) => {
     const story = stories[topology];
     return story ? [[topology, story] as const] : [];
@@ -140,7 +140,7 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
   const completed = {
     ...otherFields,
     locks: locks ?? [
-      ...new Set(topologyStories.flatMap(([topology, story]) => usualLock(topology, story))),
+      ...new Set(topologyStories.flatMap(([topology, story]) => defaultLockNames(topology, story))),
     ],
     stories: Object.fromEntries(
       topologyStories.map(([topology, story]) => [topology, completeStory(topology, story)]),
@@ -151,7 +151,8 @@ const complete = ({ $schema: _, stories, locks, ...otherFields }: ParsedScenario
 };
 
 /** `value` must have passed `mistakesIn`. */
-export const completeScenario = (value: unknown): Scenario => complete(scenarioSchema.parse(value));
+export const completeScenario = (value: unknown): Scenario =>
+  withDefaults(scenarioSchema.parse(value));
 
 /**
  * Checks the scenario of a run folder.

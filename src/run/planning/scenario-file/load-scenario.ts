@@ -34,7 +34,7 @@ interface Exports {
   readonly __esModule?: boolean;
 }
 
-const exportOf = async (path: string): Promise<unknown> => {
+const defaultExportOf = async (path: string): Promise<unknown> => {
   const { tsImport } = await import('tsx/esm/api'); // loaded only now, since YAML needs no compiler
   const exported = (await tsImport(pathToFileURL(resolve(path)).href, import.meta.url)) as Exports;
   // Without `"type": "module"` in package.json, the file is loaded as CommonJS, and its exports are
@@ -79,16 +79,16 @@ const withLastKey = ({ path, message }: FileMistake): string => {
 
 const readYaml = (path: string): LoadedFile => {
   const { value, errors, positionOf } = readYamlSource(decodeText(readFileSync(path)));
-  const at = ({ line, col }: Position, message: string): string =>
+  const withPosition = ({ line, col }: Position, message: string): string =>
     `${path}:${line}:${col}: ${message}`;
   if (errors.length > 0) {
     throw errorOfMistakes(path, [
-      ...new Set(errors.map(({ position, message }) => at(position, message))),
+      ...new Set(errors.map(({ position, message }) => withPosition(position, message))),
     ]);
   }
   return {
     value,
-    describe: (mistake) => at(positionOf(mistake.path), withLastKey(mistake)),
+    describe: (mistake) => withPosition(positionOf(mistake.path), withLastKey(mistake)),
     order: (one, other) => {
       const a = positionOf(one.path);
       const b = positionOf(other.path);
@@ -98,7 +98,7 @@ const readYaml = (path: string): LoadedFile => {
 };
 
 const readModule = async (path: string): Promise<LoadedFile> => ({
-  value: await exportOf(path),
+  value: await defaultExportOf(path),
   describe: ({ path: keys, message }) =>
     `${path}: ${keys.length === 0 ? '' : `${keys.join('.')}: `}${message}`,
   order: () => 0,
@@ -141,17 +141,17 @@ export const loadScenarios = async (
     throw new UsageError(`${path}: holds no scenario`, { hint });
   }
   // In a list of scenarios, the path of each mistake begins with the scenario's index.
-  const inEach = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
+  const findInEachScenario = (find: (scenario: unknown) => FileMistake[]): FileMistake[] =>
     Array.isArray(value)
       ? value.flatMap((scenario, index) => below([index], find(scenario)))
       : find(value);
   const errorListing = (mistakes: readonly FileMistake[]): UsageError =>
     errorOfMistakes(path, [...new Set(mistakes.toSorted(order).map(describe))]);
-  const mistakes = inEach(mistakesIn);
-  const wrongNames = inEach((scenario) => wrongNamesIn(scenario, known));
-  if (mistakes.length > 0) throw errorListing([...mistakes, ...wrongNames]);
+  const mistakes = findInEachScenario(mistakesIn);
+  const nameMistakes = findInEachScenario((scenario) => wrongNamesIn(scenario, known));
+  if (mistakes.length > 0) throw errorListing([...mistakes, ...nameMistakes]);
   return {
     scenarios: [value].flat().map(completeScenario).map(withInferredNeeds),
-    wrongNames: wrongNames.length > 0 ? errorListing(wrongNames) : undefined,
+    wrongNames: nameMistakes.length > 0 ? errorListing(nameMistakes) : undefined,
   };
 };

@@ -39,7 +39,7 @@ export const quote = (value: unknown): string => {
 };
 
 /** `a`, `a or b`, `a, b or c`. */
-const choice = (words: readonly string[]): string =>
+const joinWithOr = (words: readonly string[]): string =>
   words.length < 2
     ? (words[0] ?? '')
     : `${words.slice(0, -1).join(', ')} or ${words[words.length - 1]}`;
@@ -62,19 +62,23 @@ export const unknownValue = (
   if (similar !== undefined) return `${quote(value)}: not known. Did you mean ${similar}?`;
   // To keep the list short, a value such as `violated:ledger` is left out if `violated` is in it.
   const distinct = known.filter((word) => !known.some((prefix) => word.startsWith(`${prefix}:`)));
-  const expected = choice([...distinct, ...types]);
+  const expected = joinWithOr([...distinct, ...types]);
   if (value !== undefined) return `${quote(value)}: expected ${expected}`;
   return known.length === 0 ? 'missing' : `missing. Write ${expected}`;
 };
 
 /** Says in words where in the file a key belongs. Undefined if the key is valid nowhere. */
-type PlaceOf = (key: string) => string | undefined;
+type KeyLocationOf = (key: string) => string | undefined;
 
-const unknownKey = (key: string, known: readonly string[], placeOf: PlaceOf): FileMistake => {
+const unknownKeyMistake = (
+  key: string,
+  known: readonly string[],
+  keyLocationOf: KeyLocationOf,
+): FileMistake => {
   const path = [key];
-  const place = placeOf(key);
-  if (place !== undefined && !known.includes(key)) {
-    return { path, message: `unknown key here. It belongs ${place}` };
+  const location = keyLocationOf(key);
+  if (location !== undefined && !known.includes(key)) {
+    return { path, message: `unknown key here. It belongs ${location}` };
   }
   const meantKey = similarValue(key, known);
   return meantKey === undefined
@@ -98,12 +102,12 @@ const sizeInWords = (issue: { readonly origin: string }, size: number | bigint):
  * unknown keys is encoded as JSON, and `toMistakes` decodes it.
  */
 const errorMapFor =
-  (placeOf: PlaceOf): z.core.$ZodErrorMap =>
+  (keyLocationOf: KeyLocationOf): z.core.$ZodErrorMap =>
   (issue) => {
     switch (issue.code) {
       case 'unrecognized_keys':
         return JSON.stringify(
-          issue.keys.map((key) => unknownKey(key, keysOf(issue.inst), placeOf)),
+          issue.keys.map((key) => unknownKeyMistake(key, keysOf(issue.inst), keyLocationOf)),
         );
       case 'too_small':
         return `must be ${issue.inclusive === false ? 'more than' : 'at least'} ${sizeInWords(issue, issue.minimum)}`;
@@ -209,9 +213,12 @@ const isCauseOf = (misspelt: FileMistake, missing: FileMistake): boolean =>
 export const findMistakes = (
   schema: z.ZodType,
   value: unknown,
-  placeOf: PlaceOf,
+  keyLocationOf: KeyLocationOf,
 ): FileMistake[] => {
-  const { error } = schema.safeParse(value, { error: errorMapFor(placeOf), reportInput: true });
+  const { error } = schema.safeParse(value, {
+    error: errorMapFor(keyLocationOf),
+    reportInput: true,
+  });
   const mistakes = error ? error.issues.flatMap(toMistakes) : [];
   return mistakes.filter((mistake) => !mistakes.some((other) => isCauseOf(other, mistake)));
 };

@@ -72,20 +72,20 @@ export const defaultStepName = (index: number): string => `step-${index + 1}`;
 const mistakesOfStep = (
   step: Readonly<Record<string, unknown>>,
   name: unknown,
-  earlier: readonly string[],
+  earlierStepNames: readonly string[],
 ): FileMistake[] => {
   const { when, heal } = step;
   const mistakes: FileMistake[] = textsIn(heal)
-    .filter(([, healed]) => !earlier.includes(healed))
+    .filter(([, healed]) => !earlierStepNames.includes(healed))
     .map(([path, healed]) => ({
       path: ['heal', ...path],
-      message: `no earlier step is called ${healed}${suggestionFor(healed, earlier)}`,
+      message: `no earlier step is called ${healed}${suggestionFor(healed, earlierStepNames)}`,
     }));
   const asksForKey = isRecord(when) && when.on === 'event' && when.key !== undefined;
   if (asksForKey && EVENTS_WITHOUT_KEY.includes(when.type)) {
     mistakes.push({ path: ['when', 'key'], message: `a line "${when.type}" has no key` });
   }
-  if (typeof name === 'string' && earlier.includes(name)) {
+  if (typeof name === 'string' && earlierStepNames.includes(name)) {
     mistakes.push({ path: ['name'], message: `two steps are called ${name}` });
   }
   return mistakes;
@@ -101,20 +101,20 @@ const randomStepNames = (random: unknown): string[] => {
  * Checks the names of steps, and the references to them: a `heal` must name an earlier step, and
  * `coverage` may list only steps that inject a fault.
  */
-const unknownStepNames = ({
+const mistakesOfStepNames = ({
   steps,
   random,
   coverage,
 }: Readonly<Record<string, unknown>>): FileMistake[] => {
-  const earlier: string[] = [];
+  const earlierStepNames: string[] = [];
   const faultSteps = randomStepNames(random);
   const mistakes: FileMistake[] = [];
   for (const [index, step] of entriesOf(steps)) {
     if (!isRecord(step)) continue;
     const { name = defaultStepName(Number(index)) } = step;
-    mistakes.push(...below(['steps', index], mistakesOfStep(step, name, earlier)));
+    mistakes.push(...below(['steps', index], mistakesOfStep(step, name, earlierStepNames)));
     if (typeof name !== 'string') continue;
-    earlier.push(name);
+    earlierStepNames.push(name);
     if ('inject' in step) faultSteps.push(name);
   }
   for (const [path, text] of textsIn(coverage)) {
@@ -129,16 +129,16 @@ const unknownStepNames = ({
 };
 
 export const unknownReferences = (story: unknown): FileMistake[] =>
-  isRecord(story) ? [...unknownContenders(story), ...unknownStepNames(story)] : [];
+  isRecord(story) ? [...unknownContenders(story), ...mistakesOfStepNames(story)] : [];
 
 /** Steps that wait for another primary where no server can become one. */
 export const impossiblePromotions = (topology: TopologyKind, story: unknown): FileMistake[] => {
   const hasFailover = hasAbility(topology, 'succession');
   if (hasFailover || !isRecord(story)) return [];
-  const waiting = entriesOf(story.steps).filter(
+  const awaitingSteps = entriesOf(story.steps).filter(
     ([, step]) => isRecord(step) && step.await !== undefined,
   );
-  return waiting.map(([index]) => ({
+  return awaitingSteps.map(([index]) => ({
     path: ['steps', index, 'await'],
     message: 'no other server can become the primary here',
   }));

@@ -57,7 +57,7 @@ export class ConsulWatch implements KeyWatch {
   readonly #closed = new AbortController();
   readonly #holders = new Map<string, Holder>();
   /** The index of the last state that was reported. Undefined while the watch is off. */
-  #index: number | undefined;
+  #reportedIndex: number | undefined;
   /** The number of servers that are being queried. The watch is off when none is. */
   #watchedServerCount = 0;
 
@@ -76,7 +76,7 @@ export class ConsulWatch implements KeyWatch {
     this.attached = Promise.all(attempts).then(() => {});
   }
 
-  async #ask(url: string, signal: AbortSignal): Promise<Reading> {
+  async #fetchReading(url: string, signal: AbortSignal): Promise<Reading> {
     const response = await sendRequest(url, { method: 'GET', signal });
     const body = await text(response);
     const index = Number(response.headers['x-consul-index']);
@@ -91,19 +91,22 @@ export class ConsulWatch implements KeyWatch {
   /**
    * Reads the keys with `consistent`, so that the leader answers and the state is not an old one.
    */
-  #list(url: string): Promise<Reading> {
-    return this.#ask(`${url}&consistent`, abortedAfter(LIST_LIMIT, this.#closed.signal));
+  #readFromLeader(url: string): Promise<Reading> {
+    return this.#fetchReading(`${url}&consistent`, abortedAfter(LIST_LIMIT, this.#closed.signal));
   }
 
   async #watch(url: string, onAttached: () => void): Promise<void> {
-    let reading = await this.#list(url);
+    let reading = await this.#readFromLeader(url);
     this.#watchedServerCount += 1;
     try {
       for (;;) {
         this.#onReading(reading);
         onAttached();
         // Blocks until there is a later state. `stale` lets a follower answer by itself.
-        reading = await this.#ask(`${url}&stale&index=${this.#index}`, this.#closed.signal);
+        reading = await this.#fetchReading(
+          `${url}&stale&index=${this.#reportedIndex}`,
+          this.#closed.signal,
+        );
       }
     } finally {
       this.#watchedServerCount -= 1;
@@ -119,19 +122,19 @@ export class ConsulWatch implements KeyWatch {
   #isWatched = (key: string): boolean => this.#placeOf(key) !== undefined;
 
   #onReading({ index, entries }: Reading): void {
-    if (index <= (this.#index ?? 0)) return; // another server has reported this state already
+    if (index <= (this.#reportedIndex ?? 0)) return; // another server has reported this state already
     const byKey = new Map(entries.map((entry) => [entry.Key, entry]));
     // Turning the watch off marks the gap. This reading then turns it on again, as a first one.
     if (this.#writes.mayHaveMissed(this.#isWatched, (key) => byKey.get(key)?.Session)) {
       this.#turnOff();
     }
-    const isFirstReading = this.#index === undefined;
-    this.#index = index;
+    const isFirstReading = this.#reportedIndex === undefined;
+    this.#reportedIndex = index;
     if (isFirstReading) this.#context.write({ type: 'watch', state: 'on' });
     for (const [key, holder] of this.#holders) {
       if (hasKeptKey(holder, byKey.get(key))) continue;
       this.#holders.delete(key);
-      this.#report(holder, 'lost');
+      this.#attributeAndWrite(holder, 'lost');
     }
     for (const { Session, ...entry } of entries) {
       if (Session === undefined || this.#holders.has(entry.Key)) continue;
@@ -139,19 +142,19 @@ export class ConsulWatch implements KeyWatch {
       this.#holders.set(entry.Key, holder);
       // Nobody knows which query acquired a key that was held before the watch began, so its line
       // has no author.
-      if (isFirstReading) this.#write(holder, 'created', {});
-      else this.#report(holder, 'acquired');
+      if (isFirstReading) this.#writeChangeLine(holder, 'created', {});
+      else this.#attributeAndWrite(holder, 'acquired');
     }
   }
 
   #turnOff(): void {
     this.#writes.attribution.flush(); // writes the changes that still wait for their author
     this.#holders.clear();
-    if (this.#index !== undefined) this.#context.write({ type: 'watch', state: 'off' });
-    this.#index = undefined;
+    if (this.#reportedIndex !== undefined) this.#context.write({ type: 'watch', state: 'off' });
+    this.#reportedIndex = undefined;
   }
 
-  #report(holder: Holder, event: 'acquired' | 'lost'): void {
+  #attributeAndWrite(holder: Holder, event: 'acquired' | 'lost'): void {
     const isRemoval = event === 'lost';
     const { Key: key, Session: session } = holder;
     const change = {
@@ -172,11 +175,11 @@ export class ConsulWatch implements KeyWatch {
       // key before the proxy passed that query on.
       if (author.request !== undefined) holder.since = suspects[0]?.query.passedAt ?? 0;
       const removal = isUnprompted ? 'expired' : 'deleted';
-      this.#write(holder, isRemoval ? removal : 'created', author);
+      this.#writeChangeLine(holder, isRemoval ? removal : 'created', author);
     });
   }
 
-  #write(
+  #writeChangeLine(
     { Key, Session }: Holder,
     what: 'created' | 'deleted' | 'expired',
     author: Attributed<never>['author'],
@@ -195,8 +198,8 @@ export class ConsulWatch implements KeyWatch {
   }
 
   async caughtUp(): Promise<void> {
-    const reading = await Promise.any(this.#urls.map((url) => this.#list(url)));
-    if (this.#index !== undefined) this.#onReading(reading);
+    const reading = await Promise.any(this.#urls.map((url) => this.#readFromLeader(url)));
+    if (this.#reportedIndex !== undefined) this.#onReading(reading);
     this.#writes.attribution.flush();
   }
 

@@ -18,7 +18,7 @@ export interface Fields {
 // The wire types of Protocol Buffers.
 const VARINT = 0;
 const FIXED_64 = 1;
-const SIZED = 2;
+const LENGTH_DELIMITED = 2;
 const FIXED_32 = 5;
 
 /**
@@ -26,40 +26,40 @@ const FIXED_32 = 5;
  * @throws RangeError if the message is malformed
  */
 export const protobufFields = (bytes: Buffer): Fields => {
-  let at = 0;
-  const varint = (): bigint => {
+  let offset = 0;
+  const readVarint = (): bigint => {
     let value = 0n;
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = bytes.readUInt8(at++);
+      const byte = bytes.readUInt8(offset++);
       value |= BigInt(byte & 127) << shift;
       if (byte < 128) return value;
     }
     throw new RangeError('a varint is too long');
   };
   const integers = new Map<number, bigint>();
-  const sized: (readonly [number, Buffer])[] = [];
-  while (at < bytes.length) {
-    const tag = Number(varint());
+  const delimitedFields: (readonly [number, Buffer])[] = [];
+  while (offset < bytes.length) {
+    const tag = Number(readVarint());
     const number = tag >>> 3;
     const type = tag & 7;
     if (type === VARINT) {
-      integers.set(number, BigInt.asIntN(64, varint()));
-    } else if (type === SIZED) {
-      const length = Number(varint());
-      sized.push([number, bytes.subarray(at, at + length)]);
-      at += length;
+      integers.set(number, BigInt.asIntN(64, readVarint()));
+    } else if (type === LENGTH_DELIMITED) {
+      const length = Number(readVarint());
+      delimitedFields.push([number, bytes.subarray(offset, offset + length)]);
+      offset += length;
     } else if (type === FIXED_64 || type === FIXED_32) {
-      at += type === FIXED_64 ? 8 : 4;
+      offset += type === FIXED_64 ? 8 : 4;
     } else {
       throw new RangeError(`wire type ${type} is unknown`);
     }
   }
   return {
     text: (_, number) =>
-      sized.findLast(([fieldNumber]) => fieldNumber === number)?.[1].toString() ?? '',
+      delimitedFields.findLast(([fieldNumber]) => fieldNumber === number)?.[1].toString() ?? '',
     integer: (_, number) => integers.get(number) ?? 0n,
     messages: (_, number) =>
-      sized
+      delimitedFields
         .filter(([fieldNumber]) => fieldNumber === number)
         .map(([, inner]) => protobufFields(inner)),
   };

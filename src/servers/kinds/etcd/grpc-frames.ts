@@ -38,33 +38,34 @@ export class GrpcFrames {
   /** For each stream, the bytes of a message that is not complete yet. */
   readonly #partialMessages = new Map<number, Buffer>();
   /** A header block that continues in a later frame. */
-  #block = NO_BYTES;
-  #rest = NO_BYTES;
-  #skip: number;
+  #headerBlock = NO_BYTES;
+  #incompleteFrame = NO_BYTES;
+  #prefaceBytesLeft: number;
 
   constructor(sender: 'client' | 'server') {
-    this.#skip = sender === 'client' ? PREFACE.length : 0;
+    this.#prefaceBytesLeft = sender === 'client' ? PREFACE.length : 0;
   }
 
   /** @throws if a frame is malformed, or a message is compressed */
   read(chunk: Buffer): Ending<GrpcEvent>[] {
-    const bytes = this.#rest.length > 0 ? Buffer.concat([this.#rest, chunk]) : chunk;
+    const bytes =
+      this.#incompleteFrame.length > 0 ? Buffer.concat([this.#incompleteFrame, chunk]) : chunk;
     const events: Ending<GrpcEvent>[] = [];
-    let at = Math.min(this.#skip, bytes.length);
-    this.#skip -= at;
+    let at = Math.min(this.#prefaceBytesLeft, bytes.length);
+    this.#prefaceBytesLeft -= at;
     while (at + FRAME_HEAD <= bytes.length) {
       const end = at + FRAME_HEAD + bytes.readUIntBE(at, 3);
       if (end > bytes.length) break;
-      for (const message of this.#frame(bytes.subarray(at, end))) {
-        events.push({ end: end - this.#rest.length, message });
+      for (const message of this.#readFrame(bytes.subarray(at, end))) {
+        events.push({ end: end - this.#incompleteFrame.length, message });
       }
       at = end;
     }
-    this.#rest = bytes.subarray(at);
+    this.#incompleteFrame = bytes.subarray(at);
     return events;
   }
 
-  #frame(frame: Buffer): GrpcEvent[] {
+  #readFrame(frame: Buffer): GrpcEvent[] {
     const type = frame.readUInt8(3);
     const flags = frame.readUInt8(4);
     const stream = frame.readUInt32BE(5) & 0x7fffffff;
@@ -77,18 +78,18 @@ export class GrpcFrames {
       flags & PADDED
         ? frame.subarray(FRAME_HEAD + 1, frame.length - frame.readUInt8(FRAME_HEAD))
         : frame.subarray(FRAME_HEAD);
-    if (type === DATA) return this.#messages(stream, payload);
-    this.#block = Buffer.concat([
-      this.#block,
+    if (type === DATA) return this.#readMessages(stream, payload);
+    this.#headerBlock = Buffer.concat([
+      this.#headerBlock,
       payload.subarray(flags & PRIORITY ? PRIORITY_SIZE : 0),
     ]);
     if (!(flags & END_HEADERS)) return [];
-    const headers = this.#decoder.decode(this.#block);
-    this.#block = NO_BYTES;
+    const headers = this.#decoder.decode(this.#headerBlock);
+    this.#headerBlock = NO_BYTES;
     return [{ type: 'headers', stream, headers }];
   }
 
-  #messages(stream: number, payload: Buffer): GrpcEvent[] {
+  #readMessages(stream: number, payload: Buffer): GrpcEvent[] {
     const events: GrpcEvent[] = [];
     let bytes = Buffer.concat([this.#partialMessages.get(stream) ?? NO_BYTES, payload]);
     while (bytes.length >= MESSAGE_HEAD) {

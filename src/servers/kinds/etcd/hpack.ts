@@ -82,7 +82,7 @@ export class HeaderDecoder {
   decode(block: Buffer): ReadonlyMap<string, string> {
     let at = 0;
     /** Reads an integer that begins in the lowest `bits` of the current byte (section 5.1). */
-    const integer = (bits: number): number => {
+    const readInteger = (bits: number): number => {
       const prefixMax = (1 << bits) - 1;
       let value = block.readUInt8(at++) & prefixMax;
       for (let more = value === prefixMax, weight = 1; more; weight *= 128) {
@@ -92,16 +92,16 @@ export class HeaderDecoder {
       }
       return value;
     };
-    const string = (): string => {
+    const readString = (): string => {
       const isHuffmanCoded = block.readUInt8(at) > 127;
-      const length = integer(7);
+      const length = readInteger(7);
       const bytes = block.subarray(at, at + length);
       at += length;
       return isHuffmanCoded ? fromHuffman(bytes) : bytes.toString('latin1');
     };
-    const literal = (bits: number): Header => {
-      const index = integer(bits);
-      return [index === 0 ? string() : this.#entry(index)[0], string()];
+    const readLiteral = (bits: number): Header => {
+      const index = readInteger(bits);
+      return [index === 0 ? readString() : this.#entry(index)[0], readString()];
     };
     const headers: Header[] = [];
     while (at < block.length) {
@@ -109,15 +109,15 @@ export class HeaderDecoder {
       // The high bits tell the form (section 6): an index, a literal that joins the table, an
       // update of the table's size, or a literal that does not join it.
       if (firstByte >= 0x80) {
-        headers.push(this.#entry(integer(7)));
+        headers.push(this.#entry(readInteger(7)));
       } else if (firstByte >= 0x40) {
-        const header = literal(6);
+        const header = readLiteral(6);
         headers.push(header);
         if (this.#table.unshift(header) > MAX_ENTRIES) this.#table.pop();
       } else if (firstByte >= 0x20) {
-        integer(5);
+        readInteger(5);
       } else {
-        headers.push(literal(4));
+        headers.push(readLiteral(4));
       }
     }
     return new Map(headers);

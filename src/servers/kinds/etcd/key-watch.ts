@@ -21,7 +21,7 @@ import type { KeyWatch, KindContext } from '../../links/proxy/protocol.ts';
 import { inHex } from './calls.ts';
 import type { EtcdWrites } from './writes.ts';
 
-const CATCH_UP_STEP: Millis = 5;
+const CATCH_UP_POLL_INTERVAL: Millis = 5;
 const LIST_LIMIT: Millis = 1_000;
 /** etcd's notation for the range of all keys. Its JSON API has keys and values in base64. */
 const EVERY_KEY = { key: toBase64('\0'), range_end: toBase64('\0') };
@@ -150,7 +150,7 @@ export class EtcdWatch implements KeyWatch {
     this.#context.write({ type: 'watch', state: 'on' });
     for (const entry of kvs) {
       this.#entries.set(entry.key, entry);
-      this.#write(entry, 'created', {}); // its author is unknown
+      this.#writeChangeLine(entry, 'created', {}); // its author is unknown
     }
     this.#revision = BigInt(header.revision);
     return this.#revision;
@@ -199,14 +199,14 @@ export class EtcdWatch implements KeyWatch {
     };
     this.#writes.attribution.report(change, ({ author, isUnprompted }) => {
       const isSame = before?.value === entry.value && before?.lease === entry.lease;
-      const update = isSame ? 'renewed' : 'overwritten';
-      const put = before ? update : 'created';
-      const removal = isUnprompted && lease !== 0n ? 'expired' : 'deleted';
-      this.#write(entry, isRemoval ? removal : put, author);
+      const kindOfUpdate = isSame ? 'renewed' : 'overwritten';
+      const kindOfPut = before ? kindOfUpdate : 'created';
+      const kindOfRemoval = isUnprompted && lease !== 0n ? 'expired' : 'deleted';
+      this.#writeChangeLine(entry, isRemoval ? kindOfRemoval : kindOfPut, author);
     });
   }
 
-  #write(entry: KeyValue, what: ChangeKind, author: Attributed<never>['author']): void {
+  #writeChangeLine(entry: KeyValue, what: ChangeKind, author: Attributed<never>['author']): void {
     const place = this.#placeOf(entry);
     if (!place) return;
     const exists = what !== 'deleted' && what !== 'expired';
@@ -234,7 +234,7 @@ export class EtcdWatch implements KeyWatch {
   async caughtUp(): Promise<void> {
     const { header } = await Promise.any(this.#members.map((member) => this.#list(member)));
     while (this.#revision !== undefined && this.#revision < BigInt(header.revision)) {
-      await pause(CATCH_UP_STEP, this.#closed.signal);
+      await pause(CATCH_UP_POLL_INTERVAL, this.#closed.signal);
     }
     this.#writes.attribution.flush();
   }

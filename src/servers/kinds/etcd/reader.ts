@@ -27,14 +27,14 @@ const digitsOfLongInteger = (written: string): string | undefined =>
 const grpcReader = (open: OpenStream): MessageReader => {
   const frames = { client: new GrpcFrames('client'), server: new GrpcFrames('server') };
   const streams = new Map<number, EtcdStream>();
-  const close = (stream: number): undefined => {
+  const abandonStream = (stream: number): undefined => {
     streams.get(stream)?.abandon();
     streams.delete(stream);
   };
   const replyIn = (event: GrpcEvent): Reply | undefined => {
     const etcdStream = streams.get(event.stream);
     if (event.type === 'message') return etcdStream?.reply(() => protobufFields(event.bytes));
-    if (event.type === 'reset') return close(event.stream);
+    if (event.type === 'reset') return abandonStream(event.stream);
     // A call ends with headers that have its status, where 0 means success.
     const status = event.headers.get('grpc-status');
     if (status === undefined) return undefined;
@@ -49,13 +49,13 @@ const grpcReader = (open: OpenStream): MessageReader => {
         if (event.type === 'message') {
           return streams.get(event.stream)?.query(() => protobufFields(event.bytes), newQuery());
         }
-        if (event.type === 'reset') return close(event.stream);
+        if (event.type === 'reset') return abandonStream(event.stream);
         const path = event.headers.get(':path');
         if (path !== undefined) streams.set(event.stream, open(path));
         return undefined;
       }),
     repliesIn: (chunk) => described(frames.server.read(chunk), replyIn),
-    onClosed: () => [...streams.keys()].forEach(close),
+    onClosed: () => [...streams.keys()].forEach(abandonStream),
   };
 };
 
@@ -111,16 +111,16 @@ export const etcdReader = (keys: LockKeys, writes: EtcdWrites): MessageReader =>
   const gateway = gatewayReader(open);
   /** The client's first two bytes, which tell HTTP/2's `PRI` from `POST` and `PUT`. */
   let firstBytes = '';
-  const chosen = (): MessageReader => (PREFACE.startsWith(firstBytes) ? grpc : gateway);
+  const chosenReader = (): MessageReader => (PREFACE.startsWith(firstBytes) ? grpc : gateway);
   return {
     queriesIn(chunk, newQuery) {
       firstBytes += chunk.toString('latin1', 0, 2 - firstBytes.length);
       // After a single `P` the choice is still open, so both readers need that byte. The next line
       // gives it to the gRPC reader.
       if (firstBytes === 'P') gateway.queriesIn(chunk, newQuery);
-      return chosen().queriesIn(chunk, newQuery);
+      return chosenReader().queriesIn(chunk, newQuery);
     },
-    repliesIn: (chunk) => chosen().repliesIn(chunk),
-    onClosed: () => chosen().onClosed?.(),
+    repliesIn: (chunk) => chosenReader().repliesIn(chunk),
+    onClosed: () => chosenReader().onClosed?.(),
   };
 };

@@ -127,7 +127,7 @@ export class EtcdStream {
    */
   failure(code: number, message: string): Reply {
     const [first] = this.#pending;
-    this.#end(code);
+    this.#endPendingCalls(code);
     const text =
       /^etcdserver: ([\w ,-]+)$/.exec(message)?.[1] ?? STATUS_NAMES[code] ?? `status ${code}`;
     return { ...(first && { request: first.query.id }), text, error: true };
@@ -135,10 +135,10 @@ export class EtcdStream {
 
   /** Ends the stream without replies, because it was reset or its connection was closed. */
   abandon(): void {
-    this.#end('abandoned');
+    this.#endPendingCalls('abandoned');
   }
 
-  #end(outcome: CallOutcome): void {
+  #endPendingCalls(outcome: CallOutcome): void {
     for (const { settle } of this.#pending.splice(0)) settle(outcome);
   }
 }

@@ -121,13 +121,15 @@ export class OtherDatabases implements Disposable {
    */
   async read(
     names: readonly string[],
-    chooseTables = nonEmptyChecksums,
+    checksumsOfTablesToRead = nonEmptyChecksums,
   ): Promise<OtherTables<CheckedRows>> {
     const databases = new Map<string, DatabaseRows | undefined>();
     for (const name of names) {
       const tables = await this.#inDatabase(name, async (session, cache) => {
         await checkRowCount(session);
-        return withSnapshot(session, async () => cache.read(session, await chooseTables(session)));
+        return withSnapshot(session, async () =>
+          cache.read(session, await checksumsOfTablesToRead(session)),
+        );
       }).catch(() => undefined);
       if (!tables) this.unread.add(name);
       databases.set(name, tables);

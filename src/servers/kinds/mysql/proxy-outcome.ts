@@ -40,7 +40,7 @@ const beginsWithZeroOrNull = (row: Buffer, columns: number, isBinary: boolean): 
  * the value that a row has already affects none, but it must not count as refused. So we also read
  * the first number of the packet's message, which is `Rows matched: 1 …` in the server's language.
  */
-const reportsRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
+const reportsMatchedRow = (packet: Buffer, { shape }: SqlStatement): boolean => {
   const hasAffectedRows = packet[HEADER + 1] !== 0;
   if (hasAffectedRows) return true;
   const text = packet.toString('latin1', statusOffsetIn(packet) + 4);
@@ -58,7 +58,7 @@ export class Outcome {
   #error: number | undefined;
   #hasResultSet = false;
   #rows = 0;
-  #hasWritten = false;
+  #hasMatchedRow = false;
   #isLockRefused = false;
   #isInTransaction = false;
 
@@ -83,7 +83,7 @@ export class Outcome {
       // The rows of a cursor are not part of this response, so their absence says nothing.
       this.#hasResultSet ||= columns > 0 && (statusIn(packet) & CURSOR_EXISTS) === 0;
       this.#isInTransaction = (statusIn(packet) & IN_TRANSACTION) !== 0;
-      this.#hasWritten ||= packet[HEADER] === OK && reportsRow(packet, this.#statement);
+      this.#hasMatchedRow ||= packet[HEADER] === OK && reportsMatchedRow(packet, this.#statement);
     }
   }
 
@@ -98,7 +98,7 @@ export class Outcome {
     } else if (kind === 'status' && (statusIn(packet) & CURSOR_EXISTS) !== 0) {
       this.#content = undefined;
     } else if (kind === 'status' && packet[HEADER] === OK) {
-      content.add(reportsRow(packet, this.#statement) ? 'matched' : 'unmatched');
+      content.add(reportsMatchedRow(packet, this.#statement) ? 'matched' : 'unmatched');
       content.add(affectedRowsIn(packet));
     }
   }
@@ -116,7 +116,7 @@ export class Outcome {
     const onlyReads =
       shape.startsWith('SELECT') || (shape.startsWith('WITH') && this.#hasResultSet);
     const isWrite = (writes && !onlyReads) || shape.startsWith('REPLACE');
-    const didNothing = this.#rows === 0 && !this.#hasWritten;
+    const didNothing = this.#rows === 0 && !this.#hasMatchedRow;
     if (didNothing && this.#hasResultSet) return { text: 'no rows', refused: true };
     if (didNothing && isWrite) return { text: 'no row changed', refused: true };
     return {

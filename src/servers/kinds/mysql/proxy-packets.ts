@@ -106,7 +106,7 @@ export class Response {
    * to a result set and is followed by rows, while the second ends the response to a PREPARE.
    */
   #expected: ResponseForm | 'definitions' | 'columns' | 'nothing';
-  #missing = 0;
+  #definitionPacketsLeft = 0;
   #isContinued = false;
   /** The number of columns of the latest result set. */
   columns = 0;
@@ -157,8 +157,8 @@ export class Response {
     const end = offsetAfterNumber(packet, HEADER);
     this.columns = end === HEADER + 1 ? packet.readUInt8(HEADER) : packet.readUInt16LE(HEADER + 1);
     // A further byte of 0 says that the definitions are left out, since the client knows them.
-    this.#missing = (packet[end] === 0 ? 0 : this.columns) + Number(this.#hasEof);
-    this.#expected = this.#missing > 0 ? 'columns' : 'rows';
+    this.#definitionPacketsLeft = (packet[end] === 0 ? 0 : this.columns) + Number(this.#hasEof);
+    this.#expected = this.#definitionPacketsLeft > 0 ? 'columns' : 'rows';
     return 'head';
   }
 
@@ -166,14 +166,14 @@ export class Response {
     const packetsFor = (count: number): number => (count > 0 ? count + Number(this.#hasEof) : 0);
     const columnCount = packet.readUInt16LE(HEADER + 5);
     const parameterCount = packet.readUInt16LE(HEADER + 7);
-    this.#missing = packetsFor(columnCount) + packetsFor(parameterCount);
-    this.#expected = this.#missing > 0 ? 'definitions' : 'nothing';
+    this.#definitionPacketsLeft = packetsFor(columnCount) + packetsFor(parameterCount);
+    this.#expected = this.#definitionPacketsLeft > 0 ? 'definitions' : 'nothing';
     return 'other';
   }
 
   #readDefinition(packet: Buffer, isClosing: boolean): PacketKind {
-    this.#missing -= 1;
-    if (this.#missing === 0) {
+    this.#definitionPacketsLeft -= 1;
+    if (this.#definitionPacketsLeft === 0) {
       // The rows of a cursor come only when the client fetches them.
       const opensCursor = isClosing && (statusIn(packet) & CURSOR_EXISTS) !== 0;
       this.#expected = this.#expected === 'columns' && !opensCursor ? 'rows' : 'nothing';

@@ -128,7 +128,7 @@ interface Pending {
 
 class MysqlProtocol implements Protocol {
   readonly #context: ConnectionContext;
-  readonly #fallback: Protocol;
+  readonly #burstRecorder: Protocol;
   readonly #tls: MysqlTls;
   readonly #input = { client: new MessageBuffer(), server: new MessageBuffer() };
   /** The server's packets that are read, but not emitted yet. */
@@ -145,7 +145,7 @@ class MysqlProtocol implements Protocol {
   #isReadable: boolean | undefined;
   #greeting: Buffer = Buffer.alloc(0);
   /** Defined if the proxy terminates the client's TLS. */
-  #proof: CertificateProof | undefined;
+  #certificateProof: CertificateProof | undefined;
   /** The server's latest status flags. */
   #status = 0;
   /**
@@ -162,7 +162,7 @@ class MysqlProtocol implements Protocol {
   constructor(context: ConnectionContext, clock: Clock, tls: MysqlTls) {
     this.#context = context;
     this.#tls = tls;
-    this.#fallback = bursts(context, clock);
+    this.#burstRecorder = bursts(context, clock);
   }
 
   get #dialect(): Dialect {
@@ -179,7 +179,7 @@ class MysqlProtocol implements Protocol {
     if (this.#isReadable) {
       for (const packet of packetsIn(input)) this.#readClientPacket(packet);
     } else if (this.#isReadable === false) {
-      this.#fallback.fromClient(this.unread('client'));
+      this.#burstRecorder.fromClient(this.unread('client'));
     }
   }
 
@@ -202,10 +202,10 @@ class MysqlProtocol implements Protocol {
       const decrypted = await this.#tls.decrypt(node, link, sockets, sslPacket);
       this.#isReadable = decrypted !== undefined;
       if (!decrypted) {
-        this.#fallback.fromClient(sslPacket);
+        this.#burstRecorder.fromClient(sslPacket);
         return undefined;
       }
-      this.#proof = new CertificateProof({
+      this.#certificateProof = new CertificateProof({
         greeting: this.#greeting,
         dialect: this.#dialect,
         serversCertificate: () => decrypted.sockets.server.getPeerCertificate(),
@@ -262,12 +262,12 @@ class MysqlProtocol implements Protocol {
 
   fromServer(chunk: Buffer): void {
     if (this.#isReadable === false) {
-      this.#fallback.fromServer(chunk);
+      this.#burstRecorder.fromServer(chunk);
       return;
     }
     this.#input.server.add(chunk);
     for (const received of packetsIn(this.#input.server)) {
-      const packet = this.#proof ? this.#proof.filter(received) : received;
+      const packet = this.#certificateProof ? this.#certificateProof.filter(received) : received;
       if (!packet) continue;
       const reply = this.#readReply(packet);
       this.#output.push(packet);

@@ -101,7 +101,7 @@ export const restoreRows = async (
   const tables = (await restorableTablesOf(session)).filter(({ name }) =>
     shouldRestore(name.toLowerCase()),
   );
-  const restore = async ({ isOverdue }: Attempt): Promise<void> => {
+  const attemptRestore = async ({ isOverdue }: Attempt): Promise<void> => {
     const checksums = await inShortTransaction(session, 0, () => checksumsOf(session, tables));
     const changed = tables.filter(
       ({ name }) => checksums.get(name) !== (saved.get(name)?.checksum ?? EMPTY_CHECKSUM),
@@ -126,5 +126,5 @@ export const restoreRows = async (
       }
     });
   };
-  await betweenTransactions(restore, isConflict);
+  await betweenTransactions(attemptRestore, isConflict);
 };

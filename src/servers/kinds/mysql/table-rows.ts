@@ -56,11 +56,11 @@ const exactValue = (column: string, type: string): string => {
 export const readTable = async (session: Session, name: string): Promise<TableRows> => {
   const { query, connection } = session;
   const isThisTable = `table_schema = database() and table_name = ${connection.escape(name)}`;
-  const described = await query(`select column_name, data_type from information_schema.columns
+  const columnTypes = await query(`select column_name, data_type from information_schema.columns
     where ${isThisTable} and coalesce(generation_expression, '') = '' order by ordinal_position`);
   const { key, references } = await keysOf(session, name);
-  const columns = described.map(([column]) => String(column));
-  const selected = described.map(([column, type]) =>
+  const columns = columnTypes.map(([column]) => String(column));
+  const selected = columnTypes.map(([column, type]) =>
     exactValue(quotedName(String(column)), String(type)),
   );
   const [rows, fields] = await connection.query<RowDataPacket[][]>({
@@ -145,18 +145,18 @@ export const changedRows = (
   // `differenceOf` cancels those pairs at the end.
   const removed: Row[] = [];
   const added: Row[] = [];
-  let next = 0;
+  let nextNewIndex = 0;
   for (const row of oldRows) {
-    const ahead = newRows.slice(next, next + LOOK_AHEAD);
+    const ahead = newRows.slice(nextNewIndex, nextNewIndex + LOOK_AHEAD);
     const skipped = ahead.findIndex(({ literal }) => literal === row.literal);
     if (skipped === -1) {
       removed.push(row);
     } else {
       added.push(...ahead.slice(0, skipped));
-      next += skipped + 1;
+      nextNewIndex += skipped + 1;
     }
   }
-  return differenceOf(removed, added.concat(newRows.slice(next)), ({ literal }) => literal);
+  return differenceOf(removed, added.concat(newRows.slice(nextNewIndex)), ({ literal }) => literal);
 };
 
 const textOf = (value: unknown, isJson: boolean): string | null => {

@@ -134,7 +134,7 @@ const shell = (): string =>
  * the network namespace of the Redis that it replaces. If `userCommand` is `server`, its processes
  * may go on in the background, while a `task` ends with its shell.
  */
-const nodeOf = (
+const scriptNodeOf = (
   name: string,
   script: string,
   place: NodePlan,
@@ -162,7 +162,12 @@ const serverScript = (command: string, own: ServerPorts, servers: readonly Serve
 
 /** Plans a single server that has no links, under the name of `place`. */
 export const commandNode = (command: string, place: NodePlan): NodePlan =>
-  nodeOf(place.name, serverScript(command, { ...place, linkPort: undefined }, []), place, 'server');
+  scriptNodeOf(
+    place.name,
+    serverScript(command, { ...place, linkPort: undefined }, []),
+    place,
+    'server',
+  );
 
 /**
  * Puts the servers into the plan, which must have at least as many standalone Redis servers as
@@ -193,7 +198,12 @@ export const useServerCommands = (
   const [first] = servers;
   if (!first) return plan;
   const serverNodes = servers.map((server) =>
-    nodeOf(server.name, serverScript(server.command, server, servers), server.place, 'server'),
+    scriptNodeOf(
+      server.name,
+      serverScript(server.command, server, servers),
+      server.place,
+      'server',
+    ),
   );
   // The script writes the exit code of the user's command to the file SETUP_STATUS.
   const setupScript =
@@ -203,6 +213,8 @@ export const useServerCommands = (
     ...plan,
     namespaces,
     nodes: [...nodes, ...serverNodes],
-    ...(setupScript && { setupCommand: nodeOf(SETUP_NAME, setupScript, first.place, 'task') }),
+    ...(setupScript && {
+      setupCommand: scriptNodeOf(SETUP_NAME, setupScript, first.place, 'task'),
+    }),
   };
 };

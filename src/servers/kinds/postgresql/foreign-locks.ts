@@ -85,7 +85,7 @@ const selectRecords = (table: Table, clause: string): string =>
 export const LOCK_TIMEOUT = "lock_timeout = '50ms'";
 
 /** The SQLSTATE classes 08 and 57 are errors of the connection and of the server. */
-const isRefusal = (error: unknown): boolean => {
+const isStatementError = (error: unknown): boolean => {
   const { severity, code = '' } = ((error as Error).cause ?? {}) as {
     readonly severity?: string;
     readonly code?: string;
@@ -105,7 +105,7 @@ const readAll = async (runQuery: RunQuery, selects: readonly string[]): Promise<
   } catch (error) {
     // The SELECT for advisory locks reads no table of the user, so its failure is a real error.
     const isAdvisoryAlone = selects.length === 1 && selects[0] === ADVISORY_LOCKS;
-    if (!isRefusal(error) || isAdvisoryAlone) throw error;
+    if (!isStatementError(error) || isAdvisoryAlone) throw error;
     if (selects.length === 1) return [];
     const half = Math.ceil(selects.length / 2);
     return [

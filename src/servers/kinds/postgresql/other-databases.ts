@@ -45,7 +45,7 @@ export class OtherDatabases {
    * until its size changes, as it does with the first row of a table. That saves a connection on
    * nearly every server.
    */
-  #emptySize: string | undefined;
+  #emptyMaintenanceSize: string | undefined;
 
   constructor(target: StoreTarget) {
     this.#target = target;
@@ -85,7 +85,7 @@ export class OtherDatabases {
   }
 
   async #tablesOf({ oid, name, size }: Database): Promise<DatabaseState | undefined> {
-    if (size === this.#emptySize) return new Map();
+    if (size === this.#emptyMaintenanceSize) return new Map();
     if (this.#tooLarge.has(oid)) return undefined;
     const mirror = this.#mirrors.get(oid) ?? new Mirror();
     this.#mirrors.set(oid, mirror);
@@ -95,7 +95,7 @@ export class OtherDatabases {
         // PgBouncer lets a query wait for minutes if it gets no connection to the database.
         return within(STATEMENT_LIMIT, name, reading);
       });
-      if (size !== null) this.#emptySize = tables.size === 0 ? size : undefined;
+      if (size !== null) this.#emptyMaintenanceSize = tables.size === 0 ? size : undefined;
       return tables;
     } catch (error) {
       if (error instanceof UnrestorableData) this.#tooLarge.add(oid);

@@ -118,15 +118,15 @@ const restoreTable = async (
     const ctids = added.map(({ ctid }) => ctid);
     await client.query(`delete from only ${id} where ctid = any ($1::tid[])`, [ctids]);
   }
-  const missing = rewritesWholeTable && saved ? rowsOf(saved) : removed;
-  if (missing.length === 0) return;
+  const rowsToInsert = rewritesWholeTable && saved ? rowsOf(saved) : removed;
+  if (rowsToInsert.length === 0) return;
   const names = columns
     .filter(({ isGenerated }) => !isGenerated)
     .map(({ name }) => client.escapeIdentifier(name))
     .join();
   await client.query(
     `insert into ${id} (${names}) overriding system value select ${names} from unnest($1::text[]::${id}[])`,
-    [missing.map(({ text }) => text)],
+    [rowsToInsert.map(({ text }) => text)],
   );
 };
 

@@ -18,13 +18,13 @@ const PAGES_PER_CHUNK = 8;
 const MOST_PAGES = 2 ** 32 - 1;
 
 /** The hash has 53 bits, so that it fits a JavaScript number. */
-const versionsSql = (id: string, condition: string): string =>
+const versionsSql = (tableId: string, condition: string): string =>
   `select ctid, xmin, text, (hashtextextended(text, 0) >> 11)::float8 as hash
-  from (select ctid, xmin, (t.*)::text from only ${id} t where ${condition} offset 0) versions (ctid, xmin, text)`;
+  from (select ctid, xmin, (t.*)::text from only ${tableId} t where ${condition} offset 0) versions (ctid, xmin, text)`;
 
 /** For each chunk that has fewer rows than expected, lists the `ctid` of the rows that remain. */
-const shrunkChunksSql = (id: string): string => {
-  const rowsOfChunk = `from only ${id} t where t.ctid >= chunk.first and t.ctid < chunk.next`;
+const shrunkChunksSql = (tableId: string): string => {
+  const rowsOfChunk = `from only ${tableId} t where t.ctid >= chunk.first and t.ctid < chunk.next`;
   return `select chunk.index, (select string_agg(ctid::text, ' ') ${rowsOfChunk}) as places
     from unnest($1::int[], $2::tid[], $3::tid[], $4::int[]) chunk (index, first, next, size)
     where (select count(*) ${rowsOfChunk}) <> chunk.size`;
@@ -64,8 +64,8 @@ export class TableReader {
   }
 
   /** Fetches every row. The result shares the chunks of `earlier` that turn out to be the same. */
-  async readAll(id: string, earlier: Chunks | undefined): Promise<Chunks> {
-    const { rows } = await this.#client.query<RowVersion>(versionsSql(id, 'true'));
+  async readAll(tableId: string, earlier: Chunks | undefined): Promise<Chunks> {
+    const { rows } = await this.#client.query<RowVersion>(versionsSql(tableId, 'true'));
     const chunks = this.#withVersions(new Map(), rows);
     for (const [index, chunk] of earlier ?? []) {
       if (hasSameVersions(chunk, chunks.get(index) ?? new Map())) chunks.set(index, chunk);
@@ -80,13 +80,13 @@ export class TableReader {
    * For example, after an UPDATE of one of 100 rows we have 101 versions, so we look for the chunk
    * that has shrunk. After an INSERT, both counts are 101, and no search is needed.
    */
-  async readChanges(id: string, earlier: Chunks, { rowCount, recent }: Scan): Promise<Chunks> {
+  async readChanges(tableId: string, earlier: Chunks, { rowCount, recent }: Scan): Promise<Chunks> {
     const places = recent
       .filter(({ ctid, xmin }) => earlier.get(this.#chunkOf(ctid))?.get(ctid)?.xmin !== xmin)
       .map(({ ctid }) => ctid);
     let chunks = earlier;
     if (places.length > 0) {
-      const sql = versionsSql(id, 'ctid = any ($1::tid[])');
+      const sql = versionsSql(tableId, 'ctid = any ($1::tid[])');
       const { rows } = await this.#client.query<RowVersion>(sql, [places]);
       chunks = this.#withVersions(earlier, rows);
     }
@@ -97,7 +97,8 @@ export class TableReader {
       const chunksToSearch = new Map(
         [...chunks].filter(([, chunk]) => busyChunks.has(chunk) === isBusy),
       );
-      if (chunksToSearch.size > 0) chunks = await this.#withoutDeleted(id, chunks, chunksToSearch);
+      if (chunksToSearch.size > 0)
+        chunks = await this.#withoutDeleted(tableId, chunks, chunksToSearch);
     }
     markChangedAsBusy(earlier, chunks);
     return chunks;
@@ -117,11 +118,11 @@ export class TableReader {
     return new Map([...chunks, ...changed]);
   }
 
-  async #withoutDeleted(id: string, chunks: Chunks, chunksToSearch: Chunks): Promise<Chunks> {
+  async #withoutDeleted(tableId: string, chunks: Chunks, chunksToSearch: Chunks): Promise<Chunks> {
     const indexes = [...chunksToSearch.keys()];
     const startOf = (index: number): string => `(${index * this.#pagesPerChunk},0)`;
     const { rows } = await this.#client.query<{ index: number; places: string | null }>(
-      shrunkChunksSql(id),
+      shrunkChunksSql(tableId),
       [
         indexes,
         indexes.map(startOf),
@@ -131,8 +132,8 @@ export class TableReader {
     );
     const remaining = new Map(chunks);
     for (const { index, places } of rows) {
-      const current = new Set(places?.split(' '));
-      const versions = [...(chunks.get(index) ?? [])].filter(([ctid]) => current.has(ctid));
+      const remainingCtids = new Set(places?.split(' '));
+      const versions = [...(chunks.get(index) ?? [])].filter(([ctid]) => remainingCtids.has(ctid));
       if (versions.length > 0) remaining.set(index, new Map(versions));
       else remaining.delete(index);
     }

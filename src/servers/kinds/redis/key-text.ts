@@ -25,7 +25,7 @@ const scoreOf = (bytes: Buffer): number | string =>
   bytes.includes('inf') ? bytes.toString() : Number(bytes.toString());
 
 /** Turns `[name, value, name, value, …]` into JSON with sorted names. */
-const objectOf = (
+const jsonObjectOf = (
   reply: readonly Buffer[],
   parse: (bytes: Buffer) => number | string = textOfBytes,
 ): string => {
@@ -44,7 +44,7 @@ const objectOf = (
 const readValue = async (client: Redis, key: Buffer, type: string): Promise<string | null> => {
   // The command must be in upper case. Otherwise ioredis turns the reply to HGETALL into an object,
   // and decodes its field names as text.
-  const membersBy = async (command: string, ...range: string[]): Promise<Buffer[] | null> => {
+  const readMembers = async (command: string, ...range: string[]): Promise<Buffer[] | null> => {
     const reply = (await client.callBuffer(command, key, ...range)) as Buffer[];
     return reply.length > 0 ? reply : null;
   };
@@ -56,24 +56,24 @@ const readValue = async (client: Redis, key: Buffer, type: string): Promise<stri
       return bytes && textOfString(bytes);
     }
     case 'hash': {
-      const fields = await membersBy('HGETALL');
-      return fields && objectOf(fields);
+      const fields = await readMembers('HGETALL');
+      return fields && jsonObjectOf(fields);
     }
     case 'list': {
-      const items = await membersBy('LRANGE', '0', '-1');
+      const items = await readMembers('LRANGE', '0', '-1');
       return items && JSON.stringify(items.map(textOfBytes));
     }
     case 'set': {
-      const members = await membersBy('SMEMBERS');
+      const members = await readMembers('SMEMBERS');
       return members && JSON.stringify(members.map(textOfBytes).sort());
     }
     case 'zset': {
-      const members = await membersBy('ZRANGE', '0', '-1', 'WITHSCORES');
-      return members && objectOf(members, scoreOf);
+      const members = await readMembers('ZRANGE', '0', '-1', 'WITHSCORES');
+      return members && jsonObjectOf(members, scoreOf);
     }
     case 'stream': {
       const entries = await client.xrangeBuffer(key, '-', '+');
-      return `[${entries.map(([, fields]) => objectOf(fields)).join()}]`;
+      return `[${entries.map(([, fields]) => jsonObjectOf(fields)).join()}]`;
     }
     default: {
       const dump: Buffer | null = await client.dumpBuffer(key);

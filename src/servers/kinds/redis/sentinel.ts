@@ -8,10 +8,10 @@ import type { RedisConnection } from './connection.ts';
  * How long `failOver` retries. Once its primary is down, a sentinel promotes only a replica from
  * which it has a fresh INFO. That INFO arrives within this time, and no event announces it.
  */
-const INFO_REFRESH: Millis = 1_500;
+const INFO_REFRESH_LIMIT: Millis = 1_500;
 
 /** Turns Sentinel's flat lists of names and values into objects. */
-const rows = (reply: unknown): Readonly<Record<string, string>>[] =>
+const recordsOf = (reply: unknown): Readonly<Record<string, string>>[] =>
   (reply as string[][]).map((flat) =>
     Object.fromEntries(
       flat.flatMap((name, index) => (index % 2 === 0 ? [[name, flat[index + 1] ?? '']] : [])),
@@ -75,12 +75,12 @@ export class Sentinel {
       this.#ask('replicas', this.#group),
       this.#ask('sentinels', this.#group),
     ]);
-    const healthyReplicas = rows(seenReplicas).filter(
+    const healthyReplicas = recordsOf(seenReplicas).filter(
       (row) => row['flags'] === 'slave' && row['master-link-status'] === 'ok',
     );
-    const healthyPeers = rows(seenPeers).filter((row) => row['flags'] === 'sentinel');
+    const healthyPeers = recordsOf(seenPeers).filter((row) => row['flags'] === 'sentinel');
     return (
-      rows([primary])[0]?.['flags'] === 'master' &&
+      recordsOf([primary])[0]?.['flags'] === 'master' &&
       healthyReplicas.length === replicas &&
       healthyPeers.length === peers
     );
@@ -121,7 +121,7 @@ export class Sentinel {
       this.#ask('master', this.#group),
       this.#ask('replicas', this.#group),
     ]);
-    const row = [...rows([primary]), ...rows(replicas)].find(({ ip }) => ip === node);
+    const row = [...recordsOf([primary]), ...recordsOf(replicas)].find(({ ip }) => ip === node);
     return row === undefined ? undefined : Number(row['last-ok-ping-reply']);
   }
 
@@ -139,7 +139,7 @@ export class Sentinel {
    */
   async failOver(): Promise<void> {
     // `until` tries again after undefined, which here means that no replica can be promoted yet.
-    await until(INFO_REFRESH, 'a replica that Sentinel can promote', () =>
+    await until(INFO_REFRESH_LIMIT, 'a replica that Sentinel can promote', () =>
       this.#ask('FAILOVER', this.#group).catch((error: unknown) => {
         if (messageOf(error).includes('INPROG')) return 'begun';
         if (messageOf(error).includes('NOGOODSLAVE')) return undefined;

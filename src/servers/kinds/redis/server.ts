@@ -36,13 +36,13 @@ import { WATCH_CLIENT } from './watch-client.ts';
  * not to time out when a fault throttles Redis.
  */
 const BUSY_SCRIPT = 'local x = 0 for i = 1, 500000 do x = x + i end return x';
-const GONE = -2;
+const PTTL_OF_MISSING_KEY = -2;
 /** A script that runs one command in the database ARGV[1]. */
 const READ_IN_DATABASE = "redis.call('SELECT', ARGV[1]) return redis.call(unpack(ARGV, 2))";
 /** A hash with more fields than this is not a lock, so their expiry times are not read. */
 const MAX_FIELDS = 1_000;
 const MORE_REPLICAS_THAN_EXIST = 1_000;
-const MARKER = 'redlock-chaos:marker';
+const DISK_WRITE_KEY = 'redlock-chaos:marker';
 /**
  * Causes a write to disk, and leaves no key. It is one script, since a separate deletion would be a
  * second write. If the disk is busy, Redis postpones writes for two seconds from the first one.
@@ -130,19 +130,19 @@ export class RedisServer extends RedisConnection implements Server {
 
   async #observeIn(db: number, key: string): Promise<ObservedKey> {
     // `stringValue` is null for a missing key, and undefined for a key of another type.
-    const [string, pttl] = await Promise.all([
+    const [stringValue, pttl] = await Promise.all([
       this.#read(db, 'GET', key).catch((error: unknown) => {
         if (!messageOf(error).includes('WRONGTYPE')) throw error;
       }),
       this.#read(db, 'PTTL', key),
     ]);
     // The key may have expired between the two commands.
-    if (string === null || pttl === GONE) return null;
-    if (string !== undefined) {
+    if (stringValue === null || pttl === PTTL_OF_MISSING_KEY) return null;
+    if (stringValue !== undefined) {
       // Some locks keep their key while they are free, with a value such as `{"owner":""}`.
-      return decodeLock(fieldsOf(String(string)), this.#clock.wall()).isFree
+      return decodeLock(fieldsOf(String(stringValue)), this.#clock.wall()).isFree
         ? null
-        : { value: String(string), pttl: Number(pttl) };
+        : { value: String(stringValue), pttl: Number(pttl) };
     }
     return this.#observeCollection(db, key, pttl);
   }
@@ -292,7 +292,7 @@ export class RedisServer extends RedisConnection implements Server {
       return appendOnly !== 'no';
     },
     write: async () => {
-      await this.call('EVAL', WRITE_SCRIPT, 1, MARKER);
+      await this.call('EVAL', WRITE_SCRIPT, 1, DISK_WRITE_KEY);
     },
     isSyncing: async () => /^aof_pending_bio_fsync:[1-9]/m.test(await this.info('persistence')),
   };

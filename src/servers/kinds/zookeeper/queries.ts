@@ -175,7 +175,7 @@ export interface ZookeeperResult {
 }
 
 /** A znode's Stat has 68 bytes, which are skipped by reading this many 32-bit integers. */
-const STAT_NUMBERS = 17;
+const STAT_SIZE_IN_INTS = 17;
 
 /**
  * Reads what follows the reply's zxid.
@@ -195,7 +195,7 @@ export const resultIn = ({ name }: ZookeeperQuery, fields: ZookeeperMessage): Zo
     const path = OPERATION_NAMES[type] === 'create' ? fields.text() : undefined;
     // Skip the Stat, which follows the result of `setData` and of the newer variants of `create`.
     const hasStat = OPERATION_NAMES[type] === 'setData' || (path !== undefined && type !== CREATE);
-    if (hasStat) Array.from({ length: STAT_NUMBERS }, fields.int);
+    if (hasStat) Array.from({ length: STAT_SIZE_IN_INTS }, fields.int);
     return path;
   });
   return { code, created };

@@ -93,7 +93,7 @@ export class ZookeeperReader implements MessageReader {
     if (this.#isAdminCommand) return [];
     return this.#frames.client
       .read(chunk)
-      .map(({ end, message }) => ({ end, message: this.#query(message, newQuery()) }));
+      .map(({ end, message }) => ({ end, message: this.#readQuery(message, newQuery()) }));
   }
 
   repliesIn(chunk: Buffer): Ending<Reply>[] {
@@ -101,14 +101,14 @@ export class ZookeeperReader implements MessageReader {
       ? []
       : this.#frames.server
           .read(chunk)
-          .map(({ end, message }) => ({ end, message: this.#reply(message) }));
+          .map(({ end, message }) => ({ end, message: this.#readReply(message) }));
   }
 
   /**
    * Whether the path is that of a lock, is named after one, or lies below one as a place in its
    * queue.
    */
-  #concerns(path: string | undefined): path is string {
+  #concernsLock(path: string | undefined): path is string {
     return (
       path !== undefined && (this.#keys.concerns(path) || placeOf(this.#keys, path) !== undefined)
     );
@@ -119,12 +119,12 @@ export class ZookeeperReader implements MessageReader {
     // as their heartbeat.
     if (name === 'ping' || (name === 'sync' && operations[0]?.path === '/')) return 'heartbeat';
     // Closing a session names no path, but releases the session's locks.
-    return name === 'closeSession' || operations.some(({ path }) => this.#concerns(path))
+    return name === 'closeSession' || operations.some(({ path }) => this.#concernsLock(path))
       ? 'lock'
       : 'other';
   }
 
-  #query(fields: ZookeeperMessage, sent: SentQuery): Query {
+  #readQuery(fields: ZookeeperMessage, sent: SentQuery): Query {
     if (this.#handshakeId === undefined) {
       this.#handshakeId = sent.id;
       return { id: sent.id, topic: 'other', text: 'connect', shape: 'connect' };
@@ -132,7 +132,7 @@ export class ZookeeperReader implements MessageReader {
     const xid = fields.int();
     const parsed = queryIn(fields);
     const { name } = parsed;
-    const lockOperations = parsed.operations.filter(({ path }) => this.#concerns(path));
+    const lockOperations = parsed.operations.filter(({ path }) => this.#concernsLock(path));
     const topic = this.#topicOf(parsed);
     const listens = lockOperations.some(({ watches }) => watches);
     const parts =
@@ -162,7 +162,7 @@ export class ZookeeperReader implements MessageReader {
     return query;
   }
 
-  #reply(fields: ZookeeperMessage): Reply {
+  #readReply(fields: ZookeeperMessage): Reply {
     if (!this.#session) return this.#handshakeReply(fields);
     const xid = fields.int();
     const zxid = fields.long();
@@ -173,7 +173,9 @@ export class ZookeeperReader implements MessageReader {
       fields.int(); // the state of the connection
       const path = fields.text();
       return {
-        text: [EVENTS[type] ?? 'notification', ...(this.#concerns(path) ? [path] : [])].join(' '),
+        text: [EVENTS[type] ?? 'notification', ...(this.#concernsLock(path) ? [path] : [])].join(
+          ' ',
+        ),
       };
     }
     const index = this.#pending.findIndex((pending) => pending.xid === xid);

@@ -142,7 +142,8 @@ export class ZookeeperWrites {
     const mayWrite = parsed.operations.some(({ name }) => WRITES.includes(name));
     if (mayWrite) this.attribution.add(suspect);
     return (zxid, { code, created }) => {
-      if (code === SUCCESS) this.#noteAnswer(session(), query, parsed.name === 'closeSession');
+      if (code === SUCCESS)
+        this.#noteSessionActivity(session(), query, parsed.name === 'closeSession');
       if (!mayWrite) return;
       if (code === SUCCESS) {
         suspect.position = zxid;
@@ -159,14 +160,14 @@ export class ZookeeperWrites {
    * A successful query renews its session. The timeout cannot have restarted before the proxy
    * passed the query on.
    */
-  #noteAnswer(
+  #noteSessionActivity(
     session: ClientSession | undefined,
     { passedAt }: SentQuery,
-    isClosed: boolean,
+    closesSession: boolean,
   ): void {
     if (!session || passedAt === undefined) return;
     this.#lastsUntil.set(session.id, passedAt + session.timeout);
-    if (isClosed) this.#closedSessions.add(session.id);
+    if (closesSession) this.#closedSessions.add(session.id);
     const [oldest = session.id] = this.#lastsUntil.keys();
     if (this.#lastsUntil.size <= MAX_SESSIONS) return;
     this.#lastsUntil.delete(oldest);

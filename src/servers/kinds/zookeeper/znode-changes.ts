@@ -83,7 +83,7 @@ export class ZnodeChanges {
   /** False until `begin` has listed the existing znodes. */
   #isOn = false;
   /** The paths that have changed while `begin` lists the znodes. */
-  readonly #stale = new Set<string>();
+  readonly #pathsToReread = new Set<string>();
 
   constructor(connection: ZookeeperConnection, context: KindContext, writes: ZookeeperWrites) {
     this.#connection = connection;
@@ -102,9 +102,9 @@ export class ZnodeChanges {
     // tree.
     const roots = patterns.length > 0 ? ['/'] : exact.map(pathOfLock);
     await Promise.all(roots.map((path) => this.#readTree(path)));
-    while (this.#stale.size > 0) {
-      const paths = [...this.#stale];
-      this.#stale.clear();
+    while (this.#pathsToReread.size > 0) {
+      const paths = [...this.#pathsToReread];
+      this.#pathsToReread.clear();
       await Promise.all(paths.map((path) => this.#readZnode(path)));
     }
     this.#connection.ended.throwIfAborted();
@@ -112,7 +112,8 @@ export class ZnodeChanges {
     this.#context.write({ type: 'watch', state: 'on' });
     const oldestFirst = [...this.#znodes].sort(([left], [right]) => byNumber(left, right));
     const unknownAuthor = {};
-    for (const [path, znode] of oldestFirst) this.#write(path, znode, 'created', unknownAuthor);
+    for (const [path, znode] of oldestFirst)
+      this.#writeChangeLine(path, znode, 'created', unknownAuthor);
   }
 
   /** Writes the changes that still wait for their author, and records the end of the watch. */
@@ -146,7 +147,7 @@ export class ZnodeChanges {
     const belongsToLock = placeOf(this.#context.keys, path) !== undefined;
     if (!belongsToLock) return;
     if (!this.#isOn) {
-      this.#stale.add(path);
+      this.#pathsToReread.add(path);
       return;
     }
     const znode: Znode = name === 'create' ? {} : (this.#znodes.get(path) ?? {});
@@ -190,7 +191,7 @@ export class ZnodeChanges {
       inquiry.isRepeated = true;
     }
     this.#inquiries.push(inquiry);
-    const settle = (stat?: ZookeeperMessage): void => {
+    const completeInquiry = (stat?: ZookeeperMessage): void => {
       if (this.#connection.ended.aborted) return;
       // If the path was deleted or created again meanwhile, the reply is not about this znode.
       if (stat && this.#znodes.get(path) === znode) znode.owner = ownerIn(stat);
@@ -198,8 +199,8 @@ export class ZnodeChanges {
       this.#writes.attribution.review(); // the new facts may settle the author
     };
     this.#connection.send('exists', [text(path), NO_WATCH], {
-      resolve: settle,
-      reject: () => settle(),
+      resolve: completeInquiry,
+      reject: () => completeInquiry(),
     });
     return inquiry;
   }
@@ -216,14 +217,24 @@ export class ZnodeChanges {
       if (owners.size === 1 && this.#writes.attribution.knowsAllQueries) {
         znode.owner ??= [...owners][0];
       }
-      this.#write(change.path, znode, 'created', author);
+      this.#writeChangeLine(change.path, znode, 'created', author);
     } else if (znode.isRecorded) {
       const removal = isUnprompted && znode.owner !== NO_OWNER ? 'expired' : 'deleted';
-      this.#write(change.path, znode, change.name === 'delete' ? removal : 'overwritten', author);
+      this.#writeChangeLine(
+        change.path,
+        znode,
+        change.name === 'delete' ? removal : 'overwritten',
+        author,
+      );
     }
   }
 
-  #write(path: string, znode: Znode, what: ChangeKind, author: Attributed<never>['author']): void {
+  #writeChangeLine(
+    path: string,
+    znode: Znode,
+    what: ChangeKind,
+    author: Attributed<never>['author'],
+  ): void {
     const place = placeOf(this.#context.keys, path);
     // A persistent znode outside a queue is a folder, such as the one that holds the queue.
     if (!place || (znode.owner === NO_OWNER && !place.queued)) return;

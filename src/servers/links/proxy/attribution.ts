@@ -169,7 +169,7 @@ export class Attribution<
    * Sorts the suspects by their part in a change. It also drops those that can explain no more
    * changes: lost queries, and those whose changes the watch has reported already.
    */
-  #groupSuspects(change: Change, at: Millis): Record<Involvement, KindSuspect[]> {
+  #pruneAndGroupSuspects(change: Change, at: Millis): Record<Involvement, KindSuspect[]> {
     const involved: Record<Involvement, KindSuspect[]> = { did: [], may: [], 'did-not': [] };
     for (const [suspect, subjects] of this.#suspects) {
       const { passedAt = Number.POSITIVE_INFINITY } = suspect.query;
@@ -192,7 +192,7 @@ export class Attribution<
     attributed: Attributed<KindSuspect>;
     maxWait: Millis;
   } {
-    const involved = this.#groupSuspects(change, at);
+    const involved = this.#pruneAndGroupSuspects(change, at);
     const isProved = involved.did.length > 0;
     const suspects = isProved ? involved.did : involved.may;
     // Without a proof, the author follows by elimination, if no unseen query and no expiry can be

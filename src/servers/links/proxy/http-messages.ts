@@ -44,12 +44,12 @@ export class HttpMessages {
   #line = '';
   #start: HttpMessage['start'] = ['', ''];
   #headers = new Map<string, string>();
-  #missing = 0;
+  #missingBytes = 0;
   #body: Buffer[] = [];
   /** The size of the body so far, including bytes that were not kept. */
-  #size = 0;
+  #bodySize = 0;
   /** Whether a message has been reported since the last start line. */
-  #continues = false;
+  #hasReportedMessage = false;
   readonly #neverUpgrades: boolean;
 
   /** With `neverUpgrades`, the server is known to stay with HTTP/1.1 whatever a client offers. */
@@ -64,7 +64,7 @@ export class HttpMessages {
       const inBody = this.#state === 'body' || this.#state === 'chunk';
       // Take the rest of the body or of the line, as far as these bytes have it.
       const end = inBody
-        ? Math.min(chunk.length, at + this.#missing)
+        ? Math.min(chunk.length, at + this.#missingBytes)
         : chunk.indexOf('\n', at) + 1 || chunk.length;
       const message = inBody
         ? this.#takeBody(chunk.subarray(at, end))
@@ -76,11 +76,11 @@ export class HttpMessages {
   }
 
   #takeBody(bytes: Buffer): HttpMessage | undefined {
-    this.#missing -= bytes.length;
-    this.#size += bytes.length;
-    if (this.#size <= MAX_KEPT_BYTES) this.#body.push(bytes);
+    this.#missingBytes -= bytes.length;
+    this.#bodySize += bytes.length;
+    if (this.#bodySize <= MAX_KEPT_BYTES) this.#body.push(bytes);
     else this.#body = [];
-    if (this.#missing > 0) return undefined;
+    if (this.#missingBytes > 0) return undefined;
     if (this.#state === 'body') return this.#complete('start');
     this.#state = 'chunk-end';
     // A server acts on a complete JSON value without waiting for the last chunk, so the value is
@@ -118,7 +118,7 @@ export class HttpMessages {
     if (first === undefined || second === undefined) throw new Error('not HTTP/1.1');
     this.#start = [first, second];
     this.#headers = new Map();
-    this.#continues = false;
+    this.#hasReportedMessage = false;
     this.#state = 'headers';
   }
 
@@ -130,7 +130,7 @@ export class HttpMessages {
   /** Goes to the state `next` to read `length` bytes, or to `ifEmpty` if there are none. */
   #expect(length: number, next: State, ifEmpty: State): void {
     if (!Number.isSafeInteger(length) || length < 0) throw new Error('a length is not a number');
-    this.#missing = length;
+    this.#missingBytes = length;
     this.#state = length > 0 ? next : ifEmpty;
   }
 
@@ -151,17 +151,17 @@ export class HttpMessages {
       throw new Error('the response ends with its connection');
     } else {
       this.#expect(Number(length ?? 0), 'body', 'start');
-      if (this.#missing === 0) return this.#complete('start');
+      if (this.#missingBytes === 0) return this.#complete('start');
     }
     return undefined;
   }
 
   /** Ends a chunked body. It is reported here only if none of it was reported as a JSON value. */
   #endChunks(): HttpMessage | undefined {
-    const last = this.#continues ? undefined : this.#complete('start');
+    const last = this.#hasReportedMessage ? undefined : this.#complete('start');
     this.#state = 'start';
     this.#body = [];
-    this.#size = 0;
+    this.#bodySize = 0;
     return last;
   }
 
@@ -172,11 +172,11 @@ export class HttpMessages {
     const body = (
       isCompressed ? gunzipSync(bytes, { maxOutputLength: 16 * MAX_KEPT_BYTES }) : bytes
     ).toString();
-    const message = { start: this.#start, body, continues: this.#continues };
+    const message = { start: this.#start, body, continues: this.#hasReportedMessage };
     this.#state = next;
     this.#body = [];
-    this.#size = 0;
-    this.#continues = true;
+    this.#bodySize = 0;
+    this.#hasReportedMessage = true;
     return message;
   }
 }

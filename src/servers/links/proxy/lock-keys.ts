@@ -67,7 +67,7 @@ export class LockKeys {
   readonly #narrowPatterns: readonly (readonly string[])[];
   /** For each exact key, the text that another key or channel must contain to be named after it. */
   readonly #stems: readonly string[];
-  readonly #acquires: readonly string[] | undefined;
+  readonly #acquireShapes: readonly string[] | undefined;
   /**
    * The keys that a query may have locked (level 2), and whether one has acquired them (level 3).
    */
@@ -87,7 +87,7 @@ export class LockKeys {
     this.#hidesValues = hidesValues;
     this.isPreflight = isPreflight;
     this.recordsAll = recordsAll;
-    this.#acquires = acquires;
+    this.#acquireShapes = acquires;
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
     this.#stems = this.exact.map((key) => (name && key.includes(name) ? name : key));
@@ -110,7 +110,7 @@ export class LockKeys {
   follows(key: string): boolean {
     // The preflight looks for the shapes that acquire, and later runs get them as `acquires`. A run
     // with neither follows every matching key.
-    const followsEveryMatch = !this.isPreflight && !this.#acquires;
+    const followsEveryMatch = !this.isPreflight && !this.#acquireShapes;
     if (followsEveryMatch) return this.has(key);
     // `patterns.includes` is for a query that names the pattern itself, such as `order:*`.
     return this.#followed.has(key) || this.exact.includes(key) || this.patterns.includes(key);
@@ -143,7 +143,7 @@ export class LockKeys {
 
   /** Whether queries of this shape were seen to acquire. */
   isAcquire(shape: string): boolean {
-    return this.#acquires?.includes(shape) ?? false;
+    return this.#acquireShapes?.includes(shape) ?? false;
   }
 
   /** Whether a query of this shape makes its keys followed. */
@@ -167,7 +167,7 @@ export class LockKeys {
 
   /** Notes that a query has created this key, which it may not have named. */
   created(shape: string, key: string): void {
-    const isAcquire = this.#acquires
+    const isAcquire = this.#acquireShapes
       ? this.isAcquire(shape)
       : CONDITIONAL.test(shape) && this.#matchesNarrowly(key);
     if (this.mayLock(shape)) this.#follow(key, { isAcquired: isAcquire });

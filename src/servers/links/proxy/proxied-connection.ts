@@ -212,13 +212,13 @@ export class ProxiedConnection {
   #read(side: Side, chunk: Buffer): void {
     if (side === 'client') this.#tlsWatch.fromClient(chunk);
     else this.#tlsWatch.fromServer(chunk);
-    if (side === 'server' && this.#heldCommit) this.#readWhileHeld(this.#heldCommit, chunk);
+    if (side === 'server' && this.#heldCommit) this.#readWhileCommitIsHeld(this.#heldCommit, chunk);
     else this.#parse(side, chunk);
     if (side === 'server') this.#traps.onProgress(this);
     this.pass();
   }
 
-  #readWhileHeld(held: HeldCommit, chunk: Buffer): void {
+  #readWhileCommitIsHeld(held: HeldCommit, chunk: Buffer): void {
     try {
       held.fromServer(chunk);
     } catch {

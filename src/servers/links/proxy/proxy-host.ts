@@ -43,7 +43,7 @@ class ProxyHost implements ProxyCalls {
   readonly #traps = new Traps(this.#connections);
   readonly #watches: KeyWatch[] = [];
   readonly #lastIds = { connection: 0, query: 0 };
-  readonly #sentEarlier = new Map<string, number>();
+  readonly #bytesSentOnClosedConnections = new Map<string, number>();
   /**
    * What the main thread has already been told about TLS, as a node and a `TlsSign`:
    * `redis-1 hello`.
@@ -149,9 +149,9 @@ class ProxyHost implements ProxyCalls {
       onTlsSign: (sign) => this.#onTlsSign(connection, sign),
       onGone: () => {
         this.#connections.delete(connection);
-        this.#sentEarlier.set(
+        this.#bytesSentOnClosedConnections.set(
           route.by,
-          (this.#sentEarlier.get(route.by) ?? 0) + connection.bytesSent,
+          (this.#bytesSentOnClosedConnections.get(route.by) ?? 0) + connection.bytesSent,
         );
       },
     });
@@ -220,7 +220,7 @@ class ProxyHost implements ProxyCalls {
       openConnections: ownConnections.filter(({ hasClient }) => hasClient).length,
       sent: ownConnections.reduce(
         (sum, { bytesSent }) => sum + bytesSent,
-        this.#sentEarlier.get(contender) ?? 0,
+        this.#bytesSentOnClosedConnections.get(contender) ?? 0,
       ),
     };
   }
@@ -252,11 +252,11 @@ class ProxyHost implements ProxyCalls {
   async close(): Promise<number> {
     for (const { listener } of this.#listeners.splice(0)) listener.close();
     await this.catchUp();
-    const count = this.#log?.close() ?? 0;
+    const lineCount = this.#log?.close() ?? 0;
     for (const watch of this.#watches.splice(0)) watch.close();
     for (const connection of this.#connections) connection.close();
     this.#traps.liftAll();
-    return count;
+    return lineCount;
   }
 }
 

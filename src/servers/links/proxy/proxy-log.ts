@@ -83,7 +83,7 @@ export class ProxyLog {
   readonly #options: ProxyLogOptions;
   readonly #fd: number;
   readonly #timer: Disposable;
-  #waiting: string[] = [];
+  #unwrittenLines: string[] = [];
   #lineCount = 0;
   /** The value of `#lineCount` at the last tick. */
   #reportedLineCount = 0;
@@ -103,7 +103,7 @@ export class ProxyLog {
   /** Queues a line. At the size limit it writes `tap-full` instead, and nothing after that. */
   add(line: ConversationLine): void {
     if (this.#state !== 'recording') return;
-    const now = this.#noticeStall();
+    const now = this.#readClockAndNoteStall();
     this.#overload.see(line, now);
     if (this.#bytes < (this.#options.mostBytes ?? MAX_BYTES)) {
       this.#append(line, now);
@@ -123,7 +123,7 @@ export class ProxyLog {
       ...withBoundedTexts(line),
     });
     this.#bytes += Buffer.byteLength(text) + 1;
-    const isFirstWaiting = this.#waiting.push(text) === 1;
+    const isFirstWaiting = this.#unwrittenLines.push(text) === 1;
     if (isFirstWaiting) queueMicrotask(() => this.flush());
   }
 
@@ -131,7 +131,7 @@ export class ProxyLog {
    * Writes a `gap` line if the thread has stalled. Its `cpu` is 0, because Node.js 20 does not
    * report the CPU time of a thread.
    */
-  #noticeStall(): Nanos {
+  #readClockAndNoteStall(): Nanos {
     const from = this.#lastActive;
     const to = this.#options.clock.now();
     this.#lastActive = to;
@@ -145,16 +145,16 @@ export class ProxyLog {
   }
 
   #tick(): void {
-    if (this.#state === 'recording') this.#noticeOverload(this.#noticeStall());
+    if (this.#state === 'recording') this.#noticeOverload(this.#readClockAndNoteStall());
     this.flush();
     if (this.#reportedLineCount < this.#lineCount) this.#options.onWrite();
     this.#reportedLineCount = this.#lineCount;
   }
 
   flush(): void {
-    if (this.#waiting.length === 0) return;
-    const lines = this.#waiting;
-    this.#waiting = [];
+    if (this.#unwrittenLines.length === 0) return;
+    const lines = this.#unwrittenLines;
+    this.#unwrittenLines = [];
     try {
       writeLine(this.#fd, this.#options.file, lines.join('\n'));
     } catch (error) {

@@ -73,7 +73,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     this.#routes = routesOf(options);
     port.on('message', (message: FromProxy) => {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
-      else if (message.type === 'sprung') this.#settleTrap(message.trap, message.query);
+      else if (message.type === 'sprung') this.#resolveSprung(message.trap, message.query);
       else if (message.type === 'tls') this.#addTlsSign(message.node, message.sign);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
       else if (!this.#closed) options.onWrite(); // the message is `wrote`
@@ -81,7 +81,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     port.once('close', () => {
       this.#hasEnded = true;
       for (const answer of this.#calls.values()) answer({ error: 'its thread has ended' });
-      for (const trap of this.#unsprung.keys()) this.#settleTrap(trap, undefined);
+      for (const trap of this.#unsprung.keys()) this.#resolveSprung(trap, undefined);
       if (!this.#closed) {
         options.onFailure(new InfrastructureError('the proxy: its thread has ended'));
       }
@@ -143,7 +143,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
   }
 
   /** `query` is undefined if the trap has ended without catching one. */
-  #settleTrap(trap: number, query: TrappedQuery | undefined): void {
+  #resolveSprung(trap: number, query: TrappedQuery | undefined): void {
     this.#unsprung.get(trap)?.(query);
     this.#unsprung.delete(trap);
   }
@@ -217,7 +217,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
       fail: (error) => this.#callIfOpen('failTrap', trap, error),
       reject: (message) => this.#callIfOpen('rejectTrap', trap, message),
       lift: () =>
-        this.#callIfOpen('liftTrap', trap).finally(() => this.#settleTrap(trap, undefined)),
+        this.#callIfOpen('liftTrap', trap).finally(() => this.#resolveSprung(trap, undefined)),
     };
   }
 

@@ -193,7 +193,7 @@ const withOwnLinks = (
  * These follow the compose file's own options, and so override them: redis-server uses the last
  * value of a setting.
  */
-const settingsOf = (role: NodeRole, name: string, servers: Servers): string[] => {
+const settingsAsOptions = (role: NodeRole, name: string, servers: Servers): string[] => {
   const settings = {
     ...(KEY_STORING_ROLES.includes(role) && servers.redis),
     ...servers.nodes?.[name],
@@ -300,7 +300,10 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
     }
     const namespace = namespaceOf(name, service);
     const role = service.labels['redlock-chaos.role'] as NodeRole;
-    const command = [...service.command, ...settingsOf(role, name, requirements.servers ?? {})];
+    const command = [
+      ...service.command,
+      ...settingsAsOptions(role, name, requirements.servers ?? {}),
+    ];
     return {
       name,
       role,

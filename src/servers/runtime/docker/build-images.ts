@@ -156,7 +156,7 @@ const importRoot = async (
       stdio: ['ignore', 'pipe', 'inherit'],
     },
   );
-  const packed = new Promise<number | null>((resolve, reject) => {
+  const tarExitCode = new Promise<number | null>((resolve, reject) => {
     tar.once('error', reject);
     tar.once('close', resolve);
   });
@@ -174,7 +174,7 @@ const importRoot = async (
     // The engine reports progress and failure in this stream, and is done when it ends.
     await followToEnd(what, stream as Readable, IMPORT_LIMIT);
   };
-  const [code] = await Promise.all([packed, importArchive()]);
+  const [code] = await Promise.all([tarExitCode, importArchive()]);
   // The engine imports a truncated archive without an error.
   if (code !== 0) throw new InfrastructureError(`Docker, ${what}: tar ended with ${code}`);
 };

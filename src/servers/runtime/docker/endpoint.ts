@@ -44,7 +44,7 @@ const contextMeta = z.object({
   }),
 });
 
-const readFile = (path: string): Buffer | undefined => {
+const readIfPresent = (path: string): Buffer | undefined => {
   try {
     return readFileSync(path);
   } catch {
@@ -54,7 +54,7 @@ const readFile = (path: string): Buffer | undefined => {
 
 const readMaterial = (folder: string): Omit<TlsMaterial, 'rejectUnauthorized'> | undefined => {
   const [ca, cert, key] = ['ca', 'cert', 'key'].map((name) =>
-    readFile(join(folder, `${name}.pem`)),
+    readIfPresent(join(folder, `${name}.pem`)),
   );
   return ca || cert || key
     ? { ...(ca && { ca }), ...(cert && { cert }), ...(key && { key }) }

@@ -36,7 +36,7 @@ export interface ChosenImage {
 const baseNameOf = (name: string): string =>
   /([^/:@]+)(?::[^/@]*)?(?:@.*)?$/.exec(name)?.[1] ?? name;
 
-const namedByUser = (template: string): boolean =>
+const hasVariableSetByUser = (template: string): boolean =>
   [...template.matchAll(/\$\{([A-Za-z_]\w*)/g)].some(([, variable = '']) =>
     Boolean(userValue(variable)),
   );
@@ -142,7 +142,9 @@ export const chooseImage = async (
   const name = interpolate(template, userValue);
   const id = await imageId(docker, name);
   if (id !== undefined) return { name, id };
-  const builtImage = namedByUser(template) ? undefined : await findBuiltImage(docker, name);
+  const builtImage = hasVariableSetByUser(template)
+    ? undefined
+    : await findBuiltImage(docker, name);
   if (builtImage) {
     say(
       `The image ${name} is not here: using ${builtImage.name}, built from programs of this machine.`,

@@ -25,7 +25,7 @@ import {
   volumeName,
 } from '../stack/isolate.ts';
 import { inlineFilesOf, type PathCopy } from '../stack/mounts.ts';
-import { dependenciesOf, needsHealthOf } from '../stack/project.ts';
+import { dependenciesOf, isAwaitedToBeHealthy } from '../stack/project.ts';
 import { runsOwnCode } from '../stack/purposes.ts';
 import { isRole, type SetupWait, type Stack, servicesOf } from '../stack/stack.ts';
 import { call, callUnlessGone } from './call.ts';
@@ -201,14 +201,16 @@ export class RunningStack implements AsyncDisposable {
         ['up', option, '--no-deps', '--no-recreate', ...names],
         signal,
       );
-    const unfilled = this.services.filter(
+    const servicesWithoutUserFiles = this.services.filter(
       (service) => services.includes(service) && !this.#filled.services.has(service),
     );
     const started = services.filter((service) => !isRole(this.#stack, service));
-    const hasCopies = unfilled.some((service) => this.#pathCopies.get(service)?.length);
+    const hasCopies = servicesWithoutUserFiles.some(
+      (service) => this.#pathCopies.get(service)?.length,
+    );
     const hasTemplates = started.length < services.length;
     if (hasCopies || hasTemplates) await up('--no-start', services);
-    for (const service of unfilled) await this.#copyUserFiles(service, signal);
+    for (const service of servicesWithoutUserFiles) await this.#copyUserFiles(service, signal);
     await up('--detach', started);
   }
 
@@ -344,7 +346,8 @@ export class RunningStack implements AsyncDisposable {
   ): NotReady | undefined {
     if (!Health?.Status || Health.Status === 'healthy') return undefined;
     const started = servicesOf(this.#stack).map(([, settings]) => settings);
-    const isOptional = this.#stack.support.includes(service) && !needsHealthOf(started, service);
+    const isOptional =
+      this.#stack.support.includes(service) && !isAwaitedToBeHealthy(started, service);
     const hasFailed = Health.Status === 'unhealthy' && Status !== 'restarting';
     // We do not wait for an optional service whose check has failed, or that runs the team's own
     // code. A scheduler, for example, merely inherits the check of the web service's image.

@@ -154,7 +154,7 @@ export class DockerRuntime implements Runtime {
   ): Promise<void> {
     // For a stack's node, `service` only provides the image for idle helper containers.
     const idleImage = await this.#resources.image(service, signal);
-    await this.#joinClosedNetwork(namespace, signal);
+    await this.#createAndJoinClosedNetwork(namespace, signal);
     this.#resources.failIfOver(`starting ${stack.project.file}`);
     this.#stack = new RunningStack(
       this.#docker,
@@ -185,7 +185,7 @@ export class DockerRuntime implements Runtime {
     await this.#stack.up(signal);
   }
 
-  async #joinClosedNetwork(namespace: string, signal: AbortSignal): Promise<void> {
+  async #createAndJoinClosedNetwork(namespace: string, signal: AbortSignal): Promise<void> {
     const settings = {
       ...CLOSED_NETWORK,
       Name: closedNetworkOf(this.project),
@@ -261,21 +261,22 @@ export class DockerRuntime implements Runtime {
     return this.#processes.state(node);
   }
 
-  #path(node: string, path: string): string {
+  #pathInWorkingFolder(node: string, path: string): string {
     return posix.join(this.#ownServicePlans.get(node)?.workingDir ?? '/', path);
   }
 
   async readFile(node: string, path: string): Promise<Buffer | undefined> {
-    return (await readContainerFile(this.#members.get(node), this.#path(node, path)))?.content;
+    return (await readContainerFile(this.#members.get(node), this.#pathInWorkingFolder(node, path)))
+      ?.content;
   }
 
   async has(node: string, path: string): Promise<boolean> {
-    return containerHas(this.#members.get(node), this.#path(node, path));
+    return containerHas(this.#members.get(node), this.#pathInWorkingFolder(node, path));
   }
 
   async writeFile(node: string, path: string, content: Buffer): Promise<void> {
     const container = this.#members.get(node);
-    const existing = await readContainerFile(container, this.#path(node, path));
+    const existing = await readContainerFile(container, this.#pathInWorkingFolder(node, path));
     if (!existing) throw new InfrastructureError(`${node} has no file ${path}`);
     await writeContainerFiles(container, [{ ...existing, content }]);
   }

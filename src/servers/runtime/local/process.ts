@@ -38,7 +38,9 @@ export interface LocalProcessOptions {
   readonly stopSignal?: NodeJS.Signals;
 }
 
-const PROGRAMS: Readonly<Record<string, string>> = { '/toxiproxy': 'toxiproxy-server' };
+const PROGRAM_NAMES_BY_IMAGE_PATH: Readonly<Record<string, string>> = {
+  '/toxiproxy': 'toxiproxy-server',
+};
 
 /**
  * A shell script that bind-mounts pairs of its arguments, and then runs the rest as a command. `$0`
@@ -120,7 +122,7 @@ export class LocalProcess {
       ...namespaces,
       ...endWithParent,
       ...shell,
-      findProgram(PROGRAMS[program] ?? program),
+      findProgram(PROGRAM_NAMES_BY_IMAGE_PATH[program] ?? program),
       ...rest,
     ];
     const log = openSync(this.#logFile, 'a', 0o600);

@@ -19,7 +19,7 @@ export interface Access {
   readonly database?: string;
 }
 
-type Login = { readonly [Key in keyof Access]?: string | undefined };
+type LoginWithBlanks = { readonly [Key in keyof Access]?: string | undefined };
 
 /**
  * Returns the value of the first of these variables that is set. `NAME_FILE` may name a file with
@@ -58,7 +58,7 @@ const fileIn = (project: Project, service: Service, path: string): string | unde
   return mount && textOf(posix.join(mount.source ?? '', posix.relative(mount.target, path)));
 };
 
-const postgresLogin = (setting: ReadSetting): Login => {
+const postgresLogin = (setting: ReadSetting): LoginWithBlanks => {
   // In Bitnami's image, the user in POSTGRESQL_USERNAME is no superuser. These variables give the
   // password of the superuser `postgres`.
   const adminPassword = setting('POSTGRESQL_POSTGRES_PASSWORD', 'POSTGRES_POSTGRES_PASSWORD');
@@ -98,7 +98,7 @@ export const withAdminLogin = (service: Service, { product }: StackServer): Serv
 };
 
 /** The accounts that the image creates, with the most privileged first. */
-const mysqlLogins = (setting: ReadSetting): Login[] => {
+const mysqlLogins = (setting: ReadSetting): LoginWithBlanks[] => {
   const mysqlSetting = (name: string) => setting(`MARIADB_${name}`, `MYSQL_${name}`);
   const database = mysqlSetting('DATABASE');
   const root = {
@@ -180,13 +180,13 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
   const read = (path: string) => fileIn(stack.project, service, path)?.replace(/\n+$/, '');
   const setting: ReadSetting = (...names) =>
     names.map((name) => variables[name] || read(variables[`${name}_FILE`] ?? '')).find(Boolean);
-  const logins: Login[] = {
+  const logins: LoginWithBlanks[] = {
     redis: () => [{ password: redisPassword(service, setting, read) }],
     postgresql: () => [postgresLogin(setting)],
     mysql: () => mysqlLogins(setting),
   }[server.product]();
-  return logins.map(({ username, password, database: created }) => {
-    const database = databaseOfApplication(stack, server) ?? created;
+  return logins.map(({ username, password, database: createdDatabase }) => {
+    const database = databaseOfApplication(stack, server) ?? createdDatabase;
     return {
       ...(username && { username }),
       ...(password && { password }),

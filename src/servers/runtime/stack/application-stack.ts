@@ -150,7 +150,7 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
   );
 };
 
-const noServer = ({ project, roles }: Survey): UsageError => {
+const noServerError = ({ project, roles }: Survey): UsageError => {
   const outside = outsideVariablesOf(project, roles);
   const note = outside.length > 0 ? `, and the test cannot reach what ${list(outside)} names` : '';
   return new MissingServiceError(
@@ -193,12 +193,17 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
   ) as Purposes;
   const application = chooseRoles(project, purposes, choice.services);
   const roles = application.map(({ name }) => name);
-  const server = roles.find((name) => choice.servers.includes(name) || productOf(project, name));
+  const roleThatIsServer = roles.find(
+    (name) => choice.servers.includes(name) || productOf(project, name),
+  );
   // A role that is also a server is an error only if `--service` or `--env` has caused the
   // conflict. A label may make a role of a service that merely looks like a server.
-  if (server !== undefined && (choice.services.length > 0 || choice.servers.includes(server))) {
+  if (
+    roleThatIsServer !== undefined &&
+    (choice.services.length > 0 || choice.servers.includes(roleThatIsServer))
+  ) {
     throw new UsageError(
-      `${project.file}: ${server} is a server, and cannot be tested as a service`,
+      `${project.file}: ${roleThatIsServer} is a server, and cannot be tested as a service`,
       {
         hint: '--service names your own services, such as web and worker.',
       },
@@ -214,7 +219,7 @@ export const chooseApplicationStack = (userProject: Project, choice: Application
     withVariables(original, roles, choice.variables ?? {});
   const survey = { project: withEnv(project), purposes, roles, available };
   const candidates = chooseServers(survey, choice.servers);
-  if (candidates.length === 0) throw noServer(survey);
+  if (candidates.length === 0) throw noServerError(survey);
   const servers = candidates.slice(0, Math.max(MAX_SERVERS, choice.servers.length));
   const otherServices = chooseOtherServices(survey, candidates);
   const setupsAndSupport = names.filter(

@@ -35,14 +35,14 @@ const mountsOf = (stack: Stack, folder: string): { name: string; mount: Mount }[
  * mounts never count. Nor does the mount of a support service which shares a folder with the
  * application, as nginx does.
  */
-const keeperOf = (stack: Stack, folder: string): string | undefined => {
+const serviceWithDataIn = (stack: Stack, folder: string): string | undefined => {
   const mounts = mountsOf(stack, folder);
-  const isOfApplication = mounts.some(
+  const isMountedByApplication = mounts.some(
     ({ name }) => !stack.setups.includes(name) && runsOwnCode(stack, name),
   );
   const mayKeepData = (name: string): boolean =>
     stack.servers.some((server) => server.name === name) ||
-    (stack.support.includes(name) && !isOfApplication);
+    (stack.support.includes(name) && !isMountedByApplication);
   return mounts.find(({ name, mount }) => mayKeepData(name) && looksLikeData(mount))?.name;
 };
 
@@ -57,7 +57,7 @@ const isEmptyFolder = (folder: string): boolean =>
 export const startsEmpty = (stack: Stack, folder: string): boolean =>
   isEmptyFolder(folder)
     ? mountsOf(stack, folder).some(({ mount }) => !mount.read_only)
-    : keeperOf(stack, folder) !== undefined;
+    : serviceWithDataIn(stack, folder) !== undefined;
 
 /** A sentence for each folder whose files the run does not get. */
 export const emptiedFoldersInWords = (stack: Stack): string[] => {
@@ -67,10 +67,10 @@ export const emptiedFoldersInWords = (stack: Stack): string[] => {
   return [...new Set(folders)]
     .filter((folder) => kindAt(folder) === 'folder' && !isEmptyFolder(folder))
     .flatMap((folder) => {
-      const keeper = keeperOf(stack, folder);
-      if (keeper === undefined) return [];
+      const dataOwner = serviceWithDataIn(stack, folder);
+      if (dataOwner === undefined) return [];
       const path = relative(stack.project.folder, unescaped(folder));
       const shown = path.startsWith('..') ? unescaped(folder) : `./${path}`;
-      return `${shown} looks like the data of ${keeper}, so the test uses an empty folder in its place. If ${keeper} needs its files, mount it with :ro.`;
+      return `${shown} looks like the data of ${dataOwner}, so the test uses an empty folder in its place. If ${dataOwner} needs its files, mount it with :ro.`;
     });
 };

@@ -45,7 +45,7 @@ export const containerName = (run: string, service: string): string => `${run}-$
 export const closedNetworkOf = (run: string): string => `${run}-closed`;
 export const volumeName = (run: string, volume: string): string => `${run}_${volume}`;
 
-const withKeys = (settings: Settings, isKept: (key: string) => boolean): Settings =>
+const filterKeys = (settings: Settings, isKept: (key: string) => boolean): Settings =>
   Object.fromEntries(Object.entries(settings).filter(([key]) => isKept(key)));
 
 export const isolateStack = (
@@ -70,7 +70,7 @@ export const isolateStack = (
     // A role's container is only a template. Each instance gets the network of its relay.
     if (isRole(stack, name)) return { network_mode: 'none' };
     const { network_mode: mode = 'bridge' } = service;
-    const settings = withKeys(service, (key) => NETWORK_KEYS.includes(key));
+    const settings = filterKeys(service, (key) => NETWORK_KEYS.includes(key));
     const networks = {
       default: { aliases: hostNamesOf(project, name) },
       ...(hasOpenNetwork(service) && { open: {} }),
@@ -85,13 +85,13 @@ export const isolateStack = (
   };
 
   const isolatedService = (name: string, service: Service) => ({
-    ...withKeys(service, isCopiedKey),
+    ...filterKeys(service, isCopiedKey),
     ...(isServer(name)
       ? { network_mode: `service:${namespaceOwnerOf(name)}` }
       : networkSettingsOf(name, service)),
     ...runSettingsOf(name),
     image: imageOf(project, name),
-    depends_on: withKeys(
+    depends_on: filterKeys(
       service.depends_on,
       (dependency) => dependency in project.services && !isRole(stack, dependency),
     ),

@@ -65,7 +65,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
     // A server that shares the folder with a service that keeps running gets it read-only. A fault
     // that empties the server's disk cannot remove a shared volume, so the server's writes would
     // survive that fault.
-    const isShared =
+    const isServerSharingFolder =
       stack.servers.some((server) => server.name === name) &&
       othersThatMount(source).some((other) => !isSetup(other));
     return {
@@ -74,7 +74,7 @@ export const isolateMounts = (stack: Stack, name: string): IsolatedMounts => {
           type: 'volume',
           source: volume,
           target,
-          read_only: read_only || isShared,
+          read_only: read_only || isServerSharingFolder,
           // Otherwise Docker would first fill the volume with the image's files at this path.
           volume: { nocopy: true },
         },

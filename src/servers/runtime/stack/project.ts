@@ -169,7 +169,7 @@ export const isAwaitedToExit = ({ services }: Project, name: string): boolean =>
     ({ depends_on }) => depends_on[name]?.condition === 'service_completed_successfully',
   );
 
-export const needsHealthOf = (services: readonly Service[], name: string): boolean =>
+export const isAwaitedToBeHealthy = (services: readonly Service[], name: string): boolean =>
   services.some(({ depends_on }) => depends_on[name]?.condition === 'service_healthy');
 
 export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deploy?.replicas ?? 1;
@@ -181,12 +181,12 @@ export const replicasOf = ({ scale, deploy }: Service): number => scale ?? deplo
 export const serviceOfContainer = (
   { services }: Project,
   container: string,
-  projects: readonly string[],
+  projectNames: readonly string[],
 ): string | undefined => {
   const names = Object.keys(services);
   const stem = /^(.+)[-_]\d+$/.exec(container)?.[1];
   const hasDefaultName = (name: string): boolean =>
-    projects.some((project) => stem === `${project}-${name}` || stem === `${project}_${name}`);
+    projectNames.some((project) => stem === `${project}-${name}` || stem === `${project}_${name}`);
   return (
     names.find((name) => services[name]?.container_name === container) ?? names.find(hasDefaultName)
   );

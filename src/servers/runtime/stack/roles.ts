@@ -107,7 +107,7 @@ export class MissingServiceError extends UsageError {}
 /** The compose file has only servers, or only images that are built elsewhere. */
 export class NoApplicationError extends MissingServiceError {}
 
-const noRole = (project: Project, purposes: Purposes): UsageError => {
+const noRoleError = (project: Project, purposes: Purposes): UsageError => {
   const names = Object.keys(project.services);
   const built = names.filter((name) => builderOf(project, name) !== undefined);
   const candidates = names.filter((name) => purposes.get(name) === 'unknown');
@@ -141,7 +141,7 @@ const guessedRoles = (project: Project, purposes: Purposes): string[] => {
   const roles = [...labelled, ...backEndsAmong(project, purposes, unlabelled('own code'))];
   // A scheduler that is the whole application is what the user wants to test.
   const chosen = roles.length > 0 ? roles : unlabelled('scheduler');
-  if (chosen.length === 0) throw noRole(project, purposes);
+  if (chosen.length === 0) throw noRoleError(project, purposes);
   return chosen.toSorted((one, other) => webScoreOf(project, other) - webScoreOf(project, one));
 };
 

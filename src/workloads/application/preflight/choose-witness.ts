@@ -32,8 +32,8 @@ import {
   locksInWords,
   otherLockFamiliesOf,
   serviceOnRedis,
+  whyHoldsAreUnseen,
   whyNoPeriodicJob,
-  whyNoWitness,
 } from './service-traits.ts';
 import { type InstanceActivity, type ServiceContext, watchService } from './watch-service.ts';
 
@@ -183,7 +183,7 @@ const observeOnRedis = async (
     throw whichLock(name, [family, ...otherLocks].filter(isPossibleLock));
   const reason =
     whyNoPeriodicJob(family, period) ??
-    whyNoWitness(family, traits) ??
+    whyHoldsAreUnseen(family, traits) ??
     (await whyNoWitnessWithTwoInstances(context, family));
   if (reason !== undefined && hasLog) return undefined;
   if (reason !== undefined) throw needsWitness(name, reason);

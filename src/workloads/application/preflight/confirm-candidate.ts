@@ -42,15 +42,15 @@ const ignoredRefusal = (hold: HeldTurn, { sightings }: Candidate, run: RunState)
 export const isConfirmed = (candidate: Candidate, run: RunState): boolean => {
   const { entries } = run;
   const { held } = run.turns;
-  const keys = keysByWorkOf(candidate);
+  const serverKeyByWork = keysByWorkOf(candidate);
   const agreeing = new Set(candidate.sightings.map(({ hold }) => hold));
   // If different work has had the same key, that key must guard all work.
-  const hasCommonKey = keys.size > 1 && new Set(keys.values()).size === 1;
-  const [commonKey] = hasCommonKey ? keys.values() : [];
+  const hasCommonKey = serverKeyByWork.size > 1 && new Set(serverKeyByWork.values()).size === 1;
+  const [commonKey] = hasCommonKey ? serverKeyByWork.values() : [];
   // The holds without the key. Each lowers the share of agreeing holds, and a single one that
   // `contradicts` refutes the key. A hold that can say nothing about the key is left out.
   const holdsWithoutKey = held.flatMap((hold) => {
-    const key = commonKey ?? keys.get(hold.key);
+    const key = commonKey ?? serverKeyByWork.get(hold.key);
     const earlierHolds = held.filter(
       (other) => (commonKey !== undefined || other.key === hold.key) && other.from < hold.from,
     );

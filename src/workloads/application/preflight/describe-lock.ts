@@ -55,17 +55,21 @@ const releaseLimitOf = (entry: Entry): Nanos => {
 export const tenureOf = ({ sightings }: Candidate): Tenure => {
   // Each grant is one entry, with the holds that it covered.
   const grants = [...grouped(sightings, ({ entry }) => entry).values()];
-  const finished = grants.filter((holds) =>
+  const finishedGrants = grants.filter((holds) =>
     holds.every(({ hold, entry }) => hold.exited?.how === 'done' && entry.ended),
   );
-  const released = finished.filter(
+  const promptlyReleasedGrants = finishedGrants.filter(
     ([{ hold, entry }]) => entry.to - hold.to < releaseLimitOf(entry),
   );
   const coversSeveral = grants.length < AGREEING_SHARE * sightings.length;
   // If grants cover several holds each, one prompt release is not enough for the tenure `work`.
   const fewestReleases = coversSeveral ? 2 : 1;
-  if (released.length >= Math.max(fewestReleases, AGREEING_SHARE * finished.length)) return 'work';
-  return coversSeveral || finished.length === 0 ? 'term' : 'period';
+  if (
+    promptlyReleasedGrants.length >=
+    Math.max(fewestReleases, AGREEING_SHARE * finishedGrants.length)
+  )
+    return 'work';
+  return coversSeveral || finishedGrants.length === 0 ? 'term' : 'period';
 };
 
 /** The median time to live that the lock had left when the work began. */
@@ -73,7 +77,7 @@ export const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
   const firstHolds = [...grouped(sightings, ({ entry }) => entry).values()].flatMap((ofEntry) =>
     ofEntry.slice(0, 1),
   );
-  const left = firstHolds.flatMap(({ hold, entry }) => {
+  const remainingTtls = firstHolds.flatMap(({ hold, entry }) => {
     const { at, ttl } =
       entry.updates.findLast((update) => update.at < hold.from) ??
       firstExpiryOf(entry) ??
@@ -82,7 +86,7 @@ export const leaseOf = ({ sightings }: Candidate): Millis | undefined => {
       ? []
       : ttl - Math.max(0, nanosToMillis(hold.from - at));
   });
-  const usual = upperMedian(left);
+  const usual = upperMedian(remainingTtls);
   return usual === undefined ? undefined : Math.max(1, Math.round(usual / LEASE_STEP)) * LEASE_STEP;
 };
 
@@ -98,12 +102,12 @@ const patternOfKeys = (serverKeys: readonly string[], workCount: number): string
 
 export const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
   const { sightings } = candidate;
-  const keys = keysByWorkOf(candidate);
-  const serverKeys = [...new Set(keys.values())];
+  const serverKeyByWork = keysByWorkOf(candidate);
+  const serverKeys = [...new Set(serverKeyByWork.values())];
   const [first = ''] = serverKeys;
   const postgresLock = lockNameOf(first);
   // The pattern tells later runs the key for work that the preflight has not seen.
-  const pattern = candidate.naming ?? patternOfKeys(serverKeys, keys.size);
+  const pattern = candidate.naming ?? patternOfKeys(serverKeys, serverKeyByWork.size);
   const recurs = (work: string): boolean =>
     run.turns.held.filter(({ key, died }) => key === work && !died).length > 1;
   const queries = sightings.flatMap(({ entry }) => entry.created.exchange ?? []);
@@ -111,13 +115,15 @@ export const describeLock = (candidate: Candidate, run: RunState): SeenLock => {
   const isQueue =
     serverKeys.length > 1 &&
     !sightings.some((sighting) => isContested(sighting, run)) &&
-    2 * [...keys.keys()].filter(recurs).length < keys.size;
+    2 * [...serverKeyByWork.keys()].filter(recurs).length < serverKeyByWork.size;
   return {
     lock: {
       // Keys are listed by name only for work that recurs, or if no pattern covers them.
       keys: isQueue
         ? []
-        : [...keys].filter(([work]) => !pattern || recurs(work)).slice(0, MOST_EXACT_KEYS),
+        : [...serverKeyByWork]
+            .filter(([work]) => !pattern || recurs(work))
+            .slice(0, MOST_EXACT_KEYS),
       ...(pattern && { pattern }),
       acquires: [...new Set(queries.map(({ shape }) => shape))],
       tenure: tenureOf(candidate),

@@ -106,12 +106,13 @@ const hasRivalWaited = (sighting: Sighting, candidate: CandidateFacts, run: RunS
   if (wasRefused) return true;
   // A rival that simply writes over the key of unfinished work has not waited for that key. This is
   // how the record of a job passes from a dead worker to the next one.
-  const wasFreed = ended !== undefined && ended.by !== rivalsHold.process;
+  const wasFreedWithoutRival = ended !== undefined && ended.by !== rivalsHold.process;
   // The rival may have waited by reading the key, and tried to take it only once it was free.
-  if (futileQueries.length > 0 && (wasFreed || hold.exited?.how === 'done')) return true;
+  if (futileQueries.length > 0 && (wasFreedWithoutRival || hold.exited?.how === 'done'))
+    return true;
   // A queue's worker asks for no key in particular. It gets the job of a dead worker only when that
   // worker's key has ended.
-  return hold.died !== undefined && wasFreed && freedAt > hold.to - RECORDING_LAG;
+  return hold.died !== undefined && wasFreedWithoutRival && freedAt > hold.to - RECORDING_LAG;
 };
 
 /** Whether the work has waited for one of these keys, which have the same form. */

@@ -6,7 +6,7 @@ import {
   chooseKeyFamily,
   otherLockFamiliesOf,
   serviceOnRedis,
-  whyNoWitness,
+  whyHoldsAreUnseen,
 } from './service-traits.ts';
 
 const traitsOf = ({ events }: ProxyLines, key?: string) => {
@@ -110,7 +110,7 @@ it('refuses a semaphore', () => {
     {},
   );
   const traits = traitsOf(lines);
-  expect(kind && traits && whyNoWitness(kind, traits)).toContain('as a semaphore');
+  expect(kind && traits && whyHoldsAreUnseen(kind, traits)).toContain('as a semaphore');
 });
 
 it.each([

@@ -103,10 +103,13 @@ const withOneKeyEach = (sightings: readonly Sighting[]): Sighting[] | undefined 
   const chosen = [...grouped(sightings, ({ hold }) => hold.key).values()].map((ofWork) => {
     const countHolds = (group: readonly Sighting[]): number =>
       new Set(group.map(({ hold }) => hold)).size;
-    const common = [...grouped(ofWork, ({ entry }) => entry.key).values()].filter(
+    const groupsInEveryHold = [...grouped(ofWork, ({ entry }) => entry.key).values()].filter(
       (ofKey) => countHolds(ofKey) === countHolds(ofWork),
     );
-    const ofKey = common.find((group) => group.some(isNamedAfterWork)) ?? common.at(-1) ?? [];
+    const ofKey =
+      groupsInEveryHold.find((group) => group.some(isNamedAfterWork)) ??
+      groupsInEveryHold.at(-1) ??
+      [];
     // Of a key's entries, one stands for all: it may have several fields, or be on several servers.
     return [...grouped(ofKey, ({ hold }) => hold).values()].flatMap(
       (ofHold) => ofHold.find(isTakenAsLock) ?? ofHold[0],

@@ -69,7 +69,7 @@ const seenInWords = (observation: Observation): string[] => {
   ];
 };
 
-const quoted = (messages: readonly string[] = []): string =>
+const quotedList = (messages: readonly string[] = []): string =>
   list(messages.map((message) => `'${message}'`));
 
 interface Diagnosis {
@@ -118,7 +118,7 @@ const diagnoseLog = ({ options, log }: Observation): Diagnosis | undefined => {
   if (!log || log.holds.length > 0) return undefined;
   return {
     reason: options.exit
-      ? `--exit ${quoted(options.exit)} matches no line after the start of its work`
+      ? `--exit ${quotedList(options.exit)} matches no line after the start of its work`
       : 'it logs the start of its work, but not the end',
     hint: "Name the message for the end of the work: --exit 'END {key}'. If it is a leader that works until it dies, add --leader.",
   };
@@ -142,7 +142,7 @@ const diagnose = (observation: Observation): Diagnosis => {
   if (logMistake) return logMistake;
   if (options.enter) {
     return {
-      reason: `--enter ${quoted(options.enter)} matches no line of its output`,
+      reason: `--enter ${quotedList(options.enter)} matches no line of its output`,
       hint: 'Name a message that it prints.',
       mayBeIdle: true,
     };

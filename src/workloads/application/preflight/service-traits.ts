@@ -134,7 +134,7 @@ const logOf = (family: KeyFamily, log: SeenLog | undefined): ServiceLog | undefi
  * Why the holds of this lock cannot be observed, or undefined if they can. The text completes a
  * sentence that begins with the service's name.
  */
-export const whyNoWitness = (
+export const whyHoldsAreUnseen = (
   { pattern, uses }: KeyFamily,
   { service }: LockTraits,
 ): string | undefined => {

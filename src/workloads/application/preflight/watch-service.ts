@@ -122,7 +122,7 @@ const namesWorkAddress = ({ argumentsAndVariables, options }: ServiceContext): b
   argumentsAndVariables.some((text) => /\{work\}|WORK_URL/.test(text));
 
 /** Whether the work address stands in for an API, whose paths the user did not choose. */
-const isApi = ({ bed, argumentsAndVariables, options }: ServiceContext): boolean => {
+const usesWorkAddressAsApi = ({ bed, argumentsAndVariables, options }: ServiceContext): boolean => {
   // An API needs a base URL, so `{work}` must be passed without a path after it.
   if (
     options.call !== undefined ||
@@ -402,7 +402,7 @@ const awaitReportedHold = async (
   const what = isStarting ? undefined : 'its first work';
   const event = await bed.next(what, ({ type }) => type === 'enter', limit);
   checkObservable(context, event !== undefined);
-  if (event && isApi(context)) {
+  if (event && usesWorkAddressAsApi(context)) {
     await bed.rest(CALLS_WAIT);
     throw whichCall(name, [...bed.work.seen.values()]);
   }

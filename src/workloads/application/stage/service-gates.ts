@@ -136,7 +136,7 @@ export class ServiceGates implements Disposable {
     );
   }
 
-  async #lift(instances: readonly string[]): Promise<void> {
+  async #liftTraps(instances: readonly string[]): Promise<void> {
     const traps = instances.flatMap((instance) => this.#traps.get(instance) ?? []);
     for (const instance of instances) this.#traps.delete(instance);
     await Promise.all(traps.map((trap) => trap.lift()));
@@ -144,7 +144,9 @@ export class ServiceGates implements Disposable {
 
   /** Lets the trapped queries through, except those of the instances that are to wait. */
   go(waiting: readonly string[]): Promise<void> {
-    return this.#lift([...this.#traps.keys()].filter((instance) => !waiting.includes(instance)));
+    return this.#liftTraps(
+      [...this.#traps.keys()].filter((instance) => !waiting.includes(instance)),
+    );
   }
 
   /**
@@ -190,7 +192,7 @@ export class ServiceGates implements Disposable {
     if (gate === 'acquire') {
       await Promise.all([
         this.#options.contenders.gate(instance, gate, state),
-        state === 'open' && this.#lift([instance]),
+        state === 'open' && this.#liftTraps([instance]),
       ]);
     } else if (state === 'closed') {
       this.#exitGates.set(instance, atMost);

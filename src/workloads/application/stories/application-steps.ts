@@ -205,16 +205,16 @@ export const faultDuringHold = (
   const atMost =
     application.renews && !application.hangsUpAfter ? holdTime + 2 * STEP_SLACK : holdTime;
   const { renews, lease = 0 } = application;
-  const inside = { ...onHolder(application, fault.name, atMost), ...holder };
-  let faults: Step[] = [{ ...inside, ...fault }];
+  const detainHolder = { ...onHolder(application, fault.name, atMost), ...holder };
+  let faults: Step[] = [{ ...detainHolder, ...fault }];
   if (headStart && renews && lease >= LEAST_LEASE_FOR_CUT) {
     // Without `for`, the cut lasts to the end of the story.
     const cutLength = headStart === 'within-lease' && {
       for: headStartOf(application, holder !== undefined),
     };
     faults = [
-      { ...inside, name: 'late-renewal', inject: CUT, ...cutLength },
-      { ...fault, when: NOW, limit: inside.limit },
+      { ...detainHolder, name: 'late-renewal', inject: CUT, ...cutLength },
+      { ...fault, when: NOW, limit: detainHolder.limit },
     ];
   }
   const steps = [...before, ...faults, ...sequel, watchForRival(holdTime), LET_OVERLAP_SHOW];

@@ -168,11 +168,11 @@ const hinderedHolderStory = (
 ): Story => {
   // If the holder's lock can end at all, a rival has it within this time.
   const time = patienceOf(application);
-  const first: Step = { ...onHolder(application, name, time + STEP_SLACK), inject };
+  const hinderHolder: Step = { ...onHolder(application, name, time + STEP_SLACK), inject };
   if (!hitsBothInstances(application)) {
     return storyOf(application, {
       steps: [
-        first,
+        hinderHolder,
         watchForRival(time),
         { name: 'back', when: LET_OVERLAP_SHOW.when, heal: [name] },
       ],
@@ -182,7 +182,7 @@ const hinderedHolderStory = (
   // If two instances now act as the scheduler, that shows only after they have caught up on the
   // missed periods.
   const steps: Step[] = [
-    first,
+    hinderHolder,
     afterHandover(name),
     { name: 'other', when: after(time), limit: time + STEP_SLACK, inject },
     afterHandover('other'),

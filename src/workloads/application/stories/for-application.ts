@@ -70,7 +70,7 @@ export const hasApplicationStory = (scenario: Scenario, lock: LockDefinition): b
  *   for a scenario that is not built in.
  * @throws UnfitError if the application cannot be tested with this scenario
  */
-const applicationStoryOf = (
+const ownStoryToRun = (
   scenario: Scenario,
   lock: LockDefinition,
   chosen: Overrides['chosen'],
@@ -102,7 +102,7 @@ export const planOwnStory = (
   definition: LockDefinition,
   overrides: Overrides,
 ): StoryPlan | undefined => {
-  const ownStory = applicationStoryOf(scenario, definition, overrides.chosen);
+  const ownStory = ownStoryToRun(scenario, definition, overrides.chosen);
   if (!ownStory) return undefined;
   const { topology, story: base } = ownStory;
   const lock = lockOn(topology, definition);

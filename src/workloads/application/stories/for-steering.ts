@@ -145,10 +145,10 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
   const atLatest = Math.round(usualHold + 2 * workload.ttl);
   // If the work is to end in time, the story has a step that heals the SIGTERM when the holder
   // leaves.
-  const end = steps.find(
+  const healingStep = steps.find(
     (step) => 'heal' in step && step.heal.includes(sigterm.name) && waitsFor(step, 'exit'),
   );
-  if (!end) {
+  if (!healingStep) {
     return [
       ...steps,
       {
@@ -163,7 +163,7 @@ const withTimeToFinish = ({ steps, workload }: Story, usualHold: Millis): readon
   const exitWithin = Number(sigterm.inject['exitWithin'] ?? 0) + Math.round(2 * usualHold);
   return steps
     .with(steps.indexOf(sigterm), { ...sigterm, inject: { ...sigterm.inject, exitWithin } })
-    .with(steps.indexOf(end), { atLatest, ...end });
+    .with(steps.indexOf(healingStep), { atLatest, ...healingStep });
 };
 
 /**

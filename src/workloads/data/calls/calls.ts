@@ -97,7 +97,7 @@ export const callOn = (instance: string): PlannedCall => ({
 export const quietTimeOf = ({ gap }: Pick<Rhythm, 'gap'>): Millis => QUIET + 1.5 * gap;
 
 /** Returns a function that resolves for all its callers once it has been called `count` times. */
-const meetingOf = (count: number): (() => Promise<void>) => {
+const barrierFor = (count: number): (() => Promise<void>) => {
   const waiting: (() => void)[] = [];
   return () =>
     new Promise((resolve) => {
@@ -126,7 +126,7 @@ export class Calls implements Disposable {
    * Set if a call could not be sent, because it lacks a value from its preparation. `finish` throws
    * it.
    */
-  #unprepared: PreparationError | undefined;
+  #preparationError: PreparationError | undefined;
   /** When the test last let the application go on, after a held query or a fault. */
   #resumedAt: Nanos = 0;
 
@@ -157,7 +157,7 @@ export class Calls implements Disposable {
     this.#pair = pair;
     this.#round.endedAt = from;
     this.#round = { from };
-    this.#unprepared = undefined;
+    this.#preparationError = undefined;
   }
 
   /** Takes the place of `prepare`, when the data of an earlier preparation has been restored. */
@@ -249,7 +249,7 @@ export class Calls implements Disposable {
     turns?: readonly number[],
   ): Promise<AppCall[]> {
     for (const { instance } of calls) await this.caller.ready(instance);
-    const startsWhen = meetingOf(calls.length);
+    const startsWhen = barrierFor(calls.length);
     const order = turns && new Turns(turns);
     return calls.map((call, index) =>
       this.#launch(
@@ -285,7 +285,7 @@ export class Calls implements Disposable {
     void caller
       .call(instance, { ...sending, side, signal: AbortSignal.any([abandoned.signal, bed.signal]) })
       .catch((error: unknown) => {
-        if (error instanceof PreparationError) this.#unprepared = error;
+        if (error instanceof PreparationError) this.#preparationError = error;
         return noReply(messageOf(error));
       })
       .then((reply) => {
@@ -376,7 +376,7 @@ export class Calls implements Disposable {
         );
       }
     }
-    if (this.#unprepared) throw this.#unprepared;
+    if (this.#preparationError) throw this.#preparationError;
     for (const call of calls) {
       if (this.#rhythmOf(call.requestIndex).isAsync && !call.isRestless()) this.#endings.add(call);
     }

@@ -110,8 +110,8 @@ export class Invariants {
   /** What the invariant printed. If there are several, it also says which one that was. */
   inWords({ invariant, output }: InvariantAnswer): string {
     const { verify = [], verifySql = [] } = this.#options.options;
-    const start = invariant.replaceAll(/\s+/g, ' ').slice(0, LONGEST_NAME);
-    return verify.length + verifySql.length > 1 ? `${start}: ${output}` : output;
+    const shortName = invariant.replaceAll(/\s+/g, ' ').slice(0, LONGEST_NAME);
+    return verify.length + verifySql.length > 1 ? `${shortName}: ${output}` : output;
   }
 
   /** Checks each invariant once, and records nothing. */

@@ -120,8 +120,8 @@ export const looksOf = ({ status, location, cookies = [], body }: HttpAnswer): R
 export const replyOfSteps = (steps: readonly HttpStep[], refusedIf?: string): CallReply => {
   const answer = steps.at(-1)?.answer;
   const outcome = outcomeOf(answer, refusedIf);
-  const isRefusedByBody = outcome === 'refused' && Number(answer?.status) < 400;
-  const inShort = `${answer?.status ?? 'no reply'}${isRefusedByBody ? ' (refused)' : ''}`;
+  const isRefusedByPattern = outcome === 'refused' && Number(answer?.status) < 400;
+  const inShort = `${answer?.status ?? 'no reply'}${isRefusedByPattern ? ' (refused)' : ''}`;
   const detail = answer && (answer.location ?? quotedBodyOf(answer));
   return {
     outcome,

@@ -83,7 +83,9 @@ export class QueryFailer {
     };
   }
 
-  async #catch(query: QueryToFail): Promise<{ call: AppCall; caught: Caught | undefined }> {
+  async #startCallAndTrap(
+    query: QueryToFail,
+  ): Promise<{ call: AppCall; caught: Caught | undefined }> {
     const bed = this.#bed;
     const { at, profile, side } = query;
     const begin = await this.#prepare(query);
@@ -177,7 +179,7 @@ export class QueryFailer {
     const bed = this.#bed;
     const { at, profile } = query;
     const noLocation = { frames: [], hint: NOT_FAILED };
-    const { call, caught } = await this.#catch(query);
+    const { call, caught } = await this.#startCallAndTrap(query);
     if (!caught) return { location: noLocation, hasRecovered: call.isOver() };
     const readReaction = await this.#reject(caught, call);
     await bed.until(call.isOver, replyLimitOf(profile));

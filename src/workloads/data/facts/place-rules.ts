@@ -44,7 +44,7 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
   );
   const varies = ({ place }: Field): boolean =>
     !['exact', 'unordered', undefined].includes(readings.get(place));
-  const preparedIn = precomputedByRepeat(
+  const preparedValuesIn = precomputedByRepeat(
     groups,
     (fields) =>
       new Set(
@@ -61,7 +61,7 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
     places.map(([place, placeFields]): [string, Rule] => {
       const reading = readings.get(place) as Reading;
       if (varies(placeFields[0]))
-        return [place, { reading, origin: originOf(placeFields, groups, preparedIn, now) }];
+        return [place, { reading, origin: originOf(placeFields, groups, preparedValuesIn, now) }];
       // The repeats may agree on the ids of a sequence, but two requests at once draw them in any
       // order.
       const isCounted = placeFields.some(
@@ -73,9 +73,9 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
       ];
     }),
   );
-  const written = places.filter(([, [{ part }]]) => part !== 'before');
+  const writtenPlaces = places.filter(([, [{ part }]]) => part !== 'before');
   const steadyRows = new Map(
-    written
+    writtenPlaces
       .filter(([, [field]]) => varies(field))
       .map(([place]) => [place, steadyRowsAt(place, groups, now)]),
   );
@@ -87,16 +87,16 @@ export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
     !field.row.fields.some((candidate) => candidate.part === 'id' && varies(candidate));
   const hasClock = (field: Field): boolean =>
     isRenewal(field, now) || valuesIn([field]).some((value) => isClockReading(value, now));
-  const withSureRenewals = new Map(
-    written.filter(
+  const placesShowingEveryRenewal = new Map(
+    writtenPlaces.filter(
       ([, placeFields]) =>
         valuesIn(placeFields).some(isPrecise) || hadNoRecentTime(placeFields, now),
     ),
   );
   return {
     ruleOf: (field) => (isSteady(field) ? EXACT : (rules.get(field.place) ?? EXACT)),
-    showsEveryRenewal: ({ place }) => withSureRenewals.has(place),
-    varying: written.flatMap(([, placeFields]) =>
+    showsEveryRenewal: ({ place }) => placesShowingEveryRenewal.has(place),
+    varying: writtenPlaces.flatMap(([, placeFields]) =>
       varies(placeFields[0]) || placeFields.some(hasClock) ? placeFields[0] : [],
     ),
   };

@@ -101,8 +101,8 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
       return text === undefined ? [] : `${one.row.kind} ${JSON.stringify(text)}`;
     }),
   );
-  const oddOnes = oddOnesAmong(lists.map((texts) => texts.sort().join()));
-  if (oddOnes === 0) return true;
+  const deviatingCount = oddOnesAmong(lists.map((texts) => texts.sort().join()));
+  if (deviatingCount === 0) return true;
   const hasExtraValue = (one: string[], other: string[]) => without(one, other, String).length > 0;
   if (
     lists.some((one) =>
@@ -114,7 +114,7 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
   // Some repeats only have more values than others. For the new values of changed rows, that is
   // tolerated in a single repeat. For other kinds of row, it is tolerated if the repeats also
   // differ in their numbers of rows.
-  if (field.row.kind === 'changed') return field.part !== 'values' || oddOnes < 2;
+  if (field.row.kind === 'changed') return field.part !== 'values' || deviatingCount < 2;
   return new Set(group.map((repeat) => rowCountIn(repeat, field))).size > 1;
 };
 

@@ -163,16 +163,16 @@ export const disputedAmong = (groups: readonly (readonly (readonly Relation[])[]
 export const brokenRelations = (
   sample: readonly Relation[],
   trial: readonly Relation[],
-  differing: readonly string[],
+  differingTables: readonly string[],
 ): Relation[] => {
   const itemsAtOnce = new Map(trial.map(({ name, items }) => [name, items]));
   const isBroken = ({ name, kind, table, target, items }: Relation): boolean => {
-    const found = itemsAtOnce.get(name) ?? [];
+    const trialItems = itemsAtOnce.get(name) ?? [];
     const isComparable =
       kind === 'twins'
-        ? found.length === items.length
-        : !differing.includes(table) && !differing.includes(target);
-    return isComparable && without(items, found, String).length > 0;
+        ? trialItems.length === items.length
+        : !differingTables.includes(table) && !differingTables.includes(target);
+    return isComparable && without(items, trialItems, String).length > 0;
   };
   const alternatives = grouped(sample, ({ name, kind, table, column }) =>
     kind === 'reference' ? `${table} ${column}` : name,

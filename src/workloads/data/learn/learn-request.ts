@@ -49,11 +49,11 @@ const timesOf = ({ from, returnedAt, queries }: FinishedCall, rhythm: Rhythm) =>
 
 export const profileOfWarmCalls = (
   first: FinishedCall,
-  warm: WarmCalls,
+  warmCalls: WarmCalls,
   rhythm: Rhythm,
   roles: RoleNames,
 ) => {
-  const [earlier, latest] = warm.first;
+  const [earlier, latest] = warmCalls.first;
   const queries = queriesOfEveryCall(latest, earlier, rhythm, roles);
   const usual = profileOfCall(queries, rhythm, roles);
   // The work after the reply is determined again from the warm calls. What followed the very first
@@ -70,11 +70,14 @@ export const profileOfWarmCalls = (
     ...usual,
     ...timesOf(latest, warmRhythm),
     ...(earlier.begin && beginOf(latest, rhythm)),
-    requests: [...usual.requests, ...firstOnlyPlaces(first.queries, warm.firstOnly, rhythm, roles)],
-    second: warm.second.queries.map(signatureOf),
+    requests: [
+      ...usual.requests,
+      ...firstOnlyPlaces(first.queries, warmCalls.firstOnly, rhythm, roles),
+    ],
+    second: warmCalls.second.queries.map(signatureOf),
     restores: true,
-    ...(warm.needsPreparing && { needsPreparing: warm.needsPreparing }),
-    ...(warm.remembered.length > 0 && { remembered: warm.remembered }),
+    ...(warmCalls.needsPreparing && { needsPreparing: warmCalls.needsPreparing }),
+    ...(warmCalls.remembered.length > 0 && { remembered: warmCalls.remembered }),
   };
 };
 
@@ -133,7 +136,7 @@ const learnFromFirstCall = async (
 
   const fresh = [first, second, third] as const;
   const writes = hasChangedData !== false;
-  const warm =
+  const warmCalls =
     saved instanceof StoreError
       ? saved.message
       : await learnRestore({ ...learning, index, saved, remembered, fresh, writes }).catch(
@@ -142,9 +145,9 @@ const learnFromFirstCall = async (
   const { whyNoComparison } = changes;
   const steps = first.reply.steps.length;
   const usual =
-    typeof warm === 'string'
-      ? { ...profileOfColdCalls(first, second, rhythm, bed.roles), whyNoRestore: warm }
-      : profileOfWarmCalls(first, warm, rhythm, bed.roles);
+    typeof warmCalls === 'string'
+      ? { ...profileOfColdCalls(first, second, rhythm, bed.roles), whyNoRestore: warmCalls }
+      : profileOfWarmCalls(first, warmCalls, rhythm, bed.roles);
   // If only the first call seemed to leave work behind, that work was its preparation's. The later
   // calls have waited for it before they began.
   const isPreparationAsync = rhythm.isAsync && !usual.isAsync && calls.hasPreparation;

@@ -126,7 +126,7 @@ const warmCallsOf = async (test: RestoreTest, afterWarmUp: SavedData): Promise<W
 };
 
 /** Whether the calls on a prepared state have gone as the call after a real preparation did. */
-const areAsPrepared = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): boolean => {
+const matchRealPreparation = ({ first }: WarmCalls, [prepared]: RestoreTest['fresh']): boolean => {
   // The very first call may overlap the jobs of its preparation, so only the SQL writes of the
   // calling instance count.
   const rowWritesOf = ({ queries }: FinishedCall): string[] =>
@@ -162,7 +162,7 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
       if (!(error instanceof NoRestoreError || error instanceof StoreError)) throw error;
     },
   );
-  if (onRestoredState && areAsPrepared(onRestoredState, fresh)) {
+  if (onRestoredState && matchRealPreparation(onRestoredState, fresh)) {
     states.set(commands, state);
     return onRestoredState;
   }
@@ -170,6 +170,6 @@ export const learnRestore = async (test: RestoreTest): Promise<WarmCalls> => {
   const prepared = await warmCallsOf(test, afterWarmUp);
   // The very first call may have differed only by writes that an instance makes once. So compare
   // again, with a warm call after a real preparation.
-  const canReuseState = onRestoredState && areAsPrepared(onRestoredState, prepared.first);
+  const canReuseState = onRestoredState && matchRealPreparation(onRestoredState, prepared.first);
   return canReuseState ? prepared : { ...prepared, needsPreparing: true };
 };

@@ -61,9 +61,15 @@ const readsBehindSnapshot = (opening: Exchange, evidence: Evidence): Placed[] =>
  * - any other write whose result changes. If a fresh read merely prevents it, as with an audit
  *   entry, the rival must use its table too.
  */
-const writeWithin = (member: Exchange, read: Exchange, evidence: Evidence): number | undefined => {
+const writeWithin = (
+  queryInTransaction: Exchange,
+  read: Exchange,
+  evidence: Evidence,
+): number | undefined => {
   const { harmless, harmful, dependentData } = evidence;
-  const later = transactionOf(member, harmful.own).filter(({ line }) => line > read.line);
+  const later = transactionOf(queryInTransaction, harmful.own).filter(
+    ({ line }) => line > read.line,
+  );
   const writes = placedAmong(later.filter(mayWrite), evidence);
   const isSentAnyway = ({ position, query }: Placed): boolean => {
     const usual = harmless.queries.get(position);

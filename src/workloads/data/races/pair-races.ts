@@ -58,7 +58,7 @@ export class PairRaces {
   readonly fresh: readonly DataCase[];
   readonly #options: PairRacesOptions;
   readonly #walks: readonly { readonly side: Side; readonly walk: Walk }[];
-  readonly #withoutCause: readonly DataCase[];
+  readonly #racesWithoutCause: readonly DataCase[];
   readonly #freshLeftOut: number;
 
   constructor(options: PairRacesOptions) {
@@ -79,7 +79,7 @@ export class PairRaces {
       ),
     );
     const plain = plainRaces(held, rival, service.source.service ?? {}, isSelf);
-    this.#withoutCause = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
+    this.#racesWithoutCause = [...inOneInstance, ...plain.map((race) => this.#aimed(race, 1))];
     const { cases, leftOut } = isSelf ? racesOfFirstCall(held) : { cases: [], leftOut: 0 };
     this.fresh = cases.map((race) => this.#aimed(race, 1));
     this.#freshLeftOut = leftOut;
@@ -106,12 +106,12 @@ export class PairRaces {
     return new Walk({ stops, outcomes: this.#options.outcomes, conflicts });
   }
 
-  get #ofWalks(): DataCase[] {
+  get #racesOfWalks(): DataCase[] {
     return this.#walks.flatMap(({ walk }) => walk.races);
   }
 
   /** One statement may both check and write, and the rival then has to come before its commit. */
-  get #withinStatements(): DataCase[] {
+  get #racesWithinStatements(): DataCase[] {
     return this.#walks.flatMap(({ side, walk }) => {
       const { held } = this.#profilesOf(side);
       return walk.conflictingStatements.map((at) =>
@@ -122,7 +122,12 @@ export class PairRaces {
 
   /** The races that are known to be needed. The list grows as the walks go on. */
   get cases(): DataCase[] {
-    return [...this.#ofWalks, ...this.#withinStatements, ...this.#withoutCause, ...this.fresh];
+    return [
+      ...this.#racesOfWalks,
+      ...this.#racesWithinStatements,
+      ...this.#racesWithoutCause,
+      ...this.fresh,
+    ];
   }
 
   /** How many places get no race, because there are too many. */
@@ -133,7 +138,7 @@ export class PairRaces {
   get headway(): { races: number; placesPassed: number; placesAhead: number } {
     const places = this.#walks.reduce((sum, { walk }) => sum + walk.stops.length, 0);
     const placesAhead = this.#walks.reduce((sum, { walk }) => sum + walk.placesAhead, 0);
-    const races = this.#ofWalks.filter((race) => !this.#isUnplayed(race)).length;
+    const races = this.#racesOfWalks.filter((race) => !this.#isUnplayed(race)).length;
     return { races, placesPassed: places - placesAhead, placesAhead };
   }
 

@@ -124,9 +124,9 @@ export const candidatesAmong = (
   const routine = routineWritesOf(variants);
   const raced = new Set(replayed.flatMap(({ requests }) => requests));
   // One page view stands for all that make the same writes.
-  const keyOf = ({ variant }: ReplayedGroup): string =>
+  const workKeyOf = ({ variant }: ReplayedGroup): string =>
     [isPageView(variant, routine) || variant.request.route, ...variant.writeShapes].join();
-  const groups = [...grouped(replayed, keyOf).values()].map((alike) => {
+  const groups = [...grouped(replayed, workKeyOf).values()].map((alike) => {
     const { variant } = alike[0];
     return {
       variant,

@@ -23,7 +23,7 @@ import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from '.
 import { writtenIn } from './written-names.ts';
 
 /** `calls.rhythms` has the background at position 0, and the replayed request at this position. */
-const CURRENT = 1;
+const REPLAYED_POSITION = 1;
 const NO_BACKGROUND = { background: [] };
 
 export interface State extends StateLocator {
@@ -111,8 +111,8 @@ export class Replayer {
   ): Promise<Replay> {
     const { bed, calls, step, afterEach } = this.#options;
     const request = this.#inThisRecording(sending.request);
-    calls.rhythms[CURRENT] = this.#rhythmOf(sending);
-    calls.assign([CURRENT, CURRENT], sessionsOf(request));
+    calls.rhythms[REPLAYED_POSITION] = this.#rhythmOf(sending);
+    calls.assign([REPLAYED_POSITION, REPLAYED_POSITION], sessionsOf(request));
     const options = { step, request, state: this.#dataOf(sending), instance, afterReply };
     const replay = await sendAlone(bed, calls, { ...options, side: 1 });
     await afterEach?.();
@@ -147,9 +147,9 @@ export class Replayer {
     const replay = await this.#send(sending, VICTIM, async (call) => {
       const rhythm = await learnRhythm(this.bed, this.#options.calls, call);
       rhythms[0] = { ...this.background, ...rhythm, gap: 0, isAsync: false };
-      rhythms[CURRENT] = rhythm;
+      rhythms[REPLAYED_POSITION] = rhythm;
     });
-    return { replay, rhythm: rhythms[CURRENT] };
+    return { replay, rhythm: rhythms[REPLAYED_POSITION] };
   }
 
   /**

@@ -43,8 +43,8 @@ export class RequestList {
   readonly #options: Pick<ServiceOptions, 'route' | 'skipRoute'>;
   readonly #leftOut = new Map<string, RouteLeftOut>();
   readonly #usedPatterns = new Set<string>();
-  readonly #ofRoute = new Map<string, number>();
-  readonly #ofKind = new Map<string, number>();
+  readonly #countByRoute = new Map<string, number>();
+  readonly #countByKind = new Map<string, number>();
   #added = 0;
   #bytes = 0;
   /** How many requests have come since the last one that was among the first of its kind. */
@@ -84,16 +84,16 @@ export class RequestList {
 
   /** @throws UsageError past a limit */
   add(request: Omit<RecordedRequest, 'position'>): void {
-    this.requests.push({ ...request, position: postIncrement(this.#ofRoute, request.route) });
+    this.requests.push({ ...request, position: postIncrement(this.#countByRoute, request.route) });
     this.#repeats =
-      postIncrement(this.#ofKind, request.kind) < FIRST_OF_KIND ? 0 : this.#repeats + 1;
+      postIncrement(this.#countByKind, request.kind) < FIRST_OF_KIND ? 0 : this.#repeats + 1;
     // Of a long stretch of repeats, only the first and the last `NEIGHBOURS` stay.
     const [dropped] =
       this.#repeats > 2 * NEIGHBOURS ? this.requests.splice(-NEIGHBOURS - 1, 1) : [];
     this.#added += 1;
     this.#bytes += request.message.body.length - (dropped?.message.body.length ?? 0);
     checkLimit(this.#added, MOST_REQUESTS, 'requests that may change data');
-    checkLimit(this.#ofRoute.size, MOST_ROUTES, 'routes that may change data');
+    checkLimit(this.#countByRoute.size, MOST_ROUTES, 'routes that may change data');
     checkLimit(this.#bytes / 1e6, MOST_BYTES / 1e6, 'MB in the bodies of requests');
   }
 }

@@ -64,7 +64,7 @@ const surplusOf = (trial: Result, sample: Result, blur: Blur): RowChange[] | und
  * with every reply. That is excused only if no sample has a call with the same outcome, which would
  * show whether such a call usually writes them.
  */
-const isOnlyResealed = (
+const changesOnlyVaryingValues = (
   { kind, values }: RowChange,
   call: ObservedCall,
   samples: readonly Result[],
@@ -83,7 +83,7 @@ const isAddedRow = ({ kind, table }: RowChange, { increments = [] }: ObservedCal
   kind === 'new' && !increments.some(({ key, verb }) => verb !== 'INCR' && coversKey(table, key));
 
 /** If unfinished calls can have left all of these rows, this is the call that left the first. */
-const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly Result[]) => {
+const callThatLeft = (surplus: readonly RowChange[], trial: Result, samples: readonly Result[]) => {
   const unfinished = trial.calls.filter((call) => isUnfinished(call, samples));
   // A trigger writes to a table that no query names.
   const mayWrite = (call: ObservedCall, table: string): boolean =>
@@ -93,7 +93,7 @@ const adderOf = (surplus: readonly RowChange[], trial: Result, samples: readonly
     unfinished.find(
       (call) =>
         mayWrite(call, change.table) &&
-        (isAddedRow(change, call) || isOnlyResealed(change, call, samples)),
+        (isAddedRow(change, call) || changesOnlyVaryingValues(change, call, samples)),
     ),
   );
   return adders.includes(undefined) ? undefined : adders[0];
@@ -151,7 +151,7 @@ const excuseAgainst = (
   for (const { kind, ...blur } of blurs) {
     const surplus = surplusOf(trial, sample, blur);
     if (surplus?.length === 0) return { kind };
-    const call = surplus && adderOf(surplus, trial, samples);
+    const call = surplus && callThatLeft(surplus, trial, samples);
     if (call) return { kind: 'added-rows', call };
   }
   return undefined;

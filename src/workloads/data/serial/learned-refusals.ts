@@ -132,8 +132,8 @@ export const refusalsLearnedFrom = (samples: readonly Observation[], isOneReques
     if (!lesson || (lesson.hasWorked(call) && !mayHaveWritesOfOther)) return call;
     if (lesson.isUnlikeSuccess(call)) return { ...inTurn(call), outcome: 'unknown' };
     const lacksWrite = !lesson.hasWorked(call) || lesson.hasVainWrite(call);
-    const isSilent = call.looks?.location !== undefined && !lesson.refusesVisibly;
-    return lacksWrite && isSilent ? { ...call, mayHideRefusal: true } : call;
+    const mayRefuseSilently = call.looks?.location !== undefined && !lesson.refusesVisibly;
+    return lacksWrite && mayRefuseSilently ? { ...call, mayHideRefusal: true } : call;
   };
   return { inTurn, atOnce };
 };

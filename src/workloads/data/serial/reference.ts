@@ -91,9 +91,9 @@ export interface Reference {
 const outcomesOf = ({ calls }: Pick<Result, 'calls'>): string =>
   calls.map(({ outcome }) => outcome).join();
 
-type JudgedSample = Result & Pick<Sample, 'order' | 'kind'>;
+type SampleResult = Result & Pick<Sample, 'order' | 'kind'>;
 
-const irregularitiesIn = (alike: readonly [JudgedSample, ...JudgedSample[]]): Irregularity[] => {
+const irregularitiesIn = (alike: readonly [SampleResult, ...SampleResult[]]): Irregularity[] => {
   const textOf = (sample: Result, what: string): string =>
     what === THE_REPLIES
       ? outcomesOf(sample)
@@ -155,7 +155,10 @@ const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting)
   };
 };
 
-const dataTestOf = (samples: readonly Sample[], { areData }: KeyRules): Reference['isData'] => {
+const isDataPredicateFor = (
+  samples: readonly Sample[],
+  { areData }: KeyRules,
+): Reference['isData'] => {
   const keys = samples.flatMap(({ observation }) => observation.keys ?? []);
   const briefKeys = keys.filter(
     ({ before, after }) => Number((after ?? before)?.ttl) <= BRIEF_LIFE,
@@ -166,7 +169,7 @@ const dataTestOf = (samples: readonly Sample[], { areData }: KeyRules): Referenc
       : !isReplyTable(table);
 };
 
-const isSerial = ({ order }: JudgedSample): boolean => !order.turns && !order.lateJob;
+const isSerial = ({ order }: SampleResult): boolean => !order.turns && !order.lateJob;
 
 export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): Reference => {
   const refusals = refusalsLearnedFrom(
@@ -186,20 +189,20 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   );
   const agreement = agreementOf(repeats, setting.period());
   const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());
-  const results = repeats.flat().map((repeat): JudgedSample => {
+  const results = repeats.flat().map((repeat): SampleResult => {
     const { order, kind, observation } = repeat;
     return { order, kind, calls: observation.calls, ...factsOf(repeat) };
   });
-  const isData = dataTestOf(samples, setting.keys);
+  const isData = isDataPredicateFor(samples, setting.keys);
   const irregularities = [
     ...grouped(results.filter(isSerial), ({ kind }) => kind).values(),
   ].flatMap(irregularitiesIn);
   // Irregular keys and reply bodies are not compared. Keys come and go for many reasons, and must
   // not keep the rest of the data from being judged.
-  const leftOut = irregularities
+  const tablesLeftOut = irregularities
     .filter(({ what, oddSamples }) => !isData(what) || (isKeyName(what) && oddSamples > 1))
     .map(({ what }) => what);
-  const isCompared = (table: string): boolean => !leftOut.includes(table);
+  const isCompared = (table: string): boolean => !tablesLeftOut.includes(table);
   const compared = results.map((sample) => within(sample, isCompared));
   const serial = compared.filter(isSerial);
   const varying = agreement.varying
@@ -207,7 +210,7 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     .map(({ table, column }) => (isKeyName(table) ? table : `${table}.${column}`));
   const keysLeftOut = [
     ...repeats.flat().flatMap((repeat) => repeat.keysLeftOut),
-    ...leftOut.filter(isKeyName).map((name) => name.slice(KEY_PREFIX.length)),
+    ...tablesLeftOut.filter(isKeyName).map((name) => name.slice(KEY_PREFIX.length)),
   ];
   return {
     serial,

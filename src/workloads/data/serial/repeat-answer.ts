@@ -25,7 +25,7 @@ export interface RepeatEvidence {
   readonly options: ServiceOptions;
 }
 
-const hasChangingKey = ({ effects }: Repeat): boolean =>
+const hasNewKeyEachTime = ({ effects }: Repeat): boolean =>
   effects.every(({ idempotencyKey }) => idempotencyKey !== undefined);
 
 const situationOf = (fault: DataFault, hitsWork: boolean): string => {
@@ -44,7 +44,7 @@ const precautionInWords = ({ kind, route }: Precaution): string =>
 const warningOf = ({ repeat, trial: { fault }, hitsWork }: RepeatEvidence): string => {
   const seen = `When ${situationOf(fault, hitsWork)}, the call "${repeat.effects[0].route}" to ${WORK_NODE} is repeated, and takes effect again.`;
   if (repeat.precaution) return `${seen} ${precautionInWords(repeat.precaution)}`;
-  const remedy = hasChangingKey(repeat)
+  const remedy = hasNewKeyEachTime(repeat)
     ? 'Each try has another idempotency key, so derive that key from the order.'
     : 'Send an idempotency key that is derived from the order.';
   const options = `${fault === 'race' ? '--verify-serial, or with ' : ''}--delivery exactly-once or at-most-once`;
@@ -80,7 +80,7 @@ const bugOf = (evidence: RepeatEvidence): SerialAnswer => {
   const repeat: RepeatedCall = {
     route: effects[0].route,
     effects: effects.map(({ instance, at }) => ({ copy: instance, at })),
-    ...(hasChangingKey(evidence.repeat) && { hasChangingKey: true }),
+    ...(hasNewKeyEachTime(evidence.repeat) && { hasChangingKey: true }),
   };
   return {
     result: 'broken',

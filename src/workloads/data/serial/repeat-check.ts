@@ -91,7 +91,7 @@ export class RepeatCheck {
     const countOf = (order: SerialOrder): number =>
       samples.filter(({ order: played }) => isDeepStrictEqual(played, order)).length;
     const rounds = isCold ? 1 : Math.ceil(LEAST_SAMPLES / orders.length);
-    const plain = Array.from({ length: rounds }, (_, round) =>
+    const ordersWithoutPause = Array.from({ length: rounds }, (_, round) =>
       orders.filter((order) => countOf(order) <= round),
     ).flat();
     // Whole seconds let similar trials share their samples.
@@ -102,7 +102,7 @@ export class RepeatCheck {
       trial.observation.calls.length > 1 &&
       !samples.some(({ order }) => (order.idleFor ?? 0) >= idleFor);
     return [
-      ...plain,
+      ...ordersWithoutPause,
       ...(needsPause ? orders.slice(0, 1).map((order) => ({ ...order, idleFor })) : []),
     ];
   }
@@ -135,8 +135,8 @@ export class RepeatCheck {
     const callsInTurn = () => samples.map((sample) => this.#countedCallsOf(sample.observation));
     for (const order of this.#ordersToPlay(trial, orders, samples)) {
       if (samples.length > 0 && !surplusIn(workCalls, callsInTurn())) return undefined;
-      const last = (await play(order)).at(-1);
-      if (last) samples.push({ observation: last, order });
+      const finalObservation = (await play(order)).at(-1);
+      if (finalObservation) samples.push({ observation: finalObservation, order });
     }
     const surplus = surplusIn(workCalls, callsInTurn());
     if (!surplus) return undefined;

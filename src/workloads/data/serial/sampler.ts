@@ -54,12 +54,12 @@ interface SamplerOptions {
 export class Sampler {
   readonly #options: SamplerOptions;
   /** A time in which each background job writes at least once. It is 0 if none writes. */
-  readonly #jobTime: Millis;
+  readonly #backgroundCycle: Millis;
 
   constructor(options: SamplerOptions) {
     const { writesEvery } = options.profile;
     this.#options = options;
-    this.#jobTime = writesEvery === undefined ? 0 : Math.round(1.5 * writesEvery + 200);
+    this.#backgroundCycle = writesEvery === undefined ? 0 : Math.round(1.5 * writesEvery + 200);
   }
 
   #ordersOf(calls: readonly PlannedCall[]): SerialOrder[] {
@@ -119,7 +119,8 @@ export class Sampler {
         .referenceOf(pair)
         .irregularities.map(({ order }) => order)
         .find((order) => !order.idleFor && this.#countOf(order) < SAMPLES_OF_IRREGULAR_ORDER);
-    if (this.#jobTime > 0 && irregularOrder()) await this.#watchJobs(2 * this.#jobTime);
+    if (this.#backgroundCycle > 0 && irregularOrder())
+      await this.#watchJobs(2 * this.#backgroundCycle);
     for (let order = irregularOrder(); order; order = irregularOrder()) {
       await this.#playAgain(order);
     }
@@ -131,8 +132,8 @@ export class Sampler {
    */
   async prepare(calls: readonly PlannedCall[], isFirstTrial: boolean): Promise<void> {
     const { requests, samples } = this.#options;
-    while (this.#jobTime > 0 && samples.watches < SAMPLES_OF_ORDER) {
-      await this.#watchJobs(this.#jobTime);
+    while (this.#backgroundCycle > 0 && samples.watches < SAMPLES_OF_ORDER) {
+      await this.#watchJobs(this.#backgroundCycle);
     }
     // An HTTP request goes to its side's usual home, since the instance seldom matters. If it does,
     // the experiments show that.
@@ -179,15 +180,15 @@ export class Sampler {
   async experiment(
     mismatch: Mismatch,
     effort: Effort,
-    remaining: () => Mismatch | undefined,
+    remainingMismatch: () => Mismatch | undefined,
   ): Promise<void> {
     for (const experiment of this.#experimentsOn(mismatch, effort)) {
       await experiment;
-      if (!remaining()) return;
+      if (!remainingMismatch()) return;
     }
     // Repeat the nearest order. One with a late job may write a token that no other order has, and
     // a single sample cannot show that this value varies.
-    const order = remaining()?.nearest.order;
+    const order = remainingMismatch()?.nearest.order;
     if (order && effort.repeats) await this.#playUntil(SAMPLES_OF_ORDER, order);
   }
 
@@ -201,10 +202,10 @@ export class Sampler {
       mismatch.nearest.calls,
     );
     const [nearest] = orders;
-    const due = orders.filter(
+    const ordersToReplay = orders.filter(
       (order) => order === nearest || this.#countOf(order) <= SAMPLES_OF_ORDER,
     );
-    for (const order of due) yield this.#playAgain(order);
+    for (const order of ordersToReplay) yield this.#playAgain(order);
 
     const interleavings = calls.some(({ steps }) => steps.length > 1) ? interleavingsOf(calls) : [];
     const interleaved = [
@@ -220,7 +221,8 @@ export class Sampler {
     if (idleFor > 0) {
       for (const order of orders) yield this.#playUntil(1, { ...order, idleFor });
     }
-    if (this.#jobTime + period > 0) yield this.#watchJobs(Math.max(this.#jobTime, period));
+    if (this.#backgroundCycle + period > 0)
+      yield this.#watchJobs(Math.max(this.#backgroundCycle, period));
     // A job may write only when it finds the rows of a request.
     if (period > 0) yield this.#playUntil(1, { ...nearest, idleFor: period, isIdleAtEnd: true });
   }

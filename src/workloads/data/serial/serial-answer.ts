@@ -203,12 +203,12 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
   const excuse = excuseFor(evidence.trial, reference);
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
-  const inQueue = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
-  const ofFault = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
+  const queueWarning = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
+  const faultWarning = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);
   // After a fault in web, the fault's warning wins over the queue's: a missing job is then
   // half-done work, and no mere bookkeeping.
   return (
-    (worker ? (inQueue ?? ofFault) : (ofFault ?? inQueue)) ??
+    (worker ? (queueWarning ?? faultWarning) : (faultWarning ?? queueWarning)) ??
     warningOnData(evidence, mismatch, what, excuse)
   );
 };

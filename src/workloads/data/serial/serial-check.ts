@@ -95,14 +95,14 @@ export class SerialCheck {
   /** The kinds of mismatch that no experiment has explained. */
   readonly #unexplained = new Map<string, Sighting>();
   /** The kinds of mismatch for which the slowest experiments have been made. */
-  readonly #examined = new Set<string>();
+  readonly #fullyExamined = new Set<string>();
   /**
    * For each column of a pair, in how many races no experiment has explained its difference. After
    * two such races no experiment is left, so later ones are judged at first sight.
    */
   readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */
-  readonly #rounds = new Map<string, number>();
+  readonly #roundCounts = new Map<string, number>();
 
   constructor(options: ServiceOptions, keys: KeyRules, now: () => number) {
     this.#options = options;
@@ -132,13 +132,13 @@ export class SerialCheck {
     profile: CallProfile,
     play: PlayOrder,
   ): Promise<void> {
-    return this.#samplerOf(pair, profile, play).prepare(calls, !this.#rounds.has(pair.join()));
+    return this.#samplerOf(pair, profile, play).prepare(calls, !this.#roundCounts.has(pair.join()));
   }
 
   /** Call it if the requests of a pair no longer do what its samples show. */
   forget(pair: Pair): void {
     this.#samples.forget(pair);
-    this.#rounds.delete(pair.join());
+    this.#roundCounts.delete(pair.join());
   }
 
   #evidenceOf(
@@ -146,10 +146,10 @@ export class SerialCheck {
     profile: CallProfile,
     observation: Observation,
   ): Evidence {
-    const known = this.#samples.referenceOf(pair);
+    const referenceOfPair = this.#samples.referenceOf(pair);
     const isData = (table: string): boolean =>
-      known.isData(table) && (observation.keys !== undefined || !isKeyName(table));
-    const reference = { ...known, isData };
+      referenceOfPair.isData(table) && (observation.keys !== undefined || !isKeyName(table));
+    const reference = { ...referenceOfPair, isData };
     return {
       trial: reference.resultOf(observation),
       fault,
@@ -172,15 +172,15 @@ export class SerialCheck {
     const atFirstSight = answerOn(evidence);
     // A probe only narrows down the cause of a confirmed failure, and needs no experiments.
     if (isProbe) return atFirstSight;
-    this.#rounds.set(pair.join(), (this.#rounds.get(pair.join()) ?? 0) + 1);
-    const namesOf = ({ harm = [] }: SerialAnswer): string[] =>
+    this.#roundCounts.set(pair.join(), (this.#roundCounts.get(pair.join()) ?? 0) + 1);
+    const harmKeysOf = ({ harm = [] }: SerialAnswer): string[] =>
       fault === 'race' ? harm.map((name) => `${pair} ${name}`) : [];
-    const counts = namesOf(atFirstSight).map((name) => this.#harmCounts.get(name) ?? 0);
+    const counts = harmKeysOf(atFirstSight).map((name) => this.#harmCounts.get(name) ?? 0);
     const mismatch = mismatchIn(evidence);
     const isHarmFullyExamined = counts.length > 0 && Math.min(...counts) >= 2;
     if (!mismatch || isHarmFullyExamined) return atFirstSight;
     const answer = await this.#examine(trial, { first, mismatch }, profile, play);
-    for (const name of namesOf(answer)) {
+    for (const name of harmKeysOf(answer)) {
       this.#harmCounts.set(name, (this.#harmCounts.get(name) ?? 0) + 1);
     }
     return answer;
@@ -194,7 +194,7 @@ export class SerialCheck {
     play: PlayOrder,
   ): Promise<SerialAnswer> {
     const { pair, fault, beganAt } = trial;
-    const sighting = { at: beganAt, round: this.#rounds.get(pair.join()) ?? 0 };
+    const sighting = { at: beganAt, round: this.#roundCounts.get(pair.join()) ?? 0 };
     const evidenceOf = (observation: Observation) => this.#evidenceOf(trial, profile, observation);
     const isExplained = (observation: Observation): boolean => !mismatchIn(evidenceOf(observation));
     const lasted = this.#now() - beganAt;
@@ -206,21 +206,21 @@ export class SerialCheck {
       mismatch.hasOtherReplies,
     ].join(';');
     const earlierSighting = this.#unexplained.get(kind);
-    let last = first;
+    let latestObservation = first;
     // Wait for late work, unless a reply differs, which cannot change any more, or the same
     // mismatch has outlasted `--settle` before.
     if (!earlierSighting && !mismatch.tables.some(isReplyTable)) {
       await trial.settle(async () => {
-        last = await trial.observe();
-        return isExplained(last);
+        latestObservation = await trial.observe();
+        return isExplained(latestObservation);
       });
     }
-    const remaining = mismatchIn(evidenceOf(last));
-    if (!remaining) return answerOn(evidenceOf(last));
-    const isInData = remaining.tables.every(evidenceOf(last).reference.isData);
+    const remaining = mismatchIn(evidenceOf(latestObservation));
+    if (!remaining) return answerOn(evidenceOf(latestObservation));
+    const isInData = remaining.tables.every(evidenceOf(latestObservation).reference.isData);
     if (trial.isUnfinished && isInData) return { result: 'error', output: UNFINISHED };
 
-    const isWarning = warningOn(evidenceOf(last), remaining) !== undefined;
+    const isWarning = warningOn(evidenceOf(latestObservation), remaining) !== undefined;
     const effort = isWarning
       ? effortForWarning(fault)
       : this.#effortFor(kind, trial, lasted, sighting);
@@ -230,12 +230,12 @@ export class SerialCheck {
       await sampler.experiment(
         remaining,
         effort,
-        () => mismatchIn(evidenceOf(first)) && mismatchIn(evidenceOf(last)),
+        () => mismatchIn(evidenceOf(first)) && mismatchIn(evidenceOf(latestObservation)),
       );
     await sampler.examineIrregularities();
-    const explained = [first, last].find(isExplained);
+    const explained = [first, latestObservation].find(isExplained);
     if (!explained) this.#unexplained.set(kind, earlierSighting ?? sighting);
-    return answerOn(evidenceOf(explained ?? last));
+    return answerOn(evidenceOf(explained ?? latestObservation));
   }
 
   /** The slowest experiments are made once, when a mismatch shows for the second time. */
@@ -245,8 +245,8 @@ export class SerialCheck {
     lasted: Millis,
     latest: Sighting,
   ): Effort {
-    const earlierSighting = this.#examined.has(kind) ? undefined : this.#unexplained.get(kind);
-    if (earlierSighting) this.#examined.add(kind);
+    const earlierSighting = this.#fullyExamined.has(kind) ? undefined : this.#unexplained.get(kind);
+    if (earlierSighting) this.#fullyExamined.add(kind);
     const samples = earlierSighting
       ? SAMPLES_PER_ROUND * (latest.round - earlierSighting.round)
       : 0;
@@ -284,14 +284,16 @@ export class SerialCheck {
     const hasRefusal = serial.some(({ calls }) =>
       calls.some(({ outcome }) => outcome !== 'accepted'),
     );
-    const names = isChecked ? [] : [...new Set(this.#requestsOf(pair).map(({ name }) => name))];
+    const uncomparedRequests = isChecked
+      ? []
+      : [...new Set(this.#requestsOf(pair).map(({ name }) => name))];
     return {
       ...NO_SERIAL_FACTS,
       columns: varying,
       keys: keysLeftOut,
       tablesOfJobs: this.#samples.tablesOfJobs,
-      uncompared: names,
-      withoutData: hasChanges || hasRefusal ? [] : names,
+      uncompared: uncomparedRequests,
+      withoutData: hasChanges || hasRefusal ? [] : uncomparedRequests,
     };
   }
 }

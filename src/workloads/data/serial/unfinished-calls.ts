@@ -50,7 +50,7 @@ export const writesTo = ({ writes }: ObservedCall, name: string): boolean =>
  * tables that the unfinished call did not write. It is false if they have read a table that it
  * wrote, since that may have misled them.
  */
-const haveRacedBeside = (
+const haveFinishedCallsRaced = (
   unfinished: ObservedCall,
   trial: Result,
   samples: readonly Result[],
@@ -89,6 +89,6 @@ export const unfinishedWriterOf = (
       isUnfinished(call, samples) &&
       (call.outcome === 'accepted' || !hasOtherReplies) &&
       compared.some((name) => writesTo(call, name)) &&
-      !haveRacedBeside(call, trial, samples, clientOf),
+      !haveFinishedCallsRaced(call, trial, samples, clientOf),
   );
 };

@@ -47,17 +47,17 @@ export const surplusIn = (
 ): Surplus | undefined => {
   const surpluses = [...grouped(effectsAmong(calls), ({ route }) => route)].flatMap(
     ([route, effects]): Surplus[] => {
-      const usual = samples.map((sample) =>
+      const effectsPerSample = samples.map((sample) =>
         effectsAmong(sample).filter((effect) => effect.route === route),
       );
       const largestCount = (groups: readonly (readonly WorkCall[])[]): number =>
         Math.max(0, ...groups.map(({ length }) => length));
       // A route that no sample has, such as a refund after an error, repeats nothing of theirs.
-      if (largestCount(usual) === 0) return [];
-      const inTurn = largestCount(usual.flatMap(bySubject));
+      if (largestCount(effectsPerSample) === 0) return [];
+      const inTurn = largestCount(effectsPerSample.flatMap(bySubject));
       return [
         ...bySubject(effects).map((alike) => ({ effects: alike, inTurn })),
-        { effects, inTurn: largestCount(usual) },
+        { effects, inTurn: largestCount(effectsPerSample) },
       ];
     },
   );

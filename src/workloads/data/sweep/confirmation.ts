@@ -146,14 +146,14 @@ export class Confirmation {
     // A trial with several rounds repeats itself, so it is played only once more.
     const repeats = dataCase.trial.data.rounds ? 1 : REPEATS;
     let whyNoAnswer: string | undefined;
-    let hasPassed = false;
+    let hasPassedBefore = false;
     for (let attempt = 0; attempt < repeats && !this.#options.signal.aborted; attempt += 1) {
       const repeat = await this.#batch.playAgain(dataCase);
       if (repeat.result === 'broken') return repeat;
-      if (repeat.result === 'holds') hasPassed = true;
+      if (repeat.result === 'holds') hasPassedBefore = true;
       else whyNoAnswer = repeat.why;
     }
-    return hasPassed
+    return hasPassedBefore
       ? 'not again when the trial was repeated'
       : `its repeats gave no answer: ${whyNoAnswer}`;
   }
@@ -169,11 +169,11 @@ export class Confirmation {
     const controls: Replayed[] = [];
     const [first, second = first] = blamed.trial.data.pair ?? [];
     // A control is skipped if the first run has already made the same calls on fresh servers.
-    const hasPassed = (order: readonly PlannedCall[]): boolean =>
+    const hasPassedBefore = (order: readonly PlannedCall[]): boolean =>
       blamed.isCold === true &&
       first === second &&
       order.every((call, index) => isDeepStrictEqual(call, FIRST_CALLERS.map(callOn)[index]));
-    for (const order of orders.filter((candidate) => !hasPassed(candidate))) {
+    for (const order of orders.filter((candidate) => !hasPassedBefore(candidate))) {
       const control = await this.#batch.playAgain(inTurnOf(blamed, order));
       if (control.result === 'broken') {
         const instances = order.map(({ instance }) => instance).join(', ');

@@ -54,9 +54,9 @@ export class DataSweep {
   readonly #faults: readonly DataFault[];
   /** The pairs that this machine tests. */
   readonly #pairs: PairSweep[];
-  readonly #doubts = new Map<string, string | undefined>();
+  readonly #whyNoAnswerByTrial = new Map<string, string | undefined>();
   /** Why the latest trial without an answer has none. */
-  #doubt: string | undefined;
+  #latestDoubt: string | undefined;
   /** By the position of the request. */
   readonly #takeovers = new Map<number, Takeover>();
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
@@ -88,8 +88,8 @@ export class DataSweep {
           .tallies.get(suspicion.blamed.trial.data.at?.worker)
           ?.addDecision(suspicion, decision, this.#rules.provingTrialsOf(suspicion)),
       onNoAnswer: ({ name }, reason) => {
-        this.#doubts.set(name, reason);
-        this.#doubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
+        this.#whyNoAnswerByTrial.set(name, reason);
+        this.#latestDoubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
       },
     });
   }
@@ -121,7 +121,7 @@ export class DataSweep {
       pairs: this.#pairs,
       rules: this.#rules,
       takeovers: [...this.#takeovers.values()],
-      doubt: this.#doubt,
+      doubt: this.#latestDoubt,
       showsLock: this.showsLock,
       hasBaseline: acceptance !== undefined,
     });
@@ -188,7 +188,7 @@ export class DataSweep {
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
       this.#options.profile.recordedPairs
         ? pairs
-        : pairs.toSorted((dataCase, other) => sizeOf(dataCase) - sizeOf(other)),
+        : pairs.toSorted((pair, other) => sizeOf(pair) - sizeOf(other)),
     );
     // The search's queue keeps trials in order only if they can share a run. Otherwise the second
     // group must wait until the first is done.
@@ -308,7 +308,10 @@ export class DataSweep {
   #timingOutcomeOf({ name }: DataCase): TimingOutcome {
     const race = this.#rules.outcomes.get(name)?.race;
     if (race) return { kind: 'played', race };
-    return { kind: 'failed', cause: this.#doubts.get(name) ?? 'its run gave no answer' };
+    return {
+      kind: 'failed',
+      cause: this.#whyNoAnswerByTrial.get(name) ?? 'its run gave no answer',
+    };
   }
 
   /** Call it after `planFaults`. */

@@ -83,19 +83,22 @@ export class DataTally {
     const fault = blamed.trial.data.fault as DataFault;
     // A race may show in any trial, and says nothing about that trial's fault.
     const culprit = bug === RACE ? 'race' : fault;
-    const owner = culprit === 'race' ? this.#raceTally : this;
+    const culpritTally = culprit === 'race' ? this.#raceTally : this;
 
     if (provingTrials.length > 0 && (decision === 'bug' || decision === 'ignored-bug')) {
       const proofs = provingTrials.map((name) => DATA_PREFIX + name);
-      owner.#proofs.set(culprit, new Set([...(owner.#proofs.get(culprit) ?? []), ...proofs]));
+      culpritTally.#proofs.set(
+        culprit,
+        new Set([...(culpritTally.#proofs.get(culprit) ?? []), ...proofs]),
+      );
     }
     if (decision === 'bug') {
-      owner.#faultsWithBug.add(culprit);
-      owner.#hasRace ||= bug === RACE;
+      culpritTally.#faultsWithBug.add(culprit);
+      culpritTally.#hasRace ||= bug === RACE;
       // The race would hide what this trial's fault does, so that fault is skipped.
       if (culprit !== fault) this.setPlan(fault, { cases: [], skipped: RACE_FIRST });
     } else if (decision === 'ignored-bug') {
-      owner.#faultsWithIgnoredBug.add(culprit);
+      culpritTally.#faultsWithIgnoredBug.add(culprit);
       this.#raceTally.#ignoredBugs.add(bug);
     } else if (decision === 'control-failed') {
       // The control injects the same fault between two calls, and the data broke even then.
@@ -116,12 +119,14 @@ export class DataTally {
     const cases = this.#countedCasesOf(fault, plan);
     // A trial does not count if its query turned out not to be the call's (`absent`). But some
     // query must have been held back, or the fault was not tested at all.
-    const isTested = cases.some(({ name, trial }) => trial.data.at && this.#hasPassed(name));
+    const hasPassedWithHeldQuery = cases.some(
+      ({ name, trial }) => trial.data.at && this.#hasPassed(name),
+    );
     const [unfinishedJob] = cases.flatMap(({ name }) => this.#whyUnfinished(name) ?? []);
     const names = cases
       .map(({ name }) => name)
       .filter((name) => this.#whyUnfinished(name) === undefined)
-      .filter((name) => !isTested || this.#outcomes.get(name)?.result !== 'absent');
+      .filter((name) => !hasPassedWithHeldQuery || this.#outcomes.get(name)?.result !== 'absent');
     const trials = names.length;
     if (plan.skipped !== undefined) return { trials, held: 0, skipped: plan.skipped };
 

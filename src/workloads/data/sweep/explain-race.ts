@@ -33,7 +33,7 @@ interface Experiments<Played> {
  * them. If the harm is not among `confirmedHarm`, only probes have shown it before, so the race
  * must do it a second time.
  */
-const proofOf = async <Played extends TrialOutcome>(
+const proveMistake = async <Played extends TrialOutcome>(
   { proof: race, control, harm }: RaceMistake,
   confirmedHarm: readonly string[],
   { play, isAccepted, signal }: Experiments<Played>,
@@ -72,10 +72,10 @@ export async function* explainRace<Played extends TrialOutcome>(
   // The walks of jobs take long, and a mistake of the request itself need not wait for them.
   await probeWhile(({ trial }) => trial.data.at?.worker === undefined);
   for (const mistake of races.mistakes.filter(({ isFinal }) => isFinal)) {
-    yield* await proofOf(mistake, confirmedHarm, experiments);
+    yield* await proveMistake(mistake, confirmedHarm, experiments);
   }
   await probeWhile(() => true);
   for (const mistake of races.mistakes.filter(({ isFinal }) => !isFinal)) {
-    yield* await proofOf(mistake, confirmedHarm, experiments);
+    yield* await proveMistake(mistake, confirmedHarm, experiments);
   }
 }

@@ -13,7 +13,7 @@ import type { Admit } from '../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
 
-const ON_ANY_RUN: DataCase = {
+const CASE_THAT_FITS_ANY_RUN: DataCase = {
   name: 'on-any-run',
   trial: { phase: 'working', data: { fault: 'race' } },
 };
@@ -111,7 +111,7 @@ export class LiveRuns implements AsyncDisposable {
    */
   async findPairs(): Promise<CallProfile | undefined> {
     using _ = await this.admit();
-    const run = await this.take(ON_ANY_RUN);
+    const run = await this.take(CASE_THAT_FITS_ANY_RUN);
     const profile = await run.findPairs();
     await this.giveBack([run], true);
     if (!profile) return undefined;

@@ -58,7 +58,7 @@ export class Occurrences {
         ({ finding, columns }) =>
           finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
       );
-      return this.#judged(warning, entry);
+      return this.#withAcceptance(warning, entry);
     });
     return [...this.#bugs, ...warnings];
   }
@@ -67,7 +67,7 @@ export class Occurrences {
    * Marks a finding as accepted if it has an `entry`. If the baseline has it only for other
    * requests or columns, a note tells the user so.
    */
-  #judged(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
+  #withAcceptance(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
     if (entry) return { ...found, id: entry.finding, accepted: entry.reason };
     const { entries, acceptsAll } = this.#acceptance;
     const known = entries.find(({ finding }) => finding === found.id);
@@ -146,7 +146,7 @@ export class Occurrences {
       columns: failure.harm,
       notes,
     } as const;
-    this.#bugs.push(this.#judged(bug, this.entryFor(failure)));
+    this.#bugs.push(this.#withAcceptance(bug, this.entryFor(failure)));
   }
 
   /** Adds further forms of its harm to the bug that this run proves. */
@@ -168,7 +168,7 @@ export class Occurrences {
     const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
     // A warning without harm is about a failed request. Either of the two can fail, and one note is
     // enough for both.
-    const isSaid = notes.some(
+    const isAlreadyNoted = notes.some(
       (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
     );
     this.#warnings.set(name, {
@@ -176,7 +176,7 @@ export class Occurrences {
       level: 'warning',
       pair,
       columns: [...new Set([...columns, ...harm])],
-      notes: isSaid ? notes : [...notes, text],
+      notes: isAlreadyNoted ? notes : [...notes, text],
     });
   }
 }

@@ -166,7 +166,7 @@ export class PairSweep {
   }
 
   /** What the kill of `timingOf` has shown. */
-  #jobOf(worker: string | undefined): JobFate | undefined {
+  #jobFateOf(worker: string | undefined): JobFate | undefined {
     const outcome = this.#options.outcomes.get(this.timingOf(worker)?.name ?? '');
     return outcome?.result === 'unfinished-job' ? outcome.job : outcome?.race?.job;
   }
@@ -183,7 +183,7 @@ export class PairSweep {
       service,
       profile,
       worker,
-      job: this.#jobOf(worker),
+      job: this.#jobFateOf(worker),
       // One server, where that can stand in for a cluster.
       fewestServers: topologyOfCases([], service),
       barriers: safePlaces.flatMap(({ barrier }) => barrier ?? []),

@@ -40,7 +40,7 @@ export class Prover {
   readonly #proofs = new Map<string, Proved[]>();
   readonly occurrences: Occurrences;
   readonly #details: DetailFinder;
-  readonly #explained = new Set<PairRaces>();
+  readonly #explainedPairs = new Set<PairRaces>();
 
   constructor(options: ProverOptions) {
     this.#options = options;
@@ -72,10 +72,10 @@ export class Prover {
     const newHarmIn = (outcome: SeenHarm): string[] => this.occurrences.newHarmIn(outcome);
     const findUnacceptedProof = () =>
       this.proofsOf(suspicion).find(({ isAccepted }) => !isAccepted);
-    const isUnexplained =
+    const needsReportWithoutCause =
       this.proofsOf(suspicion).length === 0 ||
       (!findUnacceptedProof() && newHarmIn(failure).length > 0);
-    if (isUnexplained) await this.#report(suspicion, confirmed, failure);
+    if (needsReportWithoutCause) await this.#report(suspicion, confirmed, failure);
     // A mistake can do other harm when the call is held elsewhere. That harm is added to a bug that
     // fails the test anyway. If the baseline accepts all known bugs, it may be a new race instead,
     // and needs a full trial.
@@ -97,8 +97,8 @@ export class Prover {
     const races = this.#options.racesOf(blamed);
     const failedRaces = [{ race: blamed, outcome: failure }];
     const canFindCauses = bug === 'data:race' && fault === 'race' && !at?.isFirstOnly;
-    if (!canFindCauses || this.#explained.has(races)) return failedRaces;
-    this.#explained.add(races);
+    if (!canFindCauses || this.#explainedPairs.has(races)) return failedRaces;
+    this.#explainedPairs.add(races);
     const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
       this.occurrences.entryFor({ ...played, bug, harm }) !== undefined;
     const causes = explainRace(races, confirmed.harm, {

@@ -63,7 +63,7 @@ export const factsOfSweep = (sweep: SweepState): DataFacts => {
   const leftOut = talliesOf(pairs).reduce((sum, tally) => sum + tally.leftOut, 0);
   const [claimKeptFor] = takeovers.flatMap((takeover) => takeover.claimKeptFor ?? []);
   const { seenOnce, serialFacts, occurrences } = sweep.rules;
-  const searchedFor = (kind: 'race' | 'fault'): string[] =>
+  const routesFullySearchedFor = (kind: 'race' | 'fault'): string[] =>
     [...grouped(pairs, ({ route }) => route)].flatMap(([route, ofRoute]) =>
       ofRoute.every((pair) => pair.isSearchedFor(kind)) ? route : [],
     );
@@ -81,7 +81,7 @@ export const factsOfSweep = (sweep: SweepState): DataFacts => {
     ...(seenOnce.length > 0 && { seenOnce }),
     ...(occurrences.length > 0 && { occurrences }),
     ...(sweep.hasBaseline && {
-      searched: { race: searchedFor('race'), fault: searchedFor('fault') },
+      searched: { race: routesFullySearchedFor('race'), fault: routesFullySearchedFor('fault') },
     }),
     ...(doubt !== undefined && { doubt }),
     ...(claimKeptFor !== undefined && { claimKeptFor }),

@@ -11,7 +11,7 @@ import { quietTimeOf } from '../calls/calls.ts';
 import { ROUND_OVERHEAD } from '../plan/plan-races.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
-interface Experience {
+interface Measurements {
   readonly profile: CallProfile;
   readonly startTime: Millis;
   readonly outcomes: ReadonlyMap<string, TrialOutcome>;
@@ -23,23 +23,23 @@ interface Experience {
  */
 const expectedJobTime = (
   { fault, jobDeadline = 0 }: DataTrial,
-  { outcomes }: Experience,
+  { outcomes }: Measurements,
 ): Millis => {
   if (!interruptsCall(fault)) return jobDeadline;
   const waits = [...outcomes.values()].map(({ race }) => race?.job?.doneAfter ?? 0);
   return fault === 'kill' ? Math.min(jobDeadline, Math.max(0, ...waits)) : 0;
 };
 
-export const timeOfTrial = (data: DataTrial, experience: Experience): Millis => {
-  const { held, rival } = profilesOfTrial(experience.profile, data);
+export const timeOfTrial = (data: DataTrial, measurements: Measurements): Millis => {
+  const { held, rival } = profilesOfTrial(measurements.profile, data);
   const roundTime = (held.duration ?? 0) + (rival.duration ?? 0) + ROUND_OVERHEAD;
   const waitAfterReplies = held.isAsync ? 2 * quietTimeOf(held) : 0;
-  const restartTime = data.fault === 'kill' ? experience.startTime / 2 : 0;
+  const restartTime = data.fault === 'kill' ? measurements.startTime / 2 : 0;
   const usesUpPatience = held.locks || data.fault === 'delay';
   const holdTime = data.holdsFor ?? (usesUpPatience ? (data.patience ?? 0) : 0);
   return (
     (data.rounds ?? 1) * (roundTime + waitAfterReplies) +
-    expectedJobTime(data, experience) +
+    expectedJobTime(data, measurements) +
     restartTime +
     holdTime
   );

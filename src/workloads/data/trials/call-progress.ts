@@ -122,8 +122,9 @@ export const obstacleOf = async (
   const { last, repeats, isUnusual } = lastProgressIn(call.queries(), profile);
   const stalledFor = bed.since(last ? doneAt(last) : call.from);
   const node = (repeats.findLast((query) => !hasSucceeded(query)) ?? repeats.at(-1) ?? last)?.node;
-  const isWaiting = repeats.length >= 2 || (isUnusual && last?.listens);
-  if (isWaiting && stalledFor > 2 * profile.gap + POLLING_MARGIN) return { how: 'refused', node };
+  const isPollingOrListening = repeats.length >= 2 || (isUnusual && last?.listens);
+  if (isPollingOrListening && stalledFor > 2 * profile.gap + POLLING_MARGIN)
+    return { how: 'refused', node };
 
   const silenceLimit = 3 * profile.gap + SILENCE_MARGIN;
   if (stalledFor < silenceLimit) return undefined;

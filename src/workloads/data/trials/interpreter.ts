@@ -93,7 +93,7 @@ export const plannedCallsOf = (script: Script): PlannedCall[] => {
 const aimedAt = (instance: string, fault: FaultSpec): FaultSpec =>
   'contender' in fault ? { ...fault, contender: instance } : fault;
 
-const awaitReply = async (actions: Actions): Promise<boolean> => {
+const awaitReplyOrEndRound = async (actions: Actions): Promise<boolean> => {
   if (await actions.awaitReply()) return true;
   await actions.release();
   await actions.finish();
@@ -113,7 +113,7 @@ export const playScript = async (script: Script, actions: Actions): Promise<bool
     return true;
   };
   const play = async (step: ScriptStep): Promise<boolean> => {
-    if (step.do === 'await-reply') return awaitReply(actions);
+    if (step.do === 'await-reply') return awaitReplyOrEndRound(actions);
     if (step.do === 'inject') await actions.inject(step.name, aimedAt(held, step.fault));
     else if (step.do !== 'start') await act(step, actions);
     else if (step.hold) return startHeld(callOf(step, heldWeb), step.hold);

@@ -22,9 +22,10 @@ export const awaitLateCalls = async (
   const hasHitWorker = Boolean(race?.home);
   if (!race || !heldQuery || !isAsync || hasHitWorker || !interruptsCall(race.fault)) return;
   const effectCalls = () => round.workCalls.filter(({ isEffect }) => isEffect);
-  const hasHeldAnswer = heldQuery.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
+  const hasLostAnswerToEffect =
+    heldQuery.isEffect && (race.fault === 'lost-reply' || race.beforeReply);
   // A retry can repeat an effect only if the job had one before the fault.
-  if (!hasHeldAnswer && effectCalls().every(({ at }) => at > heldQuery.at)) return;
+  if (!hasLostAnswerToEffect && effectCalls().every(({ at }) => at > heldQuery.at)) return;
 
   const usualCount = places.filter(({ node, writes }) => node === WORK_NODE && writes).length;
   const countWithoutRetry = Math.min(effectCalls().length, made.length * usualCount);

@@ -69,9 +69,9 @@ export class Preparations {
    * Sends the request to the instance that has not prepared, which has nothing in its memory.
    * @returns undefined if it has not made its usual writes
    */
-  async #changesOfCall(step: string, index: number): Promise<RowChange[] | undefined> {
+  async #changesOfCall(step: string, requestIndex: number): Promise<RowChange[] | undefined> {
     const { bed, calls } = this.#restoring;
-    const { first, requests: places, background } = this.#profiles[index] as CallProfile;
+    const { first, requests: places, background } = this.#profiles[requestIndex] as CallProfile;
     const readChanges = await bed.comparedData.watchRows();
     const call = await calls.begin(step, { instance: HOMES[2], side: 1 });
     await calls.finish(call);
@@ -81,33 +81,36 @@ export class Preparations {
     return rowChangesOf(await readChanges(), bed.options.ignoredData).filter(isOfCall);
   }
 
-  async #replay(step: string, index: number, state: PreparedState): Promise<void> {
+  async #replayToProveAge(step: string, requestIndex: number, state: PreparedState): Promise<void> {
     const restoring = this.#restoring;
-    const lifetime = this.#lifetimes.of(index);
-    await restoreState(restoring, [index, index], state);
+    const lifetime = this.#lifetimes.of(requestIndex);
+    await restoreState(restoring, [requestIndex, requestIndex], state);
     const age = restoring.bed.since(state.madeAt);
-    const changes = await this.#changesOfCall(step, index);
+    const changes = await this.#changesOfCall(step, requestIndex);
     const isAsFresh = (): boolean =>
       changes !== undefined && lifetime.isAsFresh(changes, restoring.bed.wallClock());
     for (let samples = 0; changes && samples < FRESH_SAMPLES && !isAsFresh(); samples += 1) {
-      await prepareAnew(restoring, [index, index]);
-      lifetime.fresh.push((await this.#changesOfCall(step, index)) ?? []);
+      await prepareAnew(restoring, [requestIndex, requestIndex]);
+      lifetime.fresh.push((await this.#changesOfCall(step, requestIndex)) ?? []);
     }
     if (isAsFresh()) lifetime.proven = Math.max(lifetime.proven, age);
     else lifetime.hasEnded = true;
   }
 
-  async #lasts(step: string, index: number, age: Millis): Promise<boolean> {
+  async #ensureAgeIsProven(step: string, requestIndex: number, age: Millis): Promise<boolean> {
     const { bed } = this.#restoring;
-    const commands = commandsOf(bed, [index, index]);
-    const lifetime = this.#lifetimes.of(index);
+    const commands = commandsOf(bed, [requestIndex, requestIndex]);
+    const lifetime = this.#lifetimes.of(requestIndex);
     const isProved = (): boolean => age + ROUND_TIME < USED_SHARE * lifetime.proven;
     if (commands === undefined || isProved()) return true;
     if (lifetime.hasEnded) return false;
-    const oldest = this.#oldest.get(commands) ?? (await makeState(this.#restoring, [index, index]));
+    const oldest =
+      this.#oldest.get(commands) ??
+      (await makeState(this.#restoring, [requestIndex, requestIndex]));
     this.#oldest.set(commands, oldest);
     // A replay is worth its time only if it lets the state serve for a good while longer.
-    if (age + ROUND_TIME < bed.since(oldest.madeAt) / 2) await this.#replay(step, index, oldest);
+    if (age + ROUND_TIME < bed.since(oldest.madeAt) / 2)
+      await this.#replayToProveAge(step, requestIndex, oldest);
     return isProved();
   }
 
@@ -118,7 +121,10 @@ export class Preparations {
   async start({ step, pair, homes, waitsFor }: RoundStart): Promise<void> {
     const restoring = this.#restoring;
     const commands = commandsOf(restoring.bed, pair);
-    if (commands === undefined || pair.some((index) => this.#profiles[index]?.needsPreparing)) {
+    if (
+      commands === undefined ||
+      pair.some((requestIndex) => this.#profiles[requestIndex]?.needsPreparing)
+    ) {
       this.renew();
       await prepareAnew(restoring, pair, homes);
       return;
@@ -127,7 +133,8 @@ export class Preparations {
     if (latest?.commands === commands) {
       const age = restoring.bed.since(latest.madeAt) + waitsFor;
       const lasts =
-        (await this.#lasts(step, pair[0], age)) && (await this.#lasts(step, pair[1], age));
+        (await this.#ensureAgeIsProven(step, pair[0], age)) &&
+        (await this.#ensureAgeIsProven(step, pair[1], age));
       if (lasts) return restoreState(restoring, pair, latest);
     }
     this.#latest = await makeState(restoring, pair, homes);

@@ -47,13 +47,13 @@ type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
  */
 const hasWorked = (call: AppCall, { requests: places, recorded }: RecordedProfile): boolean => {
   const written = lastingWrites(call.possibleQueries()).map(({ shape }) => shape);
-  const ofWeb = usualWritesOf(places, undefined);
-  const ofData = ofWeb.filter(({ touches }) =>
+  const webWrites = usualWritesOf(places, undefined);
+  const dataWrites = webWrites.filter(({ touches }) =>
     touches?.some((name) => recorded.writes.includes(name)),
   );
   return (
     hasUsualAnswer(call.returned()?.reply ?? {}, recorded) &&
-    (ofData.length > 0 ? ofData : ofWeb).every(({ shape, followedBy = shape }) =>
+    (dataWrites.length > 0 ? dataWrites : webWrites).every(({ shape, followedBy = shape }) =>
       written.includes(followedBy),
     )
   );
@@ -78,7 +78,7 @@ export class RecordedRounds {
     return profilesIn(this.#options.profile)[index ?? 0] as RecordedProfile;
   }
 
-  #broken(route: string, why: string): BrokenReplayError {
+  #recordBreak(route: string, why: string): BrokenReplayError {
     const { bed, recordings } = this.#options;
     return new BrokenReplayError(route, why, recordings.noteBreak(bed, route, why));
   }
@@ -88,7 +88,7 @@ export class RecordedRounds {
     const why = this.#options.recordings.whyGivenUp(route);
     if (why !== undefined) throw new BrokenReplayError(route, why, false);
     const request = located(this.#recording?.requests ?? [], locator);
-    if (!request) throw this.#broken(route, 'your client did not send it this time');
+    if (!request) throw this.#recordBreak(route, 'your client did not send it this time');
     return request;
   }
 
@@ -149,7 +149,7 @@ export class RecordedRounds {
       now: bed.wallClock(),
     });
     if (why === undefined) return lastingWrites(replay.queries).filter(isSqlWork).map(signatureOf);
-    if (tries === 1) throw this.#broken(request.route, why);
+    if (tries === 1) throw this.#recordBreak(request.route, why);
     return this.#replay(step, pair, side, tries - 1);
   }
 

@@ -69,7 +69,7 @@ export class RoundStarter {
   #fingerprint: string | undefined;
   /** Lists the rows that have changed since the data was that of `--setup`. */
   #readSinceSetup: ReadChanges | undefined;
-  #ofRun: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
+  #traceContext: Pick<RaceTrace, 'run' | 'indirectNames'> | undefined;
   /**
    * When the last round's calls ended. `TrialPlayer` sets it, except after a fault, when late
    * writes are no surprise.
@@ -118,7 +118,7 @@ export class RoundStarter {
     );
   }
 
-  async #ready(): Promise<void> {
+  async #awaitInstances(): Promise<void> {
     await Promise.all(this.#bed.instances.map((instance) => this.calls.caller.ready(instance)));
   }
 
@@ -150,7 +150,7 @@ export class RoundStarter {
    */
   async fingerprint(): Promise<string | undefined> {
     if (this.isCold || this.#fingerprint !== undefined) return this.#fingerprint;
-    await this.#ready();
+    await this.#awaitInstances();
     const { saved, remembered } = await this.#restoring();
     await restoreData(this.#bed, saved, remembered);
     this.#fingerprint = await this.#bed.stores.fingerprint();
@@ -164,7 +164,7 @@ export class RoundStarter {
     const requests = known?.life === this.#lifeOf(instance) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
 
-    const isWarm = async (): Promise<boolean> => {
+    const makeWarmUpCall = async (): Promise<boolean> => {
       await this.#prepare({
         step,
         pair: [index, index],
@@ -175,9 +175,9 @@ export class RoundStarter {
       return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
     };
     // The first call after a restart of a server may meet a dead connection.
-    if (!(await isWarm().catch(falseIfUnprepared))) {
+    if (!(await makeWarmUpCall().catch(falseIfUnprepared))) {
       this.renew();
-      await isWarm();
+      await makeWarmUpCall();
     }
     // The instance's life is read again, since a program may end after each round of its loop.
     this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(index) });
@@ -222,7 +222,7 @@ export class RoundStarter {
   async start(step: string, script: Script, trial: RoundTrial): Promise<Round> {
     const bed = this.#bed;
     const { pair = ONLY_PAIR } = trial;
-    await this.#ready();
+    await this.#awaitInstances();
     // A side prepares at the instance that gets its first call.
     const firstCalls = plannedCallsOf(script).map(({ side, instance }) => [side, instance]);
     const homes = { ...HOMES, ...Object.fromEntries(firstCalls.toReversed()) };
@@ -238,8 +238,8 @@ export class RoundStarter {
     }
     this.#noticeLateWrites();
     const { held: profile, rival: rivalProfile } = profilesOfTrial(this.#profile, trial);
-    this.#ofRun ??= { run: Symbol(), indirectNames: await bed.stores.indirectNames() };
-    const ofRun = this.#ofRun;
+    this.#traceContext ??= { run: Symbol(), indirectNames: await bed.stores.indirectNames() };
+    const traceContext = this.#traceContext;
     const context = {
       bed,
       calls: this.calls,
@@ -253,7 +253,7 @@ export class RoundStarter {
         traceOf(
           interleavingOf({ ...race, at: bed.now }, bed.run, this.#profile),
           race.releasedAt,
-          ofRun,
+          traceContext,
         ),
       onDisturbed: (instance: string): void =>
         bed.workerOf(instance) ? this.#warm.clear() : void this.#warm.delete(instance),

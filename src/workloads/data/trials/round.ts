@@ -94,7 +94,7 @@ export class Round implements Actions {
    * The nemesis knows the holding of the query as a fault of this name. The round's other faults
    * add a suffix to it.
    */
-  readonly #name: string;
+  readonly #faultName: string;
   readonly #trial: RoundTrial;
   /** When the first call began. */
   #began: Nanos = 0;
@@ -108,7 +108,7 @@ export class Round implements Actions {
   constructor(context: RoundContext, step: string, name: string, trial: RoundTrial) {
     this.#context = context;
     this.#step = step;
-    this.#name = name;
+    this.#faultName = name;
     this.#trial = trial;
   }
 
@@ -123,8 +123,8 @@ export class Round implements Actions {
     }
     // The queries of a held web instance are not this call's. Those of a held worker may be, since
     // another of its threads or children can do the job.
-    const ignored = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
-    this.made.push(await this.#context.calls.begin(this.#step, call, ignored));
+    const ignoredInstance = this.#held?.hold.at.worker ? undefined : this.#held?.instance;
+    this.made.push(await this.#context.calls.begin(this.#step, call, ignoredInstance));
   }
 
   #repeatLatest(): Promise<void> {
@@ -266,14 +266,14 @@ export class Round implements Actions {
   }
 
   async #inject(suffix: string, fault: AimableFault): Promise<void> {
-    const name = `${this.#name}${suffix}`;
+    const name = `${this.#faultName}${suffix}`;
     if (!(await this.#context.nemesis.inject(name, fault))) {
       throw new UnprovedError(`the fault of ${name} could not be proved`);
     }
   }
 
   async #heal(suffix: string): Promise<void> {
-    const name = `${this.#name}${suffix}`;
+    const name = `${this.#faultName}${suffix}`;
     if (!(await this.#context.nemesis.heal(name))) {
       throw new UnprovedError(`the fault of ${name} could not be healed`);
     }

@@ -171,7 +171,7 @@ const clientRetry = (trial: DataTrial): Script => [
  * What gets the work done after an interruption. If that has hit a worker, the client has its reply
  * already, and only the queue can try again.
  */
-const recovery = (trial: DataTrial): Script =>
+const recoverySteps = (trial: DataTrial): Script =>
   trial.jobDeadline === undefined
     ? [FINISH, ...clientRetry(trial)]
     : [{ do: 'await-job', for: trial.jobDeadline, isNeeded: true }];
@@ -184,7 +184,7 @@ const kill = (trial: TrialWithSpec, at: CallQuery): Script => {
     ...inject,
     { do: 'drop' },
     ...heal,
-    ...(at.worker ? [RELEASE, ...recovery(trial)] : [...clientRetry(trial), RELEASE]),
+    ...(at.worker ? [RELEASE, ...recoverySteps(trial)] : [...clientRetry(trial), RELEASE]),
     FINISH,
     CHECK,
   ];
@@ -195,7 +195,7 @@ const lostReply = (trial: DataTrial, at: CallQuery): Script => [
   firstCall(trial, { at, holds: 'reply', scope: 'connection' }),
   { do: 'drop' },
   RELEASE,
-  ...recovery(trial),
+  ...recoverySteps(trial),
   FINISH,
   CHECK,
 ];
@@ -209,7 +209,7 @@ const deploy = (trial: TrialWithSpec, at: CallQuery): Script => {
     { do: 'wait', for: SIGNAL_HANDLING },
     RELEASE,
     ...heal,
-    ...recovery(trial),
+    ...recoverySteps(trial),
     FINISH,
     CHECK,
   ];
@@ -294,7 +294,7 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
     : steps;
 };
 
-const waiting = (time: Millis | undefined): Script =>
+const waitSteps = (time: Millis | undefined): Script =>
   time === undefined ? [] : [{ do: 'wait', for: time }];
 
 /**
@@ -314,10 +314,10 @@ export const scriptOfOrder = (order: SerialOrder): Script => {
     return [...inTurn, { do: 'await' }, RELEASE, FINISH, OBSERVE];
   }
   if (turns) return [{ do: 'start-together', calls, turns }, FINISH, OBSERVE];
-  const idle = waiting(idleFor);
+  const idle = waitSteps(idleFor);
   if (isIdleAtEnd) return [...callsInTurn(calls, OBSERVE), ...idle, OBSERVE];
   return [
-    ...waiting(delay),
+    ...waitSteps(delay),
     ...callsInTurn(calls.slice(0, 1)),
     ...idle,
     OBSERVE,

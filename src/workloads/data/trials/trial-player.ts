@@ -62,7 +62,7 @@ const SETTLE_INTERVAL = 200;
 const HAS_AGED = 'a recorded request began to make a further write, as its data grew older';
 const PREFETCHED = 'the held worker took the second job too, and let it wait';
 
-interface Playing {
+interface ActiveTrial {
   readonly step: string;
   readonly data: StoredTrial['data'];
   readonly script: Script;
@@ -199,7 +199,7 @@ export class TrialPlayer {
 
   /** Whether the outcome may be due to a recorded request that no longer does what it did. */
   #doubtsReplays(
-    { fault, isProbe, pair = ONLY_PAIR }: Playing['data'],
+    { fault, isProbe, pair = ONLY_PAIR }: ActiveTrial['data'],
     outcome: TrialOutcome,
   ): boolean {
     const { recorded } = this.#starter;
@@ -221,7 +221,7 @@ export class TrialPlayer {
     return hasChanged;
   }
 
-  async #playRounds(playing: Playing): Promise<TrialOutcome> {
+  async #playRounds(playing: ActiveTrial): Promise<TrialOutcome> {
     let passed: TrialOutcome | undefined;
     for (let round = 1; ; round += 1) {
       const outcome = await this.#playUsefulRound(playing);
@@ -237,7 +237,7 @@ export class TrialPlayer {
    * Plays one round. It is repeated if the held query was not the call's, but a background job's,
    * or if the held worker has kept the rival's job waiting.
    */
-  async #playUsefulRound(playing: Playing): Promise<TrialOutcome> {
+  async #playUsefulRound(playing: ActiveTrial): Promise<TrialOutcome> {
     let whyWasted = '';
     for (let wastedRounds = 0; wastedRounds < MOST_WASTED_ROUNDS; wastedRounds += 1) {
       const ended = await this.#playWithoutStrays(playing);
@@ -260,7 +260,7 @@ export class TrialPlayer {
    * Plays a round, and records the answer of the serial check. If a rare background job may have
    * caused a difference, a second round decides.
    */
-  async #playWithoutStrays(playing: Playing): Promise<EndedRound | undefined> {
+  async #playWithoutStrays(playing: ActiveTrial): Promise<EndedRound | undefined> {
     let ended = await this.#playRound(playing);
     if (playing.data.isProbe) return ended;
     // A trial with a `cause` repeats a race that has failed already, so it needs no second round.
@@ -274,7 +274,7 @@ export class TrialPlayer {
     return ended;
   }
 
-  #recordSerialAnswer({ step, data }: Playing, ended: EndedRound): void {
+  #recordSerialAnswer({ step, data }: ActiveTrial, ended: EndedRound): void {
     // A control with calls in turn is a serial order itself.
     const isSerialOrder = data.inTurn && this.#bed.options.verifySerial;
     if (!ended.serial && !isSerialOrder) return;
@@ -285,16 +285,19 @@ export class TrialPlayer {
   }
 
   /** Undefined if the query to hold back did not come. */
-  async #playRound(playing: Playing, tries = TRIES_OF_VARIANT): Promise<EndedRound | undefined> {
+  async #playRound(
+    playing: ActiveTrial,
+    tries = TRIES_OF_VARIANT,
+  ): Promise<EndedRound | undefined> {
     const { step, data, script, check } = playing;
     const bed = this.#bed;
     const round = await this.#starter.start(step, script, data);
     this.#currentRound = round;
     const beganAt = bed.wallClock();
-    const hasCome = await playScript(script, round);
+    const hasHeldQueryCome = await playScript(script, round);
     // After a fault, the application may rightly go on to repair its data.
     this.#starter.idleSince = data.fault === 'race' ? round.endedAt : undefined;
-    if (!hasCome) {
+    if (!hasHeldQueryCome) {
       const mayCome = tries > 1 && !this.#starter.isCold && hasSentVariant(round.made, data.at);
       return mayCome ? this.#playRound(playing, tries - 1) : undefined;
     }
@@ -340,7 +343,7 @@ export class TrialPlayer {
     return { round, serial: withRepeat(serial, evidence) };
   }
 
-  #serialFactsOf({ check, data }: Playing, { serial }: EndedRound): TrialOutcome['serial'] {
+  #serialFactsOf({ check, data }: ActiveTrial, { serial }: EndedRound): TrialOutcome['serial'] {
     return (
       check && {
         ...check.factsFor(data.pair ?? ONLY_PAIR),
@@ -353,7 +356,7 @@ export class TrialPlayer {
 
   /** A probe skips the experiments that may explain a difference, so it gives no warning. */
   #warningsOf(
-    { data, check }: Playing,
+    { data, check }: ActiveTrial,
     { round, serial }: EndedRound,
   ): { warnings?: TrialWarning[] } {
     const { fault, pair = ONLY_PAIR, isProbe } = data;
@@ -369,7 +372,7 @@ export class TrialPlayer {
     return warnings.length > 0 ? { warnings } : {};
   }
 
-  #namesOf(race: RaceLine | undefined, at: Nanos, isRepeatedCall: boolean) {
+  #bugAndIdOf(race: RaceLine | undefined, at: Nanos, isRepeatedCall: boolean) {
     if (!race) return { bug: undefined };
     const { run } = this.#bed;
     const bug = isRepeatedCall
@@ -389,7 +392,7 @@ export class TrialPlayer {
       ({
         result: 'broken',
         race,
-        ...this.#namesOf(race, round.endedAt ?? 0, isRepeatedCall),
+        ...this.#bugAndIdOf(race, round.endedAt ?? 0, isRepeatedCall),
         output,
         harm: [
           ...round.brokenInvariants.map((text) => text.replaceAll(/\s+/g, ' ').trim()),

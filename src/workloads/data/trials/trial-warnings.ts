@@ -59,10 +59,10 @@ const failureInRace = (
     isDeadlock(failed) &&
     !doesWorkOf(profile.first, call.signatures());
   if (!hasFailed && !hasGivenUp) return undefined;
-  const start = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
+  const sentenceStart = `${name === undefined ? 'A request' : `"${name}"`} can fail${hasFailed ? ` (${inShort})` : ''} when it overlaps another request`;
   if (!failed)
     return {
-      text: `${start}. No query failed, so look for the error in the instance's output.`,
+      text: `${sentenceStart}. No query failed, so look for the error in the instance's output.`,
       query: failed,
     };
   const error = errorInWords(failed);
@@ -70,7 +70,7 @@ const failureInRace = (
     ? 'Lock rows in the same order everywhere, or retry the transaction.'
     : 'Let that error undo all writes of the request, and then retry or refuse it.';
   return {
-    text: `${start}: ${failed.node} answered "${error}" to ${queryInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
+    text: `${sentenceStart}: ${failed.node} answered "${error}" to ${queryInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
     query: failed,
   };
 };
@@ -101,8 +101,8 @@ export const failuresIn = (
     const how =
       query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[index]} beside`;
     const row = { what: REPLIES, inTurn: 'no such failure', atOnce: replies.join(', ') };
-    const alike = call.possibleQueries().filter(({ shape }) => shape === query?.shape);
-    const count = query && alike.indexOf(query) + 1;
+    const queriesOfSameShape = call.possibleQueries().filter(({ shape }) => shape === query?.shape);
+    const count = query && queriesOfSameShape.indexOf(query) + 1;
     const position = ownProfile.requests.findIndex(
       (place) => place.shape === query?.shape && place.count === count,
     );

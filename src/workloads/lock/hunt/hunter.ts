@@ -60,7 +60,7 @@ const isGoodEnough = (latest: Find, finds: readonly Find[]): boolean =>
   latest.count >= RELIABLE || finds.filter(({ isShrunk }) => isShrunk).length >= MAX_SHRUNK_STORIES;
 
 /** Investigates a failure. If that yields no find, it notes the reason in the tally. */
-const findIn = async (
+const investigateAndTally = async (
   failure: DrawnFailure,
   search: RandomSearch,
   options: HuntOptions,
@@ -91,7 +91,7 @@ export async function* hunt(options: HuntOptions): AsyncGenerator<Find> {
   const pending = new Map<HuntCause, readonly Find[]>();
   for (let failure = await search.next(); failure; failure = await search.next()) {
     const { cause } = failure;
-    const find = await findIn(failure, search, options);
+    const find = await investigateAndTally(failure, search, options);
     if (!find) continue;
     const finds = [...(pending.get(cause) ?? []), find];
     pending.set(cause, finds);

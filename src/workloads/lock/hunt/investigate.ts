@@ -129,8 +129,8 @@ export const investigate = async (
   // A story that failed three times while shrinking may have done so by luck. So we go from the
   // smallest story back to the start, and take the first that fails reliably.
   for (const story of [...smallerStories.toReversed(), startingStory]) {
-    const uncounted = { ...findOf(story), isCutShort: true };
-    if (signal.aborted) return uncounted;
+    const findIfCutShort = { ...findOf(story), isCutShort: true };
+    if (signal.aborted) return findIfCutShort;
     doing(
       `${cause.name}: counting how often it happens with ${plural(story.steps.length, 'step')}`,
     );
@@ -138,7 +138,7 @@ export const investigate = async (
     // The starting story is the last resort, and is accepted at any rate of failure.
     const minFailures = story === startingStory ? 0 : RELIABLE;
     const isAccepted = await repeats.fails(story, COUNTED_RUNS, minFailures);
-    if (signal.aborted) return uncounted;
+    if (signal.aborted) return findIfCutShort;
     if (!isAccepted) continue;
     const control = await controlOf(story);
     if (control !== 'fails') return { ...findOf(story), isShrunk: true, ...control };
@@ -161,8 +161,12 @@ const repeatableStoryOf = async (
     story.steps.length > 0 && runner.canRun(faultlessStory) && repeats.fails(faultlessStory, 1);
   // The screening runs beside the repeats only if `--jobs` allows one more run.
   if (jobs <= REPEATS) await screening;
-  const [mayBeRace, failsEachTime] = await Promise.all([screening, repeats.fails(story, REPEATS)]);
-  if (mayBeRace && (await repeats.fails(faultlessStory, REPEATS - 1))) return faultlessStory;
+  const [hasFailedWithoutFaults, failsEachTime] = await Promise.all([
+    screening,
+    repeats.fails(story, REPEATS),
+  ]);
+  if (hasFailedWithoutFaults && (await repeats.fails(faultlessStory, REPEATS - 1)))
+    return faultlessStory;
   return failsEachTime ? story : undefined;
 };
 

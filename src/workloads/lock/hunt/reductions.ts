@@ -113,7 +113,7 @@ const withoutSteps = (story: Story, removed: readonly Step[]): Story => {
     faultsMeetLiveLock:
       typeof demanded === 'boolean' ? demanded : demanded.some(remains) && demanded.filter(remains),
   };
-  return withoutUnusedDisk(withWaiting({ ...story, steps, coverage }), story);
+  return withoutUnusedAppendOnlyFile(withWaiting({ ...story, steps, coverage }), story);
 };
 
 /**
@@ -138,7 +138,7 @@ const withWaiting = (story: Story): Story => {
  * Drops the setting for Redis's append-only file when the last kill of a server has just been
  * removed. As long as the story kills a server, any lock would fail without that file.
  */
-const withoutUnusedDisk = (story: Story, before: Story): Story => {
+const withoutUnusedAppendOnlyFile = (story: Story, before: Story): Story => {
   const { servers: { redis = {}, ...servers } = {}, ...rest } = story;
   const hasLostLastKill = !hasFault(story, 'losesKeys') && hasFault(before, 'losesKeys');
   const isOnlySetting = Object.keys(redis).join() === 'appendonly';

@@ -35,7 +35,10 @@ const anyOf = (topologies: readonly string[]): string =>
   topologies.map(topologyInWords).join(' or ');
 
 /** The scenario's topologies for the kind of server that a custom lock uses, the simplest first. */
-const alternativesFor = ({ stories }: Scenario, { customLock }: LockDefinition): TopologyKind[] =>
+const alternativeTopologiesFor = (
+  { stories }: Scenario,
+  { customLock }: LockDefinition,
+): TopologyKind[] =>
   customLock
     ? TOPOLOGY_KINDS.filter((kind) => stories[kind] && isSameKindOfServer(kind, customLock.on))
     : [];
@@ -82,7 +85,7 @@ export const chooseStory = (
   const topology = lock.topologies.find((kind) => stories[kind]);
   const story = topology && stories[topology];
   if (story) return { topology, story };
-  const alternatives = alternativesFor(scenario, lock);
+  const alternatives = alternativeTopologiesFor(scenario, lock);
   const needed = anyOf(alternatives.length > 0 ? alternatives : Object.keys(stories));
   throw new UsageError(
     `scenario "${name}" does not support lock "${lock.name}": it needs ${needed}`,

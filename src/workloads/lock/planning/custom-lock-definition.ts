@@ -7,7 +7,7 @@ import {
   applicationOf,
   type CustomLock,
   hasLease,
-  isOnRecord,
+  isLockVisibleOnServers,
   sourceInWords,
 } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
@@ -35,7 +35,7 @@ export const customLockDefinition = (customLock: CustomLock): LockDefinition => 
     options: {},
     // The key is known in advance only if the lock takes orders, and its servers show it.
     keys: (resource) =>
-      steeringOf(traits) === 'orders' && isOnRecord(on, traits)
+      steeringOf(traits) === 'orders' && isLockVisibleOnServers(on, traits)
         ? [traits.confined ? resource : traits.key]
         : [],
     customLock,

@@ -34,7 +34,7 @@ export const expectationOf = (
   return (
     broken.find(({ lock: name }) => name === lock.name)?.expect ??
     expect?.[lock.name] ??
-    withRepeatedWork(story, lock)
+    expectationOfKindAndContract(story, lock)
   );
 };
 
@@ -44,7 +44,7 @@ export const expectationOf = (
  * rest of the period. That is certain only in a failover, so elsewhere the repetition is merely
  * allowed.
  */
-const withRepeatedWork = (story: Story, lock: LockDefinition): Expectation => {
+const expectationOfKindAndContract = (story: Story, lock: LockDefinition): Expectation => {
   const expectation = expectationOfKind(story, lock);
   if (!lock.contract?.oncePer || expectation.kind !== 'violations') return expectation;
   const overlaps = [...expectation.required, ...expectation.allowed];
@@ -88,7 +88,7 @@ export const referenceOf = (
   const locksOnTopology = SOUND_LOCKS.filter(({ topologies }) => topologies.includes(topology));
   const { name } =
     locksOnTopology.find(({ lease }) => lease === lock.lease) ?? locksOnTopology[0] ?? lock;
-  const expectation = withRepeatedWork(story, lock);
+  const expectation = expectationOfKindAndContract(story, lock);
   // A lock may belong to its connection even on servers whose built-in lock has a lease.
   const losesLockWithConnection =
     lock.customLock?.traits.endsWithConnection &&

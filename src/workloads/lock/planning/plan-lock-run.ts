@@ -71,13 +71,13 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
 
   // These two adapters come before `checkFit`, since they may replace steps that the lock could not
   // play.
-  let original = chosenStory;
+  let baseStory = chosenStory;
   if (!isReplay(overrides)) {
-    original = withDeathAtEntry(original, contract, definition);
-    original = forKeptLock(original, scenario.name, definition, overrides.chosen);
+    baseStory = withDeathAtEntry(baseStory, contract, definition);
+    baseStory = forKeptLock(baseStory, scenario.name, definition, overrides.chosen);
   }
   checkFit(scenario.name, {
-    story: original,
+    story: baseStory,
     topology,
     lock: definition,
     contract,
@@ -88,13 +88,13 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
 
   const lock = lockOn(topology, definition);
   const { customLock } = lock;
-  let story = forServersAndTraits(original, topology, lock, options);
+  let story = forServersAndTraits(baseStory, topology, lock, options);
   const lockOptions = lockOptionsOf(story, lock, overrides.lockOptions);
   story = withDrawnFaults(story, seed);
   story = withContenders(story, overrides.contenders);
   // A custom lock has already got its lease in `forServersAndTraits`.
   if (!customLock && ttl !== undefined) story = withTtl(story, ttl);
-  checkLease(story.workload.ttl, original.workload.ttl, lock, lockOptions);
+  checkLease(story.workload.ttl, baseStory.workload.ttl, lock, lockOptions);
   if (customLock && !isReplay(overrides)) story = withNewcomer(story);
   if (holdTime !== undefined) {
     const renewsOnDemand = customLock?.traits.extends ?? true;
@@ -107,12 +107,12 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
   const reference = isReplay(overrides)
     ? overrides.reference
-    : referenceOf(original, topology, lock);
+    : referenceOf(baseStory, topology, lock);
   return { topology, story, expectation, ...(reference && { reference }), lockOptions };
 };
 
 const forServersAndTraits = (
-  original: Story,
+  baseStory: Story,
   topology: TopologyKind,
   { customLock }: LockDefinition,
   { scenario, overrides, adaptSteps }: LockRunOptions,
@@ -120,8 +120,8 @@ const forServersAndTraits = (
   const servers = overrides.externalServers ?? customLock?.traits.servers;
   const story =
     topology === 'independent' && servers !== undefined
-      ? forServerCount(original, servers)
-      : original;
+      ? forServerCount(baseStory, servers)
+      : baseStory;
   if (!customLock) return story;
   if (isReplay(overrides)) return withRequestedLease(story, customLock, overrides.ttl);
   const adapted = forCustomLock(story, customLock, overrides.ttl, scenario.name, adaptSteps);

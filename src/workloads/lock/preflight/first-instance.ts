@@ -91,7 +91,7 @@ export const firstEnter = async (
   const mayBeApplication = source.kind === 'program';
   let hasWarned = false;
   // Runs about once a second during the wait, and ends the wait by throwing.
-  const check = async (): Promise<void> => {
+  const checkWhileWaiting = async (): Promise<void> => {
     await checkConfined(bed, name);
     if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
     if (mayBeApplication && (await actsAsApplication(bed)) && !bed.events.some(isEnter)) {
@@ -105,7 +105,7 @@ export const firstEnter = async (
       `${name} is refused its lock, although no other instance has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
     );
   };
-  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_INSTANCE, isEnter, check);
+  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_INSTANCE, isEnter, checkWhileWaiting);
   if (enter?.type === 'enter') return enter;
   throw noGrantError(bed, name, mayBeApplication);
 };

@@ -146,7 +146,7 @@ interface Experiment {
  * queries just before `to` belong to its successful attempt. Its last query before those was
  * refused, so the lease was still running then.
  */
-const leaseBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
+const leaseBoundsBetween = ({ events }: PreflightBed, rival: string, from: Nanos, to: Nanos) => {
   const lastRefusedQuery = events.findLast(
     (event) => event.type === 'request' && event.by === rival && event.at < to - REACTION_TIME,
   );
@@ -224,7 +224,7 @@ export const measureEnd = async (
     limit,
   );
   if (takenAt === undefined) return { by: 'nothing' };
-  const timedLease = leaseBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
+  const timedLease = leaseBoundsBetween(bed, SECOND_INSTANCE, enteredAt, takenAt);
   // If the key has outlived its holder, the lease is taken to be at least half of the time until
   // the rival entered, even if no refusal shows that.
   const leaseAfterKill = keyOutlivedHolder
@@ -301,7 +301,7 @@ const measureWithStoppedHolder = async (
   );
   bed.contenders.resume(SECOND_INSTANCE);
   if (closedAt === undefined) return { by: 'connection' };
-  const lease = leaseBetween(bed, FIRST_INSTANCE, renews ? stoppedAt : workedFrom, closedAt);
+  const lease = leaseBoundsBetween(bed, FIRST_INSTANCE, renews ? stoppedAt : workedFrom, closedAt);
   // A very short lease ends as soon after a kill as after a stop, whatever the connection does.
   const endsWithConnection = lease.maxLease > Math.max(CONNECTION_CLOSE_TIME, 2 * afterKill);
   return { ...lease, renews, endsWithConnection };

@@ -242,12 +242,12 @@ const measureLease = async (
   { word: printedName, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
   { askedTtl, needsLease, say }: MeasureOptions,
 ): Promise<LeaseBehaviour> => {
-  const announce = (line: string, lease = NO_LEASE): LeaseBehaviour => {
+  const sayAndReturn = (line: string, lease = NO_LEASE): LeaseBehaviour => {
     say(line);
     return lease;
   };
   const assumeAskedLease = () =>
-    announce(
+    sayAndReturn(
       `The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`,
       { ownTtl: askedTtl },
     );
@@ -259,7 +259,7 @@ const measureLease = async (
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
   // Only a leader may keep its lock after the release.
   if (!contract.leader && (await handTo(bed, SECOND_INSTANCE, limit)) === undefined) {
-    return announce(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
+    return sayAndReturn(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
@@ -268,15 +268,15 @@ const measureLease = async (
       // A semaphore may ignore that it was asked for one permit, so two holders are no bug.
       return contract.permits
         ? assumeAskedLease()
-        : announce(
+        : sayAndReturn(
             `${name}: two instances were inside at once, and nothing had been done to them. ${SEMAPHORE_QUESTION}`,
           );
     case 'nothing':
-      return announce(
+      return sayAndReturn(
         `Nobody got the lock of ${name} within ${duration(limit)} after its holder was killed: it stays taken until somebody frees it by hand.`,
       );
     case 'connection':
-      return announce(
+      return sayAndReturn(
         `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`,
         { ...NO_LEASE, endsWithConnection: true },
       );
@@ -288,7 +288,7 @@ const measureLease = async (
       const connectionInWords = end.endsWithConnection
         ? " It also ends with its holder's connection."
         : '';
-      return announce(
+      return sayAndReturn(
         `The lock of ${name} ends within ${duration(ownTtl)}${renewalInWords}.${connectionInWords}`,
         {
           ownTtl,

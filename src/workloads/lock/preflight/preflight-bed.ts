@@ -105,7 +105,7 @@ export class PreflightBed implements AsyncDisposable {
    * Set when the second instance starts. From then on a program may exit when it is refused the
    * lock, and is then started again.
    */
-  #wasAcquired = false;
+  #hasSecondInstance = false;
   #on: TopologyKind = 'other';
   #restartsPrograms = false;
   #hasKeptLogs = false;
@@ -278,7 +278,7 @@ export class PreflightBed implements AsyncDisposable {
       logs: this.#folder,
       clockSteps: false,
       // A program that may end is started again. Any other end counts as a crash.
-      mayEnd: (wasAcquiring) => this.#restartsPrograms || (wasAcquiring && this.#wasAcquired),
+      mayEnd: (wasAcquiring) => this.#restartsPrograms || (wasAcquiring && this.#hasSecondInstance),
     });
     this.#testbed = testbed;
     const { cluster } = testbed;
@@ -351,7 +351,7 @@ export class PreflightBed implements AsyncDisposable {
   /** @param ttl the lease that it asks for. Default: that of the first instance. */
   startSecondInstance(ttl?: Millis): void {
     this.#ttlOfSecondInstance = ttl;
-    this.#wasAcquired = true;
+    this.#hasSecondInstance = true;
     void this.contenders.restart(SECOND_INSTANCE);
   }
 
@@ -418,7 +418,7 @@ export class PreflightBed implements AsyncDisposable {
     const event = this.#history.watch.next(matches, limit, signal);
     event.catch(() => {});
     try {
-      return await Promise.race([event, this.#failure(signal)]);
+      return await Promise.race([event, this.#rejectOnFailure(signal)]);
     } catch (error) {
       if (error instanceof TooLateError) return undefined;
       throw this.explained(error);
@@ -456,7 +456,7 @@ export class PreflightBed implements AsyncDisposable {
   }
 
   /** Rejects as soon as the test bed has failed or an instance has crashed. */
-  async #failure(signal: AbortSignal): Promise<never> {
+  async #rejectOnFailure(signal: AbortSignal): Promise<never> {
     for (;;) {
       if (this.#testbedFailure) throw this.#testbedFailure;
       const [failure] = this.contenders.failures;

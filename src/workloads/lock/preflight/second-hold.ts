@@ -62,8 +62,8 @@ export const inspectSecondHold = async (
   if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
   const repeatsValue = value === valueIn(keysInFirstHold, key);
   const session = await servers.session(key);
-  const leaseOfValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
-  const leaseOfServer = session
+  const leaseFromValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
+  const leaseFromServer = session
     ? await leaseOfSession(bed, key, session)
     : observedLeaseOf([keysInFirstHold, keysInSecondHold], key);
   // With `handOver`, the second instance gets the lock after the first. That shows whether a
@@ -89,7 +89,7 @@ export const inspectSecondHold = async (
   }
   // A time in the key's value is a lease only if waiters read that value.
   const shownLease =
-    leaseOfValue && mayReadValue(bed.events, SECOND_INSTANCE) ? leaseOfValue : leaseOfServer;
+    leaseFromValue && mayReadValue(bed.events, SECOND_INSTANCE) ? leaseFromValue : leaseFromServer;
   const lock = {
     name,
     on,

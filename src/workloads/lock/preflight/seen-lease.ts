@@ -122,13 +122,13 @@ export const completeLease = async (
   // A time to live that is longer than the requested lease may only be there to remove abandoned
   // keys. If waiters read the key's value, the real lease may be in there.
   const limit = PREFLIGHT_TTL + nanosToMillis(SERVER_DELAY);
-  const mayOnlyCleanUp =
+  const mayHaveShorterHiddenLease =
     isExclusive &&
     !leaseInValue &&
     ownTtl > limit &&
     hasAbility(on, 'redis') &&
     mayReadValue(bed.events, SECOND_INSTANCE);
-  const hiddenLease = mayOnlyCleanUp ? await hiddenLeaseOf(bed, lock, limit) : {};
+  const hiddenLease = mayHaveShorterHiddenLease ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.
   return {
     ...knownTraits,

@@ -92,11 +92,11 @@ export const outcomeOfBatch = async (
     const latestFaultLine = faultLines.findLast((line) => line <= lastLine);
     // A hung instance is the exception. It shows only in the roll call at the end of the run, so
     // the first fault in its proof is blamed.
-    const isToBlame = (line: number): boolean =>
+    const isBlamedFaultLine = (line: number): boolean =>
       cause.breach && ROLL_CALL_BREACHES.includes(cause.breach)
         ? faultLines.includes(line)
         : line === latestFaultLine;
-    const blamedLine = proofLines.find(isToBlame) ?? lastLine;
+    const blamedLine = proofLines.find(isBlamedFaultLine) ?? lastLine;
     const begunBy = (line: number): PlannedTrial[] =>
       reached.filter(({ name }) => (firstLineByTrial.get(name) ?? 0) <= line);
     return {
@@ -126,8 +126,10 @@ export const outcomeOfBatch = async (
   // The first trial without an answer counts as a failed try. But a run with a bug is ended on
   // purpose, so then a trial that never began has not failed.
   const wasEndedByBug = suspicions.length > 0 || stalledByKnownBug.length > 0;
-  const candidates = wasEndedByBug && reached.length > 0 ? reached : trials;
-  const failed = candidates.find((trial) => !judged.includes(trial) && !absent.includes(trial));
+  const trialsThatMayHaveFailed = wasEndedByBug && reached.length > 0 ? reached : trials;
+  const failed = trialsThatMayHaveFailed.find(
+    (trial) => !judged.includes(trial) && !absent.includes(trial),
+  );
   const isWarm = reached.length > 0;
   const unreached = trials.filter((trial) => !reached.includes(trial) && trial !== failed);
   return { isWarm, judged, absent, failed: failed ? [failed] : [], unreached, suspicions };

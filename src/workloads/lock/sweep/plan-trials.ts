@@ -14,7 +14,7 @@ import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
 import {
-  longerThan,
+  longDurationOf,
   type QueryFault,
   RIVAL,
   type Trial,
@@ -180,7 +180,7 @@ const outages = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
     const trial: Trial = {
       phase: 'waiting',
       fault: { kind, nodes: 'all' },
-      lasts: longerThan(lock.ttl, 2),
+      lasts: longDurationOf(lock.ttl, 2),
     };
     return kind === 'kill' ? planned(trial, { isAlone: true }) : firstInRun(trial);
   });
@@ -208,7 +208,7 @@ const earlyExpiry = (
  * Cuts the replication while the victim acquires. The lease outlasts two attempts that wait for
  * replicas.
  */
-const unreplicated = (profile: HuntProfile): PlannedTrial[] =>
+const replicationCutTrials = (profile: HuntProfile): PlannedTrial[] =>
   hasAbility(profile.topology, 'replication') &&
   hasAbility(profile.topology, 'redis') &&
   takesOrders(profile)
@@ -270,7 +270,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...longHold(lock, profile, mildLatency(lock)),
     ...earlyExpiry(lock, profile),
     ...probes(lock, profile),
-    ...(profile.waitsForReplicas ? unreplicated(profile) : []),
+    ...(profile.waitsForReplicas ? replicationCutTrials(profile) : []),
     ...(profile.hasPhases ? pausedHolderTrials : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),
     // Queries that change the lock's key come first.
@@ -318,7 +318,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
     ...longWait(LONG_WAIT, lock, profile, mildLatency(lock)),
     ...longHold(lock, profile),
     // A lock that waits for replicas has had this trial among its single faults.
-    ...(profile.waitsForReplicas ? [] : unreplicated(profile)),
+    ...(profile.waitsForReplicas ? [] : replicationCutTrials(profile)),
     ...serverFaultTrials,
     ...firstUse(lock, 'close-after'),
     ...atEachQuery(FURTHER_FAULTS, lock, profile),
@@ -332,7 +332,7 @@ export const furtherTrials = (lock: LearnedLock, profile: HuntProfile): PlannedT
 
 /** The time for a probe, or for starting a process. */
 const extraTimeOf = ({ probe, phase, fault }: Trial, lease: Millis, lock: LearnedLock): Millis => {
-  if (probe) return lock.renews ? longerThan(lease, 3) : 2_000;
+  if (probe) return lock.renews ? longDurationOf(lease, 3) : 2_000;
   return phase === 'starting' || fault === KILL ? lock.startTime / 2 : 0;
 };
 

@@ -104,7 +104,7 @@ export class Sweep {
   readonly #search: Search<PlannedTrial, LockSuspicion>;
   #tally: HuntTally;
   /** Gives each run its own seed. */
-  #runs = 0;
+  #runCount = 0;
   /** The learning run has shown that a holder renews its lease. */
   #renews = false;
   /** One Redis stands in for Sentinel's six servers. */
@@ -363,14 +363,14 @@ export class Sweep {
       trials,
       this.#isOnOneRedis ? { ...profile, proxyTopology: 'single' } : profile,
     );
-    this.#runs += 1;
+    this.#runCount += 1;
     return runner.run({
       name: 'sweep',
       signal,
       ...runOptions,
       topology,
       story: this.#storyOf(trials),
-      seed: `${seed}-s${this.#runs}`,
+      seed: `${seed}-s${this.#runCount}`,
       mayBePartial: true,
       // A batch usually outlasts the scenarios, so it starts before them.
       isUrgent: true,

@@ -16,7 +16,7 @@ import { SENDERS } from './query-senders.ts';
 import { canFail } from './server-errors.ts';
 import { planned } from './trial-names.ts';
 
-const fits = (
+const faultFitsQuery = (
   { fault, phases, sibling }: Variant,
   query: LearnedQuery,
   profile: HuntProfile,
@@ -146,6 +146,6 @@ export const atEachQuery = (
 ): PlannedTrial[] =>
   variants.flatMap((variant) =>
     lock.queries
-      .filter((query) => fits(variant, query, profile))
+      .filter((query) => faultFitsQuery(variant, query, profile))
       .flatMap((query) => trialsAt(query, variant, lock, profile)),
   );

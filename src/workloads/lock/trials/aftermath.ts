@@ -207,8 +207,8 @@ export class Aftermath {
     await cast.ask(rival);
     const isOver = (): boolean =>
       !cast.is(victim, 'inside') || (this.#ttl > SHORT_LEASE && hasRenewed());
-    const onlyListsQueries = (fault ?? lasts) === undefined;
-    if (this.renews && (phase === 'holding' || !onlyListsQueries)) {
+    const isLearningOrWarmUp = (fault ?? lasts) === undefined;
+    if (this.renews && (phase === 'holding' || !isLearningOrWarmUp)) {
       await cast.until(isOver, 1.2 * this.#ttl);
     }
     await pause(SEND_TIME, this.#signal);

@@ -207,11 +207,11 @@ export class Cast {
    */
   async ask(
     name: string,
-    duration: 'once' | 'until-inside' = 'until-inside',
+    openFor: 'once' | 'until-inside' = 'until-inside',
     atMost?: Millis,
   ): Promise<void> {
     if (this.is(name, 'inside')) return;
-    this.#openGates.set(name, duration);
+    this.#openGates.set(name, openFor);
     await this.#contenders.gate(name, 'exit', 'closed', atMost);
     // If it has entered meanwhile, `see` has closed its acquire gate, which must stay closed.
     if (!this.#openGates.has(name)) return;

@@ -14,7 +14,7 @@ import { pause } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
 import { nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF } from '../../../model/tolerances.ts';
-import { longerThan, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
+import { longDurationOf, rivalOf, THIRD, type Trial, victimOf } from '../../../model/trial.ts';
 import { SEND_TIME } from './aftermath.ts';
 import { MOMENT } from './moves.ts';
 import { enterAfter, type ProbeStage } from './probe-stage.ts';
@@ -55,14 +55,14 @@ const probeHealth: Probe = async (trial, stage) => {
   const victim = victimOf(trial);
   const rival = rivalOf(trial);
   const hasWaited = trial.phase === 'waiting';
-  const failsRound = async (): Promise<boolean> => {
+  const playRoundAndSeeIfItFails = async (): Promise<boolean> => {
     begin('health');
     // In the phase `waiting`, the victim is first kept out for about 1.2 leases.
-    await enterAfter(longerThan(ttl, 1.2), trial, stage);
+    await enterAfter(longDurationOf(ttl, 1.2), trial, stage);
     const victimsHold = turns.held.findLast(({ asker }) => asker === victim);
     await cast.ask(rival);
     // A lock that does not renew is not expected to last, so its holder works only briefly.
-    const workTime = aftermath.renews ? longerThan(ttl, hasWaited ? 1 : 3) : SEND_TIME;
+    const workTime = aftermath.renews ? longDurationOf(ttl, hasWaited ? 1 : 3) : SEND_TIME;
     const isLost = await cast.until(
       () => !cast.is(victim, 'inside') || cast.is(rival, 'inside'),
       workTime,
@@ -72,13 +72,13 @@ const probeHealth: Probe = async (trial, stage) => {
     await Promise.all([cast.stopAsking(rival), cast.leave(victim), cast.leave(rival)]);
     // After a loss, this waits until the lock is no longer blocked. Otherwise it gives a timer that
     // the release has left running a lease in which to fire.
-    const timerWait = hasWaited ? 0 : Math.min(ttl, longerThan(ttl, 1));
+    const timerWait = hasWaited ? 0 : Math.min(ttl, longDurationOf(ttl, 1));
     await pause(MOMENT + (isLost ? aftermath.expiry : timerWait), signal);
     // A program that still reports on the lock after its release has returned fails too.
     return isLost || victimsHold?.lateReport !== undefined;
   };
   await aftermath.reset();
-  if (await failsRound()) await failsRound();
+  if (await playRoundAndSeeIfItFails()) await playRoundAndSeeIfItFails();
   await aftermath.drain();
   return undefined;
 };
@@ -153,7 +153,7 @@ const takeOverBesideOtherName = async (
 const probeReaders: Probe = async (trial, { cast, aftermath, ttl, begin, signal }) => {
   const victim = victimOf(trial);
   const writer = rivalOf(trial);
-  const workTime = aftermath.safeHoldTime(2 * longerThan(ttl, 1.2)) / 2;
+  const workTime = aftermath.safeHoldTime(2 * longDurationOf(ttl, 1.2)) / 2;
   for (const leaver of [victim, THIRD]) {
     await aftermath.reset();
     begin('health');

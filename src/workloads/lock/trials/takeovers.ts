@@ -13,7 +13,7 @@ import { duration } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import {
-  longerThan,
+  longDurationOf,
   type RoundKind,
   rivalOf,
   THIRD,
@@ -142,7 +142,7 @@ export const probeTakeover = async (
   const activity = activityBeforeKill(trial);
   const takeover = { round: `takeover-after-${activity}`, holder: victim, rival } as const;
   // This is one lease, within a minimum and a maximum.
-  const activityTime = longerThan(ttl, 1);
+  const activityTime = longDurationOf(ttl, 1);
   // Lets the victim wait, work or take the lock `factor` times as much, kills it, and times the
   // takeover. Undefined if the victim has left its critical section by then.
   const timeTakeoverAfterActivity = async (

@@ -156,7 +156,7 @@ export class Trials implements TrialRunner {
     // The restart is awaited only at the end, since it may be waiting for the query that a trap
     // holds back.
     const started = restart?.();
-    await using _start = {
+    await using _awaitRestart = {
       async [Symbol.asyncDispose]() {
         await started;
       },

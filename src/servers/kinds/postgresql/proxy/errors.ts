@@ -96,19 +96,19 @@ export const errorsFor = (
     : POSTGRES_ERRORS.filter((error) => ERRORS[error].fits(statement, hasUsedTable));
 
 /** No portal or statement of the client has this name. */
-const NAME = 'redlock_chaos';
+const SUBSTITUTE_NAME = 'redlock_chaos';
 const NO_SUCH_PORTAL = '34000';
 /** An Execute message for our portal. Alone it fails, because that portal does not exist. */
-const EXECUTE = encode('E', `${NAME}\0\0\0\0\0`);
+const EXECUTE = encode('E', `${SUBSTITUTE_NAME}\0\0\0\0\0`);
 /**
  * A ROLLBACK in the extended protocol: Parse, Bind, Execute and Close. Here `EXECUTE` succeeds,
  * since Bind has created the portal. The rollback removes the portal again.
  */
 const ROLLBACK = [
-  encode('P', `${NAME}\0rollback\0\0\0`),
-  encode('B', `${NAME}\0${NAME}\0\0\0\0\0\0\0`),
+  encode('P', `${SUBSTITUTE_NAME}\0rollback\0\0\0`),
+  encode('B', `${SUBSTITUTE_NAME}\0${SUBSTITUTE_NAME}\0\0\0\0\0\0\0`),
   EXECUTE,
-  encode('C', `S${NAME}\0`),
+  encode('C', `S${SUBSTITUTE_NAME}\0`),
 ];
 
 /** An error with the test's own message. It gets the code of a RAISE, which no client retries. */
@@ -164,11 +164,11 @@ export const substituteFor = (
   const isBareCommit = commits && kind === 'control';
   if (isBareCommit) {
     return isSimple
-      ? simpleQuery(`rollback; close ${NAME}`, 'C')
+      ? simpleQuery(`rollback; close ${SUBSTITUTE_NAME}`, 'C')
       : { bytes: Buffer.concat([...ROLLBACK, EXECUTE]), hidden: '12C3', errorFor };
   }
   if (!isSimple) return { bytes: EXECUTE, hidden: '', errorFor };
   // A BEGIN at the start of the query is kept, so that the error leaves a failed transaction.
   const begin = /^(?:begin|start)\b[^;]*;/i.exec(sql)?.[0] ?? '';
-  return simpleQuery(`${begin}close ${NAME}`);
+  return simpleQuery(`${begin}close ${SUBSTITUTE_NAME}`);
 };

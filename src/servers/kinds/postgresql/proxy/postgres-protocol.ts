@@ -110,7 +110,7 @@ export class PostgresProtocol implements Protocol {
   /**
    * Parsed messages that wait for the rest of their query or reply, by the side that has sent them.
    */
-  readonly #output: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
+  readonly #unsentFrom: Record<'client' | 'server', Buffer[]> = { client: [], server: [] };
   readonly #prepared = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   readonly #portals = new RecentMap<string, SqlStatement>(NAMES_REMEMBERED);
   /**
@@ -122,7 +122,7 @@ export class PostgresProtocol implements Protocol {
   readonly #queue: (Pending | typeof READY)[] = [];
   readonly #pendingOf = new WeakMap<Query, Pending>();
   /** The query that has been begun, and whose messages still wait in `#unsentFrom.client`. */
-  #query: Query | undefined;
+  #unsentQuery: Query | undefined;
   /** A statement among those messages that is parsed, but not executed yet. */
   #parsed: SqlStatement | undefined;
   /** True once the client has sent its startup message. Only later messages have a type. */
@@ -160,10 +160,10 @@ export class PostgresProtocol implements Protocol {
         ? this.#readClientMessage(message)
         : this.#readStartup(message);
       input.skip(message);
-      this.#output.client.push(message);
+      this.#unsentFrom.client.push(message);
       if (mustSend) this.#emitQuery();
     }
-    if (this.#query) this.#emitQuery();
+    if (this.#unsentQuery) this.#emitQuery();
   }
 
   /**
@@ -190,7 +190,7 @@ export class PostgresProtocol implements Protocol {
     const type = typeOf(message);
     // A new message ends the previous query, except that a Sync, Flush or Close travels with it.
     // Without its Sync or Flush, a statement gets no reply.
-    if (this.#query && !'SHC'.includes(type)) this.#emitQuery();
+    if (this.#unsentQuery && !'SHC'.includes(type)) this.#emitQuery();
     // Parse has a statement's name and its SQL, and Bind a portal's name and a statement's name.
     // Execute has a portal's name, and Query has SQL.
     const [first = '', second = ''] = 'PBEQ'.includes(type) ? stringsOf(message, 2) : [];
@@ -245,7 +245,7 @@ export class PostgresProtocol implements Protocol {
   #beginQuery(statement: SqlStatement, endsWhenReady: boolean, message?: Buffer): Pending {
     const { shape, traits, unlocks, mayRelease } = statement;
     const id = this.#context.newId();
-    const offset = sizeOf(this.#output.client);
+    const offset = sizeOf(this.#unsentFrom.client);
     const pending: Pending = {
       by: this.#context.by,
       queryId: id,
@@ -264,7 +264,7 @@ export class PostgresProtocol implements Protocol {
     const topic = mayAffectLock ? 'lock' : this.#options.topicOf(statement);
     const isFirstOfShape = message !== undefined && !this.#options.seenShapes.has(shape);
     this.#options.seenShapes.add(shape);
-    this.#query = {
+    this.#unsentQuery = {
       id,
       topic,
       ...recordOf(statement),
@@ -272,14 +272,14 @@ export class PostgresProtocol implements Protocol {
       ...(unlocks && { unlocks }),
       ...(traits.verb === 'LISTEN' && { listens: true }),
     };
-    this.#pendingOf.set(this.#query, pending);
+    this.#pendingOf.set(this.#unsentQuery, pending);
     return pending;
   }
 
   #emitQuery(): void {
-    const query = this.#query;
-    this.#query = undefined;
-    this.#context.toServer(Buffer.concat(this.#output.client.splice(0)), query);
+    const query = this.#unsentQuery;
+    this.#unsentQuery = undefined;
+    this.#context.toServer(Buffer.concat(this.#unsentFrom.client.splice(0)), query);
   }
 
   fromServer(chunk: Buffer): void {
@@ -293,18 +293,22 @@ export class PostgresProtocol implements Protocol {
       this.#asksForEncryption = false;
       if (typeOf(answer) === 'N') {
         input.skip(answer);
-        this.#output.server.push(answer);
+        this.#unsentFrom.server.push(answer);
       }
     }
     for (let message = input.peekMessage(); message; message = input.peekMessage()) {
       input.skip(message);
-      this.#output.server.push(message);
+      this.#unsentFrom.server.push(message);
       this.#readReply(message);
     }
     // If a substitute has replies that the client must not see, they stay here until `#readError`
     // removes them.
     const mayHaveHiddenReplies = this.#current?.substitute?.hidden;
-    if (this.#output.server.length > 0 && !mayHaveHiddenReplies && !this.#keepsCompletion) {
+    if (
+      this.#unsentFrom.server.length > 0 &&
+      !mayHaveHiddenReplies &&
+      !this.#mustWithholdCompletion
+    ) {
       this.#emitReply();
     }
   }
@@ -315,8 +319,8 @@ export class PostgresProtocol implements Protocol {
    * fault drops the reply. A notification (A), a changed setting (S) or CloseComplete (3) may
    * follow the CommandComplete.
    */
-  get #keepsCompletion(): boolean {
-    const last = this.#output.server.at(-1);
+  get #mustWithholdCompletion(): boolean {
+    const last = this.#unsentFrom.server.at(-1);
     const hasTag = (this.#current?.tags.length ?? 0) > 0;
     return hasTag && last !== undefined && 'CAS3'.includes(typeOf(last));
   }
@@ -340,7 +344,7 @@ export class PostgresProtocol implements Protocol {
     } else if (type === 'K') {
       this.#options.sessions.byBackend.set(message.readInt32BE(HEADER), this.#session);
     } else if (type === 'A') {
-      const bytes = this.#keepsCompletion ? [] : this.#output.server.splice(0);
+      const bytes = this.#mustWithholdCompletion ? [] : this.#unsentFrom.server.splice(0);
       this.#context.toClient(Buffer.concat(bytes), { text: 'notification' });
     } else if (pending && !pending.substitute) {
       this.#readResult(type, message, pending);
@@ -404,7 +408,7 @@ export class PostgresProtocol implements Protocol {
     const substitute = pending?.substitute;
     const replaced = substitute?.errorFor(reportIn(message).code);
     if (substitute && replaced) {
-      const output = this.#output.server;
+      const output = this.#unsentFrom.server;
       output.splice(-1, 1, replaced);
       for (const type of substitute.hidden) {
         const at = output.findLastIndex((waiting) => typeOf(waiting) === type);
@@ -428,7 +432,7 @@ export class PostgresProtocol implements Protocol {
   #readNotice(message: Buffer, pending: Pending | undefined): void {
     const { code, text } = reportIn(message);
     if (code !== MARK) return;
-    this.#output.server.pop();
+    this.#unsentFrom.server.pop();
     if (pending) this.#options.sessions.marked(text, pending);
   }
 
@@ -463,11 +467,11 @@ export class PostgresProtocol implements Protocol {
   }
 
   #emitReply(reply?: Reply): void {
-    this.#context.toClient(Buffer.concat(this.#output.server.splice(0)), reply);
+    this.#context.toClient(Buffer.concat(this.#unsentFrom.server.splice(0)), reply);
   }
 
   unread(side: 'client' | 'server'): Buffer {
-    return Buffer.concat([...this.#output[side].splice(0), ...this.#input[side].takeAll()]);
+    return Buffer.concat([...this.#unsentFrom[side].splice(0), ...this.#input[side].takeAll()]);
   }
 
   onPassed(query: Query): void {

@@ -47,7 +47,7 @@ export class RowChanges {
    * The client process that took the row last, if that is known. It is identified by its
    * connection, whereas a row's `holder` is whatever name the client wrote.
    */
-  #owner: string | undefined;
+  #ownerClient: string | undefined;
   #isHeld = false;
 
   constructor(write: (change: LockChange) => void) {
@@ -68,17 +68,17 @@ export class RowChanges {
   committed(row: RowVersion | undefined, author: Author, writtenAt: number, now: number): void {
     this.advanceTo(writtenAt);
     const before = this.#row;
-    const { shape, ...origin } = author;
+    const { shape, ...recordedAuthor } = author;
     // An end in the past is a release, unless this shape is known to renew: a renewal from a clock
     // that is behind may end in the past too.
-    const endsNow =
+    const cutsLeaseShort =
       row &&
       this.#isHeld &&
       row.end <= writtenAt + ROUNDING &&
       !(shape && this.#renewalShapes.has(shape));
-    const isReleased = !row || row.isFree || endsNow || row.end < now - LONG_AGO;
+    const isReleased = !row || row.isFree || cutsLeaseShort || row.end < now - LONG_AGO;
     if (isReleased) {
-      if (this.#isHeld) this.#write({ what: 'deleted', ...origin });
+      if (this.#isHeld) this.#write({ what: 'deleted', ...recordedAuthor });
       this.#row = undefined;
       this.#isHeld = false;
       return;
@@ -111,9 +111,9 @@ export class RowChanges {
     now: number,
   ): void {
     if (change.what !== 'renewed') {
-      this.#owner = change.by;
+      this.#ownerClient = change.by;
       this.#holderNames.set(change.by, row.holder);
-    } else if (by === this.#owner && row.end >= (before?.end ?? 0)) {
+    } else if (by === this.#ownerClient && row.end >= (before?.end ?? 0)) {
       this.#renewalShapes.add(shape);
     }
     if (change.what === 'created' && !change.resumes && row.end > now) {
@@ -127,19 +127,21 @@ export class RowChanges {
    */
   #changeOf(row: RowVersion, hasSameHolder: boolean, author: Author): LockChange | undefined {
     // The history names the client and its query, but not the shape.
-    const { shape: _, ...origin } = author;
+    const { shape: _, ...recordedAuthor } = author;
     const hasEnd = Number.isFinite(row.end);
     const mayBeOwner =
-      this.#owner === undefined || origin.by === undefined || origin.by === this.#owner;
-    const isOwner = origin.by !== undefined && origin.by === this.#owner;
+      this.#ownerClient === undefined ||
+      recordedAuthor.by === undefined ||
+      recordedAuthor.by === this.#ownerClient;
+    const isOwner = recordedAuthor.by !== undefined && recordedAuthor.by === this.#ownerClient;
     if (!this.#isHeld) {
       // `resumes` says that the last owner has extended its expired lease, and nobody came between.
       const resumes = hasSameHolder && mayBeOwner;
-      return { what: 'created', ...origin, ...(resumes && { resumes }) };
+      return { what: 'created', ...recordedAuthor, ...(resumes && { resumes }) };
     }
-    if (!hasSameHolder) return { what: 'overwritten', ...origin };
+    if (!hasSameHolder) return { what: 'overwritten', ...recordedAuthor };
     // If the author or the owner is unknown, a lease with a new end still counts as renewed.
-    if (isOwner || (mayBeOwner && hasEnd)) return { what: 'renewed', ...origin };
+    if (isOwner || (mayBeOwner && hasEnd)) return { what: 'renewed', ...recordedAuthor };
     return this.#changeByNonOwner(row, author);
   }
 
@@ -149,21 +151,21 @@ export class RowChanges {
    */
   #changeByNonOwner(
     { holder, end }: RowVersion,
-    { shape, ...origin }: Author,
+    { shape, ...recordedAuthor }: Author,
   ): LockChange | undefined {
     const hasEnd = Number.isFinite(end);
     const isRenewalOnlyShape = this.#renewalShapes.has(shape) && !this.#acquireShapes.has(shape);
     // The author took the row under another name before, so this write does not make it the holder.
     // For example, c2 once wrote `owner = 'b'`, and now updates a row that still says
     // `owner = 'a'`.
-    const hasOtherName = (this.#holderNames.get(origin.by) ?? holder) !== holder;
+    const hasOtherName = (this.#holderNames.get(recordedAuthor.by) ?? holder) !== holder;
     if (hasOtherName)
-      return hasEnd || isRenewalOnlyShape ? { what: 'renewed', ...origin } : undefined;
+      return hasEnd || isRenewalOnlyShape ? { what: 'renewed', ...recordedAuthor } : undefined;
     // From here on, the author may share the holder's name, or no client writes one. A statement
     // that was only ever seen to renew has then extended another client's lease.
-    if (hasEnd && isRenewalOnlyShape) return { what: 'renewed', ...origin };
+    if (hasEnd && isRenewalOnlyShape) return { what: 'renewed', ...recordedAuthor };
     // Anything else is a takeover. If the lease has no end, we cannot tell whether the takeover is
     // rightful, so no author is named.
-    return { what: 'overwritten', ...(hasEnd && origin) };
+    return { what: 'overwritten', ...(hasEnd && recordedAuthor) };
   }
 }

@@ -40,7 +40,7 @@ const MARK_LIMIT: Nanos = millisToNanos(100);
 /** The server's clock is read at most this often, to notice when the lease expires. */
 const CLOCK_INTERVAL: Millis = 20;
 
-const isRowSql = ({ table, id }: WatchedRow, row: string): string =>
+const isWatchedRowSql = ({ table, id }: WatchedRow, row: string): string =>
   `${idSql(table, row)} = ${quoted(id)}`;
 
 const rowSql = ({ table, column }: WatchedRow, row: string): string =>
@@ -54,8 +54,8 @@ const rowSql = ({ table, column }: WatchedRow, row: string): string =>
 const triggerSql = (row: WatchedRow, name: string): string => {
   const body = `declare its_mark text := gen_random_uuid(); is_there boolean;
 begin
-  is_there := tg_op <> 'DELETE' and ${isRowSql(row, 'new')};
-  if is_there or (tg_op <> 'INSERT' and ${isRowSql(row, 'old')}) then
+  is_there := tg_op <> 'DELETE' and ${isWatchedRowSql(row, 'new')};
+  if is_there or (tg_op <> 'INSERT' and ${isWatchedRowSql(row, 'old')}) then
     perform pg_notify('${name}', jsonb_build_object('mark', its_mark, 'pid', pg_backend_pid(), 'at', ${NOW_SQL},
       'row', case when is_there then ${rowSql(row, 'new')} end)::text);
     raise info using errcode = '${MARK}', message = its_mark;
@@ -132,7 +132,7 @@ where tgrelid = to_regclass(${quoted(table.name)}) and tgname = '${name}' and tg
           end: Number(row.end),
         }
       : undefined;
-  const readRowSql = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isRowSql(watched, 'its_row')}`;
+  const readRowSql = `select ${rowSql(watched, 'its_row')} as row from ${table.name} as its_row where ${isWatchedRowSql(watched, 'its_row')}`;
   let initialRow: RowVersion | undefined;
   let lastStatus: Awaited<ReturnType<typeof readStatus>>;
   // A commit during the read may be older or newer than the row that was read, so we read again.

@@ -79,7 +79,7 @@ export const followSessionLock = (
   table: Table | undefined,
   { client, name, sessions, write }: FollowerContext,
 ): Look => {
-  const text = table ? rowHolderSql(table) : ADVISORY_HOLDER;
+  const holderSql = table ? rowHolderSql(table) : ADVISORY_HOLDER;
   let holder: Holder | undefined;
   const report = ({ pid }: Holder, event: 'took' | 'lost'): void => {
     const isHolder = event === 'took';
@@ -89,7 +89,11 @@ export const followSessionLock = (
   };
   return async () => {
     const [current] = (
-      await client.query<Holder>({ name, text, values: [id, holder?.transaction ?? null] })
+      await client.query<Holder>({
+        name,
+        text: holderSql,
+        values: [id, holder?.transaction ?? null],
+      })
     ).rows;
     if (current && current.pid === holder?.pid && current.transaction === holder.transaction) {
       return;

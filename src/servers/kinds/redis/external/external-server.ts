@@ -27,27 +27,28 @@ const MAX_SERVERS = 5;
 
 /** @throws UsageError that names the address by its position in the list */
 const readAddress = (text: string, index: number): ExternalServer => {
-  const refuse = (what: string, hint = FORMAT_HINT): never => {
+  const throwUsageError = (what: string, hint = FORMAT_HINT): never => {
     throw new UsageError(`--own-redis, address ${index + 1}: ${what}`, { hint });
   };
-  const url = URL.canParse(text) ? new URL(text) : refuse('not a valid URL');
+  const url = URL.canParse(text) ? new URL(text) : throwUsageError('not a valid URL');
   if (/sentinel/.test(url.protocol)) {
-    refuse(
+    throwUsageError(
       'Sentinel is not supported on servers of your own',
       'Give the address of the primary, to test a lock on one Redis.',
     );
   }
   if (!PROTOCOLS.includes(url.protocol) || url.hostname === '') {
-    refuse('not the address of a Redis');
+    throwUsageError('not the address of a Redis');
   }
   const db =
-    /^\/?(\d*)$/.exec(url.pathname)?.[1] ?? refuse('the path is not the number of a database');
-  if (url.search !== '' || url.hash !== '') refuse('a query or fragment is not supported');
+    /^\/?(\d*)$/.exec(url.pathname)?.[1] ??
+    throwUsageError('the path is not the number of a database');
+  if (url.search !== '' || url.hash !== '') throwUsageError('a query or fragment is not supported');
   // An IPv6 address loses its brackets.
   const host = url.hostname.replace(/^\[|\]$/g, '');
   const tls = url.protocol === 'rediss:';
   if (tls && isIP(host) !== 0) {
-    refuse(
+    throwUsageError(
       'TLS needs a name in place of an IP address',
       'Certificates are checked by name, since the connection leads through a proxy.',
     );
@@ -68,7 +69,7 @@ const readAddress = (text: string, index: number): ExternalServer => {
       },
     };
   } catch {
-    return refuse('a % in user or password is not followed by two digits');
+    return throwUsageError('a % in user or password is not followed by two digits');
   }
 };
 

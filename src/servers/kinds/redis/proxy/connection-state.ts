@@ -77,7 +77,7 @@ export class ConnectionState {
           ? [name, ...words.slice(1).map(Number)].join(' ')
           : command.text,
       resultDisclosures: name === 'EXEC' ? queued?.map(({ disclosure }) => disclosure) : undefined,
-      getsReply: this.#getsReply(name, words),
+      getsReply: this.#advanceReplyMode(name, words),
       isInTransaction: queued !== undefined || name === 'MULTI',
     };
   }
@@ -102,7 +102,7 @@ export class ConnectionState {
   }
 
   /** @returns whether the server will answer this command */
-  #getsReply(name: string, words: readonly string[]): boolean {
+  #advanceReplyMode(name: string, words: readonly string[]): boolean {
     const mode = replyModeSetBy(name, words);
     if (mode === 'ON' || mode === 'OFF' || mode === 'SKIP') {
       // Redis ignores SKIP while replies are off.

@@ -61,7 +61,7 @@ const ONE_KEY = setOf(`${MORE_READS_OF_ONE_KEY}
   SADD SREM SPOP SCARD SISMEMBER SMEMBERS LPUSH RPUSH LPOP RPOP LREM LLEN LINDEX LRANGE LTRIM LPOS XADD XDEL XACK XLEN XTRIM
   ZADD ZREM ZINCRBY ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE ZREMRANGEBYSCORE ZREMRANGEBYRANK ZPOPMIN ZPOPMAX`);
 /** Options that change what a command does, and so belong to its shape. */
-const CONDITIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
+const SHAPE_OPTIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
 /** For each of these commands, the index of the word at which its options begin. */
 const OPTIONS_FROM: Readonly<Record<string, number>> = {
   SET: 3,
@@ -73,14 +73,14 @@ const OPTIONS_FROM: Readonly<Record<string, number>> = {
   GETEX: 2,
 };
 /** A plausible command name. Anything else could be data, and is recorded as UNKNOWN. */
-const NAME = /^[A-Z][\w.-]{0,31}$/;
+const COMMAND_NAME = /^[A-Z][\w.-]{0,31}$/;
 const LONGEST_WORD = 64;
 const MAX_WORDS = 12;
 
 const nameOf = ([first = '', second = '']: readonly string[]): string => {
   const name = first.toUpperCase();
-  if (!NAME.test(name)) return 'UNKNOWN';
-  return WITH_SUBCOMMAND.has(name) && NAME.test(second.toUpperCase())
+  if (!COMMAND_NAME.test(name)) return 'UNKNOWN';
+  return WITH_SUBCOMMAND.has(name) && COMMAND_NAME.test(second.toUpperCase())
     ? `${name} ${second.toUpperCase()}`
     : name;
 };
@@ -130,7 +130,7 @@ export const scriptHashOf = (
 const shapeOf = (name: string, words: readonly string[]): string => {
   if (name.startsWith('FCALL')) return `function ${(words[1] ?? '').slice(0, LONGEST_WORD)}`;
   if (SCRIPTS.has(name)) return `script ${scriptHashOf(name, words)?.slice(0, 6)}`;
-  return [name, ...optionsOf(name, words).filter((option) => CONDITIONS.has(option))].join(' ');
+  return [name, ...optionsOf(name, words).filter((option) => SHAPE_OPTIONS.has(option))].join(' ');
 };
 
 const isListening = (name: string, words: readonly string[]): boolean =>

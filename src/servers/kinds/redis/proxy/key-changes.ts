@@ -90,7 +90,7 @@ export class KeyChanges {
     this.#options = options;
     this.#now = at;
     for (const { db, key, type, ttl, entries } of keys) {
-      const tracked = this.#trackedKey(db, key);
+      const tracked = this.#getOrCreateTrackedKey(db, key);
       tracked.deadline = ttl === undefined ? undefined : at + ttl;
       for (const [entry, content, entryTtl] of entries) {
         const deadline = entryTtl === undefined ? undefined : at + entryTtl;
@@ -113,7 +113,7 @@ export class KeyChanges {
     }
   }
 
-  #trackedKey(db: string, key: string): TrackedKey {
+  #getOrCreateTrackedKey(db: string, key: string): TrackedKey {
     const keys = this.#tracked.get(db) ?? new Map<string, TrackedKey>();
     const tracked = keys.get(key) ?? new TrackedKey();
     this.#tracked.set(db, keys.set(key, tracked));
@@ -161,7 +161,7 @@ export class KeyChanges {
     const { keys, onLost } = this.#options;
     // A query that creates a key may have locked it, so `keys` may begin to follow that key.
     if (cause?.sent && !this.#tracked.get(db)?.has(key)) keys.created(cause.sent.query.shape, key);
-    const changes = this.#trackedKey(db, key).apply(key, event.event, cause?.line);
+    const changes = this.#getOrCreateTrackedKey(db, key).apply(key, event.event, cause?.line);
     // Without `changes`, our copy is out of date. That matters only for a key that is recorded.
     if (changes) this.#report(db, key, changes, cause);
     else if (keys.follows(key)) onLost();
@@ -175,17 +175,17 @@ export class KeyChanges {
   #contentOf(
     { entry, value, score, adds }: EntryChange,
     deadline: Millis | undefined,
-    isShown: boolean,
+    showsValues: boolean,
   ) {
     return {
       ...(entry !== undefined && {
-        entry: isShown ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
+        entry: showsValues ? entry : createHash('sha1').update(entry).digest('hex').slice(0, 8),
       }),
-      ...(value !== undefined && isShown && { value }),
+      ...(value !== undefined && showsValues && { value }),
       ...(adds && { adds }),
       ...(score !== undefined && {
         scored: true as const,
-        ...(isShown && Number.isFinite(score) && { score }),
+        ...(showsValues && Number.isFinite(score) && { score }),
       }),
       ...(deadline !== undefined && { ttl: Math.max(0, Math.round(deadline - this.#now)) }),
     };
@@ -202,7 +202,7 @@ export class KeyChanges {
     cause: Cause | undefined,
   ): void {
     const { keys, onChange } = this.#options;
-    const tracked = this.#trackedKey(db, key);
+    const tracked = this.#getOrCreateTrackedKey(db, key);
     const { entries } = tracked;
     if (entries.size === 0) this.#tracked.get(db)?.delete(key);
     // The preflight records a sample of all queries under the topic `lock`, and needs their effects
@@ -211,8 +211,8 @@ export class KeyChanges {
     const endsReportedKey = entries.size === 0 && this.#reported.has(tracked);
     const belongsInHistory = keys.follows(key) || isSampled || endsReportedKey;
     if (!belongsInHistory) return;
-    const isShown = this.#reported.get(tracked) ?? keys.showsValueOf(key);
-    this.#reported.set(tracked, isShown);
+    const showsValues = this.#reported.get(tracked) ?? keys.showsValueOf(key);
+    this.#reported.set(tracked, showsValues);
     const origin = {
       ...(cause?.sent && { by: cause.sent.by }),
       ...(cause?.sent?.isRecorded && { request: cause.sent.query.id }),
@@ -222,7 +222,7 @@ export class KeyChanges {
     };
     for (const change of changes) {
       const { what } = change;
-      const content = this.#contentOf(change, tracked.deadlineOf(change.entry), isShown);
+      const content = this.#contentOf(change, tracked.deadlineOf(change.entry), showsValues);
       onChange(
         { type: 'change', ...(db !== '0' && { db: Number(db) }), key, what, ...origin, ...content },
         cause?.sent,

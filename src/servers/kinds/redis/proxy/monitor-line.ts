@@ -31,7 +31,7 @@ const ESCAPES = new Map(
 );
 
 /** The value of a hexadecimal digit, from its ASCII code. */
-const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
+const hexDigitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
 
 /**
  * Reads a line byte by byte, since it may be very long, and undoes its quoting. The result has the
@@ -40,9 +40,9 @@ const digitOf = (byte: number): number => (byte & 15) + (byte > 64 ? 9 : 0);
  */
 export class MonitorReader implements StatusReader {
   readonly #word = Buffer.allocUnsafe(LONGEST_SCRIPT);
-  #length = 0;
+  #wordLength = 0;
   /** `roomAfter` allows more bytes for a script than for other words. */
-  #room = LONGEST_SCRIPT;
+  #maxWordLength = LONGEST_SCRIPT;
   #state: 'head' | 'word' | 'escape' | 'first digit' | 'second digit' | 'between words' = 'head';
   #firstDigit = 0;
   #head = '';
@@ -51,7 +51,8 @@ export class MonitorReader implements StatusReader {
   add(bytes: Buffer): void {
     for (let at = 0; at < bytes.length; at += 1) {
       const byte = this.#decode(bytes[at] as number);
-      if (byte !== undefined && this.#length < this.#room) this.#word[this.#length++] = byte;
+      if (byte !== undefined && this.#wordLength < this.#maxWordLength)
+        this.#word[this.#wordLength++] = byte;
     }
   }
 
@@ -62,14 +63,14 @@ export class MonitorReader implements StatusReader {
       this.#state = 'first digit';
     } else if (state === 'first digit') {
       this.#state = 'second digit';
-      this.#firstDigit = digitOf(byte);
+      this.#firstDigit = hexDigitOf(byte);
     } else if (state === 'escape' || state === 'second digit') {
       this.#state = 'word';
       return state === 'escape'
         ? (ESCAPES.get(byte) ?? byte)
-        : 16 * this.#firstDigit + digitOf(byte);
+        : 16 * this.#firstDigit + hexDigitOf(byte);
     } else if (byte === QUOTE) {
-      this.#quote();
+      this.#onQuote();
     } else if (state === 'word' && byte === BACKSLASH) {
       this.#state = 'escape';
     } else if (state !== 'between words') {
@@ -79,16 +80,16 @@ export class MonitorReader implements StatusReader {
   }
 
   /** Handles an unescaped quote, which ends a word or begins the next one. */
-  #quote(): void {
+  #onQuote(): void {
     if (this.#state === 'head') this.#head = this.#takeText();
     if (this.#state === 'word') this.#words.push({ kind: '$', text: this.#takeText() });
-    else this.#room = roomAfter(this.#words);
+    else this.#maxWordLength = roomAfter(this.#words);
     this.#state = this.#state === 'word' ? 'between words' : 'word';
   }
 
   #takeText(): string {
-    const text = textBetween(this.#word, 0, this.#length);
-    this.#length = 0;
+    const text = textBetween(this.#word, 0, this.#wordLength);
+    this.#wordLength = 0;
     return text;
   }
 

@@ -122,7 +122,7 @@ export class RedisProtocol implements Protocol {
     server: new RespReader('server', { maxItems: MAX_ITEMS }),
   };
   /** For each side: a long message is partly forwarded, so the proxy can insert nothing now. */
-  readonly #isMidway = { client: false, server: false };
+  readonly #isInMidMessage = { client: false, server: false };
   readonly #state = new ConnectionState();
   readonly #subscriptions = new Subscriptions();
   /** The replies that are due, in the order in which Redis sends them. */
@@ -160,7 +160,7 @@ export class RedisProtocol implements Protocol {
     const commands = pieces.flatMap(({ words }) => (words ? [this.#describe(words)] : []));
     for (const [index, { words, bytes }] of pieces.entries()) {
       const isEmptyCommand = words?.length === 0; // Redis ignores it, and sends no reply
-      if (!isEmptyCommand && !this.#isMidway.client) this.#insertMarker();
+      if (!isEmptyCommand && !this.#isInMidMessage.client) this.#insertMarker();
       if (!words || isEmptyCommand) {
         this.#connection.toServer(bytes);
       } else {
@@ -170,7 +170,7 @@ export class RedisProtocol implements Protocol {
           bytes,
         );
       }
-      this.#isMidway.client = !words;
+      this.#isInMidMessage.client = !words;
     }
     // When this throws, the proxy stops parsing the connection and only forwards its bytes.
     if (this.#isStream) throw new Error('the connection has become a stream');
@@ -181,7 +181,7 @@ export class RedisProtocol implements Protocol {
     const parsed = parseCommand(words);
     const { name, shape, keys: namedKeys = [] } = parsed;
     keys.noteQuery(shape, namedKeys); // begins to follow the keys that this query may lock
-    const isTreatedAsUnrelated = keys.isPreflight && this.#isSurplus(parsed);
+    const isTreatedAsUnrelated = keys.isPreflight && this.#isLeftOutOfSample(parsed);
     const command = describeCommand(words, isTreatedAsUnrelated ? undefined : keys, parsed);
     // A job queue's script may compute the names of its lock keys, instead of getting them as
     // arguments. Then only its effects show that it concerns them.
@@ -198,7 +198,7 @@ export class RedisProtocol implements Protocol {
    * be the lock. But it is enough to sample the reads, and the writes to keys that are not
    * followed.
    */
-  #isSurplus({ name, shape, keys: namedKeys = [] }: ParsedCommand): boolean {
+  #isLeftOutOfSample({ name, shape, keys: namedKeys = [] }: ParsedCommand): boolean {
     const { keys, sampler } = this.#options;
     const isFollowed = namedKeys.some((key) => keys.follows(key));
     if (keys.mayLock(shape) || (isFollowed && !READS.has(name))) return false;
@@ -249,7 +249,7 @@ export class RedisProtocol implements Protocol {
         command,
         sent,
         missingConfirmations: words.length - 1,
-        isPartlyForwarded: this.#isMidway.client,
+        isPartlyForwarded: this.#isInMidMessage.client,
       });
     }
     this.#isStream ||= STREAM_COMMANDS.includes(name);
@@ -258,7 +258,7 @@ export class RedisProtocol implements Protocol {
 
   fromServer(chunk: Buffer): void {
     for (const { value, bytes } of this.#readers.server.push(chunk)) {
-      this.#isMidway.server = !value;
+      this.#isInMidMessage.server = !value;
       const content = this.#content ?? this.#connection.answers?.begin();
       content?.add(bytes);
       this.#content = value ? undefined : content;
@@ -393,7 +393,7 @@ export class RedisProtocol implements Protocol {
 
   /** Sends the injected errors that are due. Each waits for the replies to all earlier queries. */
   #emitInjected(): void {
-    if (this.#isMidway.server) return;
+    if (this.#isInMidMessage.server) return;
     for (
       let [next] = this.#awaited;
       typeof next === 'object' && next.injected;

@@ -152,7 +152,7 @@ export class RespReader {
    */
   push(chunk: Buffer): RespPiece[] {
     const pieces: RespPiece[] = [];
-    const earlierChunks = this.#unreturned.length;
+    const earlierChunkCount = this.#unreturned.length;
     this.#unreturned.push(chunk);
     // Where the current message begins in this chunk. The first may have begun in earlier chunks.
     let from = 0;
@@ -160,13 +160,14 @@ export class RespReader {
       const item =
         this.#missingBytes > 0
           ? this.#readString(chunk)
-          : (this.#wholeString(chunk) ?? this.#readLine(chunk));
+          : (this.#tryReadWholeString(chunk) ?? this.#readLine(chunk));
       const value = item && this.#addToList(item);
       if (!value) continue;
       const bytes = chunk.subarray(from, this.#at);
       pieces.push({
         value,
-        bytes: from === 0 ? joined([...this.#unreturned.slice(0, earlierChunks), bytes]) : bytes,
+        bytes:
+          from === 0 ? joined([...this.#unreturned.slice(0, earlierChunkCount), bytes]) : bytes,
       });
       from = this.#at;
     }
@@ -192,7 +193,7 @@ export class RespReader {
    * The fast path: reads a short string that lies wholly in this chunk. Returns undefined, and
    * consumes nothing, in any other case.
    */
-  #wholeString(chunk: Buffer): RespValue | undefined {
+  #tryReadWholeString(chunk: Buffer): RespValue | undefined {
     if (
       this.#kind !== undefined ||
       chunk[this.#at] !== DOLLAR ||
@@ -273,11 +274,11 @@ export class RespReader {
     const line = this.#takeText();
     if (kind === INLINE) return inlineCommand(line);
     if (!isCut && !line.endsWith('\r')) throw new Error('a line must end with CR LF');
-    return this.#valueOf(kind, line.slice(0, -1));
+    return this.#finishLine(kind, line.slice(0, -1));
   }
 
   /** Returns the value if this line is all of it. Otherwise it begins a string or a list. */
-  #valueOf(kind: string, line: string): RespValue | undefined {
+  #finishLine(kind: string, line: string): RespValue | undefined {
     // A null is `_` in RESP3, and a length of -1 in RESP2.
     if (LINES.includes(kind)) return kind === '_' ? { kind } : { kind, text: line };
     if (line === '-1' && (this.#side === 'server' || kind === '*')) return { kind };

@@ -133,8 +133,8 @@ export class TrackedKey {
     if (event === 'set') return this.#set(key, command);
     if (event === 'expire' || event === 'persist') return this.#expire(command);
     return event.startsWith('z')
-      ? this.#applyToScores(event, command.words)
-      : this.#applyToValues(event, command.words);
+      ? this.#applyToSortedSet(event, command.words)
+      : this.#applyToCounterHashOrSet(event, command.words);
   }
 
   /**
@@ -160,8 +160,8 @@ export class TrackedKey {
       : words[name.endsWith('SETEX') ? 3 : 2];
     if (!optionsOf(name, words).includes('KEEPTTL')) this.deadline = deadlineIn(command);
     // SET replaces a key of any type, so the fields or members that it had are gone.
-    const parts = [...this.entries.keys()].filter((entry) => entry !== UNNAMED);
-    return [...this.remove('deleted', parts), this.#put(UNNAMED, { value })];
+    const namedEntries = [...this.entries.keys()].filter((entry) => entry !== UNNAMED);
+    return [...this.remove('deleted', namedEntries), this.#put(UNNAMED, { value })];
   }
 
   #expire(command: MonitorLine): EntryChange[] {
@@ -220,7 +220,7 @@ export class TrackedKey {
     return { ...this.#put(entry, next, by === 0 ? 'renewed' : 'overwritten'), adds: true };
   }
 
-  #applyToValues(event: string, words: readonly string[]): EntryChange[] | undefined {
+  #applyToCounterHashOrSet(event: string, words: readonly string[]): EntryChange[] | undefined {
     const [name, , ...rest] = words;
     // SMOVE names two keys before its member.
     const members = upper(name) === 'SMOVE' ? rest.slice(1) : rest;
@@ -253,7 +253,10 @@ export class TrackedKey {
     }
   }
 
-  #applyToScores(event: string, [name, , ...rest]: readonly string[]): EntryChange[] | undefined {
+  #applyToSortedSet(
+    event: string,
+    [name, , ...rest]: readonly string[],
+  ): EntryChange[] | undefined {
     const [first = '', second = ''] = rest;
     if (event === 'zadd' || event === 'zincr') {
       return this.#addScores(upper(name) === 'ZINCRBY' ? ['INCR', ...rest] : rest);

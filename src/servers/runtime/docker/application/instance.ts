@@ -38,7 +38,7 @@ export class Instance implements InstanceContainer {
   /** Undefined before the first start. */
   #container: Container | undefined;
   /** Undefined unless the container runs. The signal aborts when it ends. */
-  #life: { readonly meter: ProcessorMeter; readonly signal: AbortSignal } | undefined;
+  #running: { readonly meter: ProcessorMeter; readonly signal: AbortSignal } | undefined;
   #isPaused = false;
   readonly #enqueue = pLimit(1);
   #lastEnd: Promise<unknown> = Promise.resolve();
@@ -57,7 +57,7 @@ export class Instance implements InstanceContainer {
   }
 
   get state(): InstanceContainer['state'] {
-    if (!this.#life) return 'ended';
+    if (!this.#running) return 'ended';
     return this.#isPaused ? 'paused' : 'running';
   }
 
@@ -71,7 +71,7 @@ export class Instance implements InstanceContainer {
    */
   #whileRunning(action: (container: Container) => Promise<unknown>): Promise<void> {
     return this.#enqueue(async () => {
-      if (this.#life && this.#container) await action(this.#container);
+      if (this.#running && this.#container) await action(this.#container);
     });
   }
 
@@ -93,7 +93,9 @@ export class Instance implements InstanceContainer {
     });
     const container = this.#container;
     const stream = await attach(container, this.#name, false);
-    const printed = followOutput(container, stream, (_, chunk) => appendFileSync(output, chunk));
+    const outputEnded = followOutput(container, stream, (_, chunk) =>
+      appendFileSync(output, chunk),
+    );
     await this.#engine.start(this.#name, container).catch((error: unknown) => {
       stream.destroy();
       throw error;
@@ -101,15 +103,15 @@ export class Instance implements InstanceContainer {
     this.starts += 1;
     const end = new AbortController();
     const meter = new ProcessorMeter();
-    this.#life = { meter, signal: end.signal };
+    this.#running = { meter, signal: end.signal };
     // A failure is ignored: without further samples, the meter extrapolates from the last ones.
     meter.follow(container, end.signal).catch(() => {});
     this.relay.resetEntrance(entrance);
-    const ended = Promise.all([exitCodeOf(container, this.#name), printed])
+    const ended = Promise.all([exitCodeOf(container, this.#name), outputEnded])
       .then(([code]) => code)
       .finally(() => {
         end.abort();
-        this.#life = undefined;
+        this.#running = undefined;
         this.#isPaused = false;
         this.relay.resetEntrance(undefined);
       });
@@ -158,7 +160,7 @@ export class Instance implements InstanceContainer {
   }
 
   async whyDeaf(mayEnd: boolean): Promise<string | undefined> {
-    const { signal } = this.#life ?? {};
+    const { signal } = this.#running ?? {};
     const container = this.#container;
     if (!signal || !container) return undefined;
     const { stopSignal } = this.#template;
@@ -186,11 +188,11 @@ export class Instance implements InstanceContainer {
   }
 
   cpu(): Millis {
-    return this.#life?.meter.read() ?? 0;
+    return this.#running?.meter.read() ?? 0;
   }
 
   /** A container that does not run counts as busy, since it is about to start. */
   isBusy(): boolean {
-    return this.#life?.meter.isBusy ?? true;
+    return this.#running?.meter.isBusy ?? true;
   }
 }

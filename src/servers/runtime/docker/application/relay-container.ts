@@ -116,7 +116,7 @@ export class RelayContainer implements Disposable {
   readonly #entrance: Server;
   /** Undefined while the instance does not run, and if it gets no requests. */
   #entrancePorts: InstanceOptions['entrance'];
-  #lastConnection = 0;
+  #lastConnectionId = 0;
 
   private constructor(container: Container, stream: Duplex, forwards: readonly Forward[]) {
     this.container = container;
@@ -129,9 +129,9 @@ export class RelayContainer implements Disposable {
     this.#entrance = createServer({ allowHalfOpen: true }, (socket) => {
       // Both ends of the tunnel number their new connections. To avoid clashes, this end uses even
       // numbers, and the relay odd ones.
-      this.#lastConnection += 2;
-      this.#tunnel.tell({ type: 'connect', connection: this.#lastConnection });
-      this.#tunnel.join(this.#lastConnection, socket);
+      this.#lastConnectionId += 2;
+      this.#tunnel.tell({ type: 'connect', connection: this.#lastConnectionId });
+      this.#tunnel.join(this.#lastConnectionId, socket);
     });
     // The test has reserved the port. If listening fails all the same, that shows as a timeout
     // while waiting for the instance.
@@ -143,12 +143,12 @@ export class RelayContainer implements Disposable {
           : reject(new InfrastructureError(`the relay of an instance has failed: ${failure}`));
     });
     this.#ready.catch(() => {}); // it may reject before anybody awaits it
-    let errors = '';
+    let stderr = '';
     void followOutput(container, stream, (name, chunk) => {
       if (name === 'stdout') this.#tunnel.receive(chunk);
-      else errors += String(chunk);
+      else stderr += String(chunk);
     }).then(() => {
-      this.#settleReady(lastLineOf(errors));
+      this.#settleReady(lastLineOf(stderr));
       this[Symbol.dispose]();
     });
   }

@@ -18,7 +18,7 @@ import { runInside, runToEnd } from './one-off.ts';
 import { ServiceTemplate } from './service-template.ts';
 
 /** How a one-off container differs from its service. */
-const settingsOf = (command: ServiceCommand): ContainerCreateOptions => {
+const oneOffSettingsOf = (command: ServiceCommand): ContainerCreateOptions => {
   const { how, words, user, workdir } = command;
   // Like `docker compose exec`, an `exec` bypasses the service's entry point. To Docker, an entry
   // point of one empty word means none.
@@ -93,7 +93,11 @@ export class RunningServices implements StackServices {
         ? `container:${beside.relay.container.id}`
         : closedNetworkOf(this.#engine.run);
     const template = await this.templateOf(service);
-    const container = await template.copy({ network, variables, settings: settingsOf(command) });
+    const container = await template.copy({
+      network,
+      variables,
+      settings: oneOffSettingsOf(command),
+    });
     return runToEnd(this.#engine, `a command in ${service}`, container, context);
   }
 }

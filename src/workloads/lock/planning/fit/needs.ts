@@ -49,7 +49,7 @@ const declares =
     needs.includes(feature);
 
 /** Features of the lock that cannot be read from the steps, so a story lists them in `needs`. */
-const FEATURES: readonly Need[] = [
+const FEATURE_NEEDS: readonly Need[] = [
   {
     appliesTo: declares('gives-up'),
     isMetBy: (lock) => lock.givesUp,
@@ -79,7 +79,7 @@ const needsLongWork = (story: Story): boolean =>
 const delaysGrant = (story: Story): boolean =>
   hasFault(story, 'holdsReplies') && !hasFault(story, 'killsContender');
 
-const WORK: readonly Need[] = [
+const WORK_NEEDS: readonly Need[] = [
   // The story can lengthen the work of any lock but a service's. A service fits only if its
   // `usualHold` outlasts its lease.
   {
@@ -106,7 +106,7 @@ const WORK: readonly Need[] = [
 export const extendsInFault = (story: Story): boolean =>
   isExtended(story) && faultsOfSteps(story).length > 0;
 
-const withoutRenewal = (lock: LockProfile): Objection => {
+const noRenewalObjection = (lock: LockProfile): Objection => {
   if (isService(lock)) {
     return withWorkAddressHint(
       'needs a lock that renews its lease, and its holds are too short to show a renewal',
@@ -128,19 +128,19 @@ const awaitsRenewal = ({ steps }: Story): boolean =>
 const canHoldIndefinitely = ({ hasLease, renewal }: LockProfile): boolean =>
   !hasLease || renewal !== 'none';
 
-const LEASE: readonly Need[] = [
+const LEASE_NEEDS: readonly Need[] = [
   // Holders renew during a fault other than SIGTERM. A lock that never renews still fits if it
   // takes orders, since its holder can then be told to leave before its lease ends.
   {
     appliesTo: (story) => extendsInFault(story) && !hasFault(story, 'terminates'),
     isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering === 'orders',
-    reason: withoutRenewal,
+    reason: noRenewalObjection,
   },
   // The story depends on a renewal. Only a lock that takes orders is skipped for lacking one.
   {
     appliesTo: (story) => declares('renewal')(story) || awaitsRenewal(story),
     isMetBy: (lock) => canHoldIndefinitely(lock) || lock.steering !== 'orders',
-    reason: withoutRenewal,
+    reason: noRenewalObjection,
   },
   // A story with `expectOf.session` says what to expect of a lock without a lease, so it fits one.
   {
@@ -169,7 +169,7 @@ const LEASE: readonly Need[] = [
 
 const LOG_NAMES_KEY = 'must watch the key of the lock, and only the log of this service names it';
 
-const VIEW_OF_SERVERS: readonly Need[] = [
+const VISIBILITY_NEEDS: readonly Need[] = [
   {
     appliesTo: (story) => faultsOf(story).some(aimsAtVotes),
     isMetBy: (lock) => lock.steering === 'orders',
@@ -221,7 +221,7 @@ const stopsAttempts = (step: Step, index: number, contenders: number): boolean =
   return index > 0 || keptBy(step).length === contenders;
 };
 
-const STEERING: readonly Need[] = [
+const STEERING_NEEDS: readonly Need[] = [
   // A step waits for an event of an attempt. The next need decides instead if the step only counts
   // finished attempts, and the story also fits locks without a lease.
   {
@@ -278,7 +278,7 @@ const MAY_EXIT = 'leaves no server that could grant the lock, and a program may 
  * Needs that only a module meets for certain. It runs inside the test's contender process, whereas
  * a program has a process of its own.
  */
-const PROCESS: readonly Need[] = [
+const PROCESS_NEEDS: readonly Need[] = [
   // The story makes the lock unavailable. A program fits if its queries to a dead server fail at
   // once, as on Redis.
   {
@@ -309,7 +309,14 @@ const PROCESS: readonly Need[] = [
   },
 ];
 
-const NEEDS = [...FEATURES, ...WORK, ...LEASE, ...VIEW_OF_SERVERS, ...STEERING, ...PROCESS];
+const NEEDS = [
+  ...FEATURE_NEEDS,
+  ...WORK_NEEDS,
+  ...LEASE_NEEDS,
+  ...VISIBILITY_NEEDS,
+  ...STEERING_NEEDS,
+  ...PROCESS_NEEDS,
+];
 
 /**
  * Objects with the first need that the lock does not meet. A replay has passed this check before.

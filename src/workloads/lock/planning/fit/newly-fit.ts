@@ -17,7 +17,7 @@ import { extendsInFault } from './needs.ts';
  * Whether the run was added by the change `measured-renewal`, since which the preflight measures
  * whether a lock renews its lease.
  */
-const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
+const isAddedByMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPlan): boolean => {
   const customLock = lock && lockOn(topology, lock).customLock;
   // Earlier releases did not run `kill-holder` for a custom lock on these servers.
   if (customLock && scenario.name === 'kill-holder') {
@@ -46,7 +46,7 @@ const needsMeasuredRenewal = ({ scenario, topology, workload: { lock } }: RunPla
  * Baselines record these names among their scenarios.
  */
 export const WIDENINGS: Readonly<Record<string, (plan: RunPlan) => boolean>> = {
-  'measured-renewal': needsMeasuredRenewal,
+  'measured-renewal': isAddedByMeasuredRenewal,
   'delayed-release-anywhere': ({ scenario, topology, workload }) =>
     workload.lock?.customLock !== undefined &&
     scenario.name === 'delayed-release' &&
