@@ -53,6 +53,17 @@ it.each([
     /^1: x and y .* worked on/,
   ],
   [
+    'a PEXPIRE that comes after the key has expired',
+    [
+      `0 a ${take('x')}`,
+      '2.5 a PEXPIRE k 9000',
+      `3 b ${take('y')}`,
+      `4 a ${lateRelease('x')}`,
+      `4.5 b ${release('y')}`,
+    ],
+    /^1: a and b /,
+  ],
+  [
     'a lease that a script renews with SET',
     [
       `0 a ${take('x')}`,

@@ -7,7 +7,8 @@ it('the reference is current: else `npm run docs`', () => {
 });
 
 /** The files that build the environment of the user's programs and commands. */
-const SETS_VARIABLES = /\/(contender-context|start-driver|start-service|clients|kind|data-server|preparation)\.ts$/;
+const SETS_VARIABLES =
+  /\/(contender-context|start-driver|start-service|clients|kind|data-server|preparation)\.ts$/;
 
 it('the reference has every variable that a program gets', () => {
   const variables = productFiles()

@@ -128,7 +128,9 @@ export class MonitorLogReader implements LineReader {
       this.#applyAttempt(key, { who: client, token: value, until: NEVER }, moment);
     } else if (name === 'EXPIRE' || name === 'PEXPIRE') {
       const holder = this.#holders.get(key);
-      if (holder) this.#extend(key, holder, moment, leaseOfExpire(name, value));
+      if (holder && holder.until > moment.at) {
+        this.#extend(key, holder, moment, leaseOfExpire(name, value));
+      }
     } else if (deletedToken !== undefined) {
       this.#deleteIfToken(key, deletedToken, moment);
     } else if (isPlainDelete(command)) {
