@@ -9,7 +9,9 @@ import { keyInProse, list, plural, span } from '../../../model/phrases.ts';
 import type { Nanos } from '../../../model/time.ts';
 import type { Crowd, OverlapKind } from './overlapping-holds.ts';
 
-export const hasDied = ({ end }: Hold): boolean => end === 'death';
+/** The end of a killed holder's call may be recorded before its death is. */
+export const hasDied = ({ end, abandoned }: Hold): boolean =>
+  end === 'death' || abandoned === 'killed';
 
 /** What each kind of overlap means. `unfinished`: a holder never reported the end of its work. */
 const MEANING: Readonly<Record<OverlapKind | 'unfinished', string>> = {
