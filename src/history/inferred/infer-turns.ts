@@ -14,7 +14,7 @@
 import type { FoundLock } from '../../model/found-lock.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
-import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG } from '../../model/tolerances.ts';
+import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { type Entry, releaseOf, renewalsOf } from '../entries.ts';
 import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
@@ -125,15 +125,26 @@ class TurnInference {
   #isReleasedOnlyBySibling(entry: Entry, at: Nanos, activity: KeyActivity): boolean {
     const release = releaseOf(entry)?.exchange;
     if (!release || !isAnsweredGrant(entry)) return false;
-    const grantedAt = entry.created.earliestAt;
-    const sibling = this.#evidence.turns
-      .ofProcess(activity.process, grantedAt, grantedAt)
-      .filter(wasHeld)
-      .find((hold) => hold.to - OUTPUT_DELAY <= release.at && activity.holds.includes(hold));
-    if (!sibling || this.#deathAfter(sibling, at)) return false;
-    const isSecondRelease = (query: Exchange): boolean =>
+    const isOtherRelease = (query: Exchange): boolean =>
       query !== release && query.shape === release.shape && query.node === release.node;
-    return firstQueryOf(activity, release.at, at, isSecondRelease) === undefined;
+    const grantedAt = entry.created.earliestAt;
+    // A hold that has just ended still has a release to send, unless it released before its work.
+    const owesRelease = (hold: HeldTurn): boolean => {
+      if (hold.to > grantedAt) return true;
+      const ownGrant = lastGrantOf(activity, hold.from);
+      return (
+        ownGrant !== undefined &&
+        releaseOf(ownGrant) === undefined &&
+        !firstQueryOf(activity, hold.to - OUTPUT_DELAY, release.at, isOtherRelease)
+      );
+    };
+    const sibling = this.#evidence.turns
+      .ofProcess(activity.process, grantedAt - ROUND_TRIP, grantedAt)
+      .filter(wasHeld)
+      .filter((hold) => hold.to - OUTPUT_DELAY <= release.at && activity.holds.includes(hold))
+      .find(owesRelease);
+    if (!sibling || this.#deathAfter(sibling, at)) return false;
+    return firstQueryOf(activity, release.at, at, isOtherRelease) === undefined;
   }
 
   /** Makes a turn of each remaining attempt, unless it began during a turn in `held`. */

@@ -239,3 +239,10 @@ it.each([
   ).toEqual(breaches);
   expect(waitedOutLease(talk.run)).toBeUndefined();
 });
+
+it('counts a grant whose key was deleted by the late release of a job that had lost its own', () => {
+  const talk = new Application().job('c1').send('c1', 'SET', 'OK', CREATED);
+  talk.work('c1', () => talk.expire());
+  talk.send('c1', 'SET', 'OK', CREATED).send('c1', 'DEL', '1', DELETED).wait(300);
+  expect(talk.send('c1', 'SET', 'LOADING').work('c1').breaches).toEqual([]);
+});
