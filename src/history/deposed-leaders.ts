@@ -33,10 +33,10 @@ const isElection = ({ begin, contract }: RunState): boolean => {
   return hasLeader && begin.work === true && !contract.oncePer;
 };
 
-export const hasDiedSince = (hold: Hold, until: Nanos, { turns }: RunState): boolean =>
-  turns.deaths.some(
-    ({ contender, at }) => contender === instanceOf(hold) && at > hold.enterAt && at <= until,
-  );
+export const hasDiedSince = (hold: Hold, until: Nanos, { turns }: RunState): boolean => {
+  const death = turns.firstDeathAfter(instanceOf(hold), hold.enterAt);
+  return death !== undefined && death.at <= until;
+};
 
 /** The instance that worked last before the fault, if it was hit and another one took over. */
 const deposedBy = (fault: FaultSpan, run: RunState): DeposedLeader[] => {

@@ -67,9 +67,8 @@ export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState
   const { instance, began, ended, outcome } = attempt;
   if (!ended || outcome !== 'interrupted') return false;
   // The end of an attempt may be recorded before the death that has caused it.
-  const hasDied = turns.deaths.some(
-    ({ contender, at }) => contender === instance && at > began.at && at < ended.at + BUSY_DELAY,
-  );
+  const death = turns.firstDeathAfter(instance, began.at);
+  const hasDied = death !== undefined && death.at < ended.at + BUSY_DELAY;
   // A worker may notice a fault only when it next tries to reach its server.
   const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
   const isShuttingDown = faults.shutdownOf(instance, ended.at) !== undefined;

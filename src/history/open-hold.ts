@@ -1,7 +1,8 @@
 /**
- * The mutable form of a hold, which holds.ts updates while it reads a history. If a process dies
- * inside, nobody knows exactly when it left. So a hold counts as certain only up to the last line
- * that proves that its contender was alive. Overlaps are judged by that certain part.
+ * The mutable form of a hold, which holds.ts updates while it reads a history. If a process dies in
+ * the critical section, the history lacks the exact end of its hold. So a hold counts as certain
+ * only up to the last line that proves that its contender was alive. Overlaps are judged by that
+ * certain part.
  */
 
 import type { EventOf } from '../model/event.ts';

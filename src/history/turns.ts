@@ -138,6 +138,10 @@ export class Turns {
     return this.ofProcess(owner, from, to).filter((turn) => isKeyOf(turn, key));
   }
 
+  firstDeathAfter(process: string, time: Nanos): Moment | undefined {
+    return this.deaths.find(({ contender, at }) => contender === process && at > time);
+  }
+
   ofProcess(process: string, from: Nanos, to: Nanos): Turn[] {
     return this.#byProcess.touching(process, from, to);
   }

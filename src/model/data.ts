@@ -82,10 +82,10 @@ export interface CallQuery {
   /** Which of the call's queries of this shape it is, from 1. */
   readonly count: number;
   /**
-   * Set if the query to hold back cannot be told from the background, as a `COMMIT` cannot. This
-   * field then has its shape, and the other fields describe an earlier statement of the call. The
-   * trap first finds that statement, and then holds back the query that follows on the same
-   * connection.
+   * Set if the query to hold back looks the same as a query of the background, as every `COMMIT`
+   * does. This field then has its shape, and the other fields describe an earlier statement of the
+   * call. The trap first finds that statement, and then holds back the query that follows on the
+   * same connection.
    */
   readonly followedBy?: string;
   /**

@@ -276,7 +276,7 @@ export class TestRecord {
   #announce(result: RunResult): void {
     const { clock, say } = this.#context;
     for (const { name, title, breach } of bugsOf(result)) {
-      // Many findings about the data have the same name, so those are told apart by their ids.
+      // Many findings about the data have the same name, so only the id identifies such a finding.
       const isKnown = breach?.label ? this.#findingIds.has(breach.label.id) : this.bugs.has(name);
       if (isKnown) continue;
       // Without a proof of its own, it may only be a symptom of the bug that needs no fault.

@@ -329,9 +329,8 @@ class TurnInference {
   }
 
   #deathAfter({ process, from }: Turn, until: Nanos): Moment | undefined {
-    return this.#evidence.turns.deaths.find(
-      ({ contender, at }) => contender === process && at > from && at <= until,
-    );
+    const death = this.#evidence.turns.firstDeathAfter(process, from);
+    return death && death.at <= until ? death : undefined;
   }
 
   /** Adds the turn, cut short if its process died during it. */

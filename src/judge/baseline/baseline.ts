@@ -159,8 +159,9 @@ const accepting = (planned: PlannedOutcome, words: string, why: string): Expecta
 };
 
 /**
- * Accepts failures that every lock of this kind has only in some runs: those that the reference
- * allows, if it requires none. The runs that wrote the baseline may have missed them.
+ * Accepts failures that every lock of this kind has only in some runs. These are the violations
+ * that the reference allows, provided that it requires no violation. The runs that wrote the
+ * baseline may have missed them.
  */
 const acceptingOccasional = ({ expectation, reference }: PlannedOutcome): Expectation => {
   const ofEveryLock = reference?.expectation;

@@ -72,7 +72,7 @@ const keptUntilKilled = (
   { turns, work }: RunState,
 ): Pick<Accusation, 'text' | 'proof'> | undefined => {
   const { instance, at } = failure;
-  const kill = turns.deaths.find((death) => death.contender === instance && death.at > at);
+  const kill = turns.firstDeathAfter(instance, at);
   const firstRivalWork = work.successorOf(failure);
   if (
     !kill ||

@@ -71,9 +71,9 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
   const isUnprovoked =
     reportsItsAttempts(turn) &&
     run.faults.disturbing(turn.process, 'servers', turn.from, change.at).length === 0;
-  // The holder normally gets time to stop after its lock has told it of the loss. But if it
-  // reported a further renewal, or finished its work, it was never told. Then only the inaccuracy
-  // of the record is allowed for.
+  // The holder normally gets time to stop after its lock has signalled the loss. But if the holder
+  // reported a further renewal, or finished its work, it got no such signal. Then only the
+  // inaccuracy of the record is allowed for.
   const reportedRenewalAfterwards = isUnprovoked && (turn.extendedAt ?? 0) > change.earliestAt;
   const finishedItsWork = isUnprovoked && turn.exited?.how === 'done';
   const timeToReact = finishedItsWork ? 0 : REACTION_TIME;

@@ -2,7 +2,7 @@
  * The entry point of this folder: explains a run's verdict to the user in plain sentences. It
  * chooses what to tell and in which order, and the other files supply the wording.
  *
- * A breach is told before its effects.
+ * The explanation names a breach first, and then its effects.
  */
 
 import { hasOneHolder } from '../../model/contract.ts';

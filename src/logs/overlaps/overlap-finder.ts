@@ -123,8 +123,8 @@ const ENCOUNTERS_KEPT = 1_000;
 const TIMELINE_HOLDS_BEFORE = 300;
 const TIMELINE_HOLDS_AFTER = 50;
 /**
- * Once there are this many locks, those that nobody holds are forgotten. Some logs have a lock for
- * each purchase.
+ * Once there are this many locks, the locks without a holder are forgotten. Some logs have a lock
+ * for each purchase.
  */
 const KEYS_KEPT = 50_000;
 

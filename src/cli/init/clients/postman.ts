@@ -74,7 +74,8 @@ export const postmanClients = (paths: readonly string[]): Client[] => {
   return files.flatMap(({ path, isMarked, json }) => {
     const items = itemsOf(json);
     const urls = items.map(({ request }) => urlOf(request)).filter((url) => url !== '');
-    // A file that cannot be parsed still counts if it has Postman's mark, so that the user is told.
+    // A file that cannot be parsed still counts if it has Postman's mark, so that `init` can say
+    // what is wrong with it.
     const isCollection = json ? isRecord(json['info']) && urls.length > 0 : isMarked;
     if (!isCollection) return [];
     const scripts = items

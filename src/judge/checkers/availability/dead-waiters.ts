@@ -51,7 +51,7 @@ export class DeadWaiters {
     }
   }
 
-  /** The longest time in which the queue was blocked, among those that a grant has ended. */
+  /** The longest blockage of the queue. A blockage counts only once a grant has ended it. */
   get longest(): BlockedQueue | undefined {
     return this.#longest;
   }

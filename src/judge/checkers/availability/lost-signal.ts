@@ -16,8 +16,8 @@ import { FirstFindings } from '../first-findings.ts';
 
 /**
  * A lock is lost when its lease ends during the hold, when the servers lose its key, or when
- * another contender is granted the lock. The holder is told by a refused extension, or by a signal
- * of the lock (`lossReported`), which ends its hold.
+ * another contender is granted the lock. The holder learns of the loss from a refused extension, or
+ * from a signal of the lock (`lossReported`), which ends its hold.
  */
 export class LostSignal implements Checker {
   readonly name = 'lost-signal';

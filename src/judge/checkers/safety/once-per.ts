@@ -177,7 +177,7 @@ export class OncePer implements Checker {
   #surplusFinding(opening: readonly Hold[], sharing: readonly Hold[]): Finding {
     const last = sharing.findLast((hold) => opening.includes(hold));
     const jobs = opening.slice(0, last && opening.indexOf(last) + 1);
-    // Each job had a period of its own, except for those that share one.
+    // The jobs in `sharing` count as one period together, and every other job as one period.
     const due = jobs.length - sharing.filter((hold) => jobs.includes(hold)).length + 1;
     const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
     const { key = '', enterAt: from = 0 } = jobs[0] ?? {};

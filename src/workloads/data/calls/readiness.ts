@@ -96,8 +96,8 @@ const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] => {
 export const endOfStart = async (bed: DataBed, instance: string, limit: Millis): Promise<void> => {
   await bed.until(() => {
     const sent = bed.sentBy(instance, 0);
-    const firsts = firstOfEachShape(sent);
-    const lastNew = sent.findLast((query) => MIGRATION.test(query.shape) || firsts.includes(query));
+    const firsts = new Set(firstOfEachShape(sent));
+    const lastNew = sent.findLast((query) => MIGRATION.test(query.shape) || firsts.has(query));
     if (!lastNew) return true;
     const isMigrating = MIGRATION.test(lastNew.shape) && !lastNew.reply;
     return !isMigrating && bed.since(doneAt(lastNew)) > QUIET_AFTER_START;
