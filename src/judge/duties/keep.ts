@@ -83,6 +83,16 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
 };
 
 /**
+ * Whether the deletion may be the release of another job of the same process, which has ended while
+ * this key existed. An application's queries do not show which job sent them.
+ */
+const mayBeSiblingsRelease = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean =>
+  turn.isInferred === true &&
+  run.turns
+    .ofOwner(entry, entry.created.earliestAt, change.at)
+    .some((other) => other !== turn && other.exited && other.exited.at - OUTPUT_DELAY <= change.at);
+
+/**
  * The lock deleted its own key during the hold. That is a bug if it did not tell its holder, or if
  * it gave up although a majority of the servers was healthy.
  */
@@ -93,6 +103,7 @@ const earlyRelease = (loss: WatchedLoss, run: RunState): Accusation | undefined 
   const mayPrecedeHold = change.earliestAt < entered.at;
   const mayFollowHold = exited?.how === 'left';
   if (!isOwnDeletion || mayPrecedeHold || mayFollowHold) return undefined;
+  if (mayBeSiblingsRelease(loss, run)) return undefined;
   const wasHolderUnaware = workedOnUnaware(loss, run);
   if (!wasHolderUnaware && !(reportsItsAttempts(turn) && metMinorityFault(loss, run)))
     return undefined;
