@@ -8,9 +8,10 @@
  *    still idle. Nothing else can be observed afterwards.
  */
 
+import { takeoverTimeOf } from '../../history/roll-call.ts';
 import { MUTEX } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
-import { millisToNanos } from '../../model/time.ts';
+import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { Overtime } from '../nemesis/overtime.ts';
@@ -32,6 +33,8 @@ export class RecoveryPhase {
   readonly #rollCall: RollCall | undefined;
   #hasRecovered = false;
   #hasIdleInstance = false;
+  /** When work or a fault last began or ended. */
+  #lastActivityAt: Nanos | undefined;
 
   /** Must be created before the story begins. */
   constructor(context: StoryContext, log: NemesisLog, faults: InjectedFaults) {
@@ -41,7 +44,10 @@ export class RecoveryPhase {
     this.#log = log;
     this.#faults = faults;
     this.#contention = new LiveContention(begin);
-    watch.onEvent((event) => this.#contention.observe(event, watch.run.turns));
+    watch.onEvent((event) => {
+      this.#contention.observe(event, watch.run.turns);
+      if (['enter', 'exit', 'fault'].includes(event.type)) this.#lastActivityAt = event.at;
+    });
     this.overtime = new Overtime({
       begin,
       isStallProved: () => this.#isStallProved({ hasWaitedLong: false }),
@@ -73,6 +79,7 @@ export class RecoveryPhase {
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
     this.#hasRecovered = await awaitRecovery({
       recovery: story.recovery,
+      alreadyWaited: this.#timeStalled(),
       begin,
       contenders: stage.contenders ?? contenders,
       contention: this.#contention,
@@ -89,6 +96,22 @@ export class RecoveryPhase {
 
   async examineIdle(): Promise<void> {
     if (this.#hasIdleInstance) await this.#rollCall?.experiment(this.#hasRecovered);
+  }
+
+  /**
+   * How much of the recovery's time an application has already stood still, as when a step has
+   * waited in vain for its next job. Enough time for one takeover always remains. Other contenders
+   * get their whole time, since the story may have kept them from asking.
+   */
+  #timeStalled(): Millis {
+    const { story, history } = this.#context;
+    const { begin, clock, watch } = history;
+    watch.look();
+    const isStalled = begin.application && watch.run.turns.inside.length === 0;
+    if (!isStalled || this.#lastActivityAt === undefined) return 0;
+    const quietTime = nanosToMillis(clock.now() - this.#lastActivityAt);
+    const spareTime = story.recovery.within - takeoverTimeOf(watch.run);
+    return Math.max(0, Math.floor(Math.min(quietTime, spareTime)));
   }
 
   /** A semaphore must also show that it has lost no permit. */

@@ -37,6 +37,8 @@ export const orphanedSessionLimit = (begin: Begin): Millis => {
 
 export interface RecoveryOptions {
   readonly recovery: Story['recovery'];
+  /** The part of `recovery.within` that has passed during the story's last steps. */
+  readonly alreadyWaited: Millis;
   readonly begin: Begin;
   readonly contenders: Pick<ContenderControl, 'recover'>;
   readonly contention: LiveContention;
@@ -53,6 +55,7 @@ export interface RecoveryOptions {
  */
 export const awaitRecovery = async ({
   recovery,
+  alreadyWaited,
   begin,
   contenders,
   contention,
@@ -67,7 +70,7 @@ export const awaitRecovery = async ({
   // A scenario asks for no grants if its work does not come again.
   if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
-  let waited: Millis = 0;
+  let waited = alreadyWaited;
   let grantsSeen = 0;
   const awaitGrants = async (limit: Millis): Promise<boolean> => {
     // `watch.next` replays all events since the mark, so a second wait counts from 0 again.
@@ -85,7 +88,7 @@ export const awaitRecovery = async ({
   // least as long.
   const restOfSession = unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin) - within;
   const recovered =
-    (await awaitGrants(within)) ||
+    (await awaitGrants(within - alreadyWaited)) ||
     (await overtime.extend(awaitGrants)) ||
     (restOfSession > 0 && (await awaitGrants(restOfSession)));
   if (recovered) {
