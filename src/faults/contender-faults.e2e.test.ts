@@ -4,7 +4,7 @@
  */
 
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -48,7 +48,7 @@ interface ProgramUse {
  * built-in lock.
  */
 const withContender = (
-  use: (field: FaultContext, contenders: Contenders) => Promise<void>,
+  use: (field: FaultContext, contenders: Contenders, logs: string) => Promise<void>,
   script?: string,
   { waiting = [], onlyKeepsRunning = false }: ProgramUse = {},
 ): Promise<void> =>
@@ -133,6 +133,7 @@ const withContender = (
           next,
         },
         contenders,
+        folder,
       );
     } finally {
       rmSync(folder, { recursive: true, force: true });
@@ -267,6 +268,21 @@ it('step-contender-clock: its wall clock moves and ours does not; not where it i
     ).toBe(false);
   });
 });
+
+it('step-contender-clock: a program keeps its stepped clock when it is restarted', () =>
+  withContender(async (_, contenders, logs) => {
+    contenders.setClock('c1', -Date.now());
+    await contenders.kill('c1', 'the test restarts it');
+    const log = join(logs, 'c1.log');
+    writeFileSync(log, '');
+    await contenders.restart('c1');
+    const year = await until(
+      10_000,
+      'its date',
+      async () => /year (\d+)/.exec(readFileSync(log, 'utf8'))?.[1],
+    );
+    expect(year).toBe('1970');
+  }, 'date -u "+year %Y"; sleep 60'));
 
 it('refuses a contender that is not there', async () => {
   await withContender(async (field) => {

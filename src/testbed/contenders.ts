@@ -201,13 +201,17 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
-      member.tell(this.#clocks?.assign(assignment) ?? assignment);
+      member.tell(this.#withOwnClock(assignment));
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
     const { source } = assignment.customLock ?? {};
     const service = source?.kind === 'program' && source.service;
     await within(READY_LIMIT + (service ? startLimitOf(service) : 0), what, member.ready, signal);
     this.#connected.add(member);
+  }
+
+  #withOwnClock(assignment: Assignment): Assignment {
+    return this.#clocks?.assign(assignment) ?? assignment;
   }
 
   /** The contenders that have not yet got ready for their first attempt. */
@@ -397,7 +401,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
           this.#finishing ||
           (this.#isAcquireGateClosed.get(asker) ?? assignment.waiting.includes(asker)),
       );
-      member.tell({ ...assignment, waiting });
+      member.tell(this.#withOwnClock({ ...assignment, waiting }));
     }
     // An assignment carries only the acquire gates, so the exit gates are closed by messages.
     for (const asker of askers.filter((asker) => this.#closedExitGates.has(asker))) {
