@@ -66,6 +66,16 @@ it('reads more keys than fit into one pipeline', () =>
     expect(await readChanges()).toHaveLength(2500);
   }));
 
+it('restores a key that has only gained or lost its expiry', () =>
+  withRedis('single', async ({ stores, primaries: [redis] }) => {
+    await redis.multi().set('gains', 1).setex('loses', 900, 1).exec();
+    const saved = await stores.save();
+    await redis.multi().expire('gains', 900).persist('loses').exec();
+    await stores.restore(saved);
+    expect(await redis.ttl('gains')).toBe(-1);
+    expect(await redis.ttl('loses')).toBeGreaterThan(0);
+  }));
+
 it('lists a gained or lost expiry, but not another time to live', () =>
   withRedis('single', async ({ stores, primaries: [redis] }) => {
     await redis

@@ -104,6 +104,12 @@ const isOutage = (error: Error): boolean =>
     ? /^(?:LOADING|CLUSTERDOWN|MASTERDOWN|MOVED)\b/.test(error.message)
     : !(error instanceof UnrestorableData);
 
+/** The time to live is not compared, since it shrinks by itself. */
+const isSame = (one: Dump | undefined, other: Dump | undefined): boolean =>
+  one !== undefined &&
+  other?.value.equals(one.value) === true &&
+  (one.ttl === 0) === (other.ttl === 0);
+
 /** Restores the changed keys in one transaction, so that no client sees only some of them. */
 const restore = async (
   client: Redis,
@@ -111,11 +117,9 @@ const restore = async (
   shouldRestore: (name: string) => boolean,
 ): Promise<void> => {
   const current = await dumpAll(client);
-  const changed = [...new Set([...saved.keys(), ...current.keys()])].filter((part) => {
-    const value = current.get(part)?.value;
-    const isSame = value !== undefined && saved.get(part)?.value.equals(value);
-    return !isSame && shouldRestore(keyOf(part).toString());
-  });
+  const changed = [...new Set([...saved.keys(), ...current.keys()])].filter(
+    (part) => !isSame(saved.get(part), current.get(part)) && shouldRestore(keyOf(part).toString()),
+  );
   if (changed.length === 0) return;
   const transaction = client.multi();
   for (const part of changed) {
