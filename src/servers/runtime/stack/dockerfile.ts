@@ -62,6 +62,21 @@ const withInstruction = (stage: BuiltImage, keyword: string, argument: string): 
   return { ...stage, exposed: [...stage.exposed, ...argument.split(/\s+/)] };
 };
 
+/**
+ * The variables of `ENV A=1 B="2 3"`, or of the older form `ENV A 1`. An `ARG` may have no value.
+ */
+const variablesIn = (keyword: string, argument: string): (readonly [string, string?])[] => {
+  const words = [...argument.matchAll(/(?:"[^"]*"|'[^']*'|\S)+/g)].map(([word]) =>
+    word.replace(/["']/g, ''),
+  );
+  const [first = '', ...rest] = words;
+  if (keyword === 'ENV' && !first.includes('=')) return [[first, rest.join(' ')]];
+  return words.map((word) => {
+    const [name = '', ...value] = word.split('=');
+    return value.length > 0 ? [name, value.join('=')] : [name];
+  });
+};
+
 /** The stage that `build` selects, which is its `target` or else the last one. */
 export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | undefined => {
   const values = new Map<string, string>();
@@ -70,15 +85,17 @@ export const parseDockerfile = (text: string, build: Build = {}): BuiltImage | u
       /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g,
       (_, braced, fallback, bare) => values.get(braced ?? bare) || (fallback ?? ''),
     );
+  const define = (keyword: string, argument: string): void => {
+    for (const [name, value = values.get(name) ?? ''] of variablesIn(keyword, argument)) {
+      values.set(name, String(build.args?.[name] ?? expanded(value)));
+    }
+  };
   const stages = new Map<string, BuiltImage>();
   let stageName = '';
   for (const [keyword, argument] of instructionsIn(text)) {
     const stage = stages.get(stageName);
     if (keyword === 'ARG' || keyword === 'ENV') {
-      const [name = '', value = values.get(name) ?? ''] = argument
-        .replace(/["']/g, '')
-        .split(/[=\s]+/);
-      values.set(name, String(build.args?.[name] ?? expanded(value)));
+      define(keyword, argument);
     } else if (keyword === 'FROM') {
       const words = expanded(argument).split(/\s+/);
       // The form is `FROM [--option] base [AS name]`, where the base may be an earlier stage.

@@ -1,0 +1,12 @@
+import { expect, it } from 'vitest';
+import { parseDockerfile } from './dockerfile.ts';
+
+it.each([
+  'ENV PORT=8000',
+  'ENV PORT 8000',
+  'ENV DEBUG=1 PORT=8000',
+  'ENV TITLE="a PORT=1" \\\n  PORT="8000" NOTE=\'PORT=2\'',
+  'ARG DEBUG PORT=8000\nARG PORT',
+])('reads the port from %j', (instruction) => {
+  expect(parseDockerfile(`FROM node\n${instruction}\nEXPOSE $PORT`)?.exposed).toEqual(['8000']);
+});
