@@ -62,6 +62,7 @@ export const openRecognisedProxy: OpenKindProxy = (context) => {
         reject: (query, bytes, message) => chosen?.reject?.(query, bytes, message) ?? bytes,
         split: (query, bytes) => chosen?.split?.(query, bytes),
         awaitsCommit: (query) => chosen?.awaitsCommit?.(query) === true,
+        awaitsOwnReply: () => chosen?.awaitsOwnReply?.() === true,
         onClosed: () => chosen?.onClosed?.(),
       };
     },
