@@ -87,6 +87,7 @@ export const startCluster = async ({
   const withSetupWait = (node: NodePlan): NodePlan =>
     node.stack ? { ...node, setupWait: { limit: setupLimit, doing } } : node;
   const start = async (planned: readonly NodePlan[], limit?: Millis): Promise<void> => {
+    if (planned.length === 0) return;
     await progress.waitFor(`${list(planned.map(({ name }) => name))} to start`, () =>
       runtime.startNodes(planned.map(withSetupWait), signal),
     );

@@ -4,7 +4,7 @@
  */
 import { list } from '../../model/phrases.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
-import { SIBLING, type Trial, VICTIM } from '../../model/trial.ts';
+import { SIBLING, type Trial, victimOf } from '../../model/trial.ts';
 import { timeInWords } from './time-in-words.ts';
 
 const LENGTHS = {
@@ -33,12 +33,12 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
   const { phase, fault, lasts = 'moment', rival = 'inside', sibling, next } = trial;
   const length = typeof lasts === 'number' ? `for ${timeInWords(lasts)}` : LENGTHS[lasts];
   if (fault === undefined) {
-    return `${VICTIM} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}`;
+    return `${victimOf(trial)} is ${phase} without a fault${typeof lasts === 'number' ? `, ${length}` : ''}`;
   }
   // A sibling is a rival that shares the victim's client or lock object.
   const rivalName = sibling ? SIBLING : 'the other instance';
   return [
-    `${targetInWords(trial)}while ${VICTIM} is ${phase}: `,
+    `${targetInWords(trial)}while ${victimOf(trial)} is ${phase}: `,
     `${typeof fault === 'string' ? fault : faultInWords(fault)} ${length}`,
     // In the phase `working`, the program locks on its own schedule, so the text does not say where
     // the rival is.

@@ -181,8 +181,17 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   // restart has a row.
   const restart = subject.situations['server-restart'];
   const hasRestartRow = rows.some(({ question }) => question === restart);
+  // The sweep's trials delay and lose queries too, but they tolerate a holder that outlasts its
+  // lease. So they test a part of that situation, and give it no answer.
+  const withoutSweptPart = (row: Answer): Answer =>
+    row.question === subject.situations['slow-request'] && sweep.tried > 0
+      ? {
+          ...row,
+          question: `${row.question} in other ways than the ${sweep.tried} that were tried`,
+        }
+      : row;
   return [
-    ...untestedSituations(rows),
+    ...untestedSituations(rows.map(withoutSweptPart)),
     !hasRestartRow && subject.blindSpot,
     unverified.length > 0 &&
       `your data ${unverified.length > SITUATIONS_NAMED ? `in ${unverified.length} of the situations above` : `when ${unverified.join(' or ')}`}`,
