@@ -104,6 +104,13 @@ export const namesKey = ({ keys = [] }: Pick<QueryLine, 'keys'>, key: string): b
   );
 
 /**
+ * Whether a worker's query may take a maintenance lock. Only a key counts, since the other kinds of
+ * lock end with their owner's connection.
+ */
+export const takesMaintenanceLock = ({ topic, traits }: QueryLine): boolean =>
+  topic === 'other' && traits?.takesLock === 'key';
+
+/**
  * The error replies that the judge must recognise.
  * - `unready`: the server can grant a lock to nobody, for example while it loads its data.
  * - `unknown-script`: the server has forgotten a script, and only the client can load it again.

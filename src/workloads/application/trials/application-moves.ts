@@ -20,6 +20,7 @@ import { type Trial, VICTIM } from '../../../model/trial.ts';
 import {
   awaitNextRenewal,
   awaitTwoRenewals,
+  type Kill,
   LAST_RENEWAL_SHARE,
   MOMENT,
   type Moves,
@@ -94,6 +95,7 @@ export class ApplicationMoves implements Moves {
     const { phase, heartbeat } = trial;
     // A trial without a fault may just ask the victim to hold or to wait for a certain time.
     const requestedLength = requestedLengthOf(trial);
+    if (trial.probe) return this.#workUndisturbed();
     if (phase === 'working') return this.#playAllPhases(trial);
     // The holder works until it must have sent a renewal.
     if (phase === 'holding') return instances.letWork(requestedLength ?? LAST_RENEWAL_SHARE * ttl);
@@ -110,6 +112,16 @@ export class ApplicationMoves implements Moves {
     // that blocks has sent its queries already, and repeats them only after its next hold.
     if (phase !== 'acquiring') await detainer.release(this.#keptHold);
     await this.#awaitHoldsOfVictim(phase === 'releasing' ? 1 : 2);
+  }
+
+  /**
+   * A worker's maintenance runs on a timer, or only while it is idle. So no holder is kept, and the
+   * victim gets as much time as a takeover may need.
+   */
+  async #workUndisturbed(): Promise<void> {
+    const { aftermath, cast, detainer } = this.#stage;
+    await detainer.releaseAll();
+    await cast.until(() => false, aftermath.patience);
   }
 
   /**
@@ -256,6 +268,13 @@ export class ApplicationMoves implements Moves {
     if (phase === 'holding') await detainer.release(this.#keptHold);
     await instances.letWork(phase === 'working' ? instances.attemptInterval : MOMENT);
     await instances.admitRivals();
+  }
+
+  /** Plays `takeover`, the only probe of an application: the next holder dies in its work. */
+  async probe(trial: Trial, kill: Kill): Promise<undefined> {
+    const restart = await kill(processOf(await this.#instances.keepNext()));
+    await restart();
+    await this.aftermath(trial);
   }
 
   /** Checks that an instance can still take the lock, and keep it. */

@@ -5,7 +5,7 @@
  */
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
-import type { ChangeKind } from '../../../model/conversation.ts';
+import { type ChangeKind, takesMaintenanceLock } from '../../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -44,6 +44,8 @@ export interface LearnedLock {
   readonly queries: readonly LearnedQuery[];
   /** How many further queries get no faults, because their phase has more than `MOST_IN_PHASE`. */
   readonly leftOut: number;
+  /** The shapes of the queries with which a queue's workers take a maintenance lock. */
+  readonly maintenanceLocks?: readonly string[];
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
   /** How many queries its first acquire on new servers has, if that differs from later ones. */
@@ -344,6 +346,12 @@ const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined)
       event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')),
   );
 
+/** Workers take such a lock on a timer, and often at their start, so the whole run is searched. */
+const maintenanceLocksIn = (events: readonly HistoryEvent[]): string[] => {
+  const acquires = events.filter((event) => event.type === 'request').filter(takesMaintenanceLock);
+  return [...new Set(acquires.map(({ shape }) => shape))];
+};
+
 /**
  * @param steps the trials of the learning run
  * @param ttl the lease that was asked for
@@ -372,6 +380,7 @@ export const learnFrom = async (
   return {
     queries,
     leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
+    ...(isApplication(begin) && begin?.jobs && { maintenanceLocks: maintenanceLocksIn(events) }),
     // A holder that waits for the test's orders does nothing else, so its queries are taken for
     // renewals.
     renews:

@@ -60,6 +60,19 @@ describe('the trials of a sweep', () => {
     expect(singleFaultsOn('etcd').filter(({ trial }) => trial.fault === 'LOADING')).toEqual([]);
   });
 
+  it('kill a worker at its maintenance lock, unless no job ever comes back', () => {
+    const learned = { ...LEARNED, maintenanceLocks: ['SETNX'] };
+    const trialsAtLock = (lacksTakeover: boolean) =>
+      singleFaults(learned, {
+        ...huntProfileOf(lockOf('single'), undefined),
+        lacksTakeover,
+      }).filter(({ trial }) => trial.shape === 'SETNX');
+    expect(trialsAtLock(false)).toMatchObject([
+      { isAlone: true, trial: { fault: { kind: 'kill-contender' }, probe: 'takeover' } },
+    ]);
+    expect(trialsAtLock(true)).toEqual([]);
+  });
+
   it('let a writer meet a reader, and another writer once it has lost its lock', () => {
     const lock = lockOf('read-write');
     const profile = huntProfileOf(lock, undefined);

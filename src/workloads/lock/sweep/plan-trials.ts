@@ -165,6 +165,21 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
 };
 
 /**
+ * Kills a worker that has just taken a maintenance lock, and then a worker that is in a job. If the
+ * first one's lock stays, nobody may ever hand out that job again. The trial runs alone, since the
+ * job's deadline counts only from the run's last fault.
+ */
+const deathsInMaintenance = (
+  { maintenanceLocks = [] }: LearnedLock,
+  { lacksTakeover }: HuntProfile,
+): PlannedTrial[] =>
+  lacksTakeover
+    ? []
+    : maintenanceLocks.map((shape) =>
+        planned({ phase: 'working', shape, fault: KILL, probe: 'takeover' }, { isAlone: true }),
+      );
+
+/**
  * The servers are away for longer than a session, while one contender holds the lock and one waits.
  * They refuse connections. They are also killed if the lock survives that, as it does on servers
  * with consensus or sessions.
@@ -270,6 +285,7 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
     ...longHold(lock, profile, mildLatency(lock)),
     ...earlyExpiry(lock, profile),
     ...probes(lock, profile),
+    ...deathsInMaintenance(lock, profile),
     ...(profile.waitsForReplicas ? replicationCutTrials(profile) : []),
     ...(profile.hasPhases ? pausedHolderTrials : []),
     ...(profile.cancels ? cancellations(lock, profile) : []),

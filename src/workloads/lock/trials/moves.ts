@@ -42,6 +42,9 @@ export const LAST_RENEWAL_SHARE = 0.85;
 /** A waiter has sent each kind of its queries within this time, apart from heartbeats. */
 const FIRST_QUERIES_TIME: Millis = 2_000;
 
+/** Kills the contender, and resolves to a function that starts it again. */
+export type Kill = (contender: string) => Promise<() => Promise<unknown>>;
+
 /**
  * The parts of a trial that depend on how the contenders can be directed, in the order in which
  * they are called.
@@ -64,6 +67,8 @@ export interface Moves {
   afterFault(trial: Trial): Promise<void>;
   /** Checks that the lock still works. */
   aftermath(trial: Trial): Promise<void>;
+  /** Replaces the probes of probes.ts, for contenders that take no orders. */
+  probe?(trial: Trial, kill: Kill): Promise<undefined>;
   /**
    * Whether the victim of an earlier trial seems to have stopped working. Further trials would then
    * test less and less, so the run goes on to its roll call, which finds out.

@@ -5,7 +5,7 @@ import { pause } from '../../../model/deadline.ts';
 import type { Clock, Millis } from '../../../model/time.ts';
 import { type RoundKind, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';
-import type { TrialStage } from './moves.ts';
+import type { Kill, TrialStage } from './moves.ts';
 
 export interface ProbeStage extends TrialStage {
   readonly clock: Clock;
@@ -16,8 +16,7 @@ export interface ProbeStage extends TrialStage {
    * run is judged.
    */
   readonly begin: (round: RoundKind) => void;
-  /** Kills the contender, and resolves to a function that starts it again. */
-  readonly kill: (contender: string) => Promise<() => Promise<unknown>>;
+  readonly kill: Kill;
 }
 
 /**

@@ -117,6 +117,7 @@ export class Trials implements TrialRunner {
     }
     const { log, clock, contenders, watch } = this.#options;
     const kill = (contender: string) => this.#kill(step, contender);
+    if (this.#moves.probe) return this.#moves.probe(trial, kill);
     return probe(trial, {
       ...this.#stage,
       clock,

@@ -102,12 +102,14 @@ const trialsHaveContenders: Rule = ({ story }) => {
 
 /** The test must be able to bring the lock into the phase of each trial. */
 const trialsCanBeDirected: Rule = ({ story, lock }) => {
-  const takesOrders = steeringOf(lock.customLock?.traits) === 'orders';
+  const steering = steeringOf(lock.customLock?.traits);
+  const takesOrders = steering === 'orders';
   const canPlay = ({ phase, probe }: Trial): boolean => {
     // `working` means any time during a program's own work, and a lock that takes orders has none.
     if (takesOrders) return phase !== 'working';
-    // A probe is a fixed sequence of acquires and releases, and so needs orders.
-    if (probe) return false;
+    // Most probes are fixed sequences of acquires and releases, and so need orders. For a takeover
+    // it is enough that the test can detain a holder.
+    if (probe) return probe === 'takeover' && phase === 'working' && steering === 'work-address';
     // The test can bring some applications to acquire, wait, hold or release, but never into
     // `starting`.
     return phase === 'working' || (phase !== 'starting' && canChoosePhase(lock.customLock?.traits));
