@@ -11,7 +11,7 @@ import type { RunState } from '../../history/run-state.ts';
 import type { Turn } from '../../history/turns.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { isContenderName } from '../../model/scenario.ts';
-import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG } from '../../model/tolerances.ts';
+import { OUTPUT_DELAY, REACTION_TIME, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
 import { workedOnAfter } from './allowances.ts';
 import { abandonedRenewal, shrinkingLease, stoppedRenewing } from './keep-renewing.ts';
 import type { WatchedLoss } from './losses.ts';
@@ -83,14 +83,25 @@ const workedOnUnaware = ({ turn, change }: WatchedLoss, run: RunState): boolean 
 };
 
 /**
- * Whether the deletion may be the release of another job of the same process, which has ended while
- * this key existed. An application's queries do not show which job sent them.
+ * Whether the deletion may come from another job of the same process, which had ended and had not
+ * yet sent its release. An application's queries do not show which job sent them.
  */
-const mayBeSiblingsRelease = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean =>
-  turn.isInferred === true &&
-  run.turns
-    .ofOwner(entry, entry.created.earliestAt, change.at)
-    .some((other) => other !== turn && other.exited && other.exited.at - OUTPUT_DELAY <= change.at);
+const mayBeSiblingsRelease = ({ turn, entry, change }: WatchedLoss, run: RunState): boolean => {
+  const deletion = change.exchange;
+  if (!turn.isInferred || !deletion) return false;
+  const grantedAt = entry.created.earliestAt;
+  const isReleaseOf = ({ exited, release }: Turn): boolean => {
+    const hasReleasedEarlier = release !== undefined && release.at < grantedAt;
+    if (!exited || hasReleasedEarlier) return false;
+    const firstReleaseAfterWork = run.traffic
+      .lockQueriesOf(turn.process, exited.at - OUTPUT_DELAY, change.at)
+      .find(({ shape, node }) => shape === deletion.shape && node === deletion.node);
+    return firstReleaseAfterWork === deletion;
+  };
+  return run.turns
+    .ofOwner(entry, grantedAt - ROUND_TRIP, change.at)
+    .some((other) => other !== turn && isReleaseOf(other));
+};
 
 /**
  * The lock deleted its own key during the hold. That is a bug if it did not tell its holder, or if
