@@ -9,6 +9,7 @@
  */
 
 import { takeoverTimeOf } from '../../history/roll-call.ts';
+
 import { MUTEX } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
@@ -99,16 +100,17 @@ export class RecoveryPhase {
   }
 
   /**
-   * How much of the recovery's time an application has already stood still, as when a step has
-   * waited in vain for its next job. Enough time for one takeover always remains. Other contenders
-   * get their whole time, since the story may have kept them from asking.
+   * If a step has waited in vain for an application to work, that wait counts toward the recovery's
+   * deadline. The application still gets the time of one takeover, and then its overtime.
    */
   #timeStalled(): Millis {
     const { story, history } = this.#context;
-    const { begin, clock, watch } = history;
+    const { begin, clock, schedule, watch } = history;
     watch.look();
-    const isStalled = begin.application && watch.run.turns.inside.length === 0;
-    if (!isStalled || this.#lastActivityAt === undefined) return 0;
+    const isStalled =
+      schedule.entries.some(({ at }) => 'missed' in at) && watch.run.turns.inside.length === 0;
+    if (!begin.application || !this.overtime.isLeft || !isStalled) return 0;
+    if (this.#lastActivityAt === undefined) return 0;
     const quietTime = nanosToMillis(clock.now() - this.#lastActivityAt);
     const spareTime = story.recovery.within - takeoverTimeOf(watch.run);
     return Math.max(0, Math.floor(Math.min(quietTime, spareTime)));
