@@ -151,10 +151,12 @@ export interface Trial {
  * known.
  */
 export const sweptTopics = (
-  { witness }: { readonly witness?: Witness } = {},
-  phase?: LockPhase,
+  begin: { readonly witness?: Witness } | undefined,
+  { phase, probe }: Trial,
 ): TrapSpec['topics'] => {
-  const hasUnknownPhases = witness === 'work' && phase === 'working';
+  // An application's probe aims at a maintenance lock, which may have the shape of a job's lock.
+  if (probe && phase === 'working') return ['other'];
+  const hasUnknownPhases = begin?.witness === 'work' && phase === 'working';
   return hasUnknownPhases || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 };
 
@@ -186,13 +188,17 @@ export const hasSecondWaiter = ({ phase, fault, lasts = 'moment', rival }: Trial
   phase === 'waiting' && fault !== undefined && lasts !== 'moment' && rival !== 'gone';
 
 /**
- * The contenders that take part in the trial. In a `takeover` after a fault, the rival dies as the
- * next holder, so the third must take over.
+ * In a `takeover` after a fault, the rival dies as the next holder, so the third must take over.
+ * In an application, any instance may do that.
  */
+const needsSuccessor = ({ probe, fault, phase }: Trial): boolean =>
+  probe === 'takeover' && fault !== undefined && phase !== 'working';
+
+/** The contenders that take part in the trial. */
 export const castOf = (trial: Trial): string[] => [
   victimOf(trial),
   rivalOf(trial),
-  ...(thirdBehaviourOf(trial) || (trial.probe === 'takeover' && trial.fault) ? [THIRD] : []),
+  ...(thirdBehaviourOf(trial) || needsSuccessor(trial) ? [THIRD] : []),
 ];
 
 const MIN_LONG_DURATION = 4_000;

@@ -28,7 +28,7 @@ import { millisToNanos } from '../../model/time.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import type { Checker, Handlers } from '../checkers/checker.ts';
-import { deathInMaintenance } from '../evidence/death-in-maintenance.ts';
+import { deathInMaintenanceBefore } from '../evidence/death-in-maintenance.ts';
 import { type Accusation, exchangeLine, faultLine, findingOf } from './proof.ts';
 
 interface DeliveryViolation extends Accusation {
@@ -120,7 +120,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
       key,
       contenders: [lastTry?.instance ?? begin.contenders[0] ?? ''],
       text: `${fate} within ${limit}, while ${plural(jobsDoneMeanwhile.length, 'other')} ran.`,
-      ...deathInMaintenance(wait.from, run),
+      ...deathInMaintenanceBefore(lastTry, run),
       ...(run.stallWaits.gaveUpDuring(wait) && { advice: STANDSTILL_ADVICE }),
       proof: [
         ...(lastTry

@@ -44,5 +44,6 @@ export const trialInWords = (trial: Trial, faultInWords: (fault: FaultSpec) => s
     // the rival is.
     phase === 'working' ? '' : `, with ${rivalName} ${rival}`,
     next === undefined ? '' : `, then ${next}`,
+    trial.probe === 'takeover' ? ', then kill the next holder' : '',
   ].join('');
 };

@@ -181,8 +181,8 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   // restart has a row.
   const restart = subject.situations['server-restart'];
   const hasRestartRow = rows.some(({ question }) => question === restart);
-  // The sweep's trials delay and lose queries too, but they tolerate a holder that outlasts its
-  // lease. So they test a part of that situation, and give it no answer.
+  // The sweep has delayed and lost queries. That cannot earn a "survives", since its trials allow a
+  // holder to outlast its lease, but the situation is not wholly untested either.
   const withoutSweptPart = (row: Answer): Answer =>
     row.question === subject.situations['slow-request'] && sweep.tried > 0
       ? {

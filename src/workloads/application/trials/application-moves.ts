@@ -10,6 +10,7 @@
  * arrives.
  */
 
+import { hasOutcome, jobsOf } from '../../../history/jobs.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { pause } from '../../../model/deadline.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
@@ -272,9 +273,22 @@ export class ApplicationMoves implements Moves {
 
   /** Plays `takeover`, the only probe of an application: the next holder dies in its work. */
   async probe(trial: Trial, kill: Kill): Promise<undefined> {
-    const restart = await kill(processOf(await this.#instances.keepNext()));
+    let hold = await this.#instances.keepNext();
+    // A queue may rightly give up on a job that two dying workers have interrupted.
+    while (this.#isRetrying(processOf(hold))) hold = await this.#instances.keepNext();
+    const restart = await kill(processOf(hold));
     await restart();
     await this.aftermath(trial);
+  }
+
+  /** Whether the instance is working on a job that was interrupted before. */
+  #isRetrying(name: string): boolean {
+    return jobsOf(this.#stage.watch.run).some(
+      (job) =>
+        hasOutcome(job, 'interrupted') &&
+        !hasOutcome(job, 'done') &&
+        job.tries.some(({ instance, outcome }) => instance === name && outcome === 'open'),
+    );
   }
 
   /** Checks that an instance can still take the lock, and keep it. */

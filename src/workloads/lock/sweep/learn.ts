@@ -6,6 +6,7 @@
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
 import { type ChangeKind, takesMaintenanceLock } from '../../../model/conversation.ts';
+import { forbidsLoss } from '../../../model/delivery.ts';
 import type { Begin, EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
 import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -44,7 +45,7 @@ export interface LearnedLock {
   readonly queries: readonly LearnedQuery[];
   /** How many further queries get no faults, because their phase has more than `MOST_IN_PHASE`. */
   readonly leftOut: number;
-  /** The shapes of the queries with which a queue's workers take a maintenance lock. */
+  /** The shapes of the queries that take a maintenance lock, if the queue must lose no job. */
   readonly maintenanceLocks?: readonly string[];
   /** A holder can keep it for longer than a lease. */
   readonly renews: boolean;
@@ -151,7 +152,7 @@ const queriesIn = (
   begin: Begin | undefined,
 ): Query[] => {
   const { phase } = trial;
-  const topics = [...sweptTopics(begin, phase), 'heartbeat'];
+  const topics = [...sweptTopics(begin, trial), 'heartbeat'];
   const from = indexOfMilestone(events, name, 'entered-phase');
   const to = indexOfMilestone(events, name, 'left-phase');
   const sent = events
@@ -380,7 +381,8 @@ export const learnFrom = async (
   return {
     queries,
     leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
-    ...(isApplication(begin) && begin?.jobs && { maintenanceLocks: maintenanceLocksIn(events) }),
+    ...(isApplication(begin) &&
+      forbidsLoss(begin?.jobs?.promise) && { maintenanceLocks: maintenanceLocksIn(events) }),
     // A holder that waits for the test's orders does nothing else, so its queries are taken for
     // renewals.
     renews:

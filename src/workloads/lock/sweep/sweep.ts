@@ -300,7 +300,7 @@ export class Sweep {
   async #confirm({ cause, trials, blamed }: LockSuspicion, firstRun: RunResult): Promise<boolean> {
     const { signal, seed, onFind, runner, profile } = this.#options;
     const name = nameOfFind(cause, seed);
-    // A probe waits for its moment, so one try is enough.
+    // A probe waits long enough for its query to come, so one try is enough.
     const tries = blamed?.trial.probe ? 1 : triesPerRepeat(profile);
     const triesOfBlamedTrial = trials
       .filter((trial) => trial === blamed)

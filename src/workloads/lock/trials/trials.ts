@@ -243,7 +243,7 @@ export class Trials implements TrialRunner {
 
   #setTraps(trial: Trial): Promise<TrialTraps> {
     const { proxy, begin } = this.#options;
-    return TrialTraps.set(proxy, this.#moves.victim(), trial, sweptTopics(begin, trial.phase));
+    return TrialTraps.set(proxy, this.#moves.victim(), trial, sweptTopics(begin, trial));
   }
 
   /**
