@@ -35,10 +35,14 @@ import { serverKeysOf } from './server-keys.ts';
  * on the server, or the process had got the reply and had not released it, although it may have
  * expired.
  */
-const mayRelyOn = (entry: Entry, at: Nanos): boolean =>
-  entry.created.earliestAt <= at &&
-  (entry.to >= at ||
-    (entry.created.exchange?.reply !== undefined && (releaseOf(entry)?.earliestAt ?? NEVER) > at));
+const mayRelyOn = (entry: Entry, at: Nanos): boolean => {
+  const { earliestAt: sentAt, exchange } = entry.created;
+  const isAnswered = exchange?.reply !== undefined;
+  // A fault may hold a query up for seconds, and until it arrives it grants nothing.
+  const isOnItsWay = entry.from > at + 2 * RECORDING_LAG && (exchange?.reply?.at ?? NEVER) > at;
+  if (sentAt > at || isOnItsWay) return false;
+  return entry.to >= at || (isAnswered && (releaseOf(entry)?.earliestAt ?? NEVER) > at);
+};
 
 /**
  * A `SpanIndex` groups its spans by name, and the turns of one process and key need only one group.

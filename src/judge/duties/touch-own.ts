@@ -7,12 +7,12 @@
  * as the takeover of an expired record.
  */
 
-import { type Entry, expiryOf, lastWrite } from '../../history/entries.ts';
+import { type Entry, expiryOf, lastWrite, renewalsOf } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { certainlyAhead } from '../../history/stored-lock.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
+import { type Change, type Exchange, shapesOf } from '../../history/traffic.ts';
 import type { HeldTurn, Turn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
@@ -208,6 +208,15 @@ const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undef
   return isHarmless || storesResult(change, entry, run) ? undefined : victim;
 };
 
+/** A leader's renewal looks like the start of a new turn once it has set a lost key again. */
+const isLeadersRenewal = (
+  { exchange }: Change,
+  { begin: { foundLock }, entries }: RunState,
+): boolean =>
+  foundLock?.tenure === 'term' &&
+  exchange !== undefined &&
+  shapesOf(entries.all.flatMap(renewalsOf), foundLock.acquires).has(exchange.shape);
+
 /** The advice for a lock whose acquire has written over a lock that was held. */
 const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
   const means = isRedis(begin) ? 'SET … NX PX, or a script' : 'a conditional request';
@@ -275,7 +284,7 @@ const accuse = (change: Change, entry: Entry, run: RunState): Accusation | undef
   const isAcquire = what !== 'deleted' && turn?.asked !== undefined && phaseStart === turn.from;
   const specificAdvice = (): string | undefined => {
     if (sharesSession(culprit, entry, change.at, run)) return OWN_IDENTITY;
-    if (isAcquire) return adviceOnAcquire(entry, run);
+    if (isAcquire && !isLeadersRenewal(change, run)) return adviceOnAcquire(entry, run);
     const areBothReaders = victim.shared && turn?.shared;
     return areBothReaders ? READER_ADVICE : undefined;
   };
