@@ -97,7 +97,8 @@ const findingsOf = (duties: readonly DutyResults[], run: RunState): Finding[] =>
     for (const accusation of duty) {
       if (!accusation || findings.has(accusation.name)) continue;
       const finding = findingOf(accusation, run);
-      if (!hasWrongClock(finding, run)) findings.set(accusation.name, finding);
+      const isExcused = !accusation.isWrongByAnyClock && hasWrongClock(finding, run);
+      if (!isExcused) findings.set(accusation.name, finding);
     }
   }
   return [...findings.values()].toSorted((one, other) => (one.to ?? 0) - (other.to ?? 0));

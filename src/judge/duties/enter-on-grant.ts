@@ -181,20 +181,16 @@ const enteredWithoutGrant = (turn: HeldTurn, run: RunState): Accusation | undefi
     };
   }
   const holdersEntry = entries.findLast(({ to }) => to > entered.at);
+  const text = `${asker} entered, and no server had granted it the lock`;
+  if (!holdersEntry) return { ...accused, name: 'grant:no-grant', text: `${text}.`, proof: lines };
   return {
     ...accused,
     name: 'grant:no-grant',
-    text: `${asker} entered, and no server had granted it the lock${holdersEntry ? `: the key was ${holdersEntry.owner}'s` : ''}.`,
-    advice:
-      holdersEntry && sharesSession(process, holdersEntry, entered.at, run)
-        ? OWN_IDENTITY
-        : undefined,
-    proof: [
-      ...lines,
-      ...(holdersEntry
-        ? [changeLine(holdersEntry.created, `the key is ${holdersEntry.owner}'s`)]
-        : []),
-    ],
+    text: `${text}: the key was ${holdersEntry.owner}'s.`,
+    // A wrong clock can end a wait early, but it cannot turn a refusal into a grant.
+    isWrongByAnyClock: lastAnswer?.reply?.refused === true,
+    advice: sharesSession(process, holdersEntry, entered.at, run) ? OWN_IDENTITY : undefined,
+    proof: [...lines, changeLine(holdersEntry.created, `the key is ${holdersEntry.owner}'s`)],
   };
 };
 

@@ -178,6 +178,8 @@ export interface Accusation {
    * time of the proof's first line.
    */
   readonly faultsSince?: Nanos;
+  /** The breach counts even if a fault has moved the culprit's clock. */
+  readonly isWrongByAnyClock?: boolean;
 }
 
 /** If the line is a query in a transaction: the line of its commit, whose reply has the result. */
