@@ -4,7 +4,7 @@
 
 import { effectsOf } from '../model/fault-kinds.ts';
 import { grouped } from '../model/grouped.ts';
-import type { Nanos } from '../model/time.ts';
+import { millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import type { FaultSpan } from './fault-spans.ts';
 import { isRedis } from './quorum.ts';
@@ -58,12 +58,18 @@ export const dataLossIn = (
     return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
 
+/** A job's timeout starts before its call, and on a busy machine long before it. */
+const LEAST_SHARE_OF_TIMEOUT = 0.5;
+
 /**
- * Whether an instance broke the attempt off although it lived on, and no fault had hindered its
- * queries. The job's own timeout may then have ended it, because the test or a busy machine has
- * drawn the work out.
+ * Whether the job's own timeout may have ended the attempt, because the test or a busy machine has
+ * drawn the work out. Its instance must have lived on. Beyond that, either no fault had hindered
+ * the instance, or the attempt came near the timeout that the preflight has measured.
  */
-export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState): boolean => {
+export const mayHaveTimedOut = (
+  attempt: JobAttempt,
+  { begin, faults, turns }: RunState,
+): boolean => {
   const { instance, began, ended, outcome } = attempt;
   if (!ended || outcome !== 'interrupted') return false;
   // The end of an attempt may be recorded before the death that has caused it.
@@ -72,7 +78,9 @@ export const mayHaveTimedOut = (attempt: JobAttempt, { faults, turns }: RunState
   // A worker may notice a fault only when it next tries to reach its server.
   const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
   const isShuttingDown = faults.shutdownOf(instance, ended.at) !== undefined;
-  return !hasDied && !isShuttingDown && recentFaults.length === 0;
+  const timeout = millisToNanos(begin.application?.hangsUpAfter ?? Number.POSITIVE_INFINITY);
+  const wasNearTimeout = ended.at - began.at >= LEAST_SHARE_OF_TIMEOUT * timeout;
+  return !hasDied && !isShuttingDown && (recentFaults.length === 0 || wasNearTimeout);
 };
 
 /**

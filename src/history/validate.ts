@@ -122,6 +122,7 @@ const begin = z.object({
       interval: z.number().nonnegative(),
       backOff: z.number().nonnegative().optional(),
       isLeaseSeen: z.literal(true).optional(),
+      hangsUpAfter: z.number().optional(),
       leads: z.literal(true).optional(),
       unkept: z.literal(true).optional(),
     })

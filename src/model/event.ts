@@ -114,7 +114,10 @@ export interface Begin {
    * - `leads`: its holder is a leader, and leaves only if it loses its lock.
    * - `unkept`: the test does not prolong any holder's work, as with the command `hunt`.
    */
-  readonly application?: Pick<ApplicationTraits, 'interval' | 'backOff' | 'isLeaseSeen'> & {
+  readonly application?: Pick<
+    ApplicationTraits,
+    'interval' | 'backOff' | 'isLeaseSeen' | 'hangsUpAfter'
+  > & {
     readonly leads?: true;
     readonly unkept?: true;
   };

@@ -52,6 +52,18 @@ class Queue extends Talk {
 const X = { idempotency: 'x' };
 const Y = { idempotency: 'y' };
 
+it.each([
+  [200, 'job overdue'],
+  [5_000, 'delivery:overdue'],
+])(
+  'with a timeout of %i ms, calls a job that ends after 200 ms of a fault %s',
+  (hangsUpAfter, finding) => {
+    const queue = new Queue('at-least-once');
+    Object.assign(queue.events[0] ?? {}, { application: { interval: 100, hangsUpAfter } });
+    expect(queue.brokenOff().wait(11_000).findings).toEqual([finding]);
+  },
+);
+
 it('blames a worker that drops its job at SIGTERM, however late it exits', () => {
   const drop = (queue: Queue) => queue.job('c1', 'a', {}, { left: true });
   const queue = new Queue('at-least-once').during('c1', drop, 'terminate-contender');

@@ -233,7 +233,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
     return [{ ...plainFinding, counts: false, why, caveat: 'limit' }];
   }
   if (mayHaveFailed) {
-    const why = 'no fault had hit its worker, so the job may have failed by its own timeout';
+    const why = 'its worker lived on, so the job may have failed by its own timeout';
     return [{ ...plainFinding, counts: false, why, caveat }];
   }
   return [

@@ -49,7 +49,7 @@ const lockPerKey = ({ isQueue }: LockTraits): WorkloadTraits => ({
 const traitsFromExperiments = (
   traits: LockTraits,
   service: ServiceTraits,
-  { interval, backOff, isLeaseSeen, jobs }: ApplicationTraits,
+  { interval, backOff, isLeaseSeen, hangsUpAfter, jobs }: ApplicationTraits,
   { topology, story }: ScenarioPlan,
 ): WorkloadTraits => {
   // `asked` is the situation that this run tests. It is read from this run's story, because a
@@ -71,6 +71,7 @@ const traitsFromExperiments = (
       interval,
       ...(backOff && { backOff }),
       ...(isLeaseSeen && { isLeaseSeen: true }),
+      ...(hangsUpAfter && { hangsUpAfter }),
       ...(service.log?.leader && { leads: true }),
       ...(!keepsHolders && { unkept: true }),
     },

@@ -14,6 +14,7 @@ import { expiryOf, renewalsOf } from '../../../history/entries.ts';
 import {
   type LeaseTiming,
   longWorkOf,
+  patienceOf,
   takeoverLimitOf,
   WORK_LIMIT,
 } from '../../../model/application.ts';
@@ -134,8 +135,9 @@ export class ApplicationExperiments {
     const kill = { victimAt: victim.at, heirAt: heir?.at };
     const afterKill = await this.#withSeenLock({ ...beforeKill, kill });
     if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
-    // The long work needs a lock that can be taken again, and a call that can be left unanswered.
-    if (!heir || !service.callsWork) return measured(afterKill);
+    // The long work needs a call that can be left unanswered, and a lock that can be taken again.
+    if (!service.callsWork) return measured(afterKill);
+    if (!heir) return measured(await this.#withHangUp(afterKill));
 
     const timing = await this.#restartAsRival(victim, afterKill);
     return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
@@ -327,6 +329,24 @@ export class ApplicationExperiments {
       );
     }
     return { ...application, lease: ownTtl ?? undefined };
+  }
+
+  /**
+   * Without a takeover there is no lease to outlast, but other jobs may go on. One of them is kept
+   * inside to see whether it has a timeout, which the scenarios would otherwise take for a loss.
+   */
+  async #withHangUp(before: ExperimentResults): Promise<ExperimentResults> {
+    const timing = { lease: undefined, interval: intervalOf(before) };
+    const holder = await this.#keepNextHolder(patienceOf(timing));
+    if (!holder) return before;
+    const exit = await this.#options.bed.next(
+      'a long job to time out, if it has a timeout',
+      (event) => event.type === 'exit' && event.op === holder.op,
+      // A scenario keeps a holder through its fault, and then while it waits for a rival.
+      2 * longWorkOf(timing),
+    );
+    if (!exit) return before;
+    return { ...before, longWork: { hangsUpAfter: Math.ceil(nanosToMillis(exit.at - holder.at)) } };
   }
 
   /**
