@@ -68,6 +68,8 @@ const QUEUES: Readonly<Record<string, readonly string[]>> = {
   'key-per-try': ['delivery:changing-key'],
   'one-key': ['delivery:shared-key'],
   'early-ack': ['delivery:overdue'],
+  sweeper: [],
+  'endless-sweep-lock': ['delivery:overdue'],
 };
 
 export interface Answer {

@@ -116,6 +116,15 @@ describe('the printed answer', () => {
   const printed = (reported: Reported, verbose = false) =>
     renderConclusion(reported, { verbose }, { ...reported.display, width: 80 });
 
+  it('does not call slow queries untested without naming the trials that were made', () => {
+    const textOf = (reported: Reported) => printed(reported).replaceAll(/\s+/g, ' ');
+    const skipped = { requests: 0, trials: 0, tried: 0, skipped: 'no links' };
+    expect(textOf(made(CORRECT))).toContain(
+      'slow or lost in other ways than the 60 that were tried',
+    );
+    expect(textOf(made(CORRECT, { sweep: skipped }))).not.toContain('in other ways');
+  });
+
   it('fits on a screen of 24 lines, and names scenarios only on demand', () => {
     const reported = made([...CORRECT, { ...passed('baseline'), witness: 'work' }], {
       sweep: { ...sweep, leftOut: 2 },
