@@ -58,9 +58,6 @@ export const dataLossIn = (
     return mayLoseData && injectAt <= to && healedAt + BUSY_DELAY >= from;
   });
 
-/** A job's timeout starts before its call, and on a busy machine long before it. */
-const LEAST_SHARE_OF_TIMEOUT = 0.5;
-
 /**
  * Whether the job's own timeout may have ended the attempt, because the test or a busy machine has
  * drawn the work out. Its instance must have lived on. Beyond that, either no fault had hindered
@@ -79,7 +76,8 @@ export const mayHaveTimedOut = (
   const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
   const isShuttingDown = faults.shutdownOf(instance, ended.at) !== undefined;
   const timeout = millisToNanos(begin.application?.hangsUpAfter ?? Number.POSITIVE_INFINITY);
-  const wasNearTimeout = ended.at - began.at >= LEAST_SHARE_OF_TIMEOUT * timeout;
+  // A job's timeout starts before its call, and on a busy machine well before it.
+  const wasNearTimeout = ended.at - began.at >= Math.max(timeout / 2, timeout - BUSY_DELAY);
   return !hasDied && !isShuttingDown && (recentFaults.length === 0 || wasNearTimeout);
 };
 

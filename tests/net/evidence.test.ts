@@ -55,6 +55,17 @@ it('shows the fault and the last commands of each instance for a stall without a
   );
 });
 
+it('shows the crash during maintenance that came before a job was lost', async () => {
+  const { finding, lines } = await findingIn('mended/crash-during-maintenance', 'delivery');
+  expect(lines.join('\n')).toMatch(/c3 → redis-1 SETNX .*test kill c3.*test kill c2/s);
+  expect(finding?.breach?.advice).toContain('c3 was killed right after its SETNX');
+});
+
+it('advises a leader whose renewal overwrites a key to check its token', async () => {
+  const { finding } = await findingIn('mended/leader-works-while-renewal-waits', 'release');
+  expect(finding?.breach?.advice).toContain('still holds your own token');
+});
+
 it('quotes the last error that a stalled program has printed', async () => {
   const { lines } = await findingIn('mended/redlock-gives-up-at-dead-server', 'liveness');
   expect(lines.join('\n')).toMatch(/c1 prints: ConnectionError/);

@@ -208,7 +208,10 @@ const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undef
   return isHarmless || storesResult(change, entry, run) ? undefined : victim;
 };
 
-/** A leader's renewal looks like the start of a new turn once it has set a lost key again. */
+/**
+ * Whether the query is one with which leaders renew their key. If it overwrites another leader's
+ * key, the history shows it as an acquire, but the advice must be about the renewal.
+ */
 const isLeadersRenewal = (
   { exchange }: Change,
   { begin: { foundLock }, entries }: RunState,

@@ -260,14 +260,15 @@ export const measuredInWords = (
   ),
 ];
 
+const hangUpInWords = ({ hangsUpAfter }: ApplicationTraits): string =>
+  hangsUpAfter === undefined ? '' : ` Its client gives up a call after ${duration(hangsUpAfter)}.`;
+
 const longWorkInWords = (
-  { ownTtl, renews, application: { hangsUpAfter } }: Measured,
+  { ownTtl, renews, application }: Measured,
   { callsWork }: ServiceTraits,
   { keeps, loses }: ClaimWords,
 ): string => {
-  if (hangsUpAfter !== undefined) {
-    return ` Its client gives up a call after ${duration(hangsUpAfter)}.`;
-  }
+  if (application.hangsUpAfter !== undefined) return hangUpInWords(application);
   if (renews) return ` ${keeps}.`;
   // Without the work address, no holder could be kept inside.
   if (!callsWork) return '';
@@ -286,7 +287,7 @@ const takeoverInWords = (
   if (takeover === null) {
     const sequel = ownTtl ? `${words.loses} after ${duration(ownTtl)}.` : words.longerTakeover;
     return [
-      `No instance took over within ${duration(takeoverLimitOf(askedTtl))} after the working one was killed. ${sequel}`,
+      `No instance took over within ${duration(takeoverLimitOf(askedTtl))} after the working one was killed. ${sequel}${hangUpInWords(measured.application)}`,
     ];
   }
   const longWork = longWorkInWords(measured, service, words);

@@ -5,7 +5,7 @@
  * 1. Watch how often and how long the instances work.
  * 2. Kill a holder, and time how long it takes until the heir enters.
  * 3. Keep a holder inside for longer than that. If the rival stays out during this long work, the
- *    lease is renewed.
+ *    lease is renewed. If the holder gives up its call instead, its work has a timeout.
  *
  * If the test can read the servers, the same experiments also show which key is the lock.
  */
@@ -137,7 +137,7 @@ export class ApplicationExperiments {
     if (!heir && this.#mayBlockLongWork(victim)) return { kind: 'blocked-takeover', service, kill };
     // The long work needs a call that can be left unanswered, and a lock that can be taken again.
     if (!service.callsWork) return measured(afterKill);
-    if (!heir) return measured(await this.#withHangUp(afterKill));
+    if (!heir) return measured(await this.#withHangUp(afterKill, victim));
 
     const timing = await this.#restartAsRival(victim, afterKill);
     return measured(await this.#watchLongWork(afterKill, await this.#keepNextHolder(), timing));
@@ -201,15 +201,21 @@ export class ApplicationExperiments {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
+  #hasWorkedSince(victim: Enter): boolean {
+    return this.#options.bed.events.some(
+      (event) => isEnter(event) && event.at > victim.at + BUSY_DELAY,
+    );
+  }
+
   /**
    * Whether the instances go on with other work, while the dead victim still has a lock on the
    * servers.
    */
   #mayBlockLongWork(victim: Enter): boolean {
-    const { events, history } = this.#options.bed;
+    const { history } = this.#options.bed;
     return (
       this.#options.service.callsWork === true &&
-      events.some((event) => isEnter(event) && event.at > victim.at + BUSY_DELAY) &&
+      this.#hasWorkedSince(victim) &&
       hasLeftLock(instanceOf(victim), history.watch.run)
     );
   }
@@ -335,16 +341,20 @@ export class ApplicationExperiments {
    * Without a takeover there is no lease to outlast, but other jobs may go on. One of them is kept
    * inside to see whether it has a timeout, which the scenarios would otherwise take for a loss.
    */
-  async #withHangUp(before: ExperimentResults): Promise<ExperimentResults> {
+  async #withHangUp(before: ExperimentResults, victim: Enter): Promise<ExperimentResults> {
+    const { bed, witness } = this.#options;
+    if (!this.#hasWorkedSince(victim)) return before;
     const timing = { lease: undefined, interval: intervalOf(before) };
     const holder = await this.#keepNextHolder(patienceOf(timing));
     if (!holder) return before;
-    const exit = await this.#options.bed.next(
+    // A scenario may keep a holder for two such times: during its fault, and after it.
+    const limit = 2 * patienceOf(timing);
+    const exit = await bed.next(
       'a long job to time out, if it has a timeout',
       (event) => event.type === 'exit' && event.op === holder.op,
-      // A scenario keeps a holder through its fault, and then while it waits for a rival.
-      2 * longWorkOf(timing),
+      limit,
     );
+    witness.finish(holder);
     if (!exit) return before;
     return { ...before, longWork: { hangsUpAfter: Math.ceil(nanosToMillis(exit.at - holder.at)) } };
   }

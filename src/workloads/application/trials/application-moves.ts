@@ -1,6 +1,6 @@
 /**
  * The moves of a trial for an application that calls the work address. They are called in this
- * order: `prepare`, `play`, `trapped`, `duringFault`, `afterFault` and `aftermath`.
+ * order: `prepare`, `play`, `trapped`, `duringFault`, `afterFault`, and `aftermath` or `probe`.
  *
  * The test cannot tell an instance to take the lock, and can only detain a holder. So each trial
  * begins by detaining the next holder. The victim is that holder, or an instance that waits for it.
@@ -272,13 +272,18 @@ export class ApplicationMoves implements Moves {
   }
 
   /** Plays `takeover`, the only probe of an application: the next holder dies in its work. */
-  async probe(trial: Trial, kill: Kill): Promise<undefined> {
-    let hold = await this.#instances.keepNext();
-    // A queue may rightly give up on a job that two dying workers have interrupted.
-    while (this.#isRetrying(processOf(hold))) hold = await this.#instances.keepNext();
-    const restart = await kill(processOf(hold));
-    await restart();
-    await this.aftermath(trial);
+  async probe(trial: Trial, kill: Kill): Promise<string | undefined> {
+    for (let holds = 0; holds < MOST_HOLDS_UNTIL_TURN; holds += 1) {
+      const holder = processOf(await this.#instances.keepNext());
+      // A queue may rightly give up on a job that two dying workers have interrupted.
+      if (this.#isRetrying(holder)) continue;
+      const restart = await kill(holder);
+      await restart();
+      await this.aftermath(trial);
+      return undefined;
+    }
+    await this.#stage.detainer.releaseAll();
+    return 'the workers only retried interrupted jobs';
   }
 
   /** Whether the instance is working on a job that was interrupted before. */

@@ -67,8 +67,11 @@ export interface Moves {
   afterFault(trial: Trial): Promise<void>;
   /** Checks that the lock still works. */
   aftermath(trial: Trial): Promise<void>;
-  /** Replaces the probes of probes.ts, for contenders that take no orders. */
-  probe?(trial: Trial, kill: Kill): Promise<undefined>;
+  /**
+   * Replaces the probes of probes.ts, for contenders that take no orders.
+   * @returns the reason if nothing could be tested
+   */
+  probe?(trial: Trial, kill: Kill): Promise<string | undefined>;
   /**
    * Whether the victim of an earlier trial seems to have stopped working. Further trials would then
    * test less and less, so the run goes on to its roll call, which finds out.
