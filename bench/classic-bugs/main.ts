@@ -4,6 +4,8 @@
  *
  * Each answer is added to `results.jsonl`, so a command that was interrupted goes on where it
  * stopped. A cell that differs stays so until `--again` runs it once more.
+ *
+ * Run the column `stack` without `--parallel`: two of its tests need more networks than Docker has.
  */
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';

@@ -26,7 +26,10 @@ const engineMessageOf = (cause: unknown): string => {
 
 /** Hints for common limits of the engine. */
 const ADVICE: readonly (readonly [words: RegExp, hint: string])[] = [
-  [/address pool/, 'Remove unused networks with `docker network prune`.'],
+  [
+    /address pool/,
+    'Remove unused networks with `docker network prune`. If other tests share this engine, lower --jobs.',
+  ],
   [
     /no space left on device/,
     'The disk of the engine is full: `docker system df` shows what uses it.',
