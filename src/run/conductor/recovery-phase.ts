@@ -9,7 +9,6 @@
  */
 
 import { takeoverTimeOf } from '../../history/roll-call.ts';
-
 import { MUTEX } from '../../model/contract.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';

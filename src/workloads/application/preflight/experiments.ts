@@ -201,7 +201,7 @@ export class ApplicationExperiments {
     return this.#options.bed.events.some(({ type }) => type === 'rerun');
   }
 
-  #hasWorkedSince(victim: Enter): boolean {
+  #hasWorkGoneOnAfter(victim: Enter): boolean {
     return this.#options.bed.events.some(
       (event) => isEnter(event) && event.at > victim.at + BUSY_DELAY,
     );
@@ -215,7 +215,7 @@ export class ApplicationExperiments {
     const { history } = this.#options.bed;
     return (
       this.#options.service.callsWork === true &&
-      this.#hasWorkedSince(victim) &&
+      this.#hasWorkGoneOnAfter(victim) &&
       hasLeftLock(instanceOf(victim), history.watch.run)
     );
   }
@@ -343,11 +343,11 @@ export class ApplicationExperiments {
    */
   async #withHangUp(before: ExperimentResults, victim: Enter): Promise<ExperimentResults> {
     const { bed, witness } = this.#options;
-    if (!this.#hasWorkedSince(victim)) return before;
+    if (!this.#hasWorkGoneOnAfter(victim)) return before;
     const timing = { lease: undefined, interval: intervalOf(before) };
     const holder = await this.#keepNextHolder(patienceOf(timing));
     if (!holder) return before;
-    // A scenario may keep a holder for two such times: during its fault, and after it.
+    // Scenarios keep a holder for about this patience, and longer if their fault is slow to act.
     const limit = 2 * patienceOf(timing);
     const exit = await bed.next(
       'a long job to time out, if it has a timeout',

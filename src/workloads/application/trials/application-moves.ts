@@ -33,6 +33,8 @@ import { type ApplicationTrialStage, Instances } from './instances.ts';
 const MOST_HOLDS_UNTIL_TURN = 8;
 /** An instance that takes turns with the others is suspect after missing this many of its turns. */
 const MOST_MISSED_TURNS = 5;
+/** A probe gives up its wait for a fresh job after this many retries of interrupted ones. */
+const MOST_SKIPPED_RETRIES = 8;
 
 /**
  * Whether the victim is an instance that waits for the lock, rather than its holder. In the phase
@@ -273,7 +275,7 @@ export class ApplicationMoves implements Moves {
 
   /** Plays `takeover`, the only probe of an application: the next holder dies in its work. */
   async probe(trial: Trial, kill: Kill): Promise<string | undefined> {
-    for (let holds = 0; holds < MOST_HOLDS_UNTIL_TURN; holds += 1) {
+    for (let holds = 0; holds < MOST_SKIPPED_RETRIES; holds += 1) {
       const holder = processOf(await this.#instances.keepNext());
       // A queue may rightly give up on a job that two dying workers have interrupted.
       if (this.#isRetrying(holder)) continue;

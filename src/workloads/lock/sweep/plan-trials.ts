@@ -166,7 +166,7 @@ const probes = (lock: LearnedLock, profile: HuntProfile): PlannedTrial[] => {
 
 /**
  * Kills a worker that has just taken a maintenance lock, and then a worker that is in a job. If the
- * first one's lock stays, nobody may ever hand out that job again. The trial runs alone, since the
+ * first one's lock stays, that job may never be handed out again. The trial runs alone, since the
  * job's deadline counts only from the run's last fault.
  */
 const deathsInMaintenance = (
