@@ -22,7 +22,7 @@ import {
   type StoredLock,
 } from './stored-lock.ts';
 import { NEVER } from './time-span.ts';
-import type { Change, Traffic } from './traffic.ts';
+import { type Change, shapesOf, type Traffic } from './traffic.ts';
 import { isKeyOf, type Turn } from './turns.ts';
 
 export interface Entry {
@@ -65,6 +65,12 @@ const latestChangeOf = ({ created, updates }: Entry): Change => updates.at(-1) ?
 
 export const renewalsOf = ({ updates, owner }: Entry): Change[] =>
   updates.filter(({ by }) => by === owner);
+
+/** The shapes of the queries that renewed these entries, except shapes that also take the lock. */
+export const renewalShapesOf = (
+  entries: readonly Entry[],
+  acquires: readonly string[] | undefined,
+): ReadonlySet<string> => shapesOf(entries.flatMap(renewalsOf), acquires);
 
 /**
  * The change by which the owner removed the entry. Undefined if it ended in another way, or not at

@@ -15,7 +15,7 @@ import type { FoundLock } from '../../model/found-lock.ts';
 import { lockNameOf } from '../../model/postgres-lock.ts';
 import type { Nanos } from '../../model/time.ts';
 import { BACKOFF, OUTPUT_DELAY, RECORDING_LAG, ROUND_TRIP } from '../../model/tolerances.ts';
-import { type Entry, releaseOf, renewalsOf } from '../entries.ts';
+import { type Entry, releaseOf, renewalShapesOf } from '../entries.ts';
 import { countBefore, SpanIndex } from '../span-index.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, shapesOf } from '../traffic.ts';
@@ -69,7 +69,7 @@ class TurnInference {
     // Queries with these shapes begin no attempt. So a shape that also takes the lock
     // (`lock.acquires`) is left out of both sets.
     this.#releaseShapes = shapesOf(evidence.entries.all.map(releaseOf), lock.acquires);
-    this.#renewalShapes = shapesOf(evidence.entries.all.flatMap(renewalsOf), lock.acquires);
+    this.#renewalShapes = renewalShapesOf(evidence.entries.all, lock.acquires);
   }
 
   add(activity: KeyActivity): void {

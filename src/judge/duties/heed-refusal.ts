@@ -5,7 +5,7 @@
  */
 
 import type { Entry } from '../../history/entries.ts';
-import { renewalsOf, storesOf } from '../../history/entries.ts';
+import { renewalShapesOf, storesOf } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import { type Exchange, shapesOf } from '../../history/traffic.ts';
@@ -121,7 +121,7 @@ type IsRenewal = (exchange: Exchange) => boolean;
 const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
   // The shapes that acquire the lock are excluded. Such a script may also set an expiry, and
   // another thread of an application may be sending it.
-  const renewalShapes = shapesOf(entries.all.flatMap(renewalsOf), begin.foundLock?.acquires);
+  const renewalShapes = renewalShapesOf(entries.all, begin.foundLock?.acquires);
   if (renewalShapes.size > 0) return ({ shape }) => renewalShapes.has(shape);
   const otherShapes = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) =>

@@ -7,12 +7,12 @@
  * as the takeover of an expired record.
  */
 
-import { type Entry, expiryOf, lastWrite, renewalsOf } from '../../history/entries.ts';
+import { type Entry, expiryOf, lastWrite, renewalShapesOf } from '../../history/entries.ts';
 import { isRedis } from '../../history/quorum.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { certainlyAhead } from '../../history/stored-lock.ts';
 import { NEVER } from '../../history/time-span.ts';
-import { type Change, type Exchange, shapesOf } from '../../history/traffic.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
 import type { HeldTurn, Turn } from '../../history/turns.ts';
 import { wasHeld } from '../../history/turns.ts';
 import { hasOneHolder } from '../../model/contract.ts';
@@ -218,7 +218,7 @@ const isLeadersRenewal = (
 ): boolean =>
   foundLock?.tenure === 'term' &&
   exchange !== undefined &&
-  shapesOf(entries.all.flatMap(renewalsOf), foundLock.acquires).has(exchange.shape);
+  renewalShapesOf(entries.all, foundLock.acquires).has(exchange.shape);
 
 /** The advice for a lock whose acquire has written over a lock that was held. */
 const adviceOnAcquire = ({ key }: Entry, { begin }: RunState): string => {
