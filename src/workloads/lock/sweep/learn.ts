@@ -347,7 +347,7 @@ const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined)
       event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')),
   );
 
-/** Workers take such a lock on a timer, and often at their start, so the whole run is searched. */
+/** Maintenance runs on a timer, and often at a worker's start, so the whole run is searched. */
 const maintenanceLocksIn = (events: readonly HistoryEvent[]): string[] => {
   const acquires = events.filter((event) => event.type === 'request').filter(takesMaintenanceLock);
   return [...new Set(acquires.map(({ shape }) => shape))];
