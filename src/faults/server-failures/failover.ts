@@ -1,0 +1,55 @@
+/** The form of a kind of failover, and the kinds that any Redis with a replica can go through. */
+
+import type { FailoverId } from '../../model/failovers.ts';
+import type { Servers, Step } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import {
+  delayed,
+  demotion,
+  FREEZE_PRIMARY,
+  HAND_OVER,
+  heal,
+  inject,
+  KILL_PRIMARY,
+  promotion,
+} from './steps.ts';
+
+/**
+ * The steps need no holder, and cut no replication. They end when the new primary is ready, and an
+ * old primary that still runs has become a replica. A failed primary stays dead or frozen.
+ */
+export interface Failover {
+  readonly steps: readonly Step[];
+  readonly servers?: Servers;
+}
+
+export interface NotPlayed {
+  /** A clause for the user. */
+  readonly whyNot: string;
+}
+
+/** What each kind of failover is on one topology. */
+export type Failovers = Readonly<Record<FailoverId, Failover | NotPlayed>>;
+
+/** Clients get this long to settle on the new primary before that fails too. */
+const CALM_BETWEEN_FAILOVERS: Millis = 5_000;
+
+export const COMMON_FAILOVERS = {
+  killed: { steps: [inject('kill', KILL_PRIMARY), promotion()] },
+  frozen: { steps: [inject('freeze', FREEZE_PRIMARY), promotion()] },
+  planned: { steps: [inject('handover', HAND_OVER), promotion(), demotion()] },
+  twice: {
+    steps: [
+      inject('kill', KILL_PRIMARY),
+      promotion(),
+      heal('return', 'kill'),
+      demotion(),
+      delayed(CALM_BETWEEN_FAILOVERS, inject('second-kill', KILL_PRIMARY)),
+      promotion('second-promotion'),
+    ],
+  },
+} as const satisfies Partial<Failovers>;
+
+export const NO_SENTINELS: NotPlayed = {
+  whyNot: 'these servers have no sentinels; --on sentinel tries it',
+};

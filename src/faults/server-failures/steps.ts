@@ -1,0 +1,30 @@
+/** The steps from which the failures of servers are built. Each begins when the one before ends. */
+
+import type { FaultSpec, Step } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+
+/** On a busy machine, a sentinel may do nothing for 30 s (TILT), and an election may be repeated. */
+const STEP_LIMIT: Millis = 90_000;
+
+const AT_ONCE = { when: { on: 'previous' }, limit: STEP_LIMIT } as const;
+
+export const KILL_PRIMARY = { kind: 'kill', nodes: 'primary' } as const satisfies FaultSpec;
+export const FREEZE_PRIMARY = { kind: 'pause', nodes: 'primary' } as const satisfies FaultSpec;
+export const HAND_OVER = { kind: 'planned-failover' } as const satisfies FaultSpec;
+
+export const inject = (name: string, fault: FaultSpec): Step => ({
+  name,
+  ...AT_ONCE,
+  inject: fault,
+});
+
+export const heal = (name: string, ...steps: string[]): Step => ({ name, ...AT_ONCE, heal: steps });
+
+export const promotion = (name = 'promotion'): Step => ({ name, ...AT_ONCE, await: 'promotion' });
+
+export const demotion = (name = 'demotion'): Step => ({ name, ...AT_ONCE, await: 'demotion' });
+
+export const delayed = (delay: Millis, step: Step): Step => ({
+  ...step,
+  when: { on: 'previous', plus: delay },
+});
