@@ -243,6 +243,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     step: text,
     what: oneOf(...MILESTONES),
     round: optional(oneOf(...ROUNDS)),
+    replaces: optional(text),
     node: optional(text),
     detail: text,
   }),

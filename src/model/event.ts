@@ -535,6 +535,8 @@ export interface Milestone {
   readonly step: string;
   readonly what: (typeof MILESTONES)[number];
   readonly node?: string;
+  /** For `promoted`: the former primary. Older versions did not record it. */
+  readonly replaces?: string;
   readonly round?: RoundKind;
   readonly detail: string;
 }

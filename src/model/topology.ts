@@ -91,6 +91,8 @@ export interface LockServers {
   readonly known?: Readonly<Record<string, KnownServer>>;
   /** The sentinels, each through the contender's link. Empty without Sentinel. */
   readonly sentinels: readonly Address[];
+  /** The same links without the proxy, for the test's own questions. */
+  readonly unproxiedSentinels?: readonly Address[];
   /** The ports by which sentinels know each other, in the same order. */
   readonly sentinelPorts?: readonly number[];
   /** The name Sentinel knows the primary's group by. */

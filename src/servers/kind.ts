@@ -95,6 +95,8 @@ export interface ConnectedKind {
    * queries have arrived.
    */
   probe(name: string, endpoint: Endpoint, server: Server): Probe;
+  /** Writes a short-lived key over a new connection, and resolves with whether that worked. */
+  takesWrite?(name: string, endpoint: Endpoint): Promise<boolean>;
   /** Absent if custom locks are not supported. */
   readonly clients?: ClientSupport;
 }

@@ -77,6 +77,9 @@ export const openProxy = async (
       ...(admin && { admin: { ...admin, ...(password && { password }) } }),
     };
   });
+  if (options.keys.watchesFailover) {
+    servers.push(...cluster.withRole('sentinel').map(({ name, role }) => ({ name, role })));
+  }
   // If the thread has crashed, that is the real cause of the failure.
   const onFailure = (error: InfrastructureError): void =>
     options.onFailure(

@@ -6,7 +6,7 @@
 import { consulProxy } from './kinds/consul/proxy.ts';
 import { etcdProxy } from './kinds/etcd/proxy.ts';
 import { openPostgresProxy } from './kinds/postgresql/proxy/postgres-proxy.ts';
-import { openRedisProxy } from './kinds/redis/proxy/redis-proxy.ts';
+import { openRedisProxy, openSentinelProxy } from './kinds/redis/proxy/redis-proxy.ts';
 import { zookeeperProxy } from './kinds/zookeeper/proxy.ts';
 import type { KindProxies } from './links/proxy/proxy-host.ts';
 import { openRecognisedProxy } from './recognised-proxy.ts';
@@ -18,6 +18,7 @@ export const KIND_PROXIES: KindProxies = {
   independent: openRedisProxy,
   primary: openRedisProxy,
   replica: openRedisProxy,
+  sentinel: openSentinelProxy,
   shard: openRedisProxy,
   'shard-replica': openRedisProxy,
 

@@ -338,11 +338,14 @@ class StartedCluster implements Cluster {
     return this.addresses.get('ledger') as Address;
   }
 
+  /** A contender without links of its own uses the shared ones, whose source is `contenders`. */
+  #linksOf(contender: string): readonly Link[] {
+    const ownLinks = this.links.filter(({ from }) => from === contender);
+    return ownLinks.length > 0 ? ownLinks : this.links.filter(({ from }) => from === 'contenders');
+  }
+
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {
-    const ownLinks = this.links.filter((link) => link.from === contender);
-    // A contender without links of its own uses the shared ones, whose source is `contenders`.
-    const usedLinks =
-      ownLinks.length > 0 ? ownLinks : this.links.filter((link) => link.from === 'contenders');
+    const usedLinks = this.#linksOf(contender);
     const { dataNode } = this.#plan;
     const lockNodeNames = new Set(this.lockNodes.map(({ name }) => name));
     return Object.assign(
@@ -386,6 +389,12 @@ class StartedCluster implements Cluster {
     const probe = kindOf(role).probe(`the link ${link.name}`, link.address, server);
     this.#probes.push(probe);
     return probe;
+  }
+
+  async takesWrite(node: string, contender: string): Promise<boolean> {
+    const link = this.#linksOf(contender).find(({ to }) => to === node);
+    if (!link) return false;
+    return kindOf(this.node(node).role).takesWrite?.(node, link.address) ?? false;
   }
 
   async observe(key: string): Promise<Readonly<Record<string, ObservedKey>>> {

@@ -65,6 +65,17 @@ export class NemesisLog {
     this.#write({ type: 'milestone', step, what, ...(node !== undefined && { node }), detail });
   }
 
+  promotion(step: string, detail: string, node: string, replaces: string | undefined): void {
+    this.#write({
+      type: 'milestone',
+      step,
+      what: 'promoted',
+      node,
+      ...(replaces !== undefined && { replaces }),
+      detail,
+    });
+  }
+
   /** Marks the start of one round of an experiment on the lock, such as a timed takeover. */
   round(step: string, round: RoundKind): void {
     this.#write({

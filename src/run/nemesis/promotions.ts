@@ -62,7 +62,7 @@ export class Promotions {
     }
     this.#formerPrimary = this.#primary;
     this.#primary = node;
-    log.milestone(step, 'promoted', this.#succession?.proof(node) ?? '', node);
+    log.promotion(step, this.#succession?.proof(node) ?? '', node, this.#formerPrimary);
     return true;
   }
 

@@ -10,6 +10,7 @@ import type { ClientSupport, ServerKind } from '../../kind.ts';
 import { connectAuthenticated } from '../redis/clients/authenticated-connection.ts';
 import { addressTranslator } from '../redis/clients/translate.ts';
 import { redis } from '../redis/kind.ts';
+import { takesWrite } from '../redis/takes-write.ts';
 import { ClusterServer } from './server.ts';
 import { startRedisCluster } from './start.ts';
 
@@ -54,6 +55,7 @@ export const redisCluster: ServerKind = {
   image: redis.image,
   connect: (name, endpoint) => new ClusterServer(name, endpoint),
   probe: redis.probe,
+  takesWrite,
   clients: clusterClients,
   start: startRedisCluster,
 };

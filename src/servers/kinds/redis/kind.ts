@@ -7,6 +7,7 @@ import { checkVersion } from '../../least-version.ts';
 import { redisClients } from './clients/clients.ts';
 import { RedisProbe, RedisServer } from './server.ts';
 import { startRedis } from './start.ts';
+import { takesWrite } from './takes-write.ts';
 
 export const redis: ServerKind = {
   name: 'redis',
@@ -24,6 +25,7 @@ export const redis: ServerKind = {
   },
   connect: (name, endpoint, isExternal) => new RedisServer(name, endpoint, isExternal),
   probe: (name, endpoint, server) => new RedisProbe(name, endpoint, server as RedisServer),
+  takesWrite,
   clients: redisClients,
   async check(roles, program) {
     const [role] = roles.filter((candidate) => redis.roles.includes(candidate));

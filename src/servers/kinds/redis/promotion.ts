@@ -31,6 +31,20 @@ export const majorityOf = (answers: readonly (string | undefined)[]): string | u
       answers.filter((answer) => answer === candidate).length > answers.length / 2,
   );
 
+/** Resolves as soon as a majority agrees, so that a frozen server does not delay the answer. */
+export const firstMajorityOf = (
+  questions: readonly Promise<string | undefined>[],
+): Promise<string | undefined> =>
+  new Promise((resolve) => {
+    const answers = questions.map((): string | undefined => undefined);
+    const counted = questions.map(async (question, index) => {
+      answers[index] = await question;
+      const agreed = majorityOf(answers);
+      if (agreed !== undefined) resolve(agreed);
+    });
+    void Promise.allSettled(counted).then(() => resolve(undefined));
+  });
+
 export const promotionBy = ({ sentinels, servers }: PromotionOptions): Succession => {
   const roleOf = async (name: string | undefined): Promise<string | undefined> => {
     const server = name === undefined ? undefined : servers.get(name);
@@ -39,11 +53,7 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
   };
   return {
     async primary() {
-      const name = majorityOf(
-        await Promise.all(
-          sentinels.map(({ sentinel }) => sentinel.primary().catch(() => undefined)),
-        ),
-      );
+      const name = await firstMajorityOf(sentinels.map(({ sentinel }) => sentinel.primary()));
       return (await roleOf(name)) === 'master' ? name : undefined;
     },
     proof: (primary) => `a majority of sentinels say ${primary}, and its ROLE is master`,

@@ -26,6 +26,11 @@ export interface LockKeySpec {
   readonly isPreflight?: boolean;
   /** True in a test of the application's data, where every query to every server is recorded. */
   readonly recordsAll?: boolean;
+  /**
+   * True in a test of the recovery from a failover. The sentinels are proxied too, an error's text
+   * is its code, and repeated traffic is thinned out by `failover-sample.ts`.
+   */
+  readonly watchesFailover?: boolean;
   /** True if the lock shares its key with the user's data, so that no value may be recorded. */
   readonly hidesValues?: boolean | undefined;
   /**
@@ -34,6 +39,9 @@ export interface LockKeySpec {
    */
   readonly name?: string;
 }
+
+/** The test's own writes use these keys, so no pattern matches them. */
+export const WRITE_TEST_PREFIX = 'redlock-chaos:write-test:';
 
 const EVERY_KEY = '*';
 /**
@@ -63,6 +71,7 @@ export class LockKeys {
   readonly patterns: readonly string[];
   readonly isPreflight: boolean;
   readonly recordsAll: boolean;
+  readonly watchesFailover: boolean;
   /** The patterns other than `*`, split at their stars. */
   readonly #narrowPatterns: readonly (readonly string[])[];
   /** For each exact key, the text that another key or channel must contain to be named after it. */
@@ -81,12 +90,14 @@ export class LockKeys {
     acquires,
     isPreflight = false,
     recordsAll = false,
+    watchesFailover = false,
     hidesValues = isPreflight,
     name,
   }: LockKeySpec) {
     this.#hidesValues = hidesValues;
     this.isPreflight = isPreflight;
     this.recordsAll = recordsAll;
+    this.watchesFailover = watchesFailover;
     this.#acquireShapes = acquires;
     this.exact = exact.filter((key) => key !== '');
     this.patterns = patterns;
@@ -98,6 +109,7 @@ export class LockKeys {
 
   /** Whether it may be a key of the lock. */
   has(key: string): boolean {
+    if (key.startsWith(WRITE_TEST_PREFIX)) return false;
     return (
       this.patterns.includes(EVERY_KEY) || this.exact.includes(key) || this.#matchesNarrowly(key)
     );

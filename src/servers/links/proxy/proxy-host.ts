@@ -64,6 +64,7 @@ class ProxyHost implements ProxyCalls {
     const log = new ProxyLog({
       file: plan.history,
       clock,
+      keys: plan.keys,
       mostBytes: plan.mostBytes,
       onWrite: () => this.#post({ type: 'wrote' }),
       onFailure: (error) => this.#post({ type: 'failed', error: messageOf(error) }),

@@ -14,6 +14,8 @@ import type { Gap } from '../../../model/event.ts';
 import type { QueryTraits } from '../../../model/query-traits.ts';
 import { every } from '../../../model/ticks.ts';
 import { type Clock, type Millis, millisToNanos, type Nanos } from '../../../model/time.ts';
+import { FailoverSample } from './failover-sample.ts';
+import type { LockKeySpec } from './lock-keys.ts';
 import { Overload } from './overload.ts';
 
 const MAX_BYTES = MOST_PROXY_MEGABYTES * 1_024 * 1_024;
@@ -76,6 +78,7 @@ export interface ProxyLogOptions {
   /** Called at most once in each tick, if lines were written. */
   readonly onWrite: () => void;
   readonly onFailure: (error: unknown) => void;
+  readonly keys?: Pick<LockKeySpec, 'watchesFailover' | 'isPreflight'>;
   readonly mostBytes?: number | undefined;
 }
 
@@ -91,17 +94,30 @@ export class ProxyLog {
   #state: 'recording' | 'full' | 'closed' = 'recording';
   #lastActive: Nanos;
   readonly #overload: Overload;
+  readonly #sample: FailoverSample | undefined;
 
   constructor(options: ProxyLogOptions) {
     this.#options = options;
     this.#fd = openSync(options.file, 'a');
     this.#lastActive = options.clock.now();
     this.#overload = new Overload(this.#lastActive);
+    if (options.keys?.watchesFailover) {
+      this.#sample = new FailoverSample({
+        clock: options.clock,
+        isLockKnown: !options.keys.isPreflight,
+        write: (line) => this.#record(line),
+      });
+    }
     this.#timer = every(TICK, () => this.#tick());
   }
 
   /** Queues a line. At the size limit it writes `tap-full` instead, and nothing after that. */
   add(line: ConversationLine): void {
+    if (this.#sample) this.#sample.add(line);
+    else this.#record(line);
+  }
+
+  #record(line: ConversationLine): void {
     if (this.#state !== 'recording') return;
     const now = this.#readClockAndNoteStall();
     this.#overload.see(line, now);
@@ -145,6 +161,7 @@ export class ProxyLog {
   }
 
   #tick(): void {
+    this.#sample?.tick();
     if (this.#state === 'recording') this.#noticeOverload(this.#readClockAndNoteStall());
     this.flush();
     if (this.#reportedLineCount < this.#lineCount) this.#options.onWrite();

@@ -175,6 +175,8 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
         address: proxyOf(address),
         unproxied: address,
       })),
+      sentinels: servers.sentinels.map(proxyOf),
+      unproxiedSentinels: servers.sentinels,
       ...(servers.data && { data: proxyOf(servers.data) }),
       // Some servers announce addresses to their clients, as Sentinel does. These two fields say
       // where the client must connect instead.

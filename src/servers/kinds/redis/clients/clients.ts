@@ -15,7 +15,7 @@ import type { Address, Endpoint, LockServers } from '../../../../model/topology.
 import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
 import { RedisConnection } from '../connection.ts';
-import { majorityOf } from '../promotion.ts';
+import { firstMajorityOf } from '../promotion.ts';
 import { connectAuthenticated, needsAuthentication } from './authenticated-connection.ts';
 import { addressTranslator } from './translate.ts';
 
@@ -46,7 +46,7 @@ const addresses = async (
   ).map(urlOf);
   const [firstUrl] = nodes;
   if (firstUrl === undefined) throw new UsageError('there is no server for this lock');
-  const { group, sentinels, sentinelPorts = [] } = servers;
+  const { group, sentinels, unproxiedSentinels = sentinels, sentinelPorts = [] } = servers;
   const nodeVariables = { REDIS_URL: firstUrl, REDIS_URLS: nodes.join() };
   if (group === undefined || sentinels.length === 0) {
     return { nodes, url: firstUrl, sentinels: [], variables: nodeVariables };
@@ -72,7 +72,7 @@ const addresses = async (
       ).listening(),
     );
   }
-  const sentinelConnections = sentinels.map((address, index) =>
+  const sentinelConnections = unproxiedSentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
   const primaryForwarder = open(
@@ -113,13 +113,11 @@ const primaryOf = (
     PRIMARY_LIMIT,
     'a primary that most sentinels agree on',
     async () => {
-      const answers = await Promise.all(
-        sentinels.map((sentinel) =>
-          sentinel.call('SENTINEL', 'get-master-addr-by-name', group).catch(() => undefined),
-        ),
-      );
-      const primary = majorityOf(
-        answers.map((answer) => (Array.isArray(answer) ? answer.join(':') : undefined)),
+      const primary = await firstMajorityOf(
+        sentinels.map(async (sentinel) => {
+          const answer = await sentinel.call('SENTINEL', 'get-master-addr-by-name', group);
+          return Array.isArray(answer) ? answer.join(':') : undefined;
+        }),
       );
       return primary === undefined ? undefined : natMap[primary];
     },

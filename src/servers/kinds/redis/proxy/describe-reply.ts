@@ -45,6 +45,21 @@ export const errorFacts = (code: string): Pick<Reply, 'error' | 'errorKind'> => 
   return { error: true, ...(errorKind && { errorKind }) };
 };
 
+const FAILOVER_CODE =
+  /\b(?:READONLY|NOSCRIPT|MOVED|CLUSTERDOWN|UNBLOCKED|LOADING|MASTERDOWN|NOREPLICAS)\b/;
+
+/**
+ * Finds an error that a failover causes, wherever it stands in a reply. Redis may wrap it in the
+ * error of a script or of EXEC, or list it among the results of a transaction.
+ */
+export const failoverErrorIn = (value: RespValue): Reply | undefined => {
+  for (const { text = '' } of (value.items ?? [value]).filter(isError)) {
+    const [code] = FAILOVER_CODE.exec(text) ?? [];
+    if (code !== undefined) return { text: code, ...errorFacts(code) };
+  }
+  return undefined;
+};
+
 /**
  * The fields of a reply that the checks of the history read.
  * - `deferred`: the command is queued in a transaction.

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { millisToNanos } from '../../../../model/time.ts';
 import { type LockKeySpec, LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { Query, Reply } from '../../../links/proxy/protocol.ts';
+import { Sampler } from '../../../links/proxy/sampler.ts';
 import { RedisProtocol, type RedisProtocolOptions } from './redis-protocol.ts';
 import { encodeCommand } from './resp-reader.ts';
-import { Sampler } from './sampler.ts';
 import { Senders } from './senders.ts';
 
 const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;

@@ -10,6 +10,7 @@ import type { RedisError } from '../../../../model/trap.ts';
 import type { ReplyContent } from '../../../links/proxy/answers.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { ConnectionContext, Protocol, Query, Reply } from '../../../links/proxy/protocol.ts';
+import type { Sampler } from '../../../links/proxy/sampler.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
 import {
   type Command,
@@ -29,10 +30,10 @@ import {
   describeResults,
   errorCodeOf,
   errorFacts,
+  failoverErrorIn,
   replyFacts,
 } from './describe-reply.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
-import type { Sampler } from './sampler.ts';
 import type { Sender, Senders, SentCommand } from './senders.ts';
 import { Subscriptions } from './subscriptions.ts';
 
@@ -103,12 +104,14 @@ const replyTo = (
   { command, sent }: AwaitedReply,
   value: RespValue,
   content: ReplyContent | undefined,
+  { watchesFailover }: LockKeys,
 ): Reply => {
   const facts = replyFacts(value, command);
   return {
     request: sent.query.id,
     text: textOfReply(value, command),
     ...facts,
+    ...(watchesFailover && failoverErrorIn(value)),
     // The result of a queued command comes with the reply to EXEC.
     ...(!facts.deferred && content?.finish(command.shape)),
   };
@@ -293,7 +296,7 @@ export class RedisProtocol implements Protocol {
     const error = isError(value) && errorFacts(errorCodeOf(value));
     if (awaited) {
       this.#onAnswered(awaited, value);
-      toClient(bytes, awaited.sent.isRecorded ? replyTo(awaited, value, content) : undefined);
+      toClient(bytes, awaited.sent.isRecorded ? replyTo(awaited, value, content, keys) : undefined);
     } else if (next === undefined) {
       // The server has sent this without a query.
       toClient(bytes, { text: describeReply(value, 'nothing'), ...error });

@@ -4,16 +4,18 @@
  * change. They share what is learnt about each shape, such as whether it writes.
  */
 
+import { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { OpenKindProxy } from '../../../links/proxy/protocol.ts';
+import { Sampler } from '../../../links/proxy/sampler.ts';
 import type { Purpose } from './describe-command.ts';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.ts';
 import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
-import { Sampler } from './sampler.ts';
 
 export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) => {
-  // A test of the application's data records every query. Other runs sample the unrelated ones.
+  // A test of the application's data records every query, and a test of a failover chooses its
+  // sample later, when it knows the replies. Other runs sample the unrelated ones.
   // `admit` returns how many queries were left out before this one, so 0 leaves none out.
-  const sampler = keys.recordsAll ? { admit: () => 0 } : new Sampler(clock);
+  const sampler = keys.recordsAll || keys.watchesFailover ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
   // Called when a query is seen to change a key. The effects decide which errors a fault may
@@ -64,3 +66,10 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
     },
   };
 };
+
+/** A sentinel stores no keys, so none of its queries or channels concerns the lock. */
+export const openSentinelProxy: OpenKindProxy = (context) =>
+  openRedisProxy({
+    ...context,
+    keys: new LockKeys({ exact: [], watchesFailover: context.keys.watchesFailover }),
+  });
