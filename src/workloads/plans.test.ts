@@ -14,6 +14,7 @@ import type { LockDefinition } from '../model/lock.ts';
 import type { Scenario } from '../model/scenario.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { RunPlan } from '../run/planning/plan-run.ts';
+import { inline, isEmpty } from './inline.fixture.ts';
 import { customLockDefinition } from './lock/planning/custom-lock-definition.ts';
 import { planRun } from './plan-run.fixture.ts';
 
@@ -73,26 +74,6 @@ const CUSTOM_LOCKS: Readonly<Record<string, LockDefinition>> = {
     askedTtl: 7_000,
     serverNames: ['a', 'b'],
   }),
-};
-
-/** Prose is no part of a plan's behaviour. */
-const PROSE = ['why', 'leftOut'];
-
-const isEmpty = (value: unknown): boolean =>
-  value === undefined ||
-  value === false ||
-  (typeof value === 'object' && Object.values(value ?? {}).every(isEmpty));
-
-/** One line without quotes. Fields are sorted, and empty ones are left out. */
-const inline = (value: unknown): string => {
-  if (Array.isArray(value)) return `[${value.map(inline).join(', ')}]`;
-  if (typeof value !== 'object' || value === null) return String(value);
-  const fields = Object.entries(value)
-    .filter(([, field]) => !isEmpty(field))
-    .map(([name, field]) =>
-      field === true || PROSE.includes(name) ? name : `${name}=${inline(field)}`,
-    );
-  return `{${fields.toSorted().join(' ')}}`;
 };
 
 const storyLines = ({ story, needs }: RunPlan): string[] => {
