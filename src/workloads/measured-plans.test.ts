@@ -10,7 +10,7 @@ import { expectationInWords } from '../judge/verdict/expectation-in-words.ts';
 import type { Application } from '../model/application.ts';
 import type { DataFault } from '../model/data.ts';
 import type { FaultSpec, Step } from '../model/scenario.ts';
-import { hasAbility, TOPOLOGY_KINDS, type TopologyKind } from '../model/topology.ts';
+import { TOPOLOGY_KINDS, type TopologyKind } from '../model/topology.ts';
 import { APPLICATION_STORIES } from './application/stories/application-stories.ts';
 import type { DataService } from './data/data-service.ts';
 import { faultControlOf, topologyOfCases } from './data/plan/plan-data.ts';
@@ -89,7 +89,7 @@ const dataPlanOf = (fault: DataFault, service: DataService): string => {
   if (skipped) return skipped;
   const topology = topologyOfCases(cases, service);
   const scripts = [...cases, ...cases.map(faultControlOf)].map(({ trial }) =>
-    scriptOf(trial, { ...profile, hasReplication: hasAbility(topology, 'replication') }),
+    scriptOf(trial, { ...profile, topology }),
   );
   const steps = scripts[0]?.map((step) => ('fault' in step ? faultInWords(step.fault) : step.do));
   const servers = topology === service.on ? '' : ', on one server';

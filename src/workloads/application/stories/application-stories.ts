@@ -5,6 +5,12 @@
  */
 
 import {
+  LOCK_LOSSES,
+  nearestToFailoverOn,
+  restartOn,
+  type ServerFailure,
+} from '../../../faults/server-failures/lock-losses.ts';
+import {
   type Application,
   endsWithHolder,
   longWorkOf,
@@ -22,7 +28,7 @@ import {
 } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
-import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,
   after,
@@ -351,18 +357,18 @@ const delayedRelease: StoryBuilder = (application) => {
   );
 };
 
-/**
- * What is expected after a fault of the servers. Servers that agree by consensus keep their locks.
- * All others may lose them, and that is assumed for a server of an unknown kind too.
- */
-const afterLossOfServer = (
-  topology: TopologyKind,
-  why: string,
+const expectationAfter = (
+  { loss }: ServerFailure,
+  application: Application,
   expectFailure: typeof mayViolate = violates,
-): Expectation =>
-  /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology)
-    ? holds('the servers keep their locks on disk')
-    : expectFailure('mutual-exclusion', why);
+): Expectation => {
+  if (loss.of === 'nothing') return holds(loss.whyKept);
+  if (loss.of === 'sessions' && !endsWithHolder(application)) return holds(loss.whyKept);
+  return expectFailure('mutual-exclusion', loss.whyLost);
+};
+
+const sequelOf = ({ ending }: ServerFailure): Step[] =>
+  ending.map((step) => ({ ...step, limit: STEP_SLACK }));
 
 /**
  * Delays the holder's renewal if the servers are expected to lose the lock, so that it cannot win
@@ -403,85 +409,49 @@ const faultOnServers = (
   );
 };
 
-const hasFailover = (topology: TopologyKind): boolean => hasAbility(topology, 'succession');
-
 const crashRestart: StoryBuilder = (application, topology) => {
-  const nodes = hasFailover(topology) ? 'primary' : 'all';
-  // A lock in a row survives a restart. A lock that ends with its holder's connection does not.
-  const keepsRows = topology.startsWith('postgresql') && !endsWithHolder(application);
-  const expect = keepsRows
-    ? holds('PostgreSQL keeps its rows')
-    : afterLossOfServer(topology, 'the server restarted without the lock');
-  const sequel: Step[] = [{ name: 'back', when: NOW, heal: ['crash'], limit: STEP_SLACK }];
-  // Redis comes back empty unless a replica takes over. On a busy machine its restart takes most of
-  // a lease, so a head start within the lease would be too short.
-  const losesLock = hasAbility(topology, 'redis') && nodes === 'all' && !application.isLeader;
+  const failure = restartOn(topology);
+  const expect = expectationAfter(failure, application);
+  // On a busy machine a restart takes most of a lease, so a head start within the lease would be
+  // too short.
+  const losesLock = failure.loss.of === 'everything' && !application.isLeader;
   const headStart = losesLock
     ? ({ headStart: 'to-the-end' } as const)
     : headStartFor(expect, topology);
-  return faultOnServers(
-    application,
-    { name: 'crash', inject: { kind: 'kill', nodes } },
-    { sequel, expect, ...headStart },
-  );
+  return faultOnServers(application, failure.fault, {
+    sequel: sequelOf(failure),
+    expect,
+    ...headStart,
+  });
 };
 
 const failover: StoryBuilder = (application, topology) => {
-  const isRedlock = topology === 'independent';
-  if (!hasFailover(topology) && !isRedlock) return undefined;
-  const replicates = hasAbility(topology, 'replication');
+  const failure = nearestToFailoverOn(topology);
+  if ('whyNot' in failure) return undefined;
+  const { preparation, fault } = failure;
+  const { worksOnce, lease, period } = application;
   // If the lock never expires, replication is cut only after a hold has ended. The replicas would
   // otherwise keep that hold's lock for good.
   const isEndless = application.takeover === null && !application.isLeader;
-  const cut: Step = {
-    name: 'cut',
-    when: isEndless ? { on: 'event', type: 'exit' } : NOW,
-    limit: STEP_SLACK,
-    inject: { kind: 'cut-replication' },
-  };
-  // The test promotes a replica at once, as an operator would. The servers' own failover might take
-  // longer than a short lease.
-  const takeover: Step = {
-    name: 'takeover',
-    when: NOW,
-    inject: { kind: 'planned-failover' },
-    limit: STEP_SLACK,
-  };
-  const promotion: Step = { name: 'promotion', when: NOW, await: 'promotion', limit: STEP_SLACK };
-  const replacement = replicates ? [takeover, promotion] : [promotion];
-  const sequel = isRedlock ? [] : replacement;
-  const expect = isRedlock
-    ? holds('a majority still has the key')
-    : afterLossOfServer(topology, 'the promoted replica lacks the lock');
-  const crash = {
-    name: 'crash',
-    inject: { kind: 'kill', nodes: isRedlock ? 'minority' : 'primary' },
-  } as const;
-  const { worksOnce, lease, period } = application;
-  const around = {
-    before: replicates && !worksOnce ? [cut] : [],
-    sequel,
-    expect,
-    unhealed: true,
-  } as const;
-  const cutsReplication = around.before.length > 0;
-  const canStageTakeover = cutsReplication && lease !== undefined && period === undefined;
-  if (!canStageTakeover) {
-    return faultOnServers(application, crash, around);
-  }
+  const when = isEndless ? ({ on: 'event', type: 'exit' } as const) : NOW;
+  const before = preparation && !worksOnce ? [{ ...preparation, when, limit: STEP_SLACK }] : [];
+  const expect = expectationAfter(failure, application);
+  const around = { before, sequel: sequelOf(failure), expect, unhealed: true } as const;
+  const canStageTakeover = before.length > 0 && lease !== undefined && period === undefined;
+  if (!canStageTakeover) return faultOnServers(application, fault, around);
   // If replication were cut at just any moment, the replicas might keep an earlier holder's lock,
   // or lack the job too. So a holder is killed first. The replicas then have its job, with a lock
   // that has ended, and miss only the takeover. The new holder has a whole lease, so its renewal
   // can wait through the promotion.
   const afterTakeover = {
     ...around,
-    before: [killOfHolder(application), cut],
+    before: [killOfHolder(application), ...before],
     holder: { when: RIVAL_ENTERS },
     instances: 3,
   };
   return (
     whyCannotHold(application, USEFUL_HOLD) ??
-    faultDuringHold(application, crash, { ...afterTakeover, ...headStartFor(expect, topology) })
+    faultDuringHold(application, fault, { ...afterTakeover, ...headStartFor(expect, topology) })
   );
 };
 
@@ -512,7 +482,7 @@ const eachInTurn: StoryBuilder = (application, topology) => {
       limit: STEP_SLACK,
     },
   ];
-  const expect = afterLossOfServer(topology, 'the other servers may lack the lock', mayViolate);
+  const expect = mayViolate('mutual-exclusion', 'the other servers may lack the lock');
   return (
     whyCannotHold(application, USEFUL_HOLD) ?? {
       ...storyOf(application, { steps, expect }),
@@ -523,25 +493,16 @@ const eachInTurn: StoryBuilder = (application, topology) => {
 
 /** Moves the servers' clocks ahead, far beyond the end of the holder's lease. */
 const clockJump: StoryBuilder = (application, topology) => {
-  if (!hasAbility(topology, 'protocol') || topology === 'kubernetes') return undefined;
-  const nodesIfNoPrimary = topology === 'independent' ? 'majority' : 'all';
-  const nodes = hasFailover(topology) ? 'primary' : nodesIfNoPrimary;
   // The lock of a period is not measured, and may last far longer than the period: Laravel keeps
   // that of a minute for an hour.
-  const by = Math.max(
-    60_000,
-    2 * (application.lease ?? 0),
-    100 * Math.min(application.period ?? 0, WORK_LIMIT),
-  );
-  const jump = { name: 'jump', inject: { kind: 'step-clock', nodes, by } } as const;
+  const lockOfPeriod = 50 * Math.min(application.period ?? 0, WORK_LIMIT);
+  const lease = Math.max(application.lease ?? 0, lockOfPeriod);
+  const failure = LOCK_LOSSES['clock-jump'].on(topology, lease);
+  if ('whyNot' in failure) return undefined;
   // A holder that renews may do so before any rival asks, so a violation is possible but not
   // certain.
-  const expect = afterLossOfServer(
-    topology,
-    "a lease ends by the server's wall clock",
-    application.renews ? mayViolate : violates,
-  );
-  return faultOnServers(application, jump, {
+  const expect = expectationAfter(failure, application, application.renews ? mayViolate : violates);
+  return faultOnServers(application, failure.fault, {
     expect,
     unhealed: true,
     ...headStartFor(expect, topology),

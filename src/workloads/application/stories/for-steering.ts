@@ -7,6 +7,7 @@
  * must wait for what these do by themselves.
  */
 
+import { FAILOVER_TIME, PROMPT_TAKEOVER } from '../../../faults/server-failures/lock-losses.ts';
 import type { LockProfile } from '../../../model/lock-profile.ts';
 import { contenderNames, type Step, type Story, type Trigger } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -67,13 +68,7 @@ const forGates = (story: Story, lock: LockProfile): Story => {
   return failoverOutlastsLease && lock.canHandOver ? withPromptTakeover(gathered) : gathered;
 };
 
-/** Servers may need this long to notice that the primary is gone, and to replace it. */
-const FAILOVER_TIME: Millis = 5_000;
-
-/**
- * The holder is detained for less than its lease, which a failover would outlast. So the test
- * requests the promotion at once, as an operator would.
- */
+/** The holder is detained for less than its lease, which a failover would outlast. */
 const withPromptTakeover = (story: Story): Story => {
   const { steps, coverage } = story;
   const promotionIndex = steps.findIndex(awaitsPromotion);
@@ -86,11 +81,7 @@ const withPromptTakeover = (story: Story): Story => {
   const faults = steps.filter((step) => 'inject' in step).map(({ name }) => name);
   return {
     ...story,
-    steps: steps.toSpliced(promotionIndex, 0, {
-      name: 'takeover',
-      when: { on: 'previous' },
-      inject: { kind: 'planned-failover' },
-    }),
+    steps: steps.toSpliced(promotionIndex, 0, { ...PROMPT_TAKEOVER, when: { on: 'previous' } }),
     // `true` demands that every fault hits while the lock is held. The added step is exempted from
     // that by listing the original ones.
     coverage:

@@ -4,16 +4,14 @@
  * the rival out, and never destroys the data itself.
  */
 
-import { type CallProfile, DATA_NODE, type DataFault, isServerFault } from '../../../model/data.ts';
+import { lockLossNamed, type ServerFailure } from '../../../faults/server-failures/lock-losses.ts';
+import { type CallProfile, DATA_NODE, type DataFault } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import { timeIn } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { VICTIM } from '../../../model/trial.ts';
 import type { DataService } from '../data-service.ts';
-
-/** How far a clock jump moves the servers' clocks at least. */
-const CLOCK_JUMP: Millis = 60_000;
 
 /** The time from SIGTERM to SIGKILL without `--grace`, as in `docker stop`. */
 const DEFAULT_GRACE: Millis = 10_000;
@@ -44,7 +42,8 @@ export const faultFor = (
     const exitWithin = timeIn('--grace', targets.service.source.service?.grace) ?? DEFAULT_GRACE;
     return { kind: 'terminate-contender', contender: VICTIM, exitWithin };
   }
-  if (!isServerFault(fault)) return undefined;
+  const lockLoss = lockLossNamed(fault);
+  if (!lockLoss) return undefined;
   // The remaining faults hit the lock's server. `DATA_NODE` is the database of `--data`.
   const [lockServer] = targets.barriers.filter((node) => node !== DATA_NODE);
   if (lockServer === undefined) {
@@ -52,8 +51,13 @@ export const faultFor = (
       ? 'the test injects no faults into the server that stores your data'
       : 'the test tries that only on a server that made one request wait for another';
   }
-  if (fault === 'clock-jump') return clockJumpFor(targets);
-  return fault === 'failover' ? failoverFor(lockServer, targets) : restartFor(lockServer, targets);
+  const failure = lockLoss.on(targets.service.on, targets.profile.lease);
+  if ('whyNot' in failure) return failure.whyNot;
+  if (losesData(failure, lockServer) && !hasDataElsewhere(lockServer, targets)) {
+    return WOULD_LOSE_DATA;
+  }
+  const { inject } = failure.fault;
+  return lockLoss.needs === 'replicas' ? inject : onFewestServers(inject, lockServer, targets);
 };
 
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';
@@ -67,31 +71,17 @@ const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets
   (service.on === 'other' &&
     profile.requests.some(({ node, writes }) => writes && node !== lockServer));
 
-/**
- * The jump must pass the end of the lease. `protocol` means that the test knows this kind of
- * server.
- */
-const clockJumpFor = ({ service: { on }, profile }: FaultTargets): FaultSpec | string =>
-  hasAbility(on, 'protocol') && on !== 'kubernetes'
-    ? { kind: 'step-clock', nodes: 'all', by: Math.max(CLOCK_JUMP, 2 * (profile.lease ?? 0)) }
-    : 'the test cannot move the clock of these servers';
-
-const failoverFor = (lockServer: string, targets: FaultTargets): FaultSpec | string => {
-  const hasStandby = hasAbility(targets.service.on, 'succession');
-  if (!hasStandby) return 'these servers have no replica that could take over';
-  return hasDataElsewhere(lockServer, targets)
-    ? { kind: 'kill', nodes: 'primary' }
-    : WOULD_LOSE_DATA;
+const losesData = ({ fault, loss }: ServerFailure, lockServer: string): boolean => {
+  const isDurable = loss.of === 'sessions' || lockServer === 'mysql';
+  return fault.inject.kind === 'kill' && !isDurable;
 };
 
-const restartFor = (lockServer: string, targets: FaultTargets): FaultSpec | string => {
-  const { service, fewestServers } = targets;
-  const isDurable = service.on.startsWith('postgresql') || lockServer === 'mysql';
-  if (!isDurable && !hasDataElsewhere(lockServer, targets)) return WOULD_LOSE_DATA;
-  const isRedisWithFailover =
-    hasAbility(fewestServers, 'redis') && hasAbility(fewestServers, 'succession');
-  if (isRedisWithFailover) {
-    return 'on these servers, a restart of the primary is a failover';
-  }
-  return { kind: 'kill', nodes: service.on === 'other' ? lockServer : 'all' };
-};
+/** A fault that needs no replica hits all of our servers, or the one of the user's with the lock. */
+const onFewestServers = (
+  fault: FaultSpec,
+  lockServer: string,
+  { fewestServers }: FaultTargets,
+): FaultSpec | string =>
+  fault.kind === 'kill' && hasAbility(fewestServers, 'succession')
+    ? 'on these servers, a restart of the primary is a failover'
+    : { ...fault, nodes: fewestServers === 'other' ? lockServer : 'all' };

@@ -3,6 +3,7 @@
  * trials aim, and the story that plays cases as the steps of a run.
  */
 
+import { lockLossNamed } from '../../../faults/server-failures/lock-losses.ts';
 import {
   type CallProfile,
   type CallQuery,
@@ -37,9 +38,11 @@ export const topologyOfCases = (
   cases: readonly PlannedTrial[],
   { on }: DataService,
 ): TopologyKind => {
-  const hasFailover = cases.some(({ trial }) => trial.data?.fault === 'failover');
+  const needsReplicas = cases.some(
+    ({ trial }) => lockLossNamed(trial.data?.fault)?.needs === 'replicas',
+  );
   // The list has the full topology first and the smallest last, as in `['etcd', 'etcd-single']`.
-  return topologiesLike(on).at(hasFailover ? 0 : -1) as TopologyKind;
+  return topologiesLike(on).at(needsReplicas ? 0 : -1) as TopologyKind;
 };
 
 /** The trials make every call, so the times for holding, thinking and retrying are not used. */
@@ -97,15 +100,16 @@ export const caseOf = (
 ): DataCase => {
   // Without a restore, a warm-up would change the data before the trial.
   const isCold = !profile.restores || data.at?.isFirstOnly;
+  const needs = lockLossNamed(data.fault)?.needs;
   return {
     name: nameOf(data, profile),
     trial: { phase: 'working', data, ...(spec && { fault: spec }) },
     // `isAlone` gives a trial fresh servers. A failover needs them, since it replaces the primary.
-    ...((isCold || data.fault === 'failover') && { isAlone: true }),
+    ...((isCold || needs === 'replicas') && { isAlone: true }),
     ...(isCold && { isCold: true }),
     // A server's clock can be moved only if it was started for that, so clock jumps form a series
     // that has its own runs.
-    ...(data.fault === 'clock-jump' && { series: data.fault }),
+    ...(needs === 'movable-clock' && { series: data.fault }),
   };
 };
 

@@ -22,10 +22,7 @@ const inWords = (step: ScriptStep): string => {
 };
 
 const script = (data: StoredTrial['data'], fault?: FaultSpec, context?: Partial<ScriptContext>) =>
-  scriptOf(
-    { phase: 'working', data, ...(fault && { fault }) },
-    { hasReplication: false, ...context },
-  )
+  scriptOf({ phase: 'working', data, ...(fault && { fault }) }, { topology: 'single', ...context })
     .map(inWords)
     .join('; ');
 
@@ -114,7 +111,7 @@ it.each<[string, StoredTrial['data'], string[]]>([
   ['an older control', { fault: 'race', inTurn: ['c2', 'c1'] }, ['2 at c2', '1 at c1']],
   ['a control', { fault: 'race', inTurn: ['c1', 'c1'], sides: [2, 1] }, ['2 at c1', '1 at c1']],
 ])('sends each call from the right side in %s', (_, data, calls) => {
-  const steps = scriptOf({ phase: 'working', data }, { hasReplication: false });
+  const steps = scriptOf({ phase: 'working', data }, { topology: 'single' });
   expect(plannedCallsOf(steps).map(({ side, instance }) => `${side} at ${instance}`)).toEqual(
     calls,
   );
@@ -125,7 +122,7 @@ it('closes no connection in a cut if the lock has a lease to run out', () => {
 });
 
 it('stops replication before the lock is taken, and only for a failover', () => {
-  const replicated = { hasReplication: true };
+  const replicated = { topology: 'sentinel' } as const;
   expect(script({ fault: 'failover', at }, KILL_SERVER, replicated)).toMatch(/^inject cut; hold/);
   expect(script({ fault: 'restart', at }, KILL_SERVER, replicated)).toMatch(/^hold/);
 });

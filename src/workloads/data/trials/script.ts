@@ -10,6 +10,7 @@
  *     check the invariants
  */
 
+import { serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import { SIDES, type Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -20,6 +21,7 @@ import {
 } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
 import type { TrapSpec } from '../../../model/trap.ts';
 import { RIVAL, type Trial, VICTIM } from '../../../model/trial.ts';
 import { callOn } from '../calls/calls.ts';
@@ -89,8 +91,7 @@ export type Script = readonly ScriptStep[];
 
 /** What a script depends on, apart from the trial. */
 export interface ScriptContext extends Pick<CallProfile, 'lease'> {
-  /** The servers copy their data to replicas, which the test can prevent. */
-  readonly hasReplication: boolean;
+  readonly topology: TopologyKind;
 }
 
 type TrialWithSpec = DataTrial & { readonly spec: FaultSpec | undefined };
@@ -287,10 +288,9 @@ export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): 
     { ...data, spec: typeof fault === 'object' ? fault : undefined },
     context,
   );
-  // A failover loses the lock only if the replicas have not received it.
-  const losesLock = data.fault === 'failover' && context.hasReplication;
-  return losesLock
-    ? [{ do: 'inject', name: 'cut', fault: { kind: 'cut-replication' } }, ...steps]
+  const preparation = serverFailureOn(data.fault, context.topology)?.preparation;
+  return preparation
+    ? [{ do: 'inject', name: preparation.name, fault: preparation.inject }, ...steps]
     : steps;
 };
 

@@ -22,7 +22,7 @@ import {
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { Nanos } from '../../../model/time.ts';
-import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
+import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Calls } from '../calls/calls.ts';
@@ -173,7 +173,7 @@ export class TrialPlayer {
     const { pair = ONLY_PAIR } = data;
     const script = scriptOf(trial, {
       ...profilesOfTrial(this.#profile, data).held,
-      hasReplication: hasAbility(this.#nemesis.begin.topology as TopologyKind, 'replication'),
+      topology: this.#nemesis.begin.topology as TopologyKind,
     });
     try {
       if (this.#starter.recorded?.isChecked(pair) === false) await this.#checkReplays(step, pair);

@@ -8,11 +8,12 @@
  * `lock` is what the learning run has shown, and `profile` is what was known before that run.
  */
 
+import { restartOn, serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import { isPostgres } from '../../../history/quorum.ts';
 import { RENEWAL_TTL } from '../../../model/custom-lock.ts';
 import type { FaultSpec } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
-import { ARRANGEMENTS, hasAbility } from '../../../model/topology.ts';
+import { hasAbility } from '../../../model/topology.ts';
 import {
   longDurationOf,
   type QueryFault,
@@ -304,13 +305,14 @@ export const singleFaults = (lock: LearnedLock, profile: HuntProfile): PlannedTr
  * The kills that a correct lock survives: of all servers if they keep their keys on disk, of one of
  * several independent servers (`voters`), and of a primary that another server can replace.
  */
-const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => [
-  ...(canRestartAll ? [{ kind: 'kill', nodes: 'all' } as const] : []),
-  ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
-  ...(hasAbility(topology, 'succession') && ARRANGEMENTS[topology].grants === 'one'
-    ? [{ kind: 'kill', nodes: 'primary' } as const]
-    : []),
-];
+const serverFaults = ({ topology, voters, canRestartAll }: HuntProfile): FaultSpec[] => {
+  const failover = serverFailureOn('failover', topology);
+  return [
+    ...(canRestartAll ? [restartOn(topology).fault.inject] : []),
+    ...(voters.length > 2 ? [{ kind: 'kill', nodes: voters.slice(0, 1) } as const] : []),
+    ...(failover ? [failover.fault.inject] : []),
+  ];
+};
 
 /**
  * In an application without phases, the single faults hit a query only at the senders (holder or

@@ -1,0 +1,133 @@
+/**
+ * The failures of servers that can take a lock from its holder: a restart, a jump of the clock, and
+ * a failover that loses the last writes. A workload chooses the moment, and may choose the target.
+ */
+
+import type { FaultSpec, Step } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
+import { hasAbility, type TopologyKind } from '../../model/topology.ts';
+import type { NotPlayed } from './failover.ts';
+import { HAND_OVER, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
+
+/** What the servers may have lost afterwards. Each text is the reason for an expectation. */
+export type Loss =
+  | { readonly of: 'nothing'; readonly whyKept: string }
+  /** A lock in a row survives, and one that belongs to a connection does not. */
+  | { readonly of: 'sessions'; readonly whyKept: string; readonly whyLost: string }
+  /** `everything` is lost for certain, whereas `locks` may be lucky. */
+  | { readonly of: 'locks' | 'everything'; readonly whyLost: string };
+
+export interface NamedFault {
+  readonly name: string;
+  readonly inject: FaultSpec;
+}
+
+export interface ServerFailure {
+  /** It must be in effect before the lock is taken. */
+  readonly preparation?: NamedFault;
+  readonly fault: NamedFault;
+  /** The steps after which the servers work again. */
+  readonly ending: readonly Step[];
+  readonly loss: Loss;
+}
+
+interface LockLoss {
+  /**
+   * - `replicas`: all servers of the topology, which no later trial can use.
+   * - `movable-clock`: servers that were started so that their clocks can be moved.
+   */
+  readonly needs?: 'replicas' | 'movable-clock';
+  /** @param lease the longest time for which the servers may keep a lock */
+  on(topology: TopologyKind, lease?: Millis): ServerFailure | NotPlayed;
+}
+
+/** Servers that agree by consensus keep their locks. Any other may lose them, even an unknown one. */
+const lossOn = (topology: TopologyKind, whyLost: string): Loss =>
+  /^(?:etcd|zookeeper|consul|kubernetes)/.test(topology)
+    ? { of: 'nothing', whyKept: 'the servers keep their locks on disk' }
+    : { of: 'locks', whyLost };
+
+const lossInRestart = (topology: TopologyKind): Loss => {
+  const whyLost = 'the server restarted without the lock';
+  if (topology.startsWith('postgresql')) {
+    return { of: 'sessions', whyKept: 'PostgreSQL keeps its rows', whyLost };
+  }
+  const comesBackEmpty = hasAbility(topology, 'redis') && !hasAbility(topology, 'succession');
+  return comesBackEmpty ? { of: 'everything', whyLost } : lossOn(topology, whyLost);
+};
+
+const KILL_ALL: FaultSpec = { kind: 'kill', nodes: 'all' };
+
+export const restartOn = (topology: TopologyKind): ServerFailure => ({
+  fault: { name: 'crash', inject: hasAbility(topology, 'succession') ? KILL_PRIMARY : KILL_ALL },
+  ending: [heal('back', 'crash')],
+  loss: lossInRestart(topology),
+});
+
+const SHORTEST_JUMP: Millis = 60_000;
+
+const clockJumpOn: LockLoss['on'] = (topology, lease = 0) => {
+  if (!hasAbility(topology, 'protocol') || topology === 'kubernetes') {
+    return { whyNot: 'the test cannot move the clock of these servers' };
+  }
+  const nodesIfNoPrimary = topology === 'independent' ? 'majority' : 'all';
+  const nodes = hasAbility(topology, 'succession') ? 'primary' : nodesIfNoPrimary;
+  const by = Math.max(SHORTEST_JUMP, 2 * lease);
+  return {
+    fault: { name: 'jump', inject: { kind: 'step-clock', nodes, by } },
+    ending: [],
+    loss: lossOn(topology, "a lease ends by the server's wall clock"),
+  };
+};
+
+/** Servers may need this long to notice that the primary is gone, and to replace it. */
+export const FAILOVER_TIME: Millis = 5_000;
+
+/** The test promotes a replica at once, as an operator would, so that a short lease still runs. */
+export const PROMPT_TAKEOVER: NamedFault = { name: 'takeover', inject: HAND_OVER };
+
+const lossyFailoverOn: LockLoss['on'] = (topology) => {
+  if (!hasAbility(topology, 'succession')) {
+    return { whyNot: 'these servers have no replica that could take over' };
+  }
+  const fault = { name: 'crash', inject: KILL_PRIMARY };
+  const loss = lossOn(topology, 'the promoted replica lacks the lock');
+  if (!hasAbility(topology, 'replication')) return { fault, ending: [promotion()], loss };
+  return {
+    // A failover loses the lock only if the replicas have not received it.
+    preparation: { name: 'cut', inject: { kind: 'cut-replication' } },
+    fault,
+    ending: [inject(PROMPT_TAKEOVER.name, PROMPT_TAKEOVER.inject), promotion()],
+    loss,
+  };
+};
+
+/** Redlock has no primary. What a failover is to other locks, the death of a minority is to it. */
+export const nearestToFailoverOn = (topology: TopologyKind): ServerFailure | NotPlayed =>
+  topology === 'independent'
+    ? {
+        fault: { name: 'crash', inject: { kind: 'kill', nodes: 'minority' } },
+        ending: [],
+        loss: { of: 'nothing', whyKept: 'a majority still has the key' },
+      }
+    : lossyFailoverOn(topology);
+
+/** By the names that stored trials have. */
+export const LOCK_LOSSES = {
+  restart: { on: restartOn },
+  'clock-jump': { needs: 'movable-clock', on: clockJumpOn },
+  failover: { needs: 'replicas', on: lossyFailoverOn },
+} as const satisfies Readonly<Record<string, LockLoss>>;
+
+/** Undefined for a fault that hits no server. */
+export const lockLossNamed = (name: string | undefined): LockLoss | undefined =>
+  Object.entries(LOCK_LOSSES).find(([id]) => id === name)?.[1];
+
+/** Undefined for a fault that hits no server, or that these servers cannot have. */
+export const serverFailureOn = (
+  name: string,
+  topology: TopologyKind,
+): ServerFailure | undefined => {
+  const failure = lockLossNamed(name)?.on(topology);
+  return failure && 'fault' in failure ? failure : undefined;
+};
