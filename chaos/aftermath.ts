@@ -59,6 +59,7 @@ export default defineScenario({
   stories: {
     single: story(1_000),
     sentinel: story(1_000),
+    managed: story(1_000),
     'etcd-single': story(3_000),
     'zookeeper-single': story(3_000),
   },

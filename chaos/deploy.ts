@@ -37,6 +37,7 @@ const storiesWith = (steps: readonly Step[]): Scenario['stories'] => {
   return {
     ...wherever(['sole-server'], story),
     sentinel: story,
+    managed: story,
     cluster: story,
     independent: story,
   };

@@ -44,7 +44,7 @@ export default defineScenario({
     'https://martin.kleppmann.com/2016/02/08/how-to-do-distributed-locking.html#protecting-a-resource-with-a-lock',
   ],
   locks: ['single', 'sentinel', 'redlock'],
-  stories: { single: story, sentinel: story, independent: story },
+  stories: { single: story, sentinel: story, managed: story, independent: story },
   broken: [
     {
       lock: 'always-granted',

@@ -71,7 +71,7 @@ export default defineScenario({
   name: 'failover',
   sentence: 'The node that holds the lock dies, and another takes its place.',
   story:
-    'Sentinel and Redis Cluster: the lock is taken on the primary while replication is cut. ' +
+    'Sentinel, Redis Cluster and a managed Redis: the lock is taken on the primary while replication is cut. ' +
     'The primary is killed, and the promoted replica does not have the key. ' +
     'Redlock: two of the five nodes that voted for the holder are killed. ' +
     'At least one of the other three has the key, and two nodes are not a majority. ' +
@@ -85,6 +85,7 @@ export default defineScenario({
   locks: ['sentinel', 'redlock'],
   stories: {
     sentinel: notReplicated,
+    managed: notReplicated,
     cluster: notReplicated,
     independent: {
       workload: { contenders: 3, ttl: 1_500, hold: [80, 160], think: [20, 60], retry: [20, 60] },

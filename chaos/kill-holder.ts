@@ -43,6 +43,7 @@ export default defineScenario({
   stories: {
     single: story,
     sentinel: story,
+    managed: story,
     cluster: story,
     independent: story,
     'postgresql-single': story,

@@ -110,6 +110,7 @@ export default [
     stories: {
       single: story,
       sentinel: story,
+      managed: story,
       cluster: story,
       independent: story,
       'postgresql-single': ifItExpires('late-release', story),
@@ -138,6 +139,7 @@ export default [
       'postgresql-single': ifItExpires('delayed-release', delayed),
       other: ifItExpires('delayed-release', delayed),
       sentinel: delayed,
+      managed: delayed,
       cluster: delayed,
       independent: delayed,
       etcd: delayed,

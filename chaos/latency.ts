@@ -46,6 +46,7 @@ export default defineScenario({
     }),
     single: ofRedis,
     sentinel: ofRedis,
+    managed: ofRedis,
     independent: ofRedis,
     etcd: ofSlowServers,
     // No key shows a refusal here, so the holder must stay while the others ask over their slow

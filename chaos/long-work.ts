@@ -36,6 +36,7 @@ export default defineScenario({
   stories: {
     ...wherever(['sole-server'], story),
     sentinel: story,
+    managed: story,
     cluster: story,
     independent: story,
     etcd: story,

@@ -73,6 +73,7 @@ export default defineScenario({
     ...wherever(['sole-server'], story),
     ...wherever(['sole-server', 'connection-locks'], stoppedOnPostgresql),
     sentinel: story,
+    managed: story,
     cluster: story,
     independent: story,
     etcd: story,

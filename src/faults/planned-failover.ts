@@ -9,35 +9,47 @@ import { messageOf } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import { SUCCESSION_INTERVAL } from '../servers/server.ts';
 import { defineFault, type Proof } from './fault.ts';
+import { prepareKeptConnection } from './kept-connection.ts';
 import { successionOf } from './target.ts';
 
 /** How long the proof waits for a new primary. A step's own limit may be shorter. */
 const FAILOVER_LIMIT: Millis = 60_000;
 
-const parameters = z.strictObject({ kind: z.literal('planned-failover') });
+const parameters = z.strictObject({
+  kind: z.literal('planned-failover'),
+  connections: z
+    .literal('keep')
+    .optional()
+    .describe(
+      'keep: on a managed Redis, the connections to the old primary stay open, and get READONLY.',
+    ),
+});
 
 export const plannedFailover = defineFault({
   kind: 'planned-failover',
   sentence:
     'Have another server made the primary (SENTINEL FAILOVER, pg_promote), also where the old one is gone.',
   parameters,
-  needs: () => ({ abilities: ['succession', 'handover'] }),
-  async aim(_, context) {
+  needs: ({ connections }) => ({
+    abilities: connections ? ['moving-address'] : ['succession', 'handover'],
+  }),
+  async aim({ connections }, context) {
     const { cluster, signal } = context;
     const succession = successionOf(context);
     const oldPrimary = await succession.primary();
+    const proveKept = connections && (await prepareKeptConnection(context));
     let refusal: string | undefined;
     // A failover can affect the keys on every server that stores the lock.
     const nodes = cluster.lockNodes.map(({ name }) => name);
     return {
       targets: oldPrimary === undefined ? nodes : [oldPrimary],
       nodes,
-      words: `planned failover${oldPrimary === undefined ? '' : ` from ${oldPrimary}`}`,
+      words: `planned failover${oldPrimary === undefined ? '' : ` from ${oldPrimary}`}${connections ? ', whose connections stay open' : ''}`,
       /**
        * Sentinels refuse if no replica is fit. That leaves the fault unproved, and is not an error.
        */
       async inject(): Promise<void> {
-        await succession.handOver?.().catch((error: unknown) => {
+        await succession.handOver?.(connections).catch((error: unknown) => {
           refusal = messageOf(error);
         });
       },
@@ -54,6 +66,10 @@ export const plannedFailover = defineFault({
           signal,
           SUCCESSION_INTERVAL,
         ).catch(() => undefined);
+        if (primary !== undefined && proveKept) {
+          const { proved, detail } = await proveKept();
+          return { proved, detail: `${succession.proof(primary)}; ${detail}` };
+        }
         return {
           proved: primary !== undefined,
           detail:

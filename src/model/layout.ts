@@ -53,6 +53,8 @@ export type Ability =
   | 'succession'
   /** The primary or leader hands over to another server on demand. */
   | 'handover'
+  /** Clients know one address, which leads each new connection to the current primary. */
+  | 'moving-address'
   /** Servers reach each other through links, so that a fault can cut one off from the others. */
   | 'server-links'
   /** One server decides alone, and clients talk to it directly. */
@@ -68,6 +70,8 @@ export interface Arrangement<Role extends string = string> extends QuorumRule {
   /** Its name in reports. */
   readonly words: string;
   readonly roles: readonly Role[];
+  /** Of the compose file's servers with this role, only the first is started. */
+  readonly onlyOne?: Role;
   readonly abilities: readonly Ability[];
   /**
    * Each server has its own links to the others, so that a fault can cut off any of them. This

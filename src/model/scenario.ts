@@ -288,6 +288,8 @@ export interface Servers {
    * apply to the whole run, and the report lists them.
    */
   readonly sentinel?: Readonly<Record<string, Millis>>;
+  /** How long the primary of a managed Redis is down before its replica is promoted. Default: 2 s. */
+  readonly promoteAfter?: Millis;
 }
 
 /** After the faults the lock must be seen to work again. */

@@ -99,6 +99,8 @@ export interface LockServers {
   readonly group?: string;
   /** Maps each `host:port` that Sentinel reports to the address of its link (ioredis' natMap). */
   readonly natMap: Readonly<Record<string, Address>>;
+  /** For a managed Redis: the server that knows to which of `nodes` its one address leads. */
+  readonly addressRecord?: Address;
   /** The server of `--data`. */
   readonly data?: Address;
   readonly announced?: readonly AnnouncedAddress[];

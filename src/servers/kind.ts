@@ -37,6 +37,8 @@ export interface ReadyServers {
   readonly version?: string;
   /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
+  /** Begins to replace failed servers, if they cannot do that themselves. It ends with the cluster. */
+  supervise?(): Disposable;
   /** Prepares the servers again after they have lost their data. */
   readonly setup?: Cluster['setup'];
   /** What a client of these links needs besides the nodes' addresses, such as the sentinels. */

@@ -51,6 +51,8 @@ export interface Probe extends Connection {
   prepareArrival(): Promise<ArrivalTest>;
   /** Sends this many bytes and receives them again, to measure the link's bandwidth. */
   echo?(bytes: number): Promise<void>;
+  /** Sends a write that changes nothing, and rejects with the server's error if that refuses it. */
+  write?(): Promise<void>;
 }
 
 /** Identifies a server's process: a restart changes the id. */
@@ -160,6 +162,9 @@ export interface Replication {
   hasReached(position: string): Promise<boolean>;
 }
 
+/** What a demoted primary does with its clients' connections. */
+export type OldConnections = 'close' | 'keep';
+
 /** Failover: which server is the primary or leader, and how another one replaces it. */
 export interface Succession {
   /** The word that this kind of server uses, for messages. */
@@ -181,10 +186,10 @@ export interface Succession {
   /** Why no server was promoted, as the end of a sentence; empty if unknown. */
   whyNoPromotion(): Promise<string>;
   /**
-   * Requests a failover.
+   * Requests a failover. Only a managed Redis lets the caller decide about the connections.
    * @throws if that is refused
    */
-  handOver?(): Promise<void>;
+  handOver?(connections?: OldConnections): Promise<void>;
   /**
    * Waits until the servers that elect a primary have lost contact with the node.
    * @returns false if some are still in contact after a while

@@ -272,6 +272,7 @@ class StartedCluster implements Cluster {
   readonly #ready: readonly ReadyServers[];
   readonly #stackAddresses: StackAddresses;
   readonly #probes: Probe[] = [];
+  readonly #supervisions: readonly Disposable[];
 
   constructor({ runtime, plan, nodes, namespaces, ready, stackAddresses }: StartedClusterOptions) {
     this.runtime = runtime;
@@ -281,6 +282,7 @@ class StartedCluster implements Cluster {
     this.#stackAddresses = stackAddresses;
     this.#namespaces = namespaces;
     this.#ready = ready.map(([, servers]) => servers);
+    this.#supervisions = this.#ready.flatMap((servers) => servers.supervise?.() ?? []);
     this.versions = {
       ...Object.fromEntries(
         ready.flatMap(([{ name }, { version }]) =>
@@ -408,6 +410,7 @@ class StartedCluster implements Cluster {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
+    for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
     await Promise.all([
       disconnect([...this.nodes.values()]),
       ...this.#probes.map((probe) => probe[Symbol.asyncDispose]()),

@@ -1,6 +1,7 @@
 /** Chooses the workload for a lock, or for a stored run that is replayed. */
 
 import { LOCKS } from '../locks/built-in/catalogue.ts';
+import { onManaged } from '../locks/built-in/on-managed.ts';
 import type { CustomLock } from '../model/custom-lock.ts';
 import type { LockDefinition } from '../model/lock.ts';
 import { steeringOf } from '../model/lock-profile.ts';
@@ -43,7 +44,10 @@ export const workloadOfRecipe = (
   executionOf: () => Promise<Omit<ExecuteOptions, 'signal'>>,
   terminal?: RecordingTerminal,
 ): Workload => {
-  if (!customLock) return workloadOf(findByName('lock', lock, LOCKS));
+  if (!customLock) {
+    const builtIn = findByName('lock', lock, LOCKS);
+    return workloadOf(scenario.stories.managed ? onManaged(builtIn) : builtIn);
+  }
   const isTestOfData = Object.values(scenario.stories).some(testsData);
   const service = isTestOfData && dataServiceOf(customLock);
   if (!service) return workloadOf(customLockDefinition(customLock));

@@ -121,6 +121,7 @@ const SERVERS: Record<
     ['REDIS_URL', 'REDIS_SENTINELS', 'REDIS_SENTINEL_NAME'],
   ],
   independent: ['up to five Redis, for Redlock', ['REDIS_URLS']],
+  managed: ['a Redis primary and a replica behind one address that moves', ['REDIS_URL']],
   cluster: ['a Redis Cluster', ['REDIS_URL', 'REDIS_URLS']],
   etcd: ['three members of etcd', ['ETCD_ENDPOINTS']],
   'etcd-single': ['one etcd', ['ETCD_ENDPOINTS']],

@@ -42,6 +42,7 @@ const CONSUL: Servers = { group: 'consul', locks: ['consul'] };
 const SERVERS: Readonly<Partial<Record<TopologyKind, Servers>>> = {
   single: { group: 'redis', locks: ['single'] },
   sentinel: { group: 'redis', locks: ['sentinel'] },
+  managed: { group: 'redis', locks: ['managed'] },
   cluster: { group: 'redis', locks: ['cluster'] },
   independent: { group: 'redlock', locks: ['redlock'] },
   etcd: ETCD,

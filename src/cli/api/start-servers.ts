@@ -45,6 +45,7 @@ export interface PostgresOptions extends Address {
 
 interface ClientOptions {
   readonly single: RedisOptions;
+  readonly managed: RedisOptions;
   readonly sentinel: SentinelOptions;
   readonly postgresql: PostgresOptions;
   readonly 'postgresql-single': PostgresOptions;
@@ -119,11 +120,13 @@ interface ServersWithReplication {
 /** Running servers of one kind. Methods that the kind does not support are missing. */
 export type StartedServers<On extends TopologyKind = TopologyKind> = AnyServers &
   (On extends keyof ClientOptions ? { readonly options: ClientOptions[On] } : unknown) &
-  (On extends 'sentinel' | 'cluster' | 'etcd' | 'zookeeper' | 'consul' | 'postgresql'
+  (On extends 'sentinel' | 'managed' | 'cluster' | 'etcd' | 'zookeeper' | 'consul' | 'postgresql'
     ? ServersWithPrimary
     : unknown) &
-  (On extends 'sentinel' | 'cluster' | 'etcd' | 'postgresql' ? ServersWithHandover : unknown) &
-  (On extends 'sentinel' | 'cluster' | 'postgresql' ? ServersWithReplication : unknown);
+  (On extends 'sentinel' | 'managed' | 'cluster' | 'etcd' | 'postgresql'
+    ? ServersWithHandover
+    : unknown) &
+  (On extends 'sentinel' | 'managed' | 'cluster' | 'postgresql' ? ServersWithReplication : unknown);
 
 export interface StartServersOptions {
   /** Where they run. Default: in Docker if an engine answers, else as processes of this machine. */

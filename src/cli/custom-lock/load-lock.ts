@@ -127,7 +127,8 @@ const refuseServerOptions = (flags: RunFlags): void => {
   if (serverOption && flags.replay === undefined) {
     throw nothingToTest(`${flagOf(serverOption)} names the servers`);
   }
-  if (flags.on !== undefined) {
+  const runsBuiltInOnManaged = flags.on === 'managed' && flags.scenario !== undefined;
+  if (flags.on !== undefined && !runsBuiltInOnManaged) {
     throw nothingToTest(`--on ${flags.on} names the servers`);
   }
 };

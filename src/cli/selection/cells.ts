@@ -5,6 +5,7 @@
 
 import { acceptingLosses } from '../../judge/baseline/baseline.ts';
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { onManaged } from '../../locks/built-in/on-managed.ts';
 import { UsageError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { steeringOf } from '../../model/lock-profile.ts';
@@ -138,7 +139,7 @@ export const cellsOf = async (
   for (const preflight of preflights) customLocks.push(await preflight(scenarios));
   const usersServers = usersServersIn(flags, customLocks[0]?.customLock?.source);
   checkWorkApplies(flags, customLocks);
-  const namedLocks = hasCustomLock ? customLocks : flags.lock?.map(builtInLock);
+  const namedLocks = hasCustomLock ? customLocks : builtInLocksIn(flags);
   if (!namedLocks) {
     for (const scenario of named) checkDefaultLocks(scenario, fileErrorsByScenario.get(scenario));
   }
@@ -210,6 +211,10 @@ const cellOf = (
 };
 
 const builtInLock = (name: string): LockDefinition => findByName('lock', name, LOCKS);
+
+/** Undefined if each scenario is to run its default locks. */
+const builtInLocksIn = ({ lock, on }: RunFlags): LockDefinition[] | undefined =>
+  on === 'managed' ? (lock ?? [on]).map(builtInLock).map(onManaged) : lock?.map(builtInLock);
 
 /**
  * The names of a scenario's default locks: the correct ones, and the broken ones that it must

@@ -34,8 +34,8 @@ const optionsFor = (
   // addresses, which would bypass Toxiproxy, so the client must not update its list of them.
   if (group !== undefined) return { sentinels, name: group, natMap, updateSentinels: false };
   const isPostgres = on.startsWith('postgresql');
-  // `single` is one Redis.
-  if (on !== 'single' && !isPostgres) return undefined;
+  const isRedisAtOneAddress = on === 'single' || on === 'managed';
+  if (!isRedisAtOneAddress && !isPostgres) return undefined;
   const { hostname: host, port, username: user } = new URL(url);
   return { host, port: Number(port), ...(isPostgres && { user, database: 'postgres' }) };
 };

@@ -4,9 +4,11 @@ import type { FailoverId } from '../../model/failovers.ts';
 import { hasAbility, type TopologyKind } from '../../model/topology.ts';
 import { CLUSTER_FAILOVERS } from './cluster.ts';
 import type { Failover, Failovers, NotPlayed } from './failover.ts';
+import { MANAGED_FAILOVERS } from './managed.ts';
 import { SENTINEL_FAILOVERS } from './sentinel.ts';
 
 const FAILOVERS_BY_TOPOLOGY: Readonly<Partial<Record<TopologyKind, Failovers>>> = {
+  managed: MANAGED_FAILOVERS,
   sentinel: SENTINEL_FAILOVERS,
   cluster: CLUSTER_FAILOVERS,
 };

@@ -21,7 +21,7 @@ import { reentrant, reentrantInnerRelease } from './redis/promises/reentrant.ts'
 import { BROKEN_SEMAPHORES, semaphore } from './redis/promises/semaphore.ts';
 import { redlock, redlockReacquire } from './redis/redlock.ts';
 import { sentinel } from './redis/sentinel.ts';
-import { single } from './redis/single.ts';
+import { managed, single } from './redis/single.ts';
 import { BROKEN_ZOOKEEPER, zookeeper } from './zookeeper/zookeeper.ts';
 import { zookeeperPlainDelete } from './zookeeper/zookeeper-one-node.ts';
 
@@ -29,6 +29,7 @@ export const SOUND_LOCKS: readonly LockDefinition[] = [
   single,
   singleFenced,
   sentinel,
+  managed,
   cluster,
   clusterFenced,
   redlock,

@@ -36,6 +36,7 @@ const MEANINGS: Readonly<Record<string, string>> = {
   single: 'one Redis',
   sentinel: 'Redis with Sentinel',
   independent: 'several Redis, for Redlock',
+  managed: 'Redis with a replica behind one address, as on ElastiCache',
   cluster: 'Redis Cluster',
   postgresql: 'with a standby',
   'postgresql-pooled': 'behind PgBouncer',

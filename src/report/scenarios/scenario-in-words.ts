@@ -70,11 +70,15 @@ export const serverSettingsInWords = ({
   redis = {},
   nodes = {},
   sentinel = {},
+  promoteAfter,
 }: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
     ...(Object.keys(redis).length > 0 ? [`every Redis: ${configInWords(redis)}`] : []),
     ...Object.entries(nodes).map(([name, config]) => `${name}: ${configInWords(config)}`),
+    ...(promoteAfter === undefined
+      ? []
+      : [`the replica is promoted after ${timeInWords(promoteAfter)}`]),
     ...(Object.keys(sentinel).length > 0
       ? [
           `sentinels: ${configInWords(Object.fromEntries(Object.entries(sentinel).map(([name, period]) => [name, timeInWords(period)])))}`,

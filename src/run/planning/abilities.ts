@@ -52,6 +52,11 @@ const MISSING: Readonly<Record<Ability, MissingAbility>> = {
     objection: (servers) => `asks for another leader, which ${servers} does not support`,
     hint: KILL_OR_PAUSE,
   },
+  'moving-address': {
+    objection: (servers) =>
+      `has a fault that needs a managed Redis, and these steps run on ${servers}`,
+    hint: 'Move the steps to `managed:`.',
+  },
   'server-links': {
     objection: (servers) =>
       `cuts a server off from the others, and on ${servers} the traffic between servers bypasses the test's links`,

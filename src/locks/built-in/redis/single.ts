@@ -7,6 +7,7 @@ import { Redis, type RedisOptions } from 'ioredis';
 import { UsageError } from '../../../model/errors.ts';
 import type { LockContext, LockDefinition } from '../../../model/lock.ts';
 import { numberOption } from '../options.ts';
+import { throughMovingAddress } from './moving-address.ts';
 import { onePrimaryLock } from './one-primary.ts';
 import { LOCK_CONNECTION, RedisNode } from './redis-node.ts';
 
@@ -18,11 +19,14 @@ export const connectSingle = (
 ): RedisNode => {
   const [server] = servers.nodes;
   if (!server) throw new UsageError('the lock single needs one Redis');
-  const redis = new Redis({ ...server.address, ...LOCK_CONNECTION, ...redisOptions });
+  const { route, currentServerName } = servers.addressRecord
+    ? throughMovingAddress(servers.addressRecord, servers.nodes, server)
+    : { route: server.address, currentServerName: () => server.name };
+  const redis = new Redis({ ...route, ...LOCK_CONNECTION, ...redisOptions });
   return new RedisNode(redis, {
     clock,
     timeout: OPTIONS.timeout.read(options),
-    currentServerName: () => server.name,
+    currentServerName,
   });
 };
 
@@ -34,4 +38,11 @@ export const single: LockDefinition = {
   options: OPTIONS,
   keys: (resource) => [`lock:${resource}`],
   connect: (context) => onePrimaryLock(connectSingle(context), context),
+};
+
+export const managed: LockDefinition = {
+  ...single,
+  name: 'managed',
+  sentence: 'As single, on a primary and a replica behind one address that moves.',
+  topologies: ['managed'],
 };

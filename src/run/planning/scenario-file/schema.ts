@@ -263,6 +263,11 @@ const servers = z.strictObject({
     .record(z.string(), millis)
     .optional()
     .describe('Periods of the sentinels in milliseconds, as SENTINEL DEBUG names them.'),
+  promoteAfter: millis
+    .optional()
+    .describe(
+      'Milliseconds for which the primary of a managed Redis is down before its replica is promoted. Default: 2000.',
+    ),
 });
 
 /**

@@ -1,6 +1,7 @@
 /**
  * Registers Redis (or Valkey) as a kind of server. It covers a single server, several independent
- * ones as for Redlock, and a primary with replicas under Sentinel. The ledger is a Redis too.
+ * ones as for Redlock, and a primary with replicas, which is managed or under Sentinel.
+ * The ledger is a Redis too.
  */
 import type { ServerKind } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
@@ -32,12 +33,13 @@ export const redis: ServerKind = {
     if (role === undefined) return;
     const redisServer = await program('redis-server', role);
     checkVersion(redisServer, { server: 'Redis', least: '5.0' });
-    if (roles.includes('sentinel')) {
-      // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`).
+    if (roles.includes('primary')) {
+      // Redis 6.2 is the first version whose sentinels support host names (`resolve-hostnames`),
+      // and that can pause only writes, as the handover of a managed Redis does.
       checkVersion(redisServer, {
         server: 'Redis',
         least: '6.2',
-        purpose: 'a run with Sentinel',
+        purpose: roles.includes('sentinel') ? 'a run with Sentinel' : 'a managed Redis',
         alternative: 'Locks on a single Redis, and Redlock, run on this one.',
       });
     }

@@ -1,6 +1,7 @@
 /**
- * The layout of Redis. It runs as one server, as a primary with replicas under Sentinel, or as
- * several servers that know nothing of each other, as Redlock needs.
+ * The layout of Redis. It runs as one server, as a primary with replicas under Sentinel, as several
+ * servers that know nothing of each other, as Redlock needs, or as a primary and a replica behind
+ * one address that moves.
  */
 import { defineLayout } from '../../../model/layout.ts';
 
@@ -16,6 +17,7 @@ export const redis = defineLayout({
     single: {
       words: 'one Redis',
       roles: ['independent'],
+      onlyOne: 'independent',
       abilities: ['protocol', 'redis', 'erasure', 'server-links', 'sole-server'],
       grants: 'one',
       needs: 'one',
@@ -42,6 +44,22 @@ export const redis = defineLayout({
       abilities: ['protocol', 'redis', 'erasure', 'server-links'],
       grants: 'majority',
       needs: 'majority',
+    },
+    managed: {
+      words: 'a managed Redis',
+      roles: ['primary', 'replica'],
+      onlyOne: 'replica',
+      abilities: [
+        'protocol',
+        'redis',
+        'erasure',
+        'replication',
+        'succession',
+        'handover',
+        'moving-address',
+      ],
+      grants: 'one',
+      needs: 'primary',
     },
   },
 });

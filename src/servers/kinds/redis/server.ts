@@ -371,6 +371,11 @@ export class RedisProbe extends RedisConnection implements Probe {
     };
   }
 
+  /** The key does not exist, so a primary stores and replicates nothing. */
+  async write(): Promise<void> {
+    await this.call('DEL', DISK_WRITE_KEY);
+  }
+
   async echo(bytes: number): Promise<void> {
     await this.call('ECHO', 'x'.repeat(bytes));
   }

@@ -1,6 +1,6 @@
 /**
  * Starts the Redis servers of a run, and waits until they are ready for clients. These are the
- * ledger, standalone servers, or a primary with replicas under Sentinel.
+ * ledger, standalone servers, or a primary with replicas, which is managed or under Sentinel.
  */
 
 import { until } from '../../../model/deadline.ts';
@@ -10,6 +10,8 @@ import type { Node } from '../../cluster.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
 import type { Link } from '../../links/links.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
+import { announcedPortOf } from './announced-port.ts';
+import { startProvider } from './managed/start.ts';
 import { promotionBy } from './promotion.ts';
 import { Sentinel } from './sentinel.ts';
 import { type SentinelSettings, sentinelSettings, withDownAfter } from './sentinel-settings.ts';
@@ -35,11 +37,12 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   await context.start(planned('ledger', 'independent', 'primary'));
   const [first] = [...context.withRole('independent', 'primary'), ...context.withRole('ledger')];
   const version = first ? versionIn(await redisOf(first).info('server')) : 'unknown';
-  // There are no settings if the run has no sentinels, and then it has no replicas either.
   const settings = sentinelSettings(plan.nodes);
-  if (!settings) return { version };
+  if (planned('primary').length === 0) return { version };
   await context.start(planned('replica'));
   await waitForReplicas(context);
+  // Without sentinels, the test itself replaces a failed primary.
+  if (!settings) return { version, ...(await startProvider(context)) };
   await context.start(
     planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),
   );
@@ -109,17 +112,10 @@ const waitForSentinels = async (
 const lockServers = (
   clientLinks: readonly Link[],
   group: string,
-  { plan, links, withRole }: StartContext,
+  context: StartContext,
 ): Partial<LockServers> => {
+  const { plan, withRole } = context;
   const sentinels = new Set(withRole('sentinel').map(({ name }) => name));
-  // Sentinels know a server by the port of the link through which the other servers reach it.
-  const announcedAddressOf = (name: string): string => {
-    const serverLink = links.find((link) => link.to === name && !link.ofContenders);
-    const port = plan.namespaces
-      .flatMap((namespace) => namespace.links)
-      .find((link) => link.name === serverLink?.name)?.port;
-    return `${name}:${port ?? 0}`;
-  };
   const toSentinels = clientLinks.filter(({ to }) => sentinels.has(to));
   const toServers = clientLinks.filter(({ to }) => !sentinels.has(to));
   return {
@@ -129,7 +125,7 @@ const lockServers = (
     ),
     group,
     natMap: Object.fromEntries(
-      toServers.map((link) => [announcedAddressOf(link.to), link.address]),
+      toServers.map((link) => [`${link.to}:${announcedPortOf(link.to, context)}`, link.address]),
     ),
   };
 };

@@ -226,19 +226,18 @@ export const servicesFor = (
     'ledger',
     ...requirements.topologies.flatMap((kind) => ARRANGEMENTS[kind].roles),
   ]);
-  const needsOneServer = requirements.topologies.every((kind) => kind === 'single');
-  // The role `independent` is a Redis without replication. The file has several for Redlock, and
-  // only as many are started as the run needs.
-  const independentCount = needsOneServer
-    ? 1
-    : (requirements.servers?.independent ?? Number.POSITIVE_INFINITY);
-  const candidates = Object.entries(file.services).filter(([, service]) =>
-    wanted.has(service.labels['redlock-chaos.role'] as NodeRole),
+  const countOf = (role: NodeRole): number | undefined => {
+    if (requirements.topologies.every((kind) => ARRANGEMENTS[kind].onlyOne === role)) return 1;
+    // The file has several independent servers for Redlock, of which a run may need fewer.
+    return role === 'independent' ? requirements.servers?.independent : undefined;
+  };
+  const services = Object.entries(file.services);
+  const chosen = [...wanted].flatMap((role) =>
+    services
+      .filter(([, { labels }]) => labels['redlock-chaos.role'] === role)
+      .slice(0, countOf(role)),
   );
-  const surplus = candidates
-    .filter(([, service]) => service.labels['redlock-chaos.role'] === 'independent')
-    .slice(independentCount);
-  return candidates.filter((entry) => !surplus.includes(entry));
+  return services.filter((entry) => chosen.includes(entry));
 };
 
 /**

@@ -340,7 +340,7 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
  * locks nothing is known, so this is false.
  */
 const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
-  begin?.topology === 'sentinel' &&
+  (begin?.topology === 'sentinel' || begin?.topology === 'managed') &&
   begin.witness !== undefined &&
   !events.some(
     (event) =>

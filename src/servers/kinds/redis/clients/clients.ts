@@ -15,6 +15,7 @@ import type { Address, Endpoint, LockServers } from '../../../../model/topology.
 import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
 import { RedisConnection } from '../connection.ts';
+import { resolveAddress } from '../managed/address-record.ts';
 import { firstMajorityOf } from '../promotion.ts';
 import { connectAuthenticated, needsAuthentication } from './authenticated-connection.ts';
 import { addressTranslator } from './translate.ts';
@@ -35,12 +36,25 @@ const withoutCredentials = async (address: Endpoint, open: Open): Promise<Addres
     ? open(new Forwarder({ connect: async () => connectAuthenticated(address) })).listening()
     : address;
 
+/** A managed Redis has one address. An open connection stays with its server when that moves. */
+const managedAddresses = async (
+  record: Address,
+  { nodes }: LockServers,
+  open: Open,
+): Promise<ClientAddresses> => {
+  const ledger = open(new RedisConnection('the ledger', record));
+  const connect = async () => connectAuthenticated((await resolveAddress(ledger, nodes)).address);
+  const url = urlOf(await open(new Forwarder({ connect })).listening());
+  return { nodes: [url], url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: url } };
+};
+
 /** `onDiscovery` is called when the program first connects to a sentinel. */
 const addresses = async (
   servers: LockServers,
   open: Open,
   onDiscovery?: () => void,
 ): Promise<ClientAddresses> => {
+  if (servers.addressRecord) return managedAddresses(servers.addressRecord, servers, open);
   const nodes = (
     await Promise.all(servers.nodes.map(({ address }) => withoutCredentials(address, open)))
   ).map(urlOf);

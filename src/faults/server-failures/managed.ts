@@ -1,0 +1,18 @@
+/** The kinds of failover of a managed Redis, whose one address moves to the new primary. */
+
+import { COMMON_FAILOVERS, type Failovers, NO_SENTINELS } from './failover.ts';
+import { demotion, HAND_OVER, inject, promotion } from './steps.ts';
+
+export const MANAGED_FAILOVERS: Failovers = {
+  ...COMMON_FAILOVERS,
+  'slow-election': { ...COMMON_FAILOVERS.killed, servers: { promoteAfter: 15_000 } },
+  demoted: {
+    steps: [inject('handover', { ...HAND_OVER, connections: 'keep' }), promotion(), demotion()],
+  },
+  'frozen-with-sentinel': NO_SENTINELS,
+  'sentinels-restart': NO_SENTINELS,
+  'subscription-killed': {
+    whyNot:
+      'behind one address, every subscription is on the primary, and dies when that is killed',
+  },
+};
