@@ -6,9 +6,9 @@
  * the judge's other checks stop reading at the line `experiment`.
  */
 
-import { patienceOf } from '../model/application.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
+import { patienceOf } from '../model/takeover-waits.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { isGrant } from './is-grant.ts';

@@ -100,29 +100,6 @@ export interface Application extends ApplicationTraits {
 
 export type LeaseTiming = Pick<Application, 'lease' | 'interval' | 'backOff' | 'isLeaseSeen'>;
 
-/** The wait for a takeover if no lease was measured. */
-const LEAST_PATIENCE: Millis = 8_000;
-/**
- * The allowance for a server that notices the end of a lease late, and for a rival that asks late.
- */
-const LATE_TAKEOVER: Millis = 2_000;
-
-/**
- * How long to wait for a takeover: if a holder's lock can end at all, another instance has it
- * within this time. The factor 1.5 is there because a renewed lease may have been measured with
- * only two thirds left.
- */
-export const patienceOf = ({ lease, interval, backOff = interval }: LeaseTiming): Millis =>
-  Math.round((lease === undefined ? LEAST_PATIENCE : 1.5 * lease + LATE_TAKEOVER) + backOff);
-
-/**
- * How long work must last to test whether the lock is renewed. When the lease ends, a queue may
- * hand the job to the busy instance again, where it waits unseen. So the work also outlasts a
- * second lease, though at most `LEAST_PATIENCE` is added for that.
- */
-export const longWorkOf = (timing: LeaseTiming): Millis =>
-  patienceOf(timing) + Math.round(Math.min(0.75 * (timing.lease ?? 0), LEAST_PATIENCE));
-
 /**
  * A lower bound for the real lease. A lease that was timed by a takeover includes the wait for the
  * other instance's next attempt, so that wait is subtracted, after a margin of a tenth. For

@@ -11,16 +11,11 @@
  */
 
 import { expiryOf, renewalsOf } from '../../../history/entries.ts';
-import {
-  type LeaseTiming,
-  longWorkOf,
-  patienceOf,
-  takeoverLimitOf,
-  WORK_LIMIT,
-} from '../../../model/application.ts';
+import { type LeaseTiming, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import { type ServiceTraits, startLimitOf, timeIn } from '../../../model/service.ts';
+import { longWorkOf, patienceOf } from '../../../model/takeover-waits.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
 import { SECOND_INSTANCE } from '../../lock/preflight/preflight-bed.ts';

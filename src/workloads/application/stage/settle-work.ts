@@ -12,9 +12,10 @@
 
 import { dataLossIn, hasOutcome, jobsOf, type QueuedJob, waitOf } from '../../../history/jobs.ts';
 import type { RunState } from '../../../history/run-state.ts';
-import { patienceOf, WORK_LIMIT } from '../../../model/application.ts';
+import { WORK_LIMIT } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
+import { patienceOf } from '../../../model/takeover-waits.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { BACKOFF, nearlyAll } from '../../../model/tolerances.ts';
 import type { ContenderControl } from '../../../testbed/contender-control.ts';

@@ -7,16 +7,12 @@
  * has measured.
  */
 
-import {
-  type Application,
-  certainLeaseOf,
-  patienceOf,
-  USUAL_WORK,
-} from '../../../model/application.ts';
+import { type Application, certainLeaseOf, USUAL_WORK } from '../../../model/application.ts';
 import type { Expectation } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
+import { patienceOf } from '../../../model/takeover-waits.ts';
 
 /**
  * This is added to the limits of steps. It covers the start of an instance that the story does not

@@ -13,8 +13,6 @@ import {
 import {
   type Application,
   endsWithHolder,
-  longWorkOf,
-  patienceOf,
   startsWithStory,
   USUAL_WORK,
   WORK_LIMIT,
@@ -28,6 +26,7 @@ import {
 } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
+import { longWorkOf, patienceOf } from '../../../model/takeover-waits.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import {
   type AroundFault,

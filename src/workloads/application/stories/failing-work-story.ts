@@ -6,10 +6,11 @@
  * a status.
  */
 
-import { type Application, patienceOf, startsWithStory } from '../../../model/application.ts';
+import { type Application, startsWithStory } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
+import { patienceOf } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { onHolder, RIVAL_ENTERS, STEP_SLACK, storyOf } from './application-steps.ts';
 

@@ -11,7 +11,6 @@
 import {
   type Application,
   endsWithHolder,
-  patienceOf,
   SHORTEST_LEASE,
   takeoverLimitOf,
 } from '../../../model/application.ts';
@@ -20,6 +19,7 @@ import { applicationOf, type CustomLock, fixedLease } from '../../../model/custo
 import { holds, mayViolate } from '../../../model/expectation.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
+import { patienceOf } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';

@@ -21,6 +21,7 @@ import {
   RACE_FIRST,
   type RaceLine,
 } from '../../../model/data.ts';
+import { wellPast } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
@@ -40,9 +41,6 @@ import { jobDeadlineOf, ownWorkFirst } from './plan-jobs.ts';
  */
 export const injectedFaultsOf = ({ source }: DataService): DataFault[] =>
   DATA_FAULT_NAMES.filter((fault) => fault !== 'race' && (fault !== 'deploy' || source.roles));
-
-/** The time that the rival is given to notice that a lock has ended. */
-export const RIVAL_DELAY: Millis = 1_500;
 
 /**
  * How many places of a call get each fault, at most. Pauses and kills find most bugs. The remaining
@@ -122,10 +120,6 @@ const whyNoTakeover = ({ locks }: CallProfile): string =>
 /** Without a full stop, since reports put it into their own sentences. */
 export const failedMeasurementInWords = (cause: string): string =>
   `the test's own measurement of a takeover failed (it times how soon another instance can do the work of a dead one): ${cause.replace(/\.$/, '')}`;
-
-/** A time with a margin, and with time for the rival to make its call. */
-const wellPast = (time: Millis, { gap }: CallProfile): Millis =>
-  Math.round(1.25 * time + RIVAL_DELAY + 2 * gap);
 
 /** How long a call is held to pass the application's own timeouts, which `--ttl` states. */
 export const timeoutsOf = (profile: CallProfile, { ttl }: DataService): Millis =>

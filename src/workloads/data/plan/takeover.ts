@@ -8,17 +8,12 @@
 
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { CallProfile, CallQuery, RaceLine } from '../../../model/data.ts';
+import { RIVAL_DELAY } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataService } from '../data-service.ts';
 import { KILL_HOLDER } from './fault-specs.ts';
 import { caseOf, type DataCase, killPlacesIn } from './plan-data.ts';
-import {
-  longestTakeoverOf,
-  RIVAL_DELAY,
-  type SafePlace,
-  type Takeover,
-  timeoutsOf,
-} from './plan-faults.ts';
+import { longestTakeoverOf, type SafePlace, type Takeover, timeoutsOf } from './plan-faults.ts';
 
 export type TimingOutcome =
   | { readonly kind: 'played'; readonly race: RaceLine }

@@ -4,10 +4,10 @@
  * waits, and to say when `--ttl` or `--work` will not do what the user may expect.
  */
 
-import { patienceOf } from '../../../model/application.ts';
 import { applicationOf } from '../../../model/custom-lock.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { isLongWork, longestHold } from '../../../model/scenario.ts';
+import { patienceOf } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { RunPlan } from '../../../run/planning/plan-run.ts';
 import { hasFault, leasesAwaited } from '../../../run/planning/story-steps.ts';

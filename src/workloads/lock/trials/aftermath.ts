@@ -10,15 +10,14 @@
 import { lockModelOf } from '../../../history/lock-model.ts';
 import { pause } from '../../../model/deadline.ts';
 import { duration, list } from '../../../model/phrases.ts';
+import { patienceAfter } from '../../../model/takeover-waits.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
-import { BACKOFF, BUSY_DELAY, ROUND_TRIP } from '../../../model/tolerances.ts';
+import { ROUND_TRIP } from '../../../model/tolerances.ts';
 import { RIVAL, rivalOf, type Trial, victimOf } from '../../../model/trial.ts';
 import type { Overtime } from '../../../run/nemesis/overtime.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { Cast } from './cast.ts';
 
-/** A correct waiter takes a free lock within this time, even if it backs off on a busy machine. */
-const LONGEST_SLEEP: Millis = nanosToMillis(BACKOFF + BUSY_DELAY);
 /** A program may be started again in this time, on a busy machine. */
 export const START_LIMIT: Millis = 30_000;
 /** Long enough for a rival's query to be on its way. */
@@ -70,7 +69,7 @@ export class Aftermath {
     // The story's lease then stands in.
     this.expiry = nanosToMillis(lockModelOf(begin).outlivesOwner) || ttl;
     this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
-    this.patience = this.expiry + LONGEST_SLEEP;
+    this.patience = patienceAfter(this.expiry);
     this.overtime = overtime;
     this.#cast = cast;
     this.#names = names;
