@@ -24,7 +24,7 @@ const LEVELS = {
   'src/judge': [
     ['checkers'],
     ['duties'],
-    ['data'],
+    ['data', 'recovery'],
     ['cause'],
     ['verdict'],
     ['baseline'],

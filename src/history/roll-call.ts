@@ -11,6 +11,9 @@ import { processOf } from '../model/incarnation.ts';
 import { patienceOf } from '../model/takeover-waits.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
+import { hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
+import { FailoverRecord } from './failover/failover-record.ts';
+import { getsStream } from './failover/routine.ts';
 import { isGrant } from './is-grant.ts';
 import type { LockModel } from './lock-model.ts';
 import type { RunPeriods } from './run-periods.ts';
@@ -48,8 +51,13 @@ export const takeoverTimeOf = (run: RollCallSubject): Millis => {
  * Whether the holds come from the log of a leader, which reports its election and nothing more
  * while it leads.
  */
-export const showsOnlyElections = ({ begin }: RollCallSubject): boolean =>
+export const showsOnlyElections = ({ begin }: Pick<RollCallSubject, 'begin'>): boolean =>
   begin.application?.leads === true && begin.witness !== 'work';
+
+const hasRedisFailover = ({ topology }: Begin): boolean =>
+  TOPOLOGY_KINDS.some(
+    (kind) => kind === topology && hasAbility(kind, 'redis') && hasAbility(kind, 'succession'),
+  );
 
 export class RollCallRecord {
   /**
@@ -64,12 +72,21 @@ export class RollCallRecord {
   readonly work: SeenWork[] = [];
   /** The queries since the experiment began. The rest of the run's state ends before them. */
   readonly traffic = new Traffic();
-  readonly #begin: Pick<Begin, 'work' | 'application'>;
+  /** Kept only in a run that may judge the recovery from a failover of Redis. */
+  readonly failover: FailoverRecord | undefined;
+  readonly #begin: Begin;
   /** By instance: how many pieces of work its present process did before the experiment. */
   readonly #workCounts = new Map<string, number>();
 
-  constructor(begin: Pick<Begin, 'work' | 'application'>) {
+  constructor(begin: Begin) {
     this.#begin = begin;
+    const mayJudgeFailover = begin.failover || (begin.isOwnScenario && hasRedisFailover(begin));
+    if (mayJudgeFailover) this.failover = new FailoverRecord(begin, showsOnlyElections({ begin }));
+  }
+
+  /** The record of the failover, if the roll call follows one. It then decides who has answered. */
+  get afterFailover(): FailoverRecord | undefined {
+    return this.step('begin')?.afterFailover && this.failover;
   }
 
   /** Whether the experiment has begun. That stays true after its end. */
@@ -88,7 +105,9 @@ export class RollCallRecord {
    * instance must do more jobs than the idle one ever did.
    */
   outworks(instance: string, work: readonly Moment[]): boolean {
-    const possibleStartupJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
+    // A web service may likewise accept only so many requests in its life.
+    const mayRunOut = this.#begin.application !== undefined || getsStream(this.#begin);
+    const possibleStartupJobs = mayRunOut ? (this.#workCounts.get(instance) ?? 0) : 0;
     // One more job may have been left over by the kill.
     return (
       work.length > possibleStartupJobs + 1 &&
@@ -99,9 +118,12 @@ export class RollCallRecord {
   /** Must be called with every event of the history. */
   see(event: HistoryEvent, line: number): void {
     if (!this.isExperimenting) this.#countWork(event);
+    const instanceWithRound = this.failover?.see(event, line);
     if (event.type === 'roll-call') {
       this.steps.push({ ...event, line });
       if (event.step === 'begin') for (const name of event.instances) this.idle.add(name);
+    } else if (this.afterFailover) {
+      this.#trackComebacks(event, line, instanceWithRound);
     } else if (this.steps.length > 0) {
       this.#trackIdleInstances(event, line);
       if (this.isExperimenting) this.traffic.see(event, line);
@@ -110,9 +132,20 @@ export class RollCallRecord {
 
   #countWork(event: HistoryEvent): void {
     if (event.type === 'death') this.#workCounts.delete(event.contender);
-    if (!isGrant(event, this.#begin)) return;
-    const instance = processOf(event.writer);
+    const isAcceptedLoad = event.type === 'load' && event.outcome === 'accepted';
+    if (!isAcceptedLoad && !isGrant(event, this.#begin)) return;
+    const instance = event.type === 'load' ? event.instance : processOf(event.writer);
     this.#workCounts.set(instance, (this.#workCounts.get(instance) ?? 0) + 1);
+  }
+
+  /** An instance that exits after a failover stays idle, since it must work after its restart. */
+  #trackComebacks(event: HistoryEvent, line: number, instance: string | undefined): void {
+    if (event.type === 'kill' && this.idle.delete(event.contender)) {
+      this.killedIdle.add(event.contender);
+    }
+    if (instance === undefined) return;
+    this.work.push({ instance, at: event.at, line });
+    if (this.failover?.comebacks.get(instance)?.workedAt !== undefined) this.idle.delete(instance);
   }
 
   #trackIdleInstances(event: HistoryEvent, line: number): void {

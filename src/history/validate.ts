@@ -21,6 +21,7 @@ import {
   SIGNS_OF_WORK,
 } from '../model/event.ts';
 import { expectationSchema, referenceSchema } from '../model/expectation-schema.ts';
+import { FAILOVER_IDS } from '../model/failovers.ts';
 import { foundLockSchema } from '../model/found-lock-schema.ts';
 import { QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
@@ -100,6 +101,7 @@ const begin = z.object({
       worker: z.string().optional(),
     })
     .optional(),
+  failover: z.enum(FAILOVER_IDS).optional(),
   keys: z.array(z.string()),
   otherKeys: z.array(z.string()).optional(),
   contract: contractSchema.optional(),
@@ -252,6 +254,16 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     step: oneOf(...ROLL_CALL_STEPS),
     instances: list(text),
     why: optional(text),
+    afterFailover: optional(isTrue),
+  }),
+  load: fields({
+    instance: text,
+    number: count,
+    request: text,
+    from: number,
+    outcome: oneOf('accepted', 'refused', 'unknown'),
+    reply: text,
+    isIndirect: optional(isTrue),
   }),
   observed: fields({
     on: text,

@@ -33,6 +33,12 @@ import { type Remedy, remedyOf } from './explain/advice.ts';
 import { Narrator } from './explain/narrator.ts';
 import { PassFacts } from './explain/pass-facts.ts';
 import { type Explanation, explainOverlap, explainWithoutOverlap } from './explain/why.ts';
+import {
+  recoveryIn,
+  remedyOfRecovery,
+  resultOfRecovery,
+  withRecovery,
+} from './recovery/recovery-check.ts';
 import { BlindSpot } from './verdict/blind-spot.ts';
 import { decisiveOverlap } from './verdict/decisive-overlap.ts';
 import { InconclusiveReasons } from './verdict/inconclusive-reasons.ts';
@@ -42,7 +48,7 @@ import { withoutRefutableFindings } from './verdict/refutable-findings.ts';
 
 export interface Judged
   extends Omit<Judgement, 'failures'>,
-    Pick<RunResult, 'mistakes' | 'subject'>,
+    Pick<RunResult, 'mistakes' | 'subject' | 'recovery'>,
     Explanation,
     Remedy {
   /** Undefined if the file does not start with `begin`. */
@@ -54,14 +60,14 @@ export interface Judged
 }
 
 /**
- * A run that plays trials of the data does not record who holds the lock, so the checks of the lock
- * are left out.
+ * A run that plays trials of the data does not record who holds the lock, and a run of `recovery`
+ * does not ask for that.
  */
+const judgesLock = ({ data, failover }: Begin): boolean => !data?.trials && !failover;
+
 const checkersOf = (run: RunState): Checker[] => [
-  ...(run.begin.data?.trials
-    ? []
-    : createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)])),
-  ...(run.begin.data ? [new DataCheck(run)] : []),
+  ...(judgesLock(run.begin) ? createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)]) : []),
+  ...(run.begin.data && !run.begin.failover ? [new DataCheck(run)] : []),
 ];
 
 /**
@@ -129,23 +135,28 @@ export const checkHistory = async (
   // line (`torn`).
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   const breaches = blindSpot.keepReliable(
-    isWhole && !begin?.data?.trials ? breachesIn(facts.run) : [],
+    isWhole && judgesLock(facts.run.begin) ? breachesIn(facts.run) : [],
   );
   const rawResults: CheckResult[] = [];
   for (const checker of checkers) rawResults.push(checker.conclude(dispatcher.lastAt, rawResults));
+  const reasons = inconclusiveReasons.conclude();
+  const recovery = recoveryIn(facts.run, reasons, isWhole);
   // A checker knows nothing of missing lines, duties or causes. They are added here, and the
   // results are final from then on.
-  const checks = rawResults.map((result) => {
+  const checksOfCheckers = rawResults.map((result) => {
     // Discount the findings that a missing line or an unrecorded query could refute.
     const reliable = blindSpot.reliablePartOf(withoutRefutableFindings(result, reader.holes));
     const check = withRollCall(withBreaches(reliable, breaches), facts.run.rollCall);
     return {
       ...check,
-      decides: CHECKS[check.name].decides,
       findings: check.findings.map((finding) => withTiming(diagnose(finding, facts), facts.run)),
     };
   });
-  const input = { checks, damage: reader.damage, ...inconclusiveReasons.conclude() };
+  const checks = withRecovery(checksOfCheckers, recovery).map((check) => ({
+    ...check,
+    decides: CHECKS[check.name].decides,
+  }));
+  const input = { checks, damage: reader.damage, ...reasons };
   const { failures, ...judgement } = judge(
     input,
     expectation ?? begin?.expectation ?? NOTHING_VIOLATED,
@@ -160,12 +171,15 @@ export const checkHistory = async (
   const judged = {
     ...judgement,
     ...mistakes,
-    ...remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts),
+    ...((judgement.verdict === 'unavailable' && remedyOfRecovery(recovery)) ||
+      remedyOf({ ...judgement, ...mistakes, checks }, overlap, facts)),
     checks,
   };
   const explanation = overlap
     ? explainOverlap(overlap, judged, narrator)
-    : { outcome: explainWithoutOverlap(judged, passFacts, narrator) };
+    : (resultOfRecovery(recovery, facts.run) ?? {
+        outcome: explainWithoutOverlap(judged, passFacts, narrator),
+      });
   const needsExplanation = judged.causeUnknown || Boolean(judged.mistakes?.length);
   const isExplained = breaches.length > 0 || judged.precaution !== undefined || !needsExplanation;
   const publish = (findings: readonly Finding[]): Finding[] =>

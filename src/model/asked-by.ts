@@ -202,6 +202,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
  * faults, since a failure could then belong to any of them.
  */
 export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined => {
+  // Such a story judges no lock, and belongs to the situation `recovery`.
+  if (story.recovery.failover) return undefined;
   // A story with a single trial of the data asks the first of the questions that `DATA_FAULTS`
   // lists for its fault. The trials `learn` and `race` inject no fault, and ask none.
   const [dataTrial, ...furtherTrials] = dataTrialsIn(story);

@@ -14,8 +14,10 @@ import type { DataLine } from './data.ts';
 import type { Delivery, Safeguards } from './delivery.ts';
 import type { CodeLocation } from './duty.ts';
 import type { Expectation, Reference } from './expectation.ts';
+import type { FailoverId } from './failovers.ts';
 import type { FoundLock } from './found-lock.ts';
 import type { Asked } from './question.ts';
+import type { LoadLine } from './recovery.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
@@ -52,6 +54,8 @@ export interface Begin {
   readonly seed: string;
   /** The user's question that the story answers, such as what happens if the holder dies. */
   readonly asked?: Asked;
+  /** The run plays this kind of failover, and is judged only by whether each instance works again. */
+  readonly failover?: FailoverId;
   readonly keys: readonly string[];
   /** Further keys of a lock with several holders. Their entries count as those of the first key. */
   readonly otherKeys?: readonly string[];
@@ -548,20 +552,33 @@ interface OvertimeLine {
 
 /**
  * The steps of the roll call.
+ * - `calm`: from now until the fault, these instances show how they usually work.
  * - `begin`: from now on, these instances must work or exit.
  * - `skipped`: the workload cannot be made to work again, for the reason in `why`.
  * - `experiment`: these are still idle. The following lines are evidence for the roll call only.
  * - `alone`: all other instances have been killed.
+ * - `overdue`: the wait after a failover is over. These are idle, although their servers work.
  * - `fresh`: a new process of this instance is started.
  * - `end`: the experiment is over.
  */
-export const ROLL_CALL_STEPS = ['begin', 'skipped', 'experiment', 'alone', 'fresh', 'end'] as const;
+export const ROLL_CALL_STEPS = [
+  'calm',
+  'begin',
+  'skipped',
+  'experiment',
+  'alone',
+  'overdue',
+  'fresh',
+  'end',
+] as const;
 
 export interface RollCallLine {
   readonly type: 'roll-call';
   readonly step: (typeof ROLL_CALL_STEPS)[number];
   readonly instances: readonly string[];
   readonly why?: string;
+  /** begin: the new primary has accepted the test's write, and the instances must follow it. */
+  readonly afterFailover?: true;
 }
 
 /** A reading of the lock's key on every node, taken over the test's own connections. */
@@ -666,6 +683,7 @@ export type Body =
   | Milestone
   | OvertimeLine
   | RollCallLine
+  | LoadLine
   | Observed
   | ClockMoved
   | ConversationLine

@@ -793,6 +793,18 @@ export const PRECAUTIONS = {
     advice: () =>
       "Let the server's clock decide: send a duration, or compute and compare the times there. Otherwise keep all clocks in step.",
   },
+  'no-readonly-reconnect': {
+    title: 'It stays connected to a primary that has become a replica',
+    inShort: 'connect again after a READONLY error',
+    advice: () =>
+      'Close the connection when Redis answers READONLY, and open a new one. Only a new connection reaches the new primary.',
+  },
+  'no-reply-timeout': {
+    title: 'It does not get past a server that has stopped answering',
+    inShort: 'close a connection that stops answering, and look for the primary again',
+    advice: () =>
+      'Close a connection that stays silent, and then look for the primary again, starting with another server. A timeout that fails the command but keeps its connection is not enough.',
+  },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 
 export type PrecautionName = keyof typeof PRECAUTIONS;

@@ -43,6 +43,22 @@ export const questionOfRole = (id: QuestionId, role: string): string | undefined
 
 export const QUESTION_IDS = Object.keys(QUESTIONS) as readonly QuestionId[];
 
+/**
+ * What `--require` and `--only` take. Only `test` asks about `recovery`, in runs of its own, so no
+ * scenario has it as its question.
+ */
+export type SituationId = QuestionId | 'recovery';
+export const SITUATION_IDS: readonly SituationId[] = [...QUESTION_IDS, 'recovery'];
+
+/** @param only the value of `--only`. Work that belongs to no situation is left out by it. */
+export const isChosen = (
+  id: SituationId | undefined,
+  only: readonly string[] | undefined,
+): boolean => only === undefined || (id !== undefined && only.includes(id));
+
+export const isOnlyRecovery = (only: readonly string[] | undefined): boolean =>
+  only?.every((id) => id === 'recovery') === true;
+
 /** The question that one run answers. */
 export interface Asked {
   readonly question: QuestionId;

@@ -10,6 +10,7 @@ import type { Contract } from './contract.ts';
 import type { DataTrial } from './data.ts';
 import type { CoverageDemand, GateName, OperationKind } from './event.ts';
 import type { Expectation } from './expectation.ts';
+import type { FailoverId } from './failovers.ts';
 import { effectsOf, type FaultSpec } from './fault-kinds.ts';
 import type { Millis } from './time.ts';
 import { type Ability, hasAbility, TOPOLOGY_KINDS, type TopologyKind } from './topology.ts';
@@ -305,6 +306,11 @@ export interface Recovery {
    * past it, and reports a lock that comes late as slow.
    */
   readonly mayBeLate?: true;
+  /**
+   * The steps play this kind of failover. The run is then judged only by whether each instance of
+   * the user's code works again.
+   */
+  readonly failover?: FailoverId;
 }
 
 /**

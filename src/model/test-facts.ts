@@ -10,6 +10,7 @@ import { isServerFault } from './data.ts';
 import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
 import type { RecordingFacts } from './recording.ts';
+import type { RecoveryFacts } from './recovery.ts';
 
 /**
  * `testFactsSchema` must have the same fields. The type is not derived from it, since the package's
@@ -22,6 +23,10 @@ export interface TestFacts {
   readonly ignored: readonly string[];
   /** Set with `--races-only`. The faults are then no part of the test. */
   readonly isRacesOnly?: true;
+  /** The situations of `--only`. The others are no part of the test. */
+  readonly only?: readonly string[];
+  /** Absent if the test does not ask for the recovery from failovers, as in earlier releases. */
+  readonly recovery?: RecoveryFacts;
   readonly failsOnWarnings?: true;
   readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedFinding[] };
   /** The scenarios that a correct lock of this kind fails only in some runs. */
@@ -360,6 +365,8 @@ export const ENDED_EARLY = 'the test ended early';
 
 /** Why a situation that needs a fault has no result, if the user has asked for the races alone. */
 export const RACES_ONLY = 'the test tried no faults, because of --races-only';
+
+export const LEFT_OUT_BY_ONLY = '--only leaves that out';
 
 export const hasEndedEarly = (facts: TestFacts | undefined): boolean =>
   facts?.isOutOfTime === true || facts?.endedBy !== undefined;

@@ -78,6 +78,15 @@ export const OVERTIME: Millis = 30_000;
  */
 export const TIME_TO_FOLLOW: Nanos = millisToNanos(20_000);
 /**
+ * An instance is stuck if it has not worked this long after a failover. Healthy clients of a cluster
+ * have taken over a minute to give up a frozen primary.
+ */
+export const STUCK_AFTER: Millis = 90_000;
+/** An instance works again once its work has gone on for this long without an error. */
+export const STEADY_WORK: Nanos = millisToNanos(2_000);
+/** A client that backs off tries again within this time, so it still does what it has done in it. */
+export const LATELY: Nanos = millisToNanos(OVERTIME);
+/**
  * The lease that is assumed if a lease or session has an unknown length. A longer time to live may
  * only be there to clean up behind such a lease.
  */

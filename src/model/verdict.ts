@@ -9,6 +9,7 @@ import type { Breach, Proof, ProofLine } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
 import type { Asked } from './question.ts';
+import type { RecoveryResult } from './recovery.ts';
 import type { Witness } from './service.ts';
 import type { Subject } from './subject.ts';
 import type { Millis, Nanos } from './time.ts';
@@ -230,6 +231,8 @@ export interface RunResult {
    * read.
    */
   readonly asked?: Asked;
+  /** Present if the run asks only whether each instance works again after a failover. */
+  readonly recovery?: RecoveryResult;
   /** What showed when a service held its lock, such as its log or its queries. */
   readonly witness?: Witness;
   /** The lock was not found on its servers, so only its behaviour was judged. */

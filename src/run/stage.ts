@@ -28,8 +28,13 @@ export interface Stage {
   prolong?(enter: HistoryEvent, time: Millis): void;
   /** Makes a holder's work fail, for the fault `fail-work`. */
   readonly failWork?: FailWork;
-  /** Called only if the story has a trial. */
-  readonly trialsOf: (options: TrialsOptions) => TrialRunner;
+  /** Needed only if the story has a trial. */
+  readonly trialsOf?: (options: TrialsOptions) => TrialRunner;
+  /**
+   * Says whether an instance is to get work during the roll call. By default that opens or closes
+   * its acquire gate.
+   */
+  askToWork?(instance: string, isAsked: boolean): void;
   /**
    * Why the instances cannot be made to work again after the faults, such as "its work is done only
    * once". The run then does not wait for each of them.

@@ -10,6 +10,7 @@ import { PROXY } from '../model/conversation.ts';
 import { TooLateError } from '../model/errors.ts';
 import type { Begin, HistoryEvent } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
+import { unlessLate } from './unless-late.ts';
 
 type Listener = (event: HistoryEvent) => void;
 
@@ -69,6 +70,16 @@ export class Watch {
   mark(): void {
     this.look();
     this.#sinceMark = [];
+  }
+
+  /**
+   * Waits for a condition that only an event can make true, and moves the mark.
+   * @returns whether it has come true within the limit
+   */
+  async until(condition: () => boolean, limit: Millis, signal: AbortSignal): Promise<boolean> {
+    this.mark();
+    if (condition()) return true;
+    return (await unlessLate(this.next(condition, limit, signal), undefined, signal)) !== undefined;
   }
 
   /**

@@ -8,7 +8,7 @@ import { UsageError } from '../../model/errors.ts';
 import type { ApiMethod } from '../../model/options/option.ts';
 import { isNames } from '../../model/options/rules.ts';
 import { ONLY_OF_TEST, OPTIONS } from '../../model/options/table.ts';
-import type { QuestionId } from '../../model/question.ts';
+import type { SituationId } from '../../model/question.ts';
 import { hasInvariant } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -100,7 +100,9 @@ export interface SurvivesOptions {
 
 export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'> {
   /** The situations that the lock must survive, such as `['long-work', 'holder-dies']`. */
-  readonly require?: readonly QuestionId[];
+  readonly require?: readonly SituationId[];
+  /** Tests only these situations, such as `['recovery']`. Default: all. */
+  readonly only?: readonly SituationId[];
   /**
    * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
    * serial check leaves out, such as `['column:orders.views']`.

@@ -161,7 +161,7 @@ const huntOn = async (bed: HuntBed, sample: Cell, flags: RunFlags): Promise<numb
     const onFind = async (find: Find): Promise<void> => {
       finds.push(await handBack(find, bed));
     };
-    const searches: readonly string[] = flags.only ? [flags.only] : HUNT_PARTS;
+    const searches: readonly string[] = flags.only ?? HUNT_PARTS;
     const stages = (['single', 'further'] as const).filter((stage) => searches.includes(stage));
     const onProgress = (progress: SweepProgress): void => {
       sweepProgress = progress;

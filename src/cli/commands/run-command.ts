@@ -3,6 +3,7 @@
  * handles `--watch` and `--last-failed`, and hands over to `runAll`. It also splits off the user's
  * own program, which follows `--` on the command line.
  */
+
 import { basename } from 'node:path';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
@@ -22,6 +23,7 @@ import { repeatFailed, serverOptionOfLast } from '../selection/last-failed.ts';
 import { serverOptionOf } from '../selection/replay.ts';
 import { withOptionsOfRun, withStoredOptions } from '../stored-runs/replay-options.ts';
 import { watchRuns } from '../watch/watch-runs.ts';
+import { isFailoverOfWebService, testFailoverOfWebService } from './failover-of-service.ts';
 
 /** Commands that accept a program after `--`. */
 const WITH_PROGRAM = ['run', 'test', 'hunt'];
@@ -84,6 +86,9 @@ export const addRunCommand = (
         ? serverOptionOfLast(flags.infra)
         : serverOptionOf(flags.replay, flags.infra);
     const configuration = readConfiguration(scenarios);
+    if (!isRepeat && !watch && isFailoverOfWebService({ flags, command }, configuration)) {
+      return testFailoverOfWebService({ flags, command }, configuration, scenarios);
+    }
     const configured = withConfiguration(
       {
         flags:

@@ -8,7 +8,7 @@ import { UsageError } from '../../model/errors.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
-import { readConfiguration } from '../configuration/read-configuration.ts';
+import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
@@ -34,32 +34,41 @@ export const addTestCommand = (
         hint: strayWordHint(strayWord, typed),
       });
     }
-    const { flags, ofTest, ...configuration } = readConfiguration(scenarios);
-    // The file may have options that only `run` knows, such as `trials`. They are ignored here.
-    const {
-      baseline,
-      updateBaseline: _,
-      reason: __,
-      ...sharedFlags
-    } = valuesOf(
-      flags,
-      optionsWhere(({ groups }) => groups.test),
-    );
-    // The configured baseline may be meant for `run` alone. So a test ignores the configured
-    // `update-baseline` and `reason`, and does not stop if the baseline is missing.
-    const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
-    const usableFlags = { ...sharedFlags, ...(hasBaseline && { baseline }) };
-    const configured = withConfiguration(
-      { flags: typed, command },
-      { ...configuration, flags: { ...usableFlags, ...ofTest } },
-    );
-    // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
-    // files.
-    const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
-    process.exitCode = await testAll(
-      withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags),
-      scenarios,
-      configured.command,
-    );
+    await runTestCommand(typed, readConfiguration(scenarios), scenarios, command);
   });
+};
+
+/** Sets the exit code. */
+export const runTestCommand = async (
+  typed: Partial<RunFlags>,
+  { flags, ofTest, ...configuration }: Configuration,
+  scenarios: readonly Scenario[],
+  command: readonly string[],
+): Promise<void> => {
+  // The file may have options that only `run` knows, such as `trials`. They are ignored here.
+  const {
+    baseline,
+    updateBaseline: _,
+    reason: __,
+    ...sharedFlags
+  } = valuesOf(
+    flags,
+    optionsWhere(({ groups }) => groups.test),
+  );
+  // The configured baseline may be meant for `run` alone. So a test ignores the configured
+  // `update-baseline` and `reason`, and does not stop if the baseline is missing.
+  const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
+  const usableFlags = { ...sharedFlags, ...(hasBaseline && { baseline }) };
+  const configured = withConfiguration(
+    { flags: typed, command },
+    { ...configuration, flags: { ...usableFlags, ...ofTest } },
+  );
+  // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
+  // files.
+  const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
+  process.exitCode = await testAll(
+    withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags),
+    scenarios,
+    configured.command,
+  );
 };

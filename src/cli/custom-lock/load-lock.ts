@@ -17,6 +17,7 @@ import type { LockDefinition } from '../../model/lock.ts';
 import { isModule } from '../../model/options/parsers.ts';
 import { CUSTOM_LOCK_SERVERS } from '../../model/options/server-options.ts';
 import { flagOf, optionsStoredIn, valuesOf } from '../../model/options/table.ts';
+import { isOnlyRecovery } from '../../model/question.ts';
 import { type Role, wordsOfCommand } from '../../model/roles.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
@@ -226,6 +227,7 @@ export const observeCustomLock = async (
     environment,
     contract: contractIn(flags),
     ttl: flags.ttl,
+    isForRecovery: isOnlyRecovery(flags.only),
     stories: context.scenarios?.flatMap(({ stories }) => Object.values(stories)),
     pool,
     otherDatabases,

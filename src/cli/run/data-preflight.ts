@@ -71,7 +71,7 @@ const noDatabaseError = (cause: unknown): UsageError =>
 /** How to start runs of the data on these servers. */
 export const executionOf = async (
   servers: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
-  context: CommandContext,
+  context: Pick<CommandContext, 'flags' | 'pool' | 'onInternalError' | 'say' | 'signal'>,
 ): Promise<Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment }> => {
   const { flags, pool, onInternalError } = context;
   return {

@@ -8,7 +8,7 @@ import { applicationOf, type CustomLock } from '../../model/custom-lock.ts';
 import type { CallProfile } from '../../model/data.ts';
 import { RedlockChaosError } from '../../model/errors.ts';
 import type { LockDefinition } from '../../model/lock.ts';
-import type { QuestionId } from '../../model/question.ts';
+import { isChosen, type QuestionId } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { hasAbility } from '../../model/topology.ts';
@@ -54,6 +54,7 @@ const withOneRedis = async (
   const faultlessStory = findByName('scenario', 'baseline', catalogue).stories.single;
   const isOnRedisWithFailover = hasAbility(on, 'redis') && hasAbility(on, 'succession');
   if (!faultlessStory || !isOnRedisWithFailover) return lock;
+  if (flags.only?.every((id) => id === 'failover' || id === 'recovery')) return lock;
   // One Redis has no replicas to wait for.
   if (traits?.waitsForReplicas) return lock;
   const isApplication = applicationOf(traits) !== undefined;
@@ -136,6 +137,7 @@ export const chooseTestRuns = async (
   );
   const getsFaultAtEachQuery = whyNoSweep(lock, flags) === undefined;
   const isLeftOut = (plan: RunPlan): boolean => {
+    if (!isChosen(plan.workload.traitsIn(plan).asked?.question, flags.only)) return true;
     const isBuiltIn = catalogue.includes(plan.scenario);
     if (!isBuiltIn) return false;
     // A built-in speed threshold measures the machine as much as the lock, so missing it is no bug.

@@ -5,7 +5,7 @@
  */
 
 import { EXIT, InfrastructureError, UsageError } from '../../model/errors.ts';
-import { bugNamed, questionNamed } from '../../model/options/run-options.ts';
+import { bugNamed, situationOf } from '../../model/options/run-options.ts';
 import { dataServerIn } from '../../model/options/server-options.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -67,7 +67,8 @@ export const runForTest = async (
   if (!order.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.
     const rules = {
-      require: (flags.require ?? []).map(questionNamed),
+      require: (flags.require ?? []).map(situationOf('--require')),
+      ...(flags.only && { only: flags.only.map(situationOf('--only')) }),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
     const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, quietOptions);

@@ -1,11 +1,13 @@
 /**
  * `redlock-chaos test`, step by step. It tests the user's lock. If the command checks the
- * user's data, by an invariant or by the serial check, it tests the data first. All runs share one
- * scheduler and one time limit, and end in one report.
+ * user's data, by an invariant or by the serial check, it tests the data first. The recovery from
+ * failovers is tested beside both. All runs share one scheduler and one time limit, and end in one
+ * report.
  */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -25,13 +27,16 @@ import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
+import { beginRecoveryAlone, beginRecoveryOfService } from './begin-recovery.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
+import { checkOnly } from './only.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
-import { testLock } from './test-lock.ts';
+import { type LockTestSettings, testLock } from './test-lock.ts';
 import { TestPhases } from './test-phases.ts';
 import { TestRecord } from './test-record.ts';
+import { RecoveryTest } from './test-recovery.ts';
 import { TimeLimit } from './time-limit.ts';
 
 /** @throws UsageError unless exactly one program or module is named */
@@ -84,6 +89,7 @@ export const testAll = async (
   const timeLimit = timeLimitOf(flags);
   const source = onlySourceOf(flags, command);
   checkRacesOnly(flags);
+  checkOnly(flags);
   const baseline = baselineFor(source, flags);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
@@ -123,19 +129,13 @@ export const testAll = async (
   );
   if (flags.racesOnly) display.leaveOut('faults', 'scenarios', 'queries');
   const test = { context, scheduler, record, display, phases };
-  const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
-    testLock({ source, scenarios, retries, data, signal: lockSignal }, test);
   try {
     using _ = display.show();
-    // Nothing else has begun, so the preflight bypasses the scheduler.
-    await using data = await preflightOfData(source, context, deadline.signal, deadline.stop);
-    // `testData` decides whether the lock is worth testing too.
-    if (data) {
-      await testData(data, { testLock: testTheLock, signal: deadline.signal }, test);
-    } else {
-      display.leaveOut('races', 'faults');
-      await testTheLock(deadline.signal);
-    }
+    await using recovery = new RecoveryTest(test, deadline.signal);
+    if (isOnlyRecovery(flags.only))
+      await beginRecoveryAlone(source, recovery, test, deadline.signal);
+    else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
+    await recovery.finished();
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) {
@@ -152,6 +152,28 @@ export const testAll = async (
     options,
     hasDeadlinePassed: deadline.signal.aborted,
   });
+};
+
+const NO_VISIBLE_WORK = 'the test did not follow the work of this application; try --only recovery';
+
+const testDataAndLock = async (
+  settings: Omit<LockTestSettings, 'data' | 'signal'>,
+  { signal, stop }: TimeLimit,
+  test: TestContext,
+): Promise<void> => {
+  const { source, recovery } = settings;
+  const testTheLock = (lockSignal: AbortSignal, data: DataTestCoverage = {}): Promise<void> =>
+    testLock({ ...settings, data, signal: lockSignal }, test);
+  // Nothing else has begun, so the preflight bypasses the scheduler.
+  await using data = await preflightOfData(source, test.context, signal, stop);
+  if (!data) {
+    test.display.leaveOut('races', 'faults');
+    return await testTheLock(signal);
+  }
+  beginRecoveryOfService(data.service, recovery);
+  // `testData` decides whether the lock is worth testing too.
+  await testData(data, { testLock: testTheLock, signal }, test);
+  if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);
 };
 
 interface Conclusion {

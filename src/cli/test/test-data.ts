@@ -189,6 +189,7 @@ export const testData = async (
     signal: trialSignal,
     shard: flags.shard,
     isRacesOnly: flags.racesOnly,
+    only: flags.only,
     onSighting: (sighting) => record.announceSighting(sighting),
     onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),
     acceptance: baseline && {
@@ -257,7 +258,7 @@ export const testData = async (
       return skipLock(`its lease of ${duration(sweep.tooLongLease)} is too long to wait for`);
     }
     const requiresUncoveredSituation = record.rules.required.some(
-      (id) => !coveredSituations.some((question) => question === id),
+      (id) => id !== 'recovery' && !coveredSituations.some((question) => question === id),
     );
     if (!sweep.showsLock && !requiresUncoveredSituation) {
       return skipLock(NO_LOCK_SEEN);

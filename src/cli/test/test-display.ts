@@ -110,10 +110,23 @@ export class TestDisplay {
    * @returns a function that adds a scenario, and returns the handle through which its run reports
    */
   planScenarios(signal: AbortSignal): (plan: RunPlan, usual: Millis) => CountedRun {
-    const { progress } = this.#context;
     this.#settings.phases.beginFaults();
+    return this.#planRuns('scenarios', () => !this.isGivenUp(signal));
+  }
+
+  /** Like `planScenarios`, for the failovers. A test without any never shows this part. */
+  planRecovery(): (plan: RunPlan, usual: Millis) => CountedRun {
+    if (this.#readers.size === 0) this.#settings.phases.beginFaults();
+    return this.#planRuns('recovery', () => true);
+  }
+
+  #planRuns(
+    part: PartName,
+    isPlanned: () => boolean,
+  ): (plan: RunPlan, usual: Millis) => CountedRun {
+    const { progress } = this.#context;
     const work: (TestWork & { state: PlannedWork['state'] })[] = [];
-    this.follow('scenarios', () => ({ work, isPlanned: !this.isGivenUp(signal) }));
+    this.follow(part, () => ({ work, isPlanned: isPlanned() }));
     return (plan, usual) => {
       const { scenario, story, topology, workload } = plan;
       this.#plannedSubject = subjectOfHistory(workload.traitsIn(plan), undefined);

@@ -5,6 +5,8 @@
 
 import type { CustomLock, Source } from '../../model/custom-lock.ts';
 import type { Scenario } from '../../model/scenario.ts';
+import { workloadOf } from '../../workloads/catalogue.ts';
+import { customLockDefinition } from '../../workloads/lock/planning/custom-lock-definition.ts';
 import { waitsForLongLease } from '../../workloads/lock/planning/lease-time.ts';
 import { preflightOf } from '../run/choose-runs.ts';
 import { prepareRuns } from '../run/prepare-runs.ts';
@@ -14,8 +16,10 @@ import { chooseTestRuns, type DataTestCoverage } from './choose-test-runs.ts';
 import { type Start, withHeadStart } from './head-start.ts';
 import { makeTestRuns } from './make-test-runs.ts';
 import type { TestContext } from './test-context.ts';
+import type { RecoveryTest } from './test-recovery.ts';
 
-interface LockTestSettings {
+export interface LockTestSettings {
+  readonly recovery: RecoveryTest;
   readonly source: Source;
   readonly scenarios: readonly Scenario[];
   /** How often a run that proved nothing is repeated. */
@@ -52,12 +56,14 @@ export const testLock = async (settings: LockTestSettings, test: TestContext): P
 /** `customLock` may be only a forecast of the preflight. If it is wrong, this leaves no trace. */
 const runAfterPreflight = async (
   customLock: CustomLock,
-  { scenarios, retries, data }: LockTestSettings,
+  { scenarios, retries, data, recovery }: LockTestSettings,
   start: Start,
   test: TestContext,
 ): Promise<void> => {
   const { context, scheduler } = test;
   const { flags, record, say } = context;
+  // A forecast can be wrong only about the lease, which the recovery does not need.
+  recovery.begin(workloadOf(customLockDefinition(customLock)), customLock.on);
   const forgetPlan = record.beforePlan();
   try {
     const { lock, selection } = await chooseTestRuns(

@@ -8,8 +8,11 @@ import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
+import type { FailoverId } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
+import { isChosen } from '../../model/question.ts';
+import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
 import {
   ALL_SCENARIOS,
   DATA_PREFIX,
@@ -55,7 +58,7 @@ export class TestRecord {
   /** The options that decide what passes. */
   readonly rules: Pick<
     TestFacts,
-    'required' | 'ignored' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline'
+    'required' | 'ignored' | 'only' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline'
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
@@ -86,11 +89,13 @@ export class TestRecord {
   #data: DataFacts | undefined;
   /** Returns what the trials of the data have shown so far, once they have begun. */
   #readTrials: (() => DataFacts) | undefined;
+  /** Undefined unless the test asks for the recovery from failovers. */
+  #recovery: RecoveryFacts | undefined;
   #times: Pick<TestFacts, 'timeSpent' | 'timeNeeded'> = {};
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
-    { require: required = [], ignore: ignored = [], racesOnly, failOnWarnings }: RunFlags,
+    { require: required = [], ignore: ignored = [], only, racesOnly, failOnWarnings }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
     baseline?: TestFacts['baseline'],
@@ -99,11 +104,13 @@ export class TestRecord {
     this.rules = {
       required,
       ignored: withNarrowerNames(ignored),
+      ...(only && { only }),
       ...(racesOnly && { isRacesOnly: true }),
       ...(failOnWarnings && { failsOnWarnings: true }),
       ...(baseline && { baseline }),
     };
     this.#context = context;
+    if (isChosen('recovery', only) && !racesOnly) this.#recovery = { planned: [], untried: [] };
   }
 
   /** Notes the scenarios that are to run, so that the report can name any unfinished ones. */
@@ -166,6 +173,25 @@ export class TestRecord {
     writeResult(run);
     this.#finds.set(run.folder, run);
     if (!isAccepted) this.#announce(run);
+  }
+
+  planRecovery(facts: RecoveryFacts): void {
+    this.#recovery = facts;
+  }
+
+  leaveOutFailover(failover: FailoverId, why: string): void {
+    const { planned = [], untried = [] } = this.#recovery ?? {};
+    this.#recovery = {
+      planned: planned.filter((id) => id !== failover),
+      untried: [...untried, { failover, why }],
+    };
+  }
+
+  /** A run that the end of the command has cut short is kept if it can say how long it waited. */
+  addRecovery(result: RunResult, isStopping: boolean): void {
+    const { failover, instances = [] } = result.recovery ?? {};
+    if (isStopping && instances.length === 0) return;
+    this.#storeFind({ ...result, scenario: `${RECOVERY_PREFIX}${failover}` });
   }
 
   /** @param serialRun the first run, in which the invariants held for one call after the other */
@@ -244,6 +270,7 @@ export class TestRecord {
     // Once the lock is known to hang, a hang in the warm-up is no reason to blame the machine.
     const canHang = [...this.failingBugs].some((name) => checkOf(name) === 'liveness');
     const whyUnanswered = (run: RunResult): string | undefined => {
+      if (run.recovery) return undefined;
       if (spoiled?.has(run)) return FAILS_WITHOUT_FAULT;
       const hungInWarmUp = run.failure?.includes(FIRST_ACQUIRE);
       return canHang && hungInWarmUp ? HANGS_AT_START : undefined;
@@ -262,6 +289,7 @@ export class TestRecord {
       unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? [ALL_SCENARIOS],
       isOutOfTime,
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
+      ...(this.#recovery && { recovery: this.#recovery }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),
       sweep: { ...this.#sweep, tried: Math.max(0, this.#sweep.tried - this.#cutShortFindCount) },
     };

@@ -1,7 +1,7 @@
 /**
  * Finds an instance that has survived the faults, but never works again. If one stays idle during
  * the roll call, the test kills the others, and compares it with fresh instances (see
- * run/conductor/roll-call.ts). The idle instance is hung if all of this is true:
+ * run/conductor/roll-call). The idle instance is hung if all of this is true:
  *
  * - It neither worked nor exited, although it was the only instance twice.
  * - A fresh instance worked between those two times, so there was work to do.
@@ -79,7 +79,8 @@ const unansweredSubscription = (
   return isPartOfAttempt && isUndisturbed ? subscription : undefined;
 };
 
-export const hungInstance = (run: RunState): Accusation | undefined => {
+/** The steps of the comparison with fresh instances, if they prove that the idle one is hung. */
+export const comparisonIn = (run: RunState) => {
   // Only this record includes the experiment. The rest of `run` ends before it.
   const record = run.rollCall;
   // Before each of the two fresh instances started, the idle one was alone, and had a chance to
@@ -101,7 +102,16 @@ export const hungInstance = (run: RunState): Accusation | undefined => {
   const keepsWorking = showsOnlyElections(run) || record.outworks(instance, successorWork);
   const hadTimeEnough = otherStart.at - firstChance.at > firstSuccessorWork.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
+  return { instance, firstChance, otherStart, otherWork, successorStart, firstSuccessorWork };
+};
 
+export const hungInstance = (run: RunState): Accusation | undefined => {
+  const record = run.rollCall;
+  // After a failover, judge/recovery tells a bug from a missing precaution.
+  const comparison = record.afterFailover ? undefined : comparisonIn(run);
+  if (!comparison) return undefined;
+  const { instance, firstChance, otherStart, otherWork, successorStart, firstSuccessorWork } =
+    comparison;
   const lastHold = run.turns.held.findLast(({ process }) => process === instance);
   // Any fault that can have reached the instance since it last began to work may be the cause.
   const faults = run.faults.disturbing(instance, 'servers', lastHold?.from).slice(0, FAULTS_SHOWN);

@@ -80,9 +80,12 @@ export class Evidence {
    * @param isExplained the run's failure has a proof, or is a limit or a missing precaution
    */
   addTo(findings: readonly Finding[], zero: Nanos, isExplained: boolean): Finding[] {
-    return findings.map((finding, index) =>
-      index < MAX_FINDINGS_WITH_EVIDENCE ? this.#withEvidence(finding, zero, isExplained) : finding,
-    );
+    return findings.map((finding, index) => {
+      // The finding of an instance that is stuck after a failover brings all its lines.
+      if (finding.evidence) return { ...finding, evidence: { ...finding.evidence, zero } };
+      const getsEvidence = index < MAX_FINDINGS_WITH_EVIDENCE && !this.#run.begin.failover;
+      return getsEvidence ? this.#withEvidence(finding, zero, isExplained) : finding;
+    });
   }
 
   #withEvidence(finding: Finding, zero: Nanos, isExplained: boolean): Finding {

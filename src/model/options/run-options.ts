@@ -1,7 +1,7 @@
 /** The options that choose the runs of a command, spread them over time, and say what passes. */
 import { UsageError } from '../errors.ts';
 import { BREACH_NAMES, VIOLATIONS } from '../failures.ts';
-import { QUESTION_IDS } from '../question.ts';
+import { SITUATION_IDS } from '../question.ts';
 import type { OptionTable } from './option.ts';
 import {
   acceptance,
@@ -28,8 +28,10 @@ export const namesData = (ignored: string): boolean => /^(?:column|table|key):/.
 const BUG_NAMES: readonly string[] = [...BREACH_NAMES, ...Object.keys(VIOLATIONS)];
 
 /** @throws UsageError */
-export const questionNamed = (name: string): string =>
-  oneOf('--require', QUESTION_IDS)(name.trim().toLowerCase());
+export const situationOf =
+  (flag: '--require' | '--only') =>
+  (name: string): string =>
+    oneOf(flag, SITUATION_IDS)(name.trim().toLowerCase());
 
 /** The names of a table and of a column may contain further dots, as in `shop.orders.views`. */
 const DATA_NAME = /^(?:key:.+|table:[^.\s].*(?<!\.)|column:[^.\s].*\..*[^.])$/;
@@ -126,8 +128,8 @@ export const RUN_OPTIONS = {
   },
   require: {
     flags: '--require <situations>',
-    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${QUESTION_IDS.map((id) => `\`${id}\``).join(', ')}.`,
-    parse: eachName(QUESTION_IDS, questionNamed),
+    description: `Fail the test unless your application survives these situations, even where a failure would count only as a limit or a missing precaution. Put commas between them. They are ${SITUATION_IDS.map((id) => `\`${id}\``).join(', ')}.`,
+    parse: eachName(SITUATION_IDS, situationOf('--require')),
     groups: { test: 'passes' },
     api: listOf("a list of situations, such as ['long-work']"),
     apiMethods: ['test'],
@@ -135,14 +137,25 @@ export const RUN_OPTIONS = {
     changesVerdict: 'as a set',
   },
   only: {
-    flags: '--only <part>',
+    flags: '--only <situations>',
     description:
-      'Run only one part of the hunt. `single` tries a fault at each query, `further` tries pairs of faults, long waits and faults of servers, and `drawn` tries random schedules.',
-    byDefault: 'all three',
-    parse: oneOf('--only', HUNT_PARTS),
-    groups: { hunt: 'search' },
+      'Test only these situations, and skip the experiments that they do not need. They have the same names as for `--require`. For example, `--only recovery` asks only whether each instance works again after a failover.',
+    byDefault: 'all situations',
+    parse: eachName(SITUATION_IDS, situationOf('--only')),
+    variants: {
+      hunt: {
+        flags: '--only <part>',
+        description:
+          'Run only one part of the hunt. `single` tries a fault at each query, `further` tries pairs of faults, long waits and faults of servers, and `drawn` tries random schedules.',
+        byDefault: 'all three',
+        parse: offering(HUNT_PARTS, (text: string) => [oneOf('--only', HUNT_PARTS)(text)]),
+      },
+    },
+    groups: { test: 'passes', hunt: 'search' },
+    api: listOf("a list of situations, such as ['recovery']"),
+    apiMethods: ['test'],
     stored: 'never',
-    changesVerdict: true,
+    changesVerdict: 'as a set',
   },
   anyFailure: {
     flags: '--any-failure',

@@ -6,9 +6,16 @@
  */
 
 import { z } from 'zod';
+import { FAILOVER_IDS, type FailoverId } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
-import { QUESTION_IDS, type QuestionId } from '../../model/question.ts';
+import {
+  QUESTION_IDS,
+  type QuestionId,
+  SITUATION_IDS,
+  type SituationId,
+} from '../../model/question.ts';
+import { RECOVERY_OUTCOMES } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
@@ -165,11 +172,43 @@ const acceptedFinding = z.object({
   date: z.string(),
 });
 
+const failoverId = nameOf<FailoverId>(FAILOVER_IDS.join(', '));
+
+const recoveryResult = z.object({
+  failover: failoverId,
+  outcome: z
+    .enum(RECOVERY_OUTCOMES)
+    .describe('stuck is a bug, and unprepared a missing precaution'),
+  isSlow: z.exactOptional(z.literal(true)),
+  text: z.string(),
+  instances: z.array(
+    z.object({
+      name: z.string(),
+      afterMillis: z.exactOptional(
+        z.number().describe('when it worked again, after the new primary was ready'),
+      ),
+      isStandby: z.exactOptional(z.literal(true)),
+      failedRequests: z.exactOptional(z.number()),
+      crashes: z.number(),
+      lastError: z.exactOptional(z.string()),
+    }),
+  ),
+});
+
 /** What the command `test` records in addition to its runs. `last.json` stores it too. */
 export const testFactsSchema = z.object({
   required: names('the ids of the situations that the lock must survive'),
   ignored: names('the names of known bugs, which do not fail the test'),
   isRacesOnly: z.exactOptional(z.literal(true).describe('--races-only: no fault was to be tried')),
+  only: z.exactOptional(names('--only: the ids of the situations that were to be tested')),
+  recovery: z.exactOptional(
+    z.object({
+      planned: z
+        .array(failoverId)
+        .describe('the failovers to play; one without a run is unfinished'),
+      untried: z.array(z.object({ failover: failoverId, why: z.string() })),
+    }),
+  ),
   failsOnWarnings: z.exactOptional(z.literal(true)),
   baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(acceptedFinding) })),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
@@ -484,6 +523,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
         'if the lock failed: the violations that the built-in lock of its kind avoids, such as mutual-exclusion:overrun; empty if that lock fails too',
       ),
   ),
+  recovery: z.exactOptional(recoveryResult),
   precaution: z.exactOptional(
     nameOf<PrecautionName>(
       'if the lock failed without a bug, what it lacks: no-renewal, no-validity-check, no-lost-signal or no-server-clock',
@@ -571,7 +611,7 @@ const groups = z.looseObject({ bugs: entries, precautions: entries, limits: entr
 /** How one lock did in one situation. */
 const answer = z.looseObject({
   lock: z.string(),
-  id: questionId,
+  id: nameOf<SituationId>(SITUATION_IDS.join(', ')),
   question: z.string().describe('in words, after "what if"'),
   outcome: nameOf<AnswerOutcome>(`the first that applies: ${OUTCOMES.join(', ')}`),
   accepted: z.exactOptional(z.literal(true).describe('every failure was accepted or expected')),

@@ -5,7 +5,7 @@
 
 import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import type { QuestionId } from '../../model/question.ts';
+import type { SituationId } from '../../model/question.ts';
 import { hasEndedEarly } from '../../model/test-facts.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
@@ -17,6 +17,7 @@ import { scenariosOf } from '../scorecard/entries.ts';
 import type { TestFinding } from '../scorecard/findings.ts';
 import type { GroupName } from '../scorecard/groups.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
+import { recoveryAnswerOf } from '../scorecard/recovery-answer.ts';
 import { type Scorecard, scorecardOf } from '../scorecard/scorecard.ts';
 import { scoredRunsOf } from '../scorecard/scored-run.ts';
 
@@ -77,7 +78,7 @@ const groupsOf = ({ groups }: Scorecard): Groups => {
 /** How one lock did in one situation, such as a paused holder. */
 export interface QuestionEntry {
   readonly lock: string;
-  readonly id: QuestionId;
+  readonly id: SituationId;
   readonly question: string;
   readonly outcome: AnswerOutcome;
   /** Every failure was expected by its scenario, or accepted by the user. */
@@ -116,15 +117,17 @@ const rowsByLock = ({ runs, skipped, failure, test }: Omit<Runs, 'version'>) => 
         skipped: skipped.filter((run) => run.lock === lock),
         isIncomplete: failure !== undefined || hasEndedEarly(test),
         data: test?.data,
+        only: test?.only,
       }),
+      recovery: recoveryAnswerOf(ownRuns, test?.recovery),
     }));
 };
 
 type RowsByLock = ReturnType<typeof rowsByLock>;
 
 const questionsOf = (rows: RowsByLock): QuestionEntry[] =>
-  rows.flatMap(({ lock, answers }) =>
-    answers.map((answer) => ({
+  rows.flatMap(({ lock, answers, recovery }) =>
+    answers.concat(recovery ?? []).map((answer) => ({
       lock,
       id: answer.id,
       question: answer.question,

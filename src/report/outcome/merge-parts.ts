@@ -7,9 +7,11 @@
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
+import { FAILOVER_IDS } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { joinedRecordings } from '../../model/recording.ts';
+import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
 import { optionDifference, type Shard, type SharedRun } from '../../model/shard.ts';
 import {
   DATA_PREFIX,
@@ -194,6 +196,15 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
 const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
   timeNeeded?.millis ?? timeLimit;
 
+/** Each part plays its share of the failovers. One that was left to no part counts as unfinished. */
+const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {
+  const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
+  return {
+    planned: FAILOVER_IDS.filter((id) => !byFailover.has(id)),
+    untried: [...byFailover.values()].map(([entry]) => entry),
+  };
+};
+
 const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
   // The parts run side by side, so the slowest decides which `--for` is enough. Its times belong
   // together, and are not mixed with those of another.
@@ -209,6 +220,8 @@ const joinTests = (first: TestFacts, second: TestFacts): TestFacts => {
     unfinished: [...first.unfinished, ...second.unfinished],
     isOutOfTime: first.isOutOfTime || second.isOutOfTime,
     ...(first.data && second.data && { data: joinData(first.data, second.data) }),
+    ...(first.recovery &&
+      second.recovery && { recovery: joinRecoveries(first.recovery, second.recovery) }),
     sweep: joinSweeps(first.sweep, second.sweep),
   };
 };
@@ -271,6 +284,7 @@ export const mergeParts = (parts: readonly ShardReport[]): MergedRuns => {
           ({ scenario }) =>
             scenario.startsWith(SWEEP_PREFIX) ||
             scenario.startsWith(DATA_PREFIX) ||
+            scenario.startsWith(RECOVERY_PREFIX) ||
             scenario === CALLS_IN_TURN,
         ),
       )

@@ -9,9 +9,20 @@ import { harmInWords } from '../../judge/verdict/mistakes.ts';
 import { BREACHES, CHECKS } from '../../model/failures.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
-import { QUESTION_IDS, type QuestionId, questionOfRole } from '../../model/question.ts';
+import {
+  isChosen,
+  QUESTION_IDS,
+  type QuestionId,
+  questionOfRole,
+  type SituationId,
+} from '../../model/question.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
-import { type DataFacts, type DataFaultFacts, RACES_ONLY } from '../../model/test-facts.ts';
+import {
+  type DataFacts,
+  type DataFaultFacts,
+  LEFT_OUT_BY_ONLY,
+  RACES_ONLY,
+} from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testStatusOf } from '../outcome/test-status.ts';
 import { type Colour, isToleratedMistake } from '../outcome/verdict-in-words.ts';
@@ -66,7 +77,7 @@ export interface Answer extends QuestionRuns {
   readonly ofRoles?: readonly (Answer & { readonly role: string })[];
 }
 
-export type QuestionAnswer = Answer & { readonly id: QuestionId };
+export type QuestionAnswer = Answer & { readonly id: SituationId };
 
 export const rowsOfAnswers = (answers: readonly Answer[]): Answer[] =>
   answers.flatMap((answer) => answer.ofRoles ?? answer);
@@ -74,11 +85,11 @@ export const rowsOfAnswers = (answers: readonly Answer[]): Answer[] =>
 /** Leaves out the situations that do not exist for the subject, unless a run has tested them. */
 export const applicableAmong = <Row extends QuestionAnswer>(
   answers: readonly Row[],
-  { inapplicable }: SubjectWords,
+  { inapplicable }: Pick<SubjectWords, 'inapplicable'>,
 ): Row[] =>
   answers.filter(
     ({ id, outcome, runs }) =>
-      !inapplicable.includes(id) || outcome !== 'not-tested' || runs.length > 0,
+      !inapplicable.some((other) => other === id) || outcome !== 'not-tested' || runs.length > 0,
   );
 
 /** An answer without its question and its evidence. */
@@ -268,6 +279,7 @@ interface CommandResults {
   /** Whether the command ended before it had made all runs. */
   readonly isIncomplete: boolean;
   readonly data?: DataFacts | undefined;
+  readonly only?: readonly string[] | undefined;
 }
 
 interface BlamedResults extends CommandResults {
@@ -308,6 +320,7 @@ const answerTo = (id: QuestionId, results: BlamedResults, index: EvidenceIndex):
   if (trials?.isBroken)
     return { ...row, ...withDataBug(failureOfRuns, dataBugIn(allRuns, trials)) };
   if (failureOfRuns) return { ...row, ...failureOfRuns };
+  if (!isChosen(id, results.only)) return { ...row, ...NOT_TESTED, ...saying(LEFT_OUT_BY_ONLY) };
   if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, results) };
   const answerOfData = answerFromData(id, results, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
@@ -391,10 +404,12 @@ export const answersOf = (
   race?: Answer;
   withoutFault?: Answer;
 } => {
-  const { runs, skipped, data } = commandResults;
+  const { skipped, data } = commandResults;
+  // recovery-answer.ts has the rows of the other runs.
+  const runs = commandResults.runs.filter(({ result }) => !result.recovery);
   const blame = blameAmong(runs);
-  const subject = wordsOfRuns(runs.map(({ result }) => result));
-  const results = { ...commandResults, allRuns: runs, blame, subject };
+  const subject = wordsOfRuns(commandResults.runs.map(({ result }) => result));
+  const results = { ...commandResults, runs, allRuns: runs, blame, subject };
   const index = indexEvidence(runs, skipped);
   const answers = QUESTION_IDS.map((id) => ({
     ...answerTo(id, results, index),

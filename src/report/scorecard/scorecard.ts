@@ -15,6 +15,7 @@ import { entriesByMistake, type ScorecardEntry, scenariosOf } from './entries.ts
 import { isListedIn } from './findings.ts';
 import { GROUPS, type GroupDefinition, type GroupName } from './groups.ts';
 import { type Headline, headlineOf } from './headline.ts';
+import { type RecoveryAnswer, recoveryAnswerOf } from './recovery-answer.ts';
 import { type ScoredRun, scoredRunsOf } from './scored-run.ts';
 import { objectionInWords } from './test-objections.ts';
 import { type TestVerdict, testVerdictOf } from './test-verdict.ts';
@@ -49,6 +50,8 @@ export interface Scorecard {
    * where `scope` says enough.
    */
   readonly table: readonly Answer[];
+  /** Whether each instance works again after a failover. Its rows are the last in `table`. */
+  readonly recovery?: RecoveryAnswer | undefined;
   /** Absent unless all runs are of one lock. */
   readonly lock?: { readonly name: string; readonly shortName: string; readonly isCustom: boolean };
   /** Such as `one Redis and Sentinel`, or `PostgreSQL and Redis`. Empty for logs. */
@@ -140,14 +143,25 @@ const onlyLockOf = (results: readonly RunResult[]): Scorecard['lock'] => {
  * of "other scenarios", which is no situation, so that the rows agree with the headline's count.
  */
 const tableOf = (
-  { withoutFault, others }: ReturnType<typeof answersOf>,
+  { withoutFault, others, recovery }: ReturnType<typeof answersOf> & Pick<Scorecard, 'recovery'>,
   situations: readonly Answer[],
   isTest: boolean,
 ): Answer[] => {
   const showsOthers = others && !(isTest && others.outcome === 'survives');
   return [withoutFault ?? [], situations, showsOthers ? others : []]
     .flat()
-    .filter(({ outcome }) => !isTest || outcome !== 'not-tested');
+    .filter(({ outcome }) => !isTest || outcome !== 'not-tested')
+    .concat(recovery?.rows ?? []);
+};
+
+/**
+ * A situation that does not usually apply is still listed if the user has chosen it. So is the
+ * failover on servers that have one.
+ */
+const inapplicableTo = ({ inapplicable }: SubjectWords, facts: TestFacts | undefined) => {
+  const hasFailovers = Boolean(facts?.recovery?.planned.length);
+  const listed = [...(facts?.only ?? []), ...(hasFailovers ? ['failover'] : [])];
+  return { inapplicable: inapplicable.filter((id) => !listed.includes(id)) };
 };
 
 export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
@@ -163,11 +177,13 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
         skipped,
         isIncomplete: isIncomplete || hasEndedEarly(testFacts),
         data: testFacts?.data,
+        only: testFacts?.only,
       })
     : { answers: [] };
   const { answers, race } = rows;
   const subject = wordsOfRuns(results);
-  const applicable = applicableAmong(answers, subject);
+  const recovery = recoveryAnswerOf(runs, testFacts?.recovery);
+  const applicable = applicableAmong(answers, inapplicableTo(subject, testFacts));
   const situations = [...(race ? [race] : []), ...rowsOfAnswers(applicable)];
   const counts = {
     all: applicable.length,
@@ -186,7 +202,8 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     testVerdictOf({
       facts: testFacts,
       runs,
-      answers,
+      answers: answers.concat(recovery ?? []),
+      recovery,
       situations,
       subject,
       isIncomplete,
@@ -214,7 +231,9 @@ export const scorecardOf = (commandRuns: Omit<Runs, 'version'>): Scorecard => {
     },
     answers,
     situations,
-    table: isOneScenario && !test ? [] : tableOf(rows, situations, test !== undefined),
+    table:
+      isOneScenario && !test ? [] : tableOf({ ...rows, recovery }, situations, test !== undefined),
+    recovery,
     ...(lock && { lock }),
     servers: allServersInWords(results),
     groups: groupsOf(() => true),

@@ -174,7 +174,10 @@ const rescoreForTest = (run: ScoredRun, test: TestFacts): ScoredRun => {
     result.verdict === 'inconclusive' &&
     result.failure === undefined &&
     dataSurvives(test.data, result.asked?.question);
-  const status = isAnsweredByData ? 'passed' : statusInTest(run, test);
+  // An unfinished failover keeps the test from passing only if the user has named `recovery`, and
+  // an objection says so then.
+  const isUnfinishedRecovery = result.recovery !== undefined && run.failureClass === undefined;
+  const status = isAnsweredByData || isUnfinishedRecovery ? 'passed' : statusInTest(run, test);
   // A bug that the user has not accepted can have passed only through `--ignore`.
   const isIgnored =
     run.failureClass === 'bug' && status === 'passed' && result.accepted === undefined;

@@ -6,8 +6,14 @@
 import { NO_LOCK_SEEN, RACE_FIRST } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
+import { isOnlyRecovery } from '../../model/question.ts';
 import type { SubjectWords } from '../../model/subject.ts';
-import { type DataFacts, RACES_ONLY, type TestFacts } from '../../model/test-facts.ts';
+import {
+  type DataFacts,
+  LEFT_OUT_BY_ONLY,
+  RACES_ONLY,
+  type TestFacts,
+} from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Answer } from './answers.ts';
 import { hasUncheckedData, keptInvariants, racesLeft } from './data-answers.ts';
@@ -214,7 +220,20 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
   ];
 };
 
+/** One gap stands for all that `--only` leaves out. */
+const gapsOfChosen = (coverage: Coverage): Gaps =>
+  isOnlyRecovery(coverage.facts.only)
+    ? [
+        'whether a failover loses a lock or data, and all other situations (to try them, leave out --only)',
+      ]
+    : [
+        'all other situations (to try them, leave out --only)',
+        ...gapsOfFullTest(coverage).filter((gap) => gap && !gap.includes(LEFT_OUT_BY_ONLY)),
+      ];
+
 export const gapsOfTest = (coverage: Coverage): string[] => {
-  const gaps = coverage.facts.isRacesOnly ? gapsOfRacesOnly(coverage) : gapsOfFullTest(coverage);
+  const { isRacesOnly, only } = coverage.facts;
+  const gapsWithFaults = only ? gapsOfChosen : gapsOfFullTest;
+  const gaps = isRacesOnly ? gapsOfRacesOnly(coverage) : gapsWithFaults(coverage);
   return gaps.filter((gap) => typeof gap === 'string');
 };

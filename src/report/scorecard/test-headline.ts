@@ -11,6 +11,7 @@ import { isDataBug, isJobBug, uncomparedInWords, unconfirmedInWords } from './da
 import { risksOf } from './effects.ts';
 import { findingsOfTest, isOpen } from './findings.ts';
 import type { Headline } from './headline.ts';
+import { recoveryInHeadline } from './recovery-answer.ts';
 import type { ScoredRun } from './scored-run.ts';
 import { exitCodeOfFailures } from './test-exit-code.ts';
 import { withoutInvariants } from './test-gaps.ts';
@@ -34,7 +35,8 @@ const survivalInWords = (
 
 /** For a test that passed: what can still happen to the work. Empty if no question was tested. */
 const risksInWords = (results: TestResults): string[] => {
-  const { situations: rows, runs } = results;
+  const { situations: rows } = results;
+  const runs = results.runs.filter(({ result }) => !result.recovery);
   const tested = rows.filter(({ outcome }) => outcome !== 'not-tested');
   const harmed = tested.filter(({ outcome }) => outcome !== 'survives');
   if (results.facts.isRacesOnly) {
@@ -123,6 +125,7 @@ export const headlineOfTest = (results: TestResults, exitCode: number): Headline
           `No bugs found${isPart ? ' in this part' : ''}${except}`,
           ...risksInWords(results),
           ...uncomparedInWords(facts.data),
+          ...recoveryInHeadline(results.recovery),
         ].join('. '),
       ],
     };

@@ -42,6 +42,30 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjecti
     };
   });
 
+/**
+ * A test with `--only` has no answer if it has tested none of the chosen situations, or has not
+ * finished a chosen `recovery`. `unmetRequirements` speaks for the required ones.
+ */
+const untestedChoices = ({ facts, answers, recovery, isPart }: TestResults): TestObjection[] => {
+  const chosen = answers.filter(({ id }) => facts.only?.includes(id));
+  const untested = chosen.filter(({ outcome }) => outcome === 'not-tested');
+  const whyUnfinished = recovery?.whyUnfinished;
+  const isRecoveryNamed = [...facts.required, ...(facts.only ?? [])].includes('recovery');
+  const isUnmetRequirement = facts.required.includes('recovery') && !isPart;
+  const objectionTo = (id: string, why: string): TestObjection => ({
+    title: `${id} is tested`,
+    text: `The test of ${id} is not complete (${why}).`,
+    exitCode: EXIT.inconclusive,
+  });
+  if (isRecoveryNamed && whyUnfinished !== undefined && !isUnmetRequirement) {
+    return [objectionTo('recovery', whyUnfinished)];
+  }
+  if (isPart || untested.length < chosen.length) return [];
+  return untested.flatMap(({ id, effect }) =>
+    facts.required.includes(id) ? [] : objectionTo(id, effect),
+  );
+};
+
 /** A failure that was seen keeps the test from passing, even if it could not be repeated. */
 const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
   (data?.seenOnce ?? []).map(({ why, folder, ...sighting }) => {
@@ -92,5 +116,6 @@ export const objectionsOf = (
   ...brokenReplays(results.facts),
   ...forbiddenWarnings(results.facts),
   ...unmetRequirements(results),
+  ...untestedChoices(results),
   ...(workLeft === undefined ? [] : [incompleteTest(workLeft)]),
 ];

@@ -3,6 +3,7 @@
 import type { SubjectWords } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
+import type { RecoveryAnswer } from './recovery-answer.ts';
 import type { ScoredRun } from './scored-run.ts';
 
 export interface TestResults {
@@ -11,6 +12,8 @@ export interface TestResults {
   readonly answers: readonly QuestionAnswer[];
   /** The rows of all situations that apply, whether or not they were tested. */
   readonly situations: readonly Answer[];
+  /** It is among `answers` too, but not among `situations`. */
+  readonly recovery?: RecoveryAnswer | undefined;
   readonly subject: SubjectWords;
   /** An error or a signal has ended the command. */
   readonly isIncomplete: boolean;

@@ -115,6 +115,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
       facts,
       subject,
     }),
+    ...(results.recovery?.gaps ?? []),
   ];
   const pin = exitCode === EXIT.asExpected && pinOf(results);
   return {

@@ -22,6 +22,7 @@ export interface LiveSituation {
 }
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
+const RECOVERY = 'the primary is replaced';
 const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
 
 /**
@@ -62,7 +63,7 @@ export const liveSituationsOf = (
   card: Scorecard,
   subject: Subject,
 ): LiveSituation[] => {
-  const { answers, situations: situationRows, table } = card;
+  const { answers, situations: situationRows, table, recovery } = card;
   const words = SUBJECT_WORDS[subject];
   const isPlanned = parts.every((part) => part.isPlanned);
   const workOf = (...names: readonly PartName[]): TestWork[] =>
@@ -85,6 +86,7 @@ export const liveSituationsOf = (
   // The remaining rows of the scorecard have no work of their own, such as "there is no fault at
   // all".
   const failures = table
+    .filter((row) => !recovery?.rows.includes(row))
     .filter((row) => !('id' in row) && ![words.race, OTHER_SCENARIOS].includes(row.question))
     .flatMap((row) => rowOf(row.question, [], row, isPlanned));
   const otherScenarios = workOf('scenarios').filter(({ situations }) => situations.length === 0);
@@ -92,6 +94,7 @@ export const liveSituationsOf = (
     ...failures,
     ...rowOf(words.race, workOf('races'), answerNamed(words.race), true),
     ...questions,
+    ...rowOf(RECOVERY, workOf('recovery'), recovery, true),
     ...rowOf(OTHER_SCENARIOS, otherScenarios, answerNamed(OTHER_SCENARIOS), isPlanned),
     // This row has no result, because the bugs of these trials are shown in the rows of their
     // situations.

@@ -6,7 +6,7 @@
 
 import { processOf } from '../../model/incarnation.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
-import { OTHER_SCENARIOS } from '../scorecard/answers.ts';
+import { type Answer, OTHER_SCENARIOS } from '../scorecard/answers.ts';
 import { HOW_TRIALS_WORK } from '../scorecard/data-answers.ts';
 import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
@@ -108,6 +108,25 @@ const failureLines = (
   );
 };
 
+/** The failovers answer a question of their own, so they get their own heading. */
+const tableLines = (card: Scorecard, bugs: BugNumbers, style: Style): string[] => {
+  const failovers = card.recovery?.rows ?? [];
+  const situations = card.table.filter((row) => !failovers.includes(row));
+  const draw = (rows: readonly Answer[], title: string): string[] =>
+    drawAnswers(
+      rows.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] })),
+      style,
+      { title },
+    );
+  if (situations.length === 0) {
+    return draw(failovers, `${testedInWords(card)}: does each instance work again if`);
+  }
+  return [
+    ...draw(situations, `${testedInWords(card)}: what if`),
+    ...draw(failovers, 'Does each instance work again if'),
+  ];
+};
+
 /** The headline stands below the table, where the terminal still shows it. */
 export const renderTestAnswer = (
   card: Scorecard,
@@ -122,11 +141,7 @@ export const renderTestAnswer = (
   const bugs = bugNumbersOf(card, facts.ignored);
   const gaps = test.untested.filter((gap) => !isUsualGap(gap, facts, card.subject));
   const untested = gaps.length < test.untested.length ? [...gaps, USUAL_GAPS] : gaps;
-  const table = drawAnswers(
-    card.table.map((row) => ({ ...row, parts: [row.effect, bugs.referenceIn(row)] })),
-    style,
-    { title: `${testedInWords(card)}: what if` },
-  );
+  const table = tableLines(card, bugs, style);
   const unfinished = test.objections.flatMap((objection) => objection.unfinished ?? []);
   const sections = [
     ...drawFindings(test, false, style),

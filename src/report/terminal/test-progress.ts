@@ -16,7 +16,7 @@ import type { Millis } from '../../model/time.ts';
  * The share of the bar that each part gets. `races` and `faults` are the trials of the data, and
  * `queries` are the trials that inject a fault at each query of a lock.
  */
-const WEIGHTS = { races: 2, faults: 5, scenarios: 5, queries: 5 } as const;
+const WEIGHTS = { races: 2, faults: 5, scenarios: 5, queries: 5, recovery: 3 } as const;
 /** The share of the first run, from which the test plans its first part. */
 const FIRST_RUN_WEIGHT = 1;
 

@@ -51,6 +51,7 @@ export const beginLineOf = (
     keys,
     contenders: askerNames(story.workload),
     ...workload.traitsIn(plan),
+    ...(story.recovery.failover && { failover: story.recovery.failover }),
     ...(recordsAllPauses && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
     nodes,

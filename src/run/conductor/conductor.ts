@@ -14,7 +14,13 @@ import { BlindProxyError, BypassError, CrashError, UsageError } from '../../mode
 import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
-import { contenderNames, hasTrials, isLongWork, longestHold } from '../../model/scenario.ts';
+import {
+  contenderNames,
+  hasTrials,
+  isLongWork,
+  longestHold,
+  testsData,
+} from '../../model/scenario.ts';
 import {
   type Clock,
   type Millis,
@@ -44,7 +50,7 @@ import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
-import { watchPrintedErrors } from './printed-errors.ts';
+import { watchPrintedErrors, withoutQuotedValues } from './printed-errors.ts';
 import { awaitRepeatedStall } from './repeated-stall.ts';
 import { RunHistory } from './run-history.ts';
 import { runStory } from './run-story.ts';
@@ -238,7 +244,7 @@ export class Conductor implements Disposable {
       observationsWritten: () => observer.observationsWritten(),
       isWanted,
       // The trials of the data record no work that could answer a roll call.
-      hasRollCall: plan.workload.program !== undefined && !this.#history.begin.data?.trials,
+      hasRollCall: plan.workload.program !== undefined && !testsData(plan.story),
       afterStory,
       onBypass: (error) => this.#earlyEnd.abort(error),
     });
@@ -306,11 +312,15 @@ export class Conductor implements Disposable {
     const { plan, folder, clock } = this.#options;
     const { begin, writer } = this.#history;
     // An error may quote the values of the user's rows, which a test of the data must not record.
-    if (!plan.workload.program || begin.data) return undefined;
+    // After a failover the error is needed, and is recorded without what it quotes.
+    if (!plan.workload.program || (begin.data && !begin.failover)) return undefined;
     return watchPrintedErrors(
       contenderNames(plan.story.workload.contenders),
       folder.logs,
-      (instance, text) => writer.append({ type: 'printed', instance, text }, clock.now()),
+      (instance, error) => {
+        const text = begin.data ? withoutQuotedValues(error) : error;
+        writer.append({ type: 'printed', instance, text }, clock.now());
+      },
     );
   }
 
@@ -376,7 +386,7 @@ export class Conductor implements Disposable {
       mayEnd,
       proxy: {
         contenders,
-        keys: this.#keys.proxied,
+        keys: { ...this.#keys.proxied, watchesFailover: story.recovery.failover !== undefined },
         mostBytes: this.#keys.proxied.recordsAll ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
       onFailure: (error) => this.#earlyEnd.abort(error),

@@ -40,6 +40,7 @@ export const outcomeOf = (
 export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
+    ...(judged.recovery && { recovery: judged.recovery }),
     ...(judged.subject && { subject: judged.subject }),
     // If the lock of a self-driven program was not found on the servers, the witness was the file
     // in which the program reports its holds (`events`). A witness that the history names overrides

@@ -10,8 +10,10 @@
 
 import { takeoverTimeOf } from '../../history/roll-call.ts';
 import { MUTEX } from '../../model/contract.ts';
+import { until } from '../../model/deadline.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
+import { unlessLate } from '../../testbed/unless-late.ts';
 import type { InjectedFaults } from '../nemesis/injected-faults.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import { Overtime } from '../nemesis/overtime.ts';
@@ -20,8 +22,10 @@ import { watchDeposedLeaders } from './leader-watch.ts';
 import { LiveContention } from './live-contention.ts';
 import { hasProvedStandstill } from './proved-standstill.ts';
 import { awaitRecovery } from './recovery.ts';
-import { RollCall } from './roll-call.ts';
+import { RollCall } from './roll-call/roll-call.ts';
 import type { StoryContext } from './story-context.ts';
+
+const WRITE_LIMIT: Millis = 15_000;
 
 export class RecoveryPhase {
   /** The story's steps share it with the recovery, so that a run waits in vain only once. */
@@ -57,7 +61,10 @@ export class RecoveryPhase {
     this.#rollCall = hasRollCall
       ? new RollCall({
           recovery: story.recovery,
-          whyNoRollCall: stage.whyNoRollCall,
+          stage,
+          now: history.clock.now,
+          takesWrite: (node, instance) => this.#takesWrite(node, instance),
+          healFaults: () => faults.heal(),
           contenders: stage.contenders ?? contenders,
           watch,
           log,
@@ -67,7 +74,33 @@ export class RecoveryPhase {
       : undefined;
   }
 
+  /** A new primary may refuse writes for a moment, until its cluster agrees on the promotion. */
+  #takesWrite(node: string, instance: string): Promise<boolean> {
+    const { cluster, signal } = this.#context;
+    const write = async () => (await cluster.takesWrite(node, instance)) || undefined;
+    return unlessLate(until(WRITE_LIMIT, `a write to ${node}`, write, signal), false, signal);
+  }
+
+  /** @returns whether the steps are worth playing. A failover needs instances that work. */
+  async beforeSteps(): Promise<boolean> {
+    const { begin, watch } = this.#context.history;
+    const { failover } = watch.run.rollCall;
+    if (!begin.failover || !failover || !this.#rollCall) return true;
+    return this.#rollCall.beforeFailover(failover);
+  }
+
   async observe(): Promise<void> {
+    if (this.#context.story.recovery.failover) await this.#observeInstances();
+    else await this.#observeLock();
+  }
+
+  /** No lock is judged, so nothing else has to be observed before the experiment. */
+  async #observeInstances(): Promise<void> {
+    await this.#rollCall?.begin();
+    if (!(await this.#rollCall?.awaitAnswers())) await this.#rollCall?.experiment(false);
+  }
+
+  async #observeLock(): Promise<void> {
     const { story, stage, history, contenders, progress, signal } = this.#context;
     const { begin, watch, schedule } = history;
     // A step that is `stuck` has already waited for the lock in vain. If the history proves a bug
@@ -75,7 +108,7 @@ export class RecoveryPhase {
     const isStuck = schedule.entries.some(({ at }) => 'stuck' in at);
     if (isStuck && (await this.#isStallProved({ hasWaitedLong: !this.overtime.isLeft }))) return;
 
-    this.#rollCall?.begin();
+    await this.#rollCall?.begin();
     progress(`waiting for ${plural(story.recovery.grants, 'more grant')}`);
     this.#hasRecovered = await awaitRecovery({
       recovery: story.recovery,

@@ -51,7 +51,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
   const mustRecoverDuringFaults = story.recovery.unhealed;
   let healed = false;
   try {
-    const isComplete = await nemesis.run(start);
+    const isComplete = (await recovery.beforeSteps()) && (await nemesis.run(start));
     if (isComplete && mustRecoverDuringFaults) {
       await recovery.observe();
       // The experiment kills instances. No kill may come before the user's invariants are checked,

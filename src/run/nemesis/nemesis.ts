@@ -73,7 +73,7 @@ export interface NemesisOptions {
   /** By default, exit gates detain the holders. */
   readonly detainer?: Detainer;
   readonly failWork?: FailWork | undefined;
-  readonly trialsOf: (options: TrialsOptions) => TrialRunner;
+  readonly trialsOf?: (options: TrialsOptions) => TrialRunner;
   readonly log: NemesisLog;
   readonly injectedFaults: InjectedFaults;
   readonly overtime: Overtime;
@@ -146,7 +146,7 @@ export class Nemesis {
     this.#detention =
       options.detainer ?? new Detention({ ...options, reportUntested }, options.story.workload);
     this.#trials = hasTrials(options.story)
-      ? options.trialsOf({
+      ? options.trialsOf?.({
           ...options,
           settings: options.story.workload,
           inject: (step, fault) => this.#injectInTrial(step, fault),

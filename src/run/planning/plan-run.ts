@@ -8,6 +8,7 @@ import type { FaultNeeds } from '../../faults/fault.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
 import type { ScenarioPlan, Workload } from '../workload.ts';
 import type { Overrides } from './overrides.ts';
+import { planOfRecovery } from './recovery-scenario.ts';
 
 /** One run, ready to be executed. */
 export interface RunPlan extends ScenarioPlan {
@@ -32,7 +33,8 @@ export const planRun = (
   overrides: Overrides,
   seed: string,
 ): RunPlan => {
-  const plan = workload.plan(scenario, overrides, seed);
+  const plan =
+    planOfRecovery(scenario, workload, overrides) ?? workload.plan(scenario, overrides, seed);
   const isBuiltInScenario = overrides.chosen !== undefined;
   // The time limits of a built-in scenario were not written for the user's lock, so that lock may
   // miss them and get overtime. The limits of the user's own scenario are a requirement, unless

@@ -13,7 +13,7 @@ import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.
 import type { Stage } from '../../run/stage.ts';
 import type { WorkloadContext } from '../../run/workload.ts';
 import { tlsWarningsOf } from '../../servers/tls-trouble.ts';
-import { type Caller, loopCaller, requestCaller } from './calls/callers.ts';
+import { type Caller, loopCaller, requestCaller, startInstances } from './calls/callers.ts';
 import { Calls } from './calls/calls.ts';
 import { DataBed } from './calls/data-bed.ts';
 import type { FailedQuery, QueryToFail } from './code-lines/query-failer.ts';
@@ -97,19 +97,7 @@ class Instances implements AsyncDisposable {
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
     this.#caller = caller;
-    // An application with roles may migrate its database when web starts, so one instance of web
-    // starts alone.
-    const firstGroupSize = bed.roles.length > 0 && !loop ? 1 : 0;
-    for (const group of [
-      bed.instances.slice(0, firstGroupSize),
-      bed.instances.slice(firstGroupSize),
-    ]) {
-      // Opening its gate starts an instance.
-      await Promise.all(
-        group.map((instance) => bed.testbed.contenders.gate(instance, 'acquire', 'open')),
-      );
-      await Promise.all(group.map((instance) => caller.ready(instance)));
-    }
+    await startInstances(bed, caller);
     this.startTime = bed.since(0);
     return caller;
   }

@@ -68,7 +68,8 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
         ...(!hasKnownProtocol && { unseen: true }),
       };
     },
-    open: async (context) => runOf(service, context, company),
+    open: async (context) =>
+      serviceRunOf(service, context, (onTopology) => openDataStage(onTopology, context, company)),
     // A step has no time limit if its length cannot be known: a director decides when its run ends,
     // and serial orders are played as they are needed. Each wait in a trial still has a limit.
     timeLimitOf: ({
@@ -94,10 +95,10 @@ const planOf = (scenario: Scenario, { on }: DataService, name: string): StoryPla
   return { topology, story, expectation, reference: { lock: name, expectation }, lockOptions: {} };
 };
 
-const runOf = (
+export const serviceRunOf = (
   service: DataService,
   context: WorkloadContext,
-  company: RunCompany,
+  openStage: (service: DataService, context: WorkloadContext) => Promise<Stage & AsyncDisposable>,
 ): WorkloadRun => {
   const onTopology = { ...service, on: context.plan.topology };
   let stage: (Stage & AsyncDisposable) | undefined;
@@ -114,7 +115,7 @@ const runOf = (
       onlyKeepsRunning: true,
     },
     async stage() {
-      stage = await openDataStage(onTopology, context, company);
+      stage = await openStage(onTopology, context);
       return stage;
     },
     async [Symbol.asyncDispose]() {

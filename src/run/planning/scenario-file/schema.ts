@@ -6,6 +6,7 @@
 import { z } from 'zod';
 import { contractSchema } from '../../../model/contract-schema.ts';
 import { expectationSchema } from '../../../model/expectation-schema.ts';
+import { FAILOVER_IDS } from '../../../model/failovers.ts';
 import {
   BREACH_NAMES,
   CHECK_NAMES,
@@ -234,6 +235,10 @@ const recovery = z.strictObject({
     .literal(true)
     .optional()
     .describe('A lock of your own that misses a time limit gets 30 s more, and is then only slow.'),
+  failover: z
+    .enum(FAILOVER_IDS)
+    .optional()
+    .describe('Set by `test` in a run that only asks whether each instance works again.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z

@@ -119,8 +119,10 @@ export const describeFromExperiments = async (
     );
     throw run ? new StoppedWorkError(run) : noWorkLeft(name);
   }
-  for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
   const workTraits = workTraitsOf(results, session);
+  if (settings.isForRecovery)
+    return describeFromFacts(session, factsOf(session, results, workTraits));
+  for (const line of measuredInWords(conclude(results), results, askedTtl)) say(line);
   const areJobsInferred =
     workTraits.jobs && session.options.delivery === undefined && !results.worksOnce;
   if (areJobsInferred) {

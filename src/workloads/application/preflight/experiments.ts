@@ -50,6 +50,8 @@ const USUAL_TAKEOVER: Millis = 15_000;
 interface ExperimentContext extends ServiceContext {
   readonly witness: ServiceWitness;
   readonly scout: RowScout;
+  /** No holder is killed or kept inside, since the runs will need no lease. */
+  readonly measuresOnlyPace?: boolean | undefined;
   readonly service: ServiceTraits;
   /** Is called with the likely results during a wait that seldom changes them. */
   readonly onForecast: (results: ExperimentResults) => Promise<void>;
@@ -122,7 +124,8 @@ export class ApplicationExperiments {
     };
     // Two holds have overlapped without a fault. The runs will report that, and no experiment could
     // tell more.
-    if (beforeKill.pace?.overlaps) return measured(await this.#withSeenLock(beforeKill));
+    if (beforeKill.pace?.overlaps || this.#options.measuresOnlyPace)
+      return measured(await this.#withSeenLock(beforeKill));
 
     const victim = await this.#keepNextHolder();
     if (!victim) return measured(await this.#withStoppedWork(beforeKill));

@@ -141,5 +141,6 @@ const experimentsIn = (
     ...session,
     service,
     scout,
+    measuresOnlyPace: session.settings.isForRecovery,
     onForecast: (results) => forecast(session, results),
   });

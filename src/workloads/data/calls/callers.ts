@@ -117,6 +117,21 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     };
   });
 
+/** Starts all instances, and resolves when they are ready. */
+export const startInstances = async (bed: DataBed, caller: Caller): Promise<void> => {
+  // An application with roles may migrate its database when web starts, so one instance of web
+  // starts alone.
+  const firstGroupSize = bed.roles.length > 0 && !bed.isSelfDriven ? 1 : 0;
+  const { instances, testbed } = bed;
+  for (const group of [instances.slice(0, firstGroupSize), instances.slice(firstGroupSize)]) {
+    // Opening its gate starts an instance.
+    await Promise.all(
+      group.map((instance) => testbed.contenders.gate(instance, 'acquire', 'open')),
+    );
+    await Promise.all(group.map((instance) => caller.ready(instance)));
+  }
+};
+
 /** The place at which an instance waits for its next round. */
 interface LoopStop {
   readonly trap: Trap;

@@ -16,6 +16,7 @@ import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
 import { showWait } from '../../../model/long-wait.ts';
 import { openTogether } from '../../../model/open-together.ts';
+import type { LoadLine } from '../../../model/recovery.ts';
 import { instancesOf, rolesOf } from '../../../model/roles.ts';
 import { isSelfDriven, type ServiceOptions, serviceOutputOf } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -202,7 +203,7 @@ export class DataBed implements AsyncDisposable {
   }
 
   /** Appends a line to the history, and brings `run` up to date. */
-  write(line: DataLine): void {
+  write(line: DataLine | LoadLine): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }

@@ -10,9 +10,15 @@
 
 import { availableParallelism } from 'node:os';
 import type { Pair } from '../../../model/app-request.ts';
-import { type CallProfile, DATA_FAULTS, type DataFault, profilesIn } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  DATA_FAULTS,
+  type DataFault,
+  isServerFault,
+  profilesIn,
+} from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
-import type { QuestionId } from '../../../model/question.ts';
+import { isChosen, type QuestionId } from '../../../model/question.ts';
 import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
@@ -43,6 +49,8 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   readonly shard?: ShardPart | undefined;
   /** No faults follow the races, so none count as untried. */
   readonly isRacesOnly?: boolean | undefined;
+  /** The situations of `--only`. The races run in any case, since they show where faults matter. */
+  readonly only?: readonly string[] | undefined;
   readonly onInternalError: OnInternalError;
 }
 
@@ -70,7 +78,11 @@ export class DataSweep {
       { ...options, currentProfile: () => this.#options.profile },
       (dataCase) => this.#pairOf(dataCase).races,
     );
-    this.#faults = options.isRacesOnly ? [] : injectedFaultsOf(service);
+    this.#faults = options.isRacesOnly
+      ? []
+      : injectedFaultsOf(service).filter((fault) =>
+          DATA_FAULTS[fault].some((id) => isChosen(id, options.only)),
+        );
 
     // `--shard` divides the pairs among the machines. If there is only one request, every machine
     // keeps its pair, and the trials are divided instead.
@@ -237,7 +249,8 @@ export class DataSweep {
    * @returns the questions that the planned trials answer
    */
   async planFaults(): Promise<QuestionId[]> {
-    await this.#measureTakeovers();
+    // A fault of a server takes the lock away, so it need not outlast one.
+    if (!this.#faults.every(isServerFault)) await this.#measureTakeovers();
     // The faults stay unplanned, so that the report counts them as not tested.
     if (this.#options.signal.aborted) return [];
     // Kills answer their question only if each lock was taken over. Correct data says nothing about

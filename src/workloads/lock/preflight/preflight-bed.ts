@@ -50,6 +50,8 @@ export interface PreflightOptions {
   readonly ttl?: Millis | undefined;
   /** The scenarios that will be run, if they fit the lock. Undefined if they are not known yet. */
   readonly stories?: readonly Story[] | undefined;
+  /** Only the recovery from failovers will be tested, which needs no measured lease. */
+  readonly isForRecovery?: boolean;
   /** What the user says that the lock promises. */
   readonly contract?: Contract | undefined;
   readonly say: (line: string) => void;

@@ -1,0 +1,54 @@
+/**
+ * `run --scenario failover` in the folder of a web service. A scenario cannot send the service its
+ * requests, so the command does what `test --only failover,recovery` does.
+ */
+
+import { UsageError } from '../../model/errors.ts';
+import { flagOf, optionsWhere } from '../../model/options/table.ts';
+import type { Scenario } from '../../model/scenario.ts';
+import type { Configuration } from '../configuration/read-configuration.ts';
+import type { RunFlags } from '../run-flags.ts';
+import { runTestCommand } from './test-command.ts';
+
+const SITUATIONS: readonly string[] = ['failover', 'recovery'];
+
+interface Typed {
+  readonly flags: Partial<RunFlags>;
+  readonly command: readonly string[];
+}
+
+/** With `--load`, or with another lock or program, the scenario itself can run. */
+export const isFailoverOfWebService = (typed: Typed, configuration: Configuration): boolean => {
+  const flags = { ...configuration.flags, ...configuration.ofTest, ...typed.flags };
+  const { scenario, request, client, record, load, lock } = flags;
+  const namesOtherProgram =
+    typed.command.length > 0 &&
+    configuration.command.length > 0 &&
+    typed.command.join(' ') !== configuration.command.join(' ');
+  const hasRequests = Boolean(request ?? client ?? record);
+  return scenario?.join() === 'failover' && hasRequests && !load && !lock && !namesOtherProgram;
+};
+
+/** @throws UsageError for a typed option that only a scenario can use */
+export const testFailoverOfWebService = (
+  { flags: { scenario: _, ...typed }, command }: Typed,
+  {
+    ofTest: { racesOnly: __, require: required = [], ...ofTest } = {},
+    ...configuration
+  }: Configuration,
+  scenarios: readonly Scenario[],
+): Promise<void> => {
+  const unusable = optionsWhere(({ groups }) => !groups.test).find((name) => name in typed);
+  if (unusable !== undefined) {
+    throw new UsageError(`${flagOf(unusable)} does not apply to the failover of a web service`, {
+      hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',
+    });
+  }
+  const require = required.filter((id) => SITUATIONS.includes(id));
+  return runTestCommand(
+    { ...typed, only: SITUATIONS },
+    { ...configuration, ofTest: { ...ofTest, require } },
+    scenarios,
+    command,
+  );
+};

@@ -1,0 +1,29 @@
+/** Implements `test --only`, which chooses the situations to test. */
+
+import { UsageError } from '../../model/errors.ts';
+import { hasAbility, topologyInWords } from '../../model/topology.ts';
+import type { RunFlags } from '../run-flags.ts';
+
+/** @throws UsageError if another option asks for something that `--only` leaves out */
+export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFlags): void => {
+  if (!only) return;
+  if (only.length === 0)
+    throw new UsageError('--only names no situation', { hint: 'Such as --only recovery.' });
+  if (racesOnly) {
+    throw new UsageError(`--only ${only.join()} needs faults, and --races-only tries none`, {
+      hint: 'Leave out one of them.',
+    });
+  }
+  const leftOut = required.filter((id) => !only.includes(id));
+  if (leftOut.length > 0) {
+    throw new UsageError(`--require ${leftOut.join()} is not among --only ${only.join()}`, {
+      hint: `Use --only ${[...only, ...leftOut].join()}, or require less.`,
+    });
+  }
+  const needsReplica = only.every((id) => id === 'failover' || id === 'recovery');
+  if (needsReplica && on && hasAbility(on, 'redis') && hasAbility(on, 'sole-server')) {
+    throw new UsageError(`a failover needs a replica, and ${topologyInWords(on)} has none`, {
+      hint: 'Use --on managed, --on sentinel or --on cluster, whichever is most like your production.',
+    });
+  }
+};

@@ -1,0 +1,61 @@
+/**
+ * Follows one instance after a failover, and decides when it works again.
+ *
+ * One piece of work would prove too little. A worker may have fetched that job before the fault,
+ * and a pool may still have broken connections beside a good one. So the instance must first have
+ * been served by each new primary that it needs. It must then keep completing *rounds*, in which it
+ * shows every sign of its routine, without a failed request or an error such as READONLY.
+ */
+
+import type { Nanos } from '../../model/time.ts';
+import { STEADY_WORK } from '../../model/tolerances.ts';
+import type { Moment } from '../time-span.ts';
+import type { Routine } from './routine.ts';
+
+export class Comeback {
+  readonly routine: Routine;
+  /** The ends of all its rounds. */
+  readonly rounds: Moment[] = [];
+  /** When the last of the servers that it needs had served it. */
+  reconnectedAt: Nanos | undefined;
+  /** When its steady work began. */
+  workedAt: Nanos | undefined;
+  /** When it last showed each sign, even without having reconnected. */
+  readonly lastSeen = new Map<string, Nanos>();
+  readonly #steadyTime: Nanos;
+  #unreachedShards: readonly (readonly string[])[];
+  readonly #signsOfRound = new Set<string>();
+  #steadySince: Nanos | undefined;
+
+  /**
+   * @param shards for each shard that it needs, the nodes that have been its primary
+   * @param isOneRoundEnough for a leader whose log shows nothing after its election
+   */
+  constructor(routine: Routine, shards: readonly (readonly string[])[], isOneRoundEnough: boolean) {
+    this.routine = routine;
+    this.#unreachedShards = shards;
+    this.#steadyTime = isOneRoundEnough ? 0 : STEADY_WORK;
+  }
+
+  servedBy(node: string, at: Nanos): void {
+    this.#unreachedShards = this.#unreachedShards.filter((shard) => !shard.includes(node));
+    if (this.#unreachedShards.length === 0) this.reconnectedAt ??= at;
+  }
+
+  show(sign: string, moment: Moment): void {
+    if (!this.routine.signs.has(sign)) return;
+    this.lastSeen.set(sign, moment.at);
+    if (this.reconnectedAt === undefined) return;
+    this.#signsOfRound.add(sign);
+    if (this.#signsOfRound.size < this.routine.signs.size) return;
+    this.#signsOfRound.clear();
+    this.rounds.push(moment);
+    this.#steadySince ??= moment.at;
+    if (moment.at - this.#steadySince >= this.#steadyTime) this.workedAt ??= this.#steadySince;
+  }
+
+  fail(): void {
+    this.#signsOfRound.clear();
+    this.#steadySince = undefined;
+  }
+}

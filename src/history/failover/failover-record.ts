@@ -1,0 +1,208 @@
+/**
+ * What a history shows about the instances before and after a failover. The roll call reads it
+ * during the run, and the judge afterwards, so both agree on who works again.
+ *
+ * The rest of a run's state ends where the roll call's experiment begins, so this record keeps the
+ * traffic itself.
+ */
+
+import { type Blindness, isBlindness } from '../../model/conversation.ts';
+import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
+import { processOf } from '../../model/incarnation.ts';
+import type { Nanos } from '../../model/time.ts';
+import { hasSucceeded } from '../call-queries.ts';
+import { isGrant } from '../is-grant.ts';
+import { type Moment, NEVER } from '../time-span.ts';
+import { type Exchange, Traffic } from '../traffic.ts';
+import { Comeback } from './comeback.ts';
+import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
+import { type Calm, getsStream, HOLD, MESSAGE, routineOf, signOfCommand } from './routine.ts';
+
+export type Load = EventOf<'load'> & Moment;
+type Promotion = EventOf<'milestone'> & Moment;
+
+interface OfInstance extends Moment {
+  readonly instance: string;
+}
+
+export class FailoverRecord {
+  readonly begin: Begin;
+  readonly traffic = new Traffic();
+  readonly loads: Load[] = [];
+  readonly failedLoads: Load[] = [];
+  readonly holds: OfInstance[] = [];
+  /** The ends of processes that the test has not killed. */
+  readonly exits: OfInstance[] = [];
+  readonly printed: (EventOf<'printed'> & Moment)[] = [];
+  readonly promotions: Promotion[] = [];
+  /** The instances that were connected before the fault. Empty until the roll call begins. */
+  readonly comebacks = new Map<string, Comeback>();
+  /** The latest fresh instance of each name, which the roll call has started for a comparison. */
+  readonly freshComebacks = new Map<string, Comeback>();
+  /** The instances that are inside. Only kept for a leader whose log shows just its election. */
+  readonly leaders = new Set<string>();
+  /** The first sign that the proxy has not recorded every command. */
+  blindness: Blindness | undefined;
+  faultAt: Nanos = NEVER;
+  lastAt: Nanos = 0;
+  #calmSince: Nanos = 0;
+  readonly #showsOnlyElections: boolean;
+  readonly #killed = new Set<string>();
+  readonly #lastLoadNumbers = new Map<string, number>();
+
+  constructor(begin: Begin, showsOnlyElections: boolean) {
+    this.begin = begin;
+    this.#showsOnlyElections = showsOnlyElections;
+  }
+
+  get calm(): Calm {
+    const { begin, traffic } = this;
+    const from = this.#calmSince;
+    const to = Math.min(this.faultAt, this.lastAt);
+    const loads = this.loads.filter(({ at }) => from <= at && at <= to);
+    return { begin, traffic, loads, from, to };
+  }
+
+  /** The nodes that have been replaced, and are no primary now. */
+  get formerPrimaries(): string[] {
+    return this.#shards.flatMap((shard) => shard.filter((node) => node !== shard.at(-1)));
+  }
+
+  get newPrimaries(): string[] {
+    return this.#shards.flatMap((shard) => shard.at(-1) ?? []);
+  }
+
+  /** For each shard that has failed over, its primaries in their order. */
+  get #shards(): string[][] {
+    const shards: string[][] = [];
+    for (const { node = '', replaces = '' } of this.promotions) {
+      const shard = shards.find((primaries) => primaries.at(-1) === replaces);
+      if (shard) shard.push(node);
+      else shards.push([replaces, node]);
+    }
+    return shards;
+  }
+
+  wasConnected(instance: string): boolean {
+    return this.traffic
+      .sentBy(instance, 0, this.faultAt)
+      .some(({ node }) => this.begin.nodes.includes(node));
+  }
+
+  commandsOf(instance: string, from: Nanos, to: Nanos): Exchange[] {
+    return this.traffic
+      .sentBy(instance, from, to)
+      .filter((command) => isDataCommand(command, this.begin));
+  }
+
+  /** @returns the instance that has completed a round with this event, if any */
+  see(event: HistoryEvent, line: number): string | undefined {
+    this.lastAt = Math.max(this.lastAt, event.at);
+    this.traffic.see(event, line);
+    if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
+    this.#seeTest(event, line);
+    this.#seeProcess(event, line);
+    const instance = instanceIn(event);
+    const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
+    const roundsBefore = comeback?.rounds.length;
+    const moment = { at: event.at, line };
+    if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
+    if (event.type === 'reply' && comeback) this.#seeReply(event, moment, comeback);
+    if (isGrant(event, this.begin)) {
+      this.holds.push({ instance, ...moment });
+      comeback?.show(HOLD, moment);
+    }
+    return comeback?.rounds.length === roundsBefore ? undefined : instance;
+  }
+
+  #seeTest(event: HistoryEvent, line: number): void {
+    if (event.type === 'fault') this.faultAt = Math.min(this.faultAt, event.at);
+    if (event.type === 'milestone' && event.what === 'promoted') {
+      this.promotions.push({ ...event, line });
+    }
+    if (event.type !== 'roll-call') return;
+    if (event.step === 'calm') this.#calmSince = event.at;
+    for (const name of event.instances) {
+      if (event.step === 'begin') this.comebacks.set(name, this.#comebackOf(name));
+      if (event.step === 'fresh') this.freshComebacks.set(name, this.#comebackOf(name));
+    }
+  }
+
+  #seeProcess(event: HistoryEvent, line: number): void {
+    const instance = instanceIn(event);
+    if (event.type === 'printed') this.printed.push({ ...event, line });
+    if (event.type === 'enter' && this.#showsOnlyElections) this.leaders.add(instance);
+    if (event.type === 'exit' || event.type === 'death') this.leaders.delete(instance);
+    if (event.type === 'kill') this.#killed.add(event.contender);
+    // Each thread of a lock program has a line for its death, and the first stands for all.
+    const hasDied =
+      event.type === 'death' &&
+      !this.#killed.delete(event.contender) &&
+      event.contender === instance;
+    // Any other program that is rerun is a command, which ends after each piece of work.
+    const hasServiceEnded = event.type === 'rerun' && getsStream(this.begin);
+    if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
+  }
+
+  #comebackOf(instance: string): Comeback {
+    const routine = routineOf(instance, this.calm);
+    const shards = this.#shards.filter((shard) => shard.some((node) => routine.nodes.has(node)));
+    return new Comeback(routine, shards, this.#showsOnlyElections);
+  }
+
+  #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback): void {
+    if (reply.request === undefined && this.begin.nodes.includes(reply.node)) {
+      comeback.servedBy(reply.node, reply.at);
+      comeback.show(MESSAGE, moment);
+    }
+    const command = this.traffic.exchange(reply.request);
+    if (!command) return;
+    if (isDataCommand(command, this.begin) && wasServed(command)) {
+      comeback.servedBy(command.node, reply.at);
+    }
+    // A client that follows every MOVED is wasteful, but works.
+    const error = failoverErrorOf(command);
+    if (error && error !== 'MOVED' && !comeback.routine.failingShapes.has(command.shape)) {
+      comeback.fail();
+    }
+    const sign = signOfCommand(command, this.begin);
+    // A leader that stays in office logs nothing, so its renewal stands for its work.
+    if (sign !== undefined) comeback.show(this.leaders.has(reply.by) ? HOLD : sign, moment);
+  }
+
+  #seeLoad(load: Load, comeback: Comeback | undefined): void {
+    const { instance, number, request } = load;
+    this.loads.push(load);
+    const hasFailed = load.at > this.faultAt && !this.#hasWorked(load);
+    if (hasFailed) this.failedLoads.push(load);
+    const lastNumber = this.#lastLoadNumbers.get(instance) ?? 0;
+    // A later request has overtaken this one, which has counted against the instance then.
+    if (number < lastNumber) return;
+    this.#lastLoadNumbers.set(instance, number);
+    if (hasFailed || number > lastNumber + 1) comeback?.fail();
+    if (!hasFailed) comeback?.show(request, { at: load.at, line: load.line });
+  }
+
+  /**
+   * A refusal such as 409 may be the right answer, or may stand for an error of Redis. It is right
+   * if it also came without the fault and Redis played the same part then. A new refusal is right
+   * if Redis has answered the request with data, as when the stock has run out.
+   */
+  #hasWorked(load: Load): boolean {
+    if (load.outcome !== 'refused') return load.outcome === 'accepted';
+    const servedIn = ({ instance, from, at }: EventOf<'load'>): Exchange[] =>
+      this.commandsOf(instance, from, at).filter(wasServed);
+    const served = servedIn(load);
+    const isUsual = this.calm.loads
+      .filter(({ request, reply }) => request === load.request && reply === load.reply)
+      .some((usual) => served.length > 0 || servedIn(usual).length === 0);
+    const wasLockedOut = served.some(({ traits, reply }) => traits.takesLock && reply?.refused);
+    return isUsual || (served.some(hasSucceeded) && !wasLockedOut);
+  }
+}
+
+const instanceIn = (event: HistoryEvent): string => {
+  if (event.type === 'load') return event.instance;
+  if (event.type === 'reply') return event.by;
+  return processOf(event.type === 'death' ? event.contender : event.writer);
+};

@@ -1,0 +1,100 @@
+/**
+ * Learns what an instance does while it is healthy, so that it can be expected to do the same after
+ * a failover. Each recurring thing is a *sign of work*, and they make up its *routine*.
+ *
+ * A lock program or an application has one sign: a hold. The routine of a web service has each of
+ * its requests, and what it keeps doing between them. For example, a service with a worker inside
+ * may have `POST /orders` and `BRPOP`. If only the request comes back, its worker is stuck.
+ */
+
+import type { Begin, EventOf } from '../../model/event.ts';
+import { grouped } from '../../model/grouped.ts';
+import { WORK_NODE } from '../../model/work-route.ts';
+import { workerOf } from '../../model/workers.ts';
+import { hasSucceeded } from '../call-queries.ts';
+import type { TimeSpan } from '../time-span.ts';
+import type { Exchange, Traffic } from '../traffic.ts';
+import { failoverErrorOf, isDataCommand } from './commands.ts';
+
+/** Signs are also shown to the user. */
+export const HOLD = 'its work';
+export const MESSAGE = 'the messages of its subscription';
+const WORK_CALL = 'its calls to the work address';
+
+/** Something that happens less often may belong to the instance's start. */
+const FEWEST_REPEATS = 3;
+
+export interface Routine {
+  readonly signs: ReadonlySet<string>;
+  /** The servers on which it keeps using data. */
+  readonly nodes: ReadonlySet<string>;
+  /** The shapes of the commands that keep getting an error such as NOSCRIPT even without a fault. */
+  readonly failingShapes: ReadonlySet<string>;
+}
+
+/** The time before the fault, in which all instances were at work. */
+export interface Calm extends TimeSpan {
+  readonly begin: Begin;
+  readonly traffic: Traffic;
+  readonly loads: readonly EventOf<'load'>[];
+}
+
+/** Whether the test sends the requests itself, and records no holds. */
+export const getsStream = ({ data }: Pick<Begin, 'data'>): boolean => data?.trials === true;
+
+/** Whether two instances have the same role, and so can take work away from each other. */
+export const arePeers = (one: string, other: string, { data }: Pick<Begin, 'data'>): boolean =>
+  workerOf(data?.roles ?? [], one) === workerOf(data?.roles ?? [], other);
+
+/** Undefined for a poll that has found nothing, since that shows no work. */
+export const signOfCommand = (command: Exchange, begin: Begin): string | undefined => {
+  if (command.node === WORK_NODE) return WORK_CALL;
+  return isDataCommand(command, begin) && hasSucceeded(command) ? command.shape : undefined;
+};
+
+const recurring = (items: readonly string[]): Set<string> =>
+  new Set(
+    [...grouped(items, String)].flatMap(([item, { length }]) =>
+      length >= FEWEST_REPEATS ? item : [],
+    ),
+  );
+
+const directLoadsOf = (instance: string, { loads }: Calm): EventOf<'load'>[] =>
+  loads.filter((load) => load.instance === instance && !load.isIndirect);
+
+const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
+  const { begin, traffic, loads, from, to } = calm;
+  const belongsToRequest = ({ at, listens }: Exchange): boolean =>
+    !listens &&
+    loads.some((load) => load.instance === instance && load.from <= at && at <= load.at);
+  return [
+    ...traffic
+      .sentBy(instance, from, to)
+      .filter((command) => !belongsToRequest(command))
+      .flatMap((command) => signOfCommand(command, begin) ?? []),
+    ...traffic
+      .notificationsTo(instance, from, to)
+      .flatMap(({ node }) => (begin.nodes.includes(node) ? MESSAGE : [])),
+  ];
+};
+
+/** One worker may have got all jobs so far, so the instances of a role share their routine. */
+const signsUnderStream = (instance: string, calm: Calm): string[] => {
+  const peers = calm.begin.contenders.filter((other) => arePeers(instance, other, calm.begin));
+  return [
+    ...directLoadsOf(instance, calm).map(({ request }) => request),
+    ...peers.flatMap((peer) => [...recurring(signsBetweenRequests(peer, calm))]),
+  ];
+};
+
+export const routineOf = (instance: string, calm: Calm): Routine => {
+  const { begin, traffic, from, to } = calm;
+  const commands = traffic
+    .sentBy(instance, from, to)
+    .filter((command) => isDataCommand(command, begin));
+  return {
+    signs: new Set(getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD]),
+    nodes: recurring(commands.map(({ node }) => node)),
+    failingShapes: recurring(commands.filter(failoverErrorOf).map(({ shape }) => shape)),
+  };
+};

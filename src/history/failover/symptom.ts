@@ -1,0 +1,169 @@
+/**
+ * Reads from the proxy's record what an instance does instead of its work: which connection it
+ * still uses, and what it last heard there.
+ */
+
+import { effectsOf } from '../../model/fault-kinds.ts';
+import type { Nanos } from '../../model/time.ts';
+import { LATELY } from '../../model/tolerances.ts';
+import type { FaultSpan } from '../fault-spans.ts';
+import type { TimeSpan } from '../time-span.ts';
+import type { Exchange } from '../traffic.ts';
+import type { Comeback } from './comeback.ts';
+import { type FailoverError, failoverErrorOf } from './commands.ts';
+import type { FailoverRecord } from './failover-record.ts';
+import { HOLD } from './routine.ts';
+
+/** Fewer errors than this are an ordinary retry. */
+const FEWEST_ERRORS = 3;
+
+/** `command` is the one that shows the symptom, or else the last that the instance has sent. */
+export type Symptom = { readonly command: Exchange | undefined } & (
+  | {
+      readonly kind: 'keeps-failing';
+      readonly error: FailoverError;
+      readonly isOldConnection: boolean;
+    }
+  | { readonly kind: 'waits-for-frozen'; readonly isRetrying: boolean }
+  | { readonly kind: 'keeps-exiting'; readonly count: number }
+  | { readonly kind: 'works-without-redis' }
+  | { readonly kind: 'lost-subscription' }
+  | { readonly kind: 'stays-on-former-primary' }
+  | { readonly kind: 'never-reconnected' }
+  | { readonly kind: 'idle'; readonly missingSigns: readonly string[] }
+);
+
+/** An instance that has not worked again in this time, which begins when the servers were ready. */
+export interface Laggard extends TimeSpan {
+  readonly name: string;
+  readonly comeback: Comeback;
+  readonly record: FailoverRecord;
+  readonly frozenNodes: readonly string[];
+}
+
+/** The servers that a pause still stops at this time. */
+export const frozenNodesAt = (at: Nanos, faults: readonly FaultSpan[]): string[] =>
+  faults.flatMap(({ kind, targets, healAt }) => {
+    const { stopsNode, losesKeys } = effectsOf(kind);
+    return stopsNode && !losesKeys && healAt > at ? targets : [];
+  });
+
+const isOpen = ({ connection, at }: Exchange, { name, record, to }: Laggard): boolean =>
+  !record.traffic
+    .connectionsOf(name, at, to)
+    .some((line) => line.connection === connection && line.state === 'closed');
+
+/**
+ * Whether it has sent its commands to the servers that work. A blocking read has no reply yet, but
+ * counts too.
+ */
+export const hasReconnected = ({ name, comeback, record, to }: Laggard): boolean =>
+  (comeback.reconnectedAt ?? Number.POSITIVE_INFINITY) <= to ||
+  record
+    .commandsOf(name, record.faultAt, to)
+    .some(({ node, listens }) => listens && record.newPrimaries.includes(node));
+
+const keepsFailing = (laggard: Laggard): Symptom | undefined => {
+  const { name, comeback, record, from, to } = laggard;
+  const followsRedirections = hasReconnected(laggard);
+  const failed = record.commandsOf(name, from, to).filter((command) => {
+    const error = failoverErrorOf(command);
+    const isHarmless = error === 'MOVED' && followsRedirections;
+    return error && !isHarmless && !comeback.routine.failingShapes.has(command.shape);
+  });
+  // A client that has just reconnected gets one NOSCRIPT for each script, and then loads it.
+  const command = failed.at(-1);
+  const repeats = failed.filter(({ shape }) => shape === command?.shape);
+  const error = command && failoverErrorOf(command);
+  const hasLasted = repeats.length >= FEWEST_ERRORS && repeats.some(({ at }) => at < to - LATELY);
+  if (!error || !hasLasted || command.at < to - LATELY) return undefined;
+  const isOldConnection =
+    record.formerPrimaries.includes(command.node) &&
+    record.traffic
+      .connectionsOf(name, 0, from)
+      .some(({ connection }) => connection === command.connection);
+  return { kind: 'keeps-failing', error, isOldConnection, command };
+};
+
+/** A healthy client may keep an eye on a frozen sentinel, so that counts only if it got no further. */
+const waitsForFrozen = (laggard: Laggard): Symptom | undefined => {
+  const { name, record, frozenNodes, from, to } = laggard;
+  const isUnanswered = (command: Exchange): boolean =>
+    frozenNodes.includes(command.node) &&
+    (command.reply === undefined || command.reply.at > to) &&
+    (command.at > to - LATELY || isOpen(command, laggard));
+  const onData = record.commandsOf(name, 0, to).filter(isUnanswered);
+  const isAboutData = onData.length > 0 || hasReconnected(laggard);
+  const [command] = isAboutData ? onData : record.traffic.sentBy(name, 0, to).filter(isUnanswered);
+  if (!command) return undefined;
+  const isRetrying = command.at > from && !isOpen(command, laggard);
+  return { kind: 'waits-for-frozen', isRetrying, command };
+};
+
+const keepsExiting = ({ name, record, from, to }: Laggard): Symptom | undefined => {
+  const exits = record.exits.filter(
+    ({ instance, at }) => instance === name && from < at && at < to,
+  );
+  const isLooping = exits.filter(({ at }) => at > to - LATELY).length >= FEWEST_ERRORS;
+  return isLooping ? { kind: 'keeps-exiting', count: exits.length, command: undefined } : undefined;
+};
+
+/** Its last subscription was on a connection that the failover has ended, or on a frozen server. */
+const lostSubscription = (laggard: Laggard): Symptom | undefined => {
+  const { name, record, frozenNodes, from, to } = laggard;
+  const command = record.commandsOf(name, 0, to).findLast(({ shape }) => /SUBSCRIBE/.test(shape));
+  if (!command?.listens || command.at > from) return undefined;
+  const wasActive = isOpen(command, { ...laggard, to: record.faultAt });
+  const isLost = frozenNodes.includes(command.node) || !isOpen(command, laggard);
+  return wasActive && isLost ? { kind: 'lost-subscription', command } : undefined;
+};
+
+const missingSignsOf = ({ comeback: { routine, lastSeen }, from, to }: Laggard): string[] =>
+  [...routine.signs].filter((sign) => (lastSeen.get(sign) ?? 0) < Math.max(from, to - LATELY));
+
+const worksWithoutRedis = (laggard: Laggard): Symptom | undefined => {
+  const { name, record, to } = laggard;
+  const hasFailedRequests = record.failedLoads.some(
+    ({ instance, at }) => instance === name && to - LATELY < at && at <= to,
+  );
+  const works = missingSignsOf(laggard).length === 0 && !hasFailedRequests;
+  return works && !hasReconnected(laggard)
+    ? { kind: 'works-without-redis', command: undefined }
+    : undefined;
+};
+
+/** The last command on an open connection to a former primary, if that has got an error. */
+const staysOnFormerPrimary = (laggard: Laggard): Symptom | undefined => {
+  const { name, record, to } = laggard;
+  const command = record
+    .commandsOf(name, 0, to)
+    .findLast(({ node }) => record.formerPrimaries.includes(node));
+  const isUnheeded = command?.reply?.error && failoverErrorOf(command) !== 'MOVED';
+  return isUnheeded && isOpen(command, laggard)
+    ? { kind: 'stays-on-former-primary', command }
+    : undefined;
+};
+
+export const symptomOf = (laggard: Laggard): Symptom => {
+  const { name, record, to } = laggard;
+  const specific =
+    keepsFailing(laggard) ??
+    waitsForFrozen(laggard) ??
+    keepsExiting(laggard) ??
+    worksWithoutRedis(laggard) ??
+    staysOnFormerPrimary(laggard);
+  if (specific) return specific;
+  const command = record.commandsOf(name, 0, to).at(-1);
+  if (!hasReconnected(laggard)) return { kind: 'never-reconnected', command };
+  const missingSigns = missingSignsOf(laggard).filter((sign) => sign !== HOLD);
+  return lostSubscription(laggard) ?? { kind: 'idle', missingSigns, command };
+};
+
+/**
+ * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With
+ * any other symptom its work may just have run out, and only a fresh instance can tell.
+ */
+export const isSeenTrying = (laggard: Laggard): boolean => {
+  const { kind } = symptomOf(laggard);
+  return kind === 'keeps-failing' || (kind === 'waits-for-frozen' && !hasReconnected(laggard));
+};

@@ -1,0 +1,94 @@
+/** Measures how each instance has come through a failover, and words that for a recovery. */
+
+import type { Comeback } from '../../history/failover/comeback.ts';
+import type { FailoverRecord } from '../../history/failover/failover-record.ts';
+import { arePeers } from '../../history/failover/routine.ts';
+import type { RollCallRecord } from '../../history/roll-call.ts';
+import { processOf } from '../../model/incarnation.ts';
+import { duration, list, plural } from '../../model/phrases.ts';
+import type { InstanceRecovery } from '../../model/recovery.ts';
+import { sum } from '../../model/sum.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
+import { instanceInWords } from '../../model/workers.ts';
+
+const shownName = (name: string, { begin }: FailoverRecord): string =>
+  instanceInWords(begin.data?.roles ?? [], name);
+
+/** Whether it had nothing to do until the roll call had killed its rivals. */
+const isStandby = (
+  name: string,
+  { workedAt = 0, reconnectedAt = 0 }: Comeback,
+  record: FailoverRecord,
+  { steps }: RollCallRecord,
+): boolean => {
+  const isAlone = (instances: readonly string[]): boolean =>
+    instances.filter((other) => arePeers(name, other, record.begin)).join() === name;
+  const alone = steps.find(({ step, instances }) => step === 'alone' && isAlone(instances));
+  if (!alone || workedAt < alone.at || reconnectedAt > alone.at) return false;
+  return !record.failedLoads.some(({ instance, from }) => instance === name && from > alone.at);
+};
+
+export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): InstanceRecovery[] =>
+  [...record.comebacks].map(([name, comeback]) => {
+    const { workedAt } = comeback;
+    const readyAt = rollCall.step('begin')?.at ?? 0;
+    const waitedUntil = (rollCall.step('overdue') ?? rollCall.step('end'))?.at ?? record.lastAt;
+    const own = <Line extends { instance: string }>(lines: readonly Line[]): Line[] =>
+      lines.filter(({ instance }) => instance === name);
+    const sinceFault = ({ at }: { at: number }): boolean => record.faultAt < at && at < waitedUntil;
+    const failedLoads = own(record.failedLoads).filter(
+      ({ from }) => from < (workedAt ?? waitedUntil),
+    );
+    const lastError = own(record.printed).findLast(sinceFault)?.text;
+    // A program may exit whenever it is refused its lock.
+    const exitsAnyway = own(record.exits).some(
+      ({ at }) => record.calm.from < at && at < record.faultAt,
+    );
+    const exits = own(record.exits).filter(({ at }) => at < (workedAt ?? waitedUntil));
+    return {
+      name: shownName(name, record),
+      ...(workedAt !== undefined && { afterMillis: Math.round(nanosToMillis(workedAt - readyAt)) }),
+      ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
+      ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
+      crashes: exitsAnyway ? 0 : exits.filter(sinceFault).length,
+      ...(lastError !== undefined && { lastError }),
+    };
+  });
+
+/** When a standby works depends on the test's kill, so its time does not count. */
+export const recoveryTimeOf = (instances: readonly InstanceRecovery[]): Millis =>
+  Math.max(0, ...instances.map(({ isStandby, afterMillis = 0 }) => (isStandby ? 0 : afterMillis)));
+
+const namesOf = (instances: readonly InstanceRecovery[]): string =>
+  list(instances.map(({ name }) => name));
+
+const failedRequestsInWords = (instances: readonly InstanceRecovery[]): string[] => {
+  const counts = instances.flatMap(({ failedRequests }) => failedRequests ?? []);
+  if (counts.length === 0) return [];
+  return [`${sum(counts) === 0 ? 'no request' : plural(sum(counts), 'request')} failed`];
+};
+
+const crashesInWords = (instances: readonly InstanceRecovery[]): string[] => {
+  const crashed = instances.filter(({ crashes }) => crashes > 0);
+  const error = crashed.find(({ lastError }) => lastError)?.lastError;
+  if (crashed.length === 0) return [];
+  return [`${namesOf(crashed)} crashed${error ? ` with "${error}"` : ''}, and needed a restart`];
+};
+
+/** Such as `works again after 400 ms; 31 requests failed`. */
+export const recoveryInWords = (
+  instances: readonly InstanceRecovery[],
+  record: FailoverRecord,
+): string => {
+  const standbys = instances.filter(({ isStandby }) => isStandby);
+  const unjudged = [...new Set(record.begin.contenders.map(processOf))]
+    .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))
+    .map((name) => shownName(name, record));
+  return [
+    `works again after ${duration(recoveryTimeOf(instances))}`,
+    ...failedRequestsInWords(instances),
+    ...crashesInWords(instances),
+    ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
+    ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
+  ].join('; ');
+};

@@ -1,0 +1,97 @@
+/** Turns the recovery from a failover into the check `liveness`, and into the fields of a result. */
+
+import type { RunState } from '../../history/run-state.ts';
+import { blindnessInWords } from '../../model/conversation.ts';
+import { PRECAUTIONS } from '../../model/failures.ts';
+import type { CheckResult, RunResult } from '../../model/verdict.ts';
+import { recoveryTimeOf } from './instance-figures.ts';
+import { type JudgedRecovery, judgeRecovery, openRecovery } from './recovery.ts';
+
+interface Doubts {
+  readonly unproved: readonly string[];
+  readonly missed?: readonly { readonly text: string }[];
+}
+
+/**
+ * Undefined if the run does not ask for the recovery from a failover.
+ * @param isWhole no line is missing before the end of the history
+ */
+export const recoveryIn = (
+  run: RunState,
+  { unproved, missed }: Doubts,
+  isWhole: boolean,
+): JudgedRecovery | undefined => {
+  const record = run.rollCall.afterFailover;
+  if (!record && !run.begin.failover) return undefined;
+  if (!isWhole) return openRecovery('its history is damaged');
+  const why =
+    run.rollCall.step('skipped')?.why ?? (unproved[0] ?? missed?.[0]?.text)?.replace(/\.$/, '');
+  if (why !== undefined || !record) {
+    return openRecovery(why ?? 'the test ended before the failover was over');
+  }
+  const recovery = judgeRecovery(run, record);
+  // Commands that are missing from the history could make a healthy instance look stuck.
+  return record.blindness && recovery.outcome !== 'recovered'
+    ? openRecovery(blindnessInWords(record.blindness))
+    : recovery;
+};
+
+const VERDICTS = {
+  recovered: 'pass',
+  stuck: 'fail',
+  unprepared: 'fail',
+  open: 'inconclusive',
+} as const;
+
+const sentenceOf = ({ outcome, text, finding }: JudgedRecovery): string =>
+  finding?.text ?? (outcome === 'recovered' ? `Each instance ${text}.` : `No answer: ${text}.`);
+
+const checkOf = (recovery: JudgedRecovery): CheckResult => {
+  const { outcome, instances, finding } = recovery;
+  const instancesAtWork = instances.filter(({ afterMillis }) => afterMillis !== undefined).length;
+  const text = sentenceOf(recovery);
+  const doubt = { check: 'liveness', text, contenders: [], lines: [], counts: false } as const;
+  return {
+    name: 'liveness',
+    verdict: VERDICTS[outcome],
+    measured: { what: 'instances at work', value: `${instancesAtWork} of ${instances.length}` },
+    values: {
+      instancesAtWork,
+      longestRecoveryMillis: outcome === 'recovered' ? recoveryTimeOf(instances) : null,
+      longestWithoutGrantMillis: null,
+    },
+    findings: outcome === 'recovered' ? [] : [finding ?? doubt],
+  };
+};
+
+/** A run of `recovery` has no other check. In a scenario of the user, a stuck instance fails it. */
+export const withRecovery = (
+  checks: readonly CheckResult[],
+  recovery: JudgedRecovery | undefined,
+): readonly CheckResult[] => {
+  if (!recovery) return checks;
+  const { verdict, measured, findings } = checkOf(recovery);
+  if (checks.length === 0) return [checkOf(recovery)];
+  return checks.map((check) =>
+    check.name === 'liveness' && verdict === 'fail'
+      ? { ...check, verdict, measured, findings: [...findings, ...check.findings] }
+      : check,
+  );
+};
+
+/** Undefined unless a stuck instance lacks a precaution. A bug has its advice in its finding. */
+export const remedyOfRecovery = (
+  recovery: JudgedRecovery | undefined,
+): Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'> | undefined => {
+  const precaution = recovery?.precaution;
+  return precaution && { precaution, advice: PRECAUTIONS[precaution].advice(undefined) };
+};
+
+export const resultOfRecovery = (
+  recovery: JudgedRecovery | undefined,
+  { begin: { failover } }: RunState,
+): Pick<RunResult, 'recovery' | 'outcome'> | undefined => {
+  if (!recovery || !failover) return undefined;
+  const { finding: _, precaution: __, ...result } = recovery;
+  return { recovery: { failover, ...result }, outcome: [sentenceOf(recovery)] };
+};

@@ -1,0 +1,70 @@
+/** Makes the finding for a stuck instance, with the lines of the history that prove it. */
+
+import type { Laggard } from '../../history/failover/symptom.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { Moment } from '../../history/time-span.ts';
+import type { ProofLine } from '../../model/duty.ts';
+import { span } from '../../model/phrases.ts';
+import type { Finding } from '../../model/verdict.ts';
+import { instanceInWords } from '../../model/workers.ts';
+import { exchangeLine, faultLine, findingOf } from '../duties/proof.ts';
+import type { Stuck } from './stuck-instances.ts';
+import { bugInWords } from './symptom-in-words.ts';
+
+const lineAt = (moment: Moment | undefined, actor: string, text: string): ProofLine[] =>
+  moment ? [{ at: moment.at, line: moment.line, actor, text }] : [];
+
+const lastWordsOf = ({ name, record, to }: Laggard): ProofLine[] => {
+  const isOwn = ({ instance, at }: { instance: string; at: number }): boolean =>
+    instance === name && record.faultAt < at && at <= to;
+  const load = record.failedLoads.findLast(isOwn);
+  const printed = record.printed.findLast(isOwn);
+  return [
+    ...lineAt(load, name, `ends "${load?.request}" with ${load?.reply}`),
+    ...lineAt(printed, name, `prints: ${printed?.text}`),
+  ];
+};
+
+/** A frozen server answers when the run heals it, which is no part of the proof. */
+const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLine[] => {
+  if (!command) return [];
+  const { reply, ...unanswered } = command;
+  const isLast = kind === 'never-reconnected' || kind === 'idle';
+  const seen = reply && reply.at <= laggard.to ? command : unanswered;
+  return [exchangeLine(seen, isLast ? 'its last command' : undefined)];
+};
+
+/** @param clause says who is stuck, and how */
+export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
+  const { laggard, names, symptom, restart, precaution } = stuck;
+  const { name, record } = laggard;
+  const shownName = (instance: string) => instanceInWords(run.begin.data?.roles ?? [], instance);
+  const cure =
+    restart &&
+    ` After a restart, ${shownName(name)} worked within ${span(restart.step.at, restart.firstWork.at)}.`;
+  const proof = [
+    ...run.faults.all.map(faultLine),
+    ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
+    ...commandLineOf(stuck),
+    ...lastWordsOf(laggard),
+    ...(record.promotions.length > 0
+      ? lineAt(run.rollCall.step('overdue'), 'test', 'writes to the new primary, which works')
+      : []),
+    ...lineAt(restart?.step, 'test', `heals the servers, and restarts ${shownName(name)}`),
+    ...lineAt(restart?.firstWork, name, 'works again'),
+  ].map((line) => ({ ...line, actor: shownName(line.actor) }));
+  const finding = findingOf(
+    {
+      name: 'liveness:hung-instance',
+      contenders: [name, ...names.filter((other) => other !== name)],
+      key: run.begin.keys[0] ?? '',
+      text: `${clause}.${cure ?? ''}`,
+      ...bugInWords(symptom),
+      proof,
+    },
+    run,
+  );
+  if (!precaution) return finding;
+  const { breach, class: _, ...outage } = finding;
+  return { ...outage, evidence: { proof: breach?.proof ?? [] } };
+};

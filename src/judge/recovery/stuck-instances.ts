@@ -1,0 +1,87 @@
+/** Decides whether an instance that has not worked again after a failover is proved to be stuck. */
+
+import {
+  hasReconnected,
+  isSeenTrying,
+  type Laggard,
+  type Symptom,
+  symptomOf,
+} from '../../history/failover/symptom.ts';
+import { type RollCallStep, type SeenWork, showsOnlyElections } from '../../history/roll-call.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { PrecautionName } from '../../model/failures.ts';
+import { comparisonIn } from '../duties/hung-instance.ts';
+
+interface Restart {
+  readonly step: RollCallStep;
+  readonly firstWork: SeenWork;
+}
+
+export interface Stuck {
+  /** The instance of the proof. */
+  readonly laggard: Laggard;
+  /** It and the other instances that are proved to be stuck in the same way. */
+  readonly names: readonly string[];
+  readonly symptom: Symptom;
+  /** Undefined if the proxy's record is proof enough. */
+  readonly restart: Restart | undefined;
+  /** Undefined for a bug. */
+  readonly precaution: PrecautionName | undefined;
+}
+
+/** The restart of the laggard, if its successor has shown that there was work to do. */
+const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined => {
+  const { name, record } = laggard;
+  const { rollCall } = run;
+  const step = rollCall.steps.findLast(({ step }) => step === 'fresh');
+  if (!step?.instances.includes(name) || !rollCall.killedIdle.has(name)) return undefined;
+  const work = rollCall.work.filter(({ instance, line }) => instance === name && line > step.line);
+  const [firstWork] = work;
+  const isSteady = record.freshComebacks.get(name)?.workedAt !== undefined;
+  // An instance that asks the new primary may have been kept out by a lock, which the whole
+  // comparison rules out.
+  const hadWork = hasReconnected(laggard)
+    ? comparisonIn(run) !== undefined
+    : showsOnlyElections(run) || rollCall.outworks(name, work);
+  return firstWork && isSteady && hadWork ? { step, firstWork } : undefined;
+};
+
+/**
+ * Every client must connect again when its connection is closed. Giving up a connection that is
+ * still open takes a setting, which most clients leave off.
+ */
+const precautionAgainst = (symptom: Symptom, laggard: Laggard): PrecautionName | undefined => {
+  if (symptom.kind === 'keeps-failing') {
+    return symptom.error === 'READONLY' && symptom.isOldConnection
+      ? 'no-readonly-reconnect'
+      : undefined;
+  }
+  if (symptom.kind === 'stays-on-former-primary') return 'no-readonly-reconnect';
+  return laggard.frozenNodes.length > 0 ? 'no-reply-timeout' : undefined;
+};
+
+export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck | undefined => {
+  if (!run.rollCall.step('overdue')) return undefined;
+  const laggard =
+    laggards.find(isSeenTrying) ?? laggards.find((other) => curingRestartOf(other, run));
+  if (!laggard) return undefined;
+  const symptom = symptomOf(laggard);
+  // Another instance that is merely idle may only have waited for this one.
+  const isAlike = (other: Laggard): boolean =>
+    other === laggard || (symptom.kind !== 'idle' && isSameSymptom(symptomOf(other), symptom));
+  return {
+    laggard,
+    names: laggards.filter(isAlike).map(({ name }) => name),
+    symptom,
+    restart: curingRestartOf(laggard, run),
+    precaution: precautionAgainst(symptom, laggard),
+  };
+};
+
+const isSameSymptom = (one: Symptom, other: Symptom): boolean => {
+  const errorOf = (symptom: Symptom) => symptom.kind === 'keeps-failing' && symptom.error;
+  const nodeOf = ({ kind, command }: Symptom) => kind !== 'never-reconnected' && command?.node;
+  return (
+    one.kind === other.kind && errorOf(one) === errorOf(other) && nodeOf(one) === nodeOf(other)
+  );
+};

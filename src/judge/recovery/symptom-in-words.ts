@@ -1,0 +1,70 @@
+/** Words what the proxy has seen of an instance that does not work again, and what would mend it. */
+
+import type { Laggard, Symptom } from '../../history/failover/symptom.ts';
+import { list, plural } from '../../model/phrases.ts';
+import { scriptInWords } from '../evidence/exchange-in-words.ts';
+
+const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
+  if (frozenNodes.includes(node)) return `the frozen ${node}`;
+  if (record.newPrimaries.includes(node)) return `the new primary ${node}`;
+  return record.formerPrimaries.includes(node) ? `the former primary ${node}` : node;
+};
+
+/** Follows "it" or "each". */
+export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
+  const node = nodeInWords(symptom.command?.node ?? '', laggard);
+  switch (symptom.kind) {
+    case 'keeps-failing':
+      return `keeps getting ${symptom.error} ${symptom.isOldConnection ? 'on its old connection to' : 'from'} ${node}`;
+    case 'waits-for-frozen':
+      return symptom.isRetrying ? `keeps asking ${node}` : `waits for a reply from ${node}`;
+    case 'keeps-exiting':
+      return `exits after every restart, ${plural(symptom.count, 'time')} so far`;
+    case 'works-without-redis':
+      return 'goes on with its work, but has sent no command to the new primary';
+    case 'lost-subscription':
+      return `had its subscription on ${node}, and has not subscribed again`;
+    case 'stays-on-former-primary':
+      return `last heard ${symptom.command?.reply?.text} from ${node}, and is still connected there`;
+    case 'never-reconnected':
+      return 'has not got a command through to the new primary';
+    case 'idle':
+      return symptom.missingSigns.length > 0
+        ? `has reached the new primary, but has not resumed ${list(symptom.missingSigns.map(scriptInWords))}`
+        : 'has reached the new primary, but does no steady work';
+  }
+};
+
+const FIND_PRIMARY =
+  'Let the client connect again for as long as it takes, and look up the primary anew before each attempt. If it gives up, let the process exit, so that it is restarted.';
+
+/** Empty where the usual title and advice of a hung instance are all that is known. */
+export const bugInWords = (symptom: Symptom): { title?: string; advice?: string } => {
+  switch (symptom.kind) {
+    case 'keeps-failing':
+      return symptom.error === 'NOSCRIPT'
+        ? {
+            title: 'An instance never loads its scripts on the new primary',
+            advice: 'Answer NOSCRIPT by sending the script again. A new primary has no scripts.',
+          }
+        : { title: 'An instance keeps using the former primary', advice: FIND_PRIMARY };
+    case 'keeps-exiting':
+      return {
+        title: 'An instance cannot start while the former primary is gone',
+        advice: 'Give the client the addresses of all servers, and let it try each of them.',
+      };
+    case 'lost-subscription':
+      return {
+        title: 'An instance never subscribes again after a failover',
+        advice:
+          'Subscribe again whenever that connection ends, on a server that still runs. Then look for the work whose message was missed.',
+      };
+    case 'never-reconnected':
+      return {
+        title: 'An instance never gets back to work after a failover',
+        advice: FIND_PRIMARY,
+      };
+    default:
+      return {};
+  }
+};

@@ -1,0 +1,67 @@
+/**
+ * The stored types of the situation `recovery`, which asks whether each instance works again after
+ * a failover. Each kind of failover has a run of its own.
+ */
+
+import type { RequestOutcome } from './app-request.ts';
+import type { FailoverId } from './failovers.ts';
+import type { Millis, Nanos } from './time.ts';
+
+/** Reports name such a run with this prefix and the id of its failover. */
+export const RECOVERY_PREFIX = 'recovery/';
+
+/** One request of the steady stream to a web service has ended. */
+export interface LoadLine {
+  readonly type: 'load';
+  readonly instance: string;
+  /** Counts the requests to this instance, in the order in which they were sent. */
+  readonly number: number;
+  /** The name of its `--request` or `--load`. */
+  readonly request: string;
+  readonly from: Nanos;
+  readonly outcome: RequestOutcome;
+  /** Such as `500` or `no reply`. */
+  readonly reply: string;
+  /** The command sent no HTTP request. It may have enqueued a job without the instance's help. */
+  readonly isIndirect?: true;
+}
+
+/**
+ * - `recovered`: each instance works again, although it may have been slow or have crashed.
+ * - `stuck`: an instance has work to do, and does not do it. That is a bug.
+ * - `unprepared`: the same, but nothing has closed its connection. That is a missing precaution.
+ * - `open`: the run shows none of these.
+ */
+export const RECOVERY_OUTCOMES = ['recovered', 'stuck', 'unprepared', 'open'] as const;
+export type RecoveryOutcome = (typeof RECOVERY_OUTCOMES)[number];
+
+export interface InstanceRecovery {
+  readonly name: string;
+  /** When it worked again, after the new primary was ready. Absent if it did not. */
+  readonly afterMillis?: Millis;
+  /** It had reconnected, but had nothing to do until the test stopped the other instance. */
+  readonly isStandby?: true;
+  /** Absent unless it is a web service. */
+  readonly failedRequests?: number;
+  /** How often it exited after the fault. */
+  readonly crashes: number;
+  /** The last error that it printed after the fault. */
+  readonly lastError?: string;
+}
+
+export interface RecoveryResult {
+  readonly failover: FailoverId;
+  readonly outcome: RecoveryOutcome;
+  readonly isSlow?: true;
+  /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
+  readonly text: string;
+  readonly instances: readonly InstanceRecovery[];
+}
+
+/** What `test` knows about the recovery beside its runs. */
+export interface RecoveryFacts {
+  /** The failovers that this command was to play. Those without a run are unfinished. */
+  readonly planned: readonly FailoverId[];
+  /** The failovers that do not apply, each with the reason as a clause. */
+  readonly untried: readonly { readonly failover: FailoverId; readonly why: string }[];
+}

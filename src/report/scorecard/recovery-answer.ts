@@ -1,0 +1,149 @@
+/**
+ * Answers the situation `recovery`, with a row for each kind of failover that has a result, and a
+ * gap for each other kind.
+ */
+
+import { FAILOVER_IDS, FAILOVERS, type FailoverId } from '../../model/failovers.ts';
+import { grouped } from '../../model/grouped.ts';
+import { plural } from '../../model/phrases.ts';
+import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
+import { ENDED_EARLY } from '../../model/test-facts.ts';
+import { SLOW } from '../../model/verdict.ts';
+import { saying } from './answer-parts.ts';
+import type { Answer, QuestionAnswer } from './answers.ts';
+import { CLASS_LABELS, type ScoredRun } from './scored-run.ts';
+
+export interface RecoveryAnswer extends QuestionAnswer {
+  readonly rows: readonly Answer[];
+  /** Each follows the words "Not tested:". */
+  readonly gaps: readonly string[];
+  /** Undefined if every planned failover has an answer. */
+  readonly whyUnfinished: string | undefined;
+}
+
+const QUESTION = 'each instance must work again after a failover';
+const NO_SCENARIOS = { skipped: [], notRun: [], isAccepted: false } as const;
+
+const conclusionOf = (
+  run: ScoredRun,
+  { outcome, isSlow }: RecoveryResult,
+): Pick<Answer, 'outcome' | 'colour' | 'label' | 'bugRuns'> => {
+  switch (outcome) {
+    case 'recovered':
+      return isSlow
+        ? { outcome: 'survives', colour: 'yellow', label: SLOW }
+        : { outcome: 'survives', colour: 'green', label: 'survives' };
+    case 'unprepared':
+      return { outcome: 'precaution', colour: 'yellow', label: CLASS_LABELS.precaution };
+    case 'stuck':
+      return run.isIgnored
+        ? { outcome: 'bug', colour: 'yellow', label: `${CLASS_LABELS.bug}, ignored` }
+        : { outcome: 'bug', colour: 'red', label: CLASS_LABELS.bug, bugRuns: [run] };
+    default:
+      return { outcome: 'not-tested', colour: 'grey', label: 'no answer' };
+  }
+};
+
+const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
+  const { failover, outcome, text, instances } = recovery;
+  const { lastError } = instances.find(({ afterMillis }) => afterMillis === undefined) ?? {};
+  // The proof of a bug shows the error already.
+  const showsError = lastError !== undefined && outcome !== 'stuck';
+  return {
+    ...NO_SCENARIOS,
+    question: FAILOVERS[failover],
+    runs: [run],
+    ...conclusionOf(run, recovery),
+    ...saying(showsError ? `${text}. The last error: ${lastError}` : text),
+  };
+};
+
+const anyOf = (clauses: readonly string[]): string =>
+  [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');
+
+const gapsOf = (untried: RecoveryFacts['untried']): string[] =>
+  [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
+    const kinds = FAILOVER_IDS.filter((id) => alike.some(({ failover }) => failover === id));
+    const when =
+      kinds.length === FAILOVER_IDS.length
+        ? 'after any kind of failover'
+        : `if ${anyOf(kinds.map((id) => FAILOVERS[id]))}`;
+    return `whether each instance works again ${when} (${why})`;
+  });
+
+const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
+  rows.filter(({ outcome }) => outcome === wanted);
+
+const failoversOf = (rows: readonly Answer[]): string =>
+  anyOf(rows.map(({ question }) => question));
+
+/** The worst row decides. A pass needs a result for every failover that was planned. */
+const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) => {
+  const failed = [...rowsWith(rows, 'bug'), ...rowsWith(rows, 'precaution')];
+  const [worst] = failed;
+  if (worst) {
+    const { outcome, colour, label } = worst;
+    return {
+      outcome,
+      colour,
+      label,
+      ...saying(`an instance stays stuck if ${failoversOf(failed)}`),
+    };
+  }
+  if (whyUnanswered !== undefined) {
+    return {
+      outcome: 'not-tested',
+      colour: 'grey',
+      label: 'not tested',
+      ...saying(whyUnanswered),
+    } as const;
+  }
+  const text = `each instance works again after ${plural(rows.length, 'kind')} of failover`;
+  return { outcome: 'survives', colour: 'green', label: 'survives', ...saying(text) } as const;
+};
+
+/** Undefined for `run`, for a test of an earlier release, and if `--only` leaves the situation out. */
+export const recoveryAnswerOf = (
+  allRuns: readonly ScoredRun[],
+  facts: RecoveryFacts | undefined,
+): RecoveryAnswer | undefined => {
+  if (!facts) return undefined;
+  const runOf = (id: FailoverId) => allRuns.find(({ result }) => result.recovery?.failover === id);
+  const runs = FAILOVER_IDS.flatMap((id) => runOf(id) ?? []);
+  // A run that names no instance has not got as far as its roll call.
+  const rows = runs.flatMap((run) =>
+    run.result.recovery?.instances.length ? rowOf(run, run.result.recovery) : [],
+  );
+  const unplayed = facts.planned.flatMap((failover) => {
+    const { recovery, failure } = runOf(failover)?.result ?? {};
+    const why = failure ?? recovery?.text ?? ENDED_EARLY;
+    return recovery?.instances.length ? [] : { failover, why };
+  });
+  const open = rowsWith(rows, 'not-tested');
+  const whyUnfinished =
+    open.length > 0 ? `there is no answer if ${failoversOf(open)}` : unplayed[0]?.why;
+  const whyNoRow = rows.length === 0 ? (facts.untried[0]?.why ?? ENDED_EARLY) : undefined;
+  return {
+    ...NO_SCENARIOS,
+    id: 'recovery',
+    question: QUESTION,
+    runs,
+    ...summaryOf(rows, whyUnfinished ?? whyNoRow),
+    whyUnfinished,
+    rows,
+    gaps: gapsOf([...unplayed, ...facts.untried]),
+  };
+};
+
+/** The sentence for the headline of a test that passes. Empty if no failover has a result. */
+export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[] => {
+  if (!answer || answer.rows.length === 0) return [];
+  const { outcome, effect, rows } = answer;
+  if (outcome === 'precaution') return [`A precaution is missing: ${effect}`];
+  if (outcome === 'not-tested')
+    return ['It is not known whether each instance works again after every failover'];
+  const slow = rows.filter(({ label }) => label === SLOW);
+  const slowNote =
+    outcome === 'survives' && slow.length > 0 ? `, but slowly if ${failoversOf(slow)}` : '';
+  return [`${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`];
+};

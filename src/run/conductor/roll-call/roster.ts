@@ -1,0 +1,122 @@
+/** The instances of a run, and what the roll call can do to them. */
+
+import { arePeers } from '../../../history/failover/routine.ts';
+import { type SeenWork, showsOnlyElections } from '../../../history/roll-call.ts';
+import type { RunState } from '../../../history/run-state.ts';
+import { USUAL_WORK } from '../../../model/application.ts';
+import { pause } from '../../../model/deadline.ts';
+import type { RollCallLine } from '../../../model/event.ts';
+import { processOf } from '../../../model/incarnation.ts';
+import type { RunProgress } from '../../../model/run-progress.ts';
+import { type Millis, nanosToMillis } from '../../../model/time.ts';
+import { ROUND_TRIP } from '../../../model/tolerances.ts';
+import type { ContenderControl } from '../../../testbed/contender-control.ts';
+import type { Watch } from '../../../testbed/watch.ts';
+import type { NemesisLog } from '../../nemesis/nemesis-log.ts';
+import type { Stage } from '../../stage.ts';
+
+/** How long an instance may finish its piece of work before it is killed. */
+const TIME_TO_FINISH: Millis = 1_000 + USUAL_WORK;
+
+export interface RosterOptions {
+  readonly stage: Pick<Stage, 'askToWork' | 'whyNoRollCall'>;
+  readonly contenders: Pick<ContenderControl, 'alive' | 'gate' | 'kill' | 'restart'>;
+  readonly watch: Watch;
+  readonly log: Pick<NemesisLog, 'rollCall'>;
+  readonly progress: RunProgress['doing'];
+  readonly signal: AbortSignal;
+}
+
+export class Roster {
+  readonly run: RunState;
+  readonly progress: RunProgress['doing'];
+  readonly #options: RosterOptions;
+  readonly #killed = new Set<string>();
+
+  constructor(options: RosterOptions) {
+    this.#options = options;
+    this.run = options.watch.run;
+    this.progress = options.progress;
+  }
+
+  get alive(): readonly string[] {
+    return this.#options.contenders.alive;
+  }
+
+  get idle(): string[] {
+    return [...this.run.rollCall.idle];
+  }
+
+  /** The other living instances that could take work away from these. */
+  rivalsOf(names: readonly string[]): string[] {
+    return this.alive.filter(
+      (other) =>
+        !names.includes(other) && names.some((name) => arePeers(name, other, this.run.begin)),
+    );
+  }
+
+  killedPeerOf(name: string): string | undefined {
+    return [...this.#killed].find((other) => arePeers(name, other, this.run.begin));
+  }
+
+  isInside(name: string): boolean {
+    return this.run.turns.inside.some(({ process }) => process === name);
+  }
+
+  /** By default, an instance asks for the lock and gets `--load` while its gates are open. */
+  async askToWork(name: string, isAsked: boolean): Promise<void> {
+    const { stage, contenders } = this.#options;
+    if (stage.askToWork) return stage.askToWork(name, isAsked);
+    const askers = this.run.begin.contenders.filter((asker) => processOf(asker) === name);
+    await Promise.all(
+      askers.map((asker) => contenders.gate(asker, 'acquire', isAsked ? 'open' : 'closed')),
+    );
+  }
+
+  /**
+   * Kills their rivals, so that these instances have the lock and all work to themselves.
+   * @returns whether one of them has answered within the limit
+   */
+  async leaveAlone(names: readonly string[], limit: Millis): Promise<boolean> {
+    const hasAnswer = (): boolean => names.some((name) => !this.idle.includes(name));
+    for (const name of names) await this.askToWork(name, true);
+    for (const rival of this.rivalsOf(names)) await this.kill(rival);
+    this.record({ step: 'alone', instances: names });
+    return this.until(hasAnswer, limit);
+  }
+
+  /**
+   * Kills the instance, if possible between two pieces of work. It then leaves no lock behind that
+   * another would have to wait for.
+   */
+  async kill(name: string): Promise<void> {
+    const { contenders, signal } = this.#options;
+    await this.askToWork(name, false);
+    if (this.isInside(name) && !showsOnlyElections(this.run)) {
+      await this.until(() => !this.isInside(name), TIME_TO_FINISH);
+    }
+    // Let the release arrive, which the instance sends only after its work has ended.
+    await pause(nanosToMillis(ROUND_TRIP), signal);
+    await contenders.kill(name, 'an idle instance is to work alone');
+    this.#killed.add(name);
+  }
+
+  /** @returns a function that gives the work that the new instance has done so far */
+  async startFresh(name: string): Promise<() => SeenWork[]> {
+    const { work } = this.run.rollCall;
+    this.record({ step: 'fresh', instances: [name] });
+    const earlierWorkCount = work.length;
+    await this.askToWork(name, true);
+    await this.#options.contenders.restart(name);
+    return () => work.slice(earlierWorkCount).filter(({ instance }) => instance === name);
+  }
+
+  /** @returns whether the condition has come true within the limit */
+  until(condition: () => boolean, limit: Millis): Promise<boolean> {
+    return this.#options.watch.until(condition, limit, this.#options.signal);
+  }
+
+  record(line: Omit<RollCallLine, 'type'>): void {
+    this.#options.log.rollCall(line);
+  }
+}

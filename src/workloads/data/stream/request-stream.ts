@@ -1,0 +1,154 @@
+/**
+ * Sends a web service a steady stream of its requests, and records how each ends.
+ *
+ * The requests go out one at a time, to the instances in turn. So they never compete for a lock,
+ * and a failure can only come from the fault. If a request hangs, the stream goes on without it, as
+ * further clients would, and gives it up later.
+ */
+
+import { SIDES, type Side } from '../../../model/app-request.ts';
+import { abortedAfter, pause } from '../../../model/deadline.ts';
+import type { LoadLine } from '../../../model/recovery.ts';
+import { appRequestsOf, startLimitOf } from '../../../model/service.ts';
+import type { Millis } from '../../../model/time.ts';
+import type { Caller } from '../calls/callers.ts';
+import type { DataBed } from '../calls/data-bed.ts';
+import { endOfLoadingAll } from '../calls/readiness.ts';
+import { HOMES, type Sessions } from '../clients/clients.ts';
+import type { CallReply } from '../clients/reply.ts';
+
+const PAUSE: Millis = 100;
+/** A request hangs if it takes this long, and three times as long as it did without a fault. */
+const SHORTEST_HANG: Millis = 1_000;
+/** A request is given up after so many such times, so no more than these are open at once. */
+const MOST_OPEN_REQUESTS = 10;
+
+interface PreparedRequest {
+  readonly index: number;
+  readonly name: string;
+  readonly sessions: Sessions;
+}
+
+export class RequestStream implements AsyncDisposable {
+  readonly #bed: DataBed;
+  readonly #caller: Caller;
+  readonly #record: (line: LoadLine) => void;
+  readonly #stop = new AbortController();
+  readonly #requests: PreparedRequest[] = [];
+  readonly #unaskedInstances = new Set<string>();
+  readonly #sentCounts = new Map<string, number>();
+  readonly #openRequests = new Set<Promise<void>>();
+  #hangTime = SHORTEST_HANG;
+  #flow: Promise<void> | undefined;
+  #error: unknown;
+
+  constructor(bed: DataBed, caller: Caller, record: (line: LoadLine) => void) {
+    this.#bed = bed;
+    this.#caller = caller;
+    this.#record = record;
+  }
+
+  /**
+   * Prepares each request, and tries whether it can be sent again and again.
+   * @returns why one cannot, as a clause. Undefined if all can.
+   * @throws PreparationError
+   */
+  async prepare(): Promise<string | undefined> {
+    const bed = this.#bed;
+    for (const [index, { name }] of appRequestsOf(bed.options).entries()) {
+      const request = { index, name, sessions: await this.#caller.prepare([index, index], HOMES) };
+      // The first request loads code and opens connections, so it may be slow, or even fail.
+      if ((await this.#tryOut(request)).failure) await endOfLoadingAll(bed);
+      const { failure, longest } = await this.#tryOut(request);
+      if (failure) {
+        return `"${name}" fails even without a fault (${failure.inShort}); name a request that can be repeated`;
+      }
+      this.#hangTime = Math.max(this.#hangTime, Math.ceil(3 * longest));
+      this.#requests.push(request);
+    }
+    return undefined;
+  }
+
+  async #tryOut(request: PreparedRequest): Promise<{ failure?: CallReply; longest: Millis }> {
+    const bed = this.#bed;
+    let longest = 0;
+    for (const side of SIDES) {
+      const from = bed.now;
+      const reply = await this.#send(request, side, startLimitOf(bed.options));
+      bed.signal.throwIfAborted();
+      if (reply.outcome === 'unknown') return { failure: reply, longest };
+      longest = Math.max(longest, bed.since(from));
+    }
+    return { longest };
+  }
+
+  start(): void {
+    if (this.#requests.length > 0) this.#flow = this.#sendUntilStopped();
+  }
+
+  askToWork(instance: string, isAsked: boolean): void {
+    if (isAsked) this.#unaskedInstances.delete(instance);
+    else this.#unaskedInstances.add(instance);
+  }
+
+  #send({ index, sessions }: PreparedRequest, side: Side, limit: Millis): Promise<CallReply> {
+    const signal = abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
+    this.#caller.assign([index, index], sessions);
+    return this.#caller.call(HOMES[side], { side, signal });
+  }
+
+  async #sendUntilStopped(): Promise<void> {
+    const { signal } = this.#stop;
+    const turns = this.#requests.flatMap((request) => SIDES.map((side) => ({ request, side })));
+    while (!signal.aborted) {
+      for (const { request, side } of turns) {
+        const isAsked = !signal.aborted && !this.#unaskedInstances.has(HOMES[side]);
+        if (isAsked) await this.#sendUnlessItHangs(request, side);
+        await pause(PAUSE, signal).catch(() => {});
+      }
+    }
+  }
+
+  async #sendUnlessItHangs(request: PreparedRequest, side: Side): Promise<void> {
+    const ended = new AbortController();
+    const sending = this.#sendAndRecord(request, side)
+      .catch((error: unknown) => {
+        this.#error ??= error;
+        this.#stop.abort();
+      })
+      .finally(() => {
+        this.#openRequests.delete(sending);
+        ended.abort();
+      });
+    this.#openRequests.add(sending);
+    await pause(this.#hangTime, ended.signal).catch(() => {});
+  }
+
+  async #sendAndRecord(request: PreparedRequest, side: Side): Promise<void> {
+    const bed = this.#bed;
+    const instance = HOMES[side];
+    const number = (this.#sentCounts.get(instance) ?? 0) + 1;
+    this.#sentCounts.set(instance, number);
+    const from = bed.now;
+    const reply = await this.#send(request, side, MOST_OPEN_REQUESTS * this.#hangTime);
+    const isEnding = this.#stop.signal.aborted || bed.signal.aborted;
+    if (isEnding && bed.since(from) < this.#hangTime) return;
+    this.#record({
+      type: 'load',
+      instance,
+      number,
+      request: request.name,
+      from,
+      outcome: reply.outcome,
+      reply: reply.inShort,
+      ...(reply.steps.length === 0 && { isIndirect: true }),
+    });
+  }
+
+  /** @throws the error that has kept a request from being sent */
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#stop.abort();
+    await Promise.all([this.#flow, ...this.#openRequests]);
+    if (this.#error !== undefined) throw this.#error;
+  }
+}
