@@ -12,7 +12,7 @@ import type { FaultSpec } from '../model/scenario.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import type { Ability } from '../model/topology.ts';
 import type { ProxyControl } from '../model/trap.ts';
-import type { Cluster } from '../servers/cluster.ts';
+import type { Cluster, Shard } from '../servers/cluster.ts';
 import type { ContenderControl } from '../testbed/contender-control.ts';
 import type { ActiveEffects } from './active-effects.ts';
 
@@ -44,6 +44,10 @@ export interface FaultContext {
   readonly signal: AbortSignal;
   /** The contender whose event last triggered a step. */
   readonly holder: string | undefined;
+  /** On Redis Cluster, the shard that words such as `primary` mean. */
+  readonly shard?: Shard | undefined;
+  /** The servers on which the instances have subscribed to a channel. */
+  readonly subscribedNodes?: readonly string[];
   /**
    * Nodes that granted the lock to this contender; empty if none did, or the lock does not report
    * them.

@@ -142,6 +142,7 @@ const killActionsFor = async (
         if (!started) await runtime.start(node.name);
         started = true;
         await awaitRestart(node, runtime);
+        await context.cluster.succession?.rejoin?.(node.name);
         processAfter = await node.server.process();
       });
     },

@@ -10,7 +10,7 @@ import type { Millis } from '../model/time.ts';
 import { SUCCESSION_INTERVAL } from '../servers/server.ts';
 import { defineFault, type Proof } from './fault.ts';
 import { prepareKeptConnection } from './kept-connection.ts';
-import { successionOf } from './target.ts';
+import { aimedNodes, successionOf } from './target.ts';
 
 /** How long the proof waits for a new primary. A step's own limit may be shorter. */
 const FAILOVER_LIMIT: Millis = 60_000;
@@ -34,13 +34,13 @@ export const plannedFailover = defineFault({
     abilities: connections ? ['moving-address'] : ['succession', 'handover'],
   }),
   async aim({ connections }, context) {
-    const { cluster, signal } = context;
+    const { signal } = context;
     const succession = successionOf(context);
     const oldPrimary = await succession.primary();
     const proveKept = connections && (await prepareKeptConnection(context));
     let refusal: string | undefined;
     // A failover can affect the keys on every server that stores the lock.
-    const nodes = cluster.lockNodes.map(({ name }) => name);
+    const nodes = aimedNodes(context).map(({ name }) => name);
     return {
       targets: oldPrimary === undefined ? nodes : [oldPrimary],
       nodes,

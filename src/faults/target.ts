@@ -33,8 +33,13 @@ export const running = async (nodes: readonly Node[]): Promise<Node[]> => {
   return nodes.filter((_, index) => runs[index]);
 };
 
+/** The servers of the lock. On Redis Cluster, these are only the ones of the chosen shard. */
+export const aimedNodes = ({ cluster, shard }: FaultContext): readonly Node[] =>
+  shard?.nodes.map((name) => cluster.node(name)) ?? cluster.lockNodes;
+
 /** @throws UsageError if these servers have no primary that can be replaced */
-export const successionOf = ({ cluster }: FaultContext): Succession => {
+export const successionOf = ({ cluster, shard }: FaultContext): Succession => {
+  if (shard) return shard.succession;
   if (cluster.succession) return cluster.succession;
   throw new UsageError('there is no primary here that could be replaced', {
     hint: `The servers are ${list(cluster.lockNodes.map(({ name }) => name))}.`,
@@ -52,7 +57,7 @@ export const findPrimary = async (context: FaultContext): Promise<Node> => {
 /** The running servers other than the primary. */
 const replicas = async (context: FaultContext): Promise<Node[]> => {
   const { name } = await findPrimary(context);
-  return (await running(context.cluster.lockNodes)).filter((node) => node.name !== name);
+  return (await running(aimedNodes(context))).filter((node) => node.name !== name);
 };
 
 const nodesThatGranted = (
@@ -62,9 +67,7 @@ const nodesThatGranted = (
   if (contender === undefined) throw new InfrastructureError('nobody has held the lock so far');
   const names = context.votesOf(contender);
   // If the lock does not report its votes, its key may be on any node.
-  return names.length === 0
-    ? context.cluster.lockNodes
-    : names.map((name) => context.cluster.node(name));
+  return names.length === 0 ? aimedNodes(context) : names.map((name) => context.cluster.node(name));
 };
 
 const largestMinority = (nodes: number): number => Math.floor((nodes - 1) / 2);
@@ -84,6 +87,13 @@ const runningVotes = async (context: FaultContext): Promise<Node[]> => {
 const drawOneOf = ({ random }: FaultContext, all: readonly Node[]): Node[] =>
   all.length === 0 ? [] : [drawOne(random, all)];
 
+/** @throws UsageError if there is none, which makes the run a skip */
+const subscribedNode = ({ cluster, subscribedNodes = [] }: FaultContext): Node[] => {
+  const node = cluster.lockNodes.find(({ name }) => subscribedNodes.includes(name));
+  if (!node) throw new UsageError('no instance has a subscription');
+  return [node];
+};
+
 interface TargetWord {
   readonly find: (context: FaultContext) => readonly Node[] | Promise<readonly Node[]>;
   /** What the topology must have for this word. */
@@ -93,8 +103,8 @@ interface TargetWord {
 }
 
 /**
- * The words that may replace a node's name. `votes of c1` is parsed separately, because it contains
- * a contender's name.
+ * The words that may replace a node's name. `votes of c1` and `primary of cluster-2` are parsed
+ * separately, because they contain a name.
  */
 const WORDS: Readonly<Record<string, TargetWord>> = {
   all: { find: ({ cluster }) => cluster.lockNodes },
@@ -103,10 +113,10 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
     needs: 'a minority',
   },
   majority: {
-    find: ({ cluster: { lockNodes } }) => lockNodes.slice(0, Math.floor(lockNodes.length / 2) + 1),
+    find: (context) => aimedNodes(context).filter((_, index, { length }) => index <= length / 2),
   },
   'a node': {
-    find: async (context) => drawOneOf(context, await running(context.cluster.lockNodes)),
+    find: async (context) => drawOneOf(context, await running(aimedNodes(context))),
   },
   votes: { find: runningVotes, ofVotes: true },
   'minority of votes': {
@@ -124,6 +134,7 @@ const WORDS: Readonly<Record<string, TargetWord>> = {
     find: async (context) => drawOneOf(context, await replicas(context)),
     needs: 'a primary',
   },
+  'a subscribed node': { find: subscribedNode, needs: 'shard' },
   sentinels: { find: ({ cluster }) => cluster.withRole('sentinel'), needs: 'sentinel' },
 };
 
@@ -153,6 +164,9 @@ const nodeNamed = (name: string, nodes: Iterable<Node>): Node => {
 const contenderInVotesOf = (word: string): string | undefined =>
   /^votes of (c\d+)$/.exec(word)?.[1];
 
+/** The node in `primary of cluster-2`, which means the current primary of that node's shard. */
+const nodeInPrimaryOf = (word: string): string | undefined => /^primary of (\S+)$/.exec(word)?.[1];
+
 export const isAboutVotes = (word: string): boolean =>
   WORDS[word]?.ofVotes === true || contenderInVotesOf(word) !== undefined;
 
@@ -160,14 +174,21 @@ export const needsMinority = (word: string): boolean => WORDS[word]?.needs === '
 
 /** The names in a selector, without the words. */
 export const nodeNamesIn = (wanted: NodeSelector): string[] =>
-  [wanted].flat().filter((name) => !Object.hasOwn(WORDS, name) && !contenderInVotesOf(name));
+  [wanted]
+    .flat()
+    .map((name) => nodeInPrimaryOf(name) ?? name)
+    .filter((name) => !Object.hasOwn(WORDS, name) && !contenderInVotesOf(name));
 
 const hasWhatIsNeeded = (
   needed: NonNullable<TargetWord['needs']>,
   nodes: readonly Pick<Node, 'role'>[],
 ): boolean => {
   if (needed === 'a minority') {
-    return largestMinority(nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)).length) > 0;
+    // In a Redis Cluster, a key is stored by one shard only.
+    const withKey = nodes.filter(
+      ({ role }) => KEY_STORING_ROLES.includes(role) && role !== 'other-shard',
+    );
+    return largestMinority(withKey.length) > 0;
   }
   return nodes.some(({ role }) =>
     needed === 'a primary' ? roleDefinition(role).canLead : role === needed,
@@ -190,6 +211,12 @@ const findByNameOrWord = async (
   // A real name wins over a word, since the user may have a service called `primary`.
   const found = context.cluster.nodes.has(wanted) ? undefined : await WORDS[wanted]?.find(context);
   if (found) return found;
+  const member = nodeInPrimaryOf(wanted);
+  if (member !== undefined) {
+    const { name } = nodeNamed(member, context.cluster.lockNodes);
+    const shard = context.cluster.shards?.find(({ nodes }) => nodes.includes(name));
+    return [await findPrimary({ ...context, shard })];
+  }
   const contender = contenderInVotesOf(wanted);
   return contender === undefined
     ? [nodeNamed(wanted, context.cluster.nodes.values())]

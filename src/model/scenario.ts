@@ -200,8 +200,9 @@ export type Action =
   | { readonly inject: FaultSpec; readonly for?: Millis | 'ttl' }
   /**
    * Waits until another server has become the primary or leader, or until the old one follows it.
+   * `primary` waits until there is a working primary, which may be the same as before.
    */
-  | { readonly await: 'promotion' | 'demotion' }
+  | { readonly await: 'promotion' | 'demotion' | 'primary' }
   /** Heals earlier steps by name. */
   | { readonly heal: readonly string[] }
   /**
@@ -260,6 +261,11 @@ export type Step = {
    * holder. A lock that blocks never refuses, so a wait until `atLatest` counts as a refusal too.
    */
   readonly refusable?: true;
+  /**
+   * On Redis Cluster, the step is about this one of the shards that the instances use, of which 1 is
+   * the busiest. It is skipped if they use fewer.
+   */
+  readonly shard?: number;
 } & Action;
 
 /**
@@ -289,7 +295,7 @@ export interface Servers {
    * apply to the whole run, and the report lists them.
    */
   readonly sentinel?: Readonly<Record<string, Millis>>;
-  /** How long the primary of a managed Redis is down before its replica is promoted. Default: 2 s. */
+  /** How long a Redis primary is down before its failover begins. Default: 1 s, or 2 s if managed. */
   readonly promoteAfter?: Millis;
 }
 

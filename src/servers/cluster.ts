@@ -16,6 +16,13 @@ export interface Node {
   runs(): Promise<boolean>;
 }
 
+/** A primary of a Redis Cluster with its replica. */
+export interface Shard {
+  readonly nodes: readonly string[];
+  readonly succession: Succession;
+  hasKey(key: string): boolean;
+}
+
 export interface Cluster extends AsyncDisposable {
   readonly runtime: Runtime;
   readonly nodes: ReadonlyMap<string, Node>;
@@ -24,6 +31,11 @@ export interface Cluster extends AsyncDisposable {
   readonly versions: Readonly<Record<string, string>>;
   /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */
   readonly succession?: Succession;
+  /**
+   * On Redis Cluster, the shards of `lockNodes`, and `succession` is that of the first. Undefined on
+   * other servers.
+   */
+  readonly shards?: readonly Shard[];
   /** Prepares the servers again after all have lost their data. Undefined if they need no setup. */
   setup?: Setup | undefined;
   readonly ledger: Address;
@@ -32,7 +44,7 @@ export interface Cluster extends AsyncDisposable {
    * not be shown.
    */
   readonly addresses: ReadonlyMap<string, Endpoint>;
-  /** The servers that keep the lock's keys. */
+  /** The servers that may keep the lock's keys. */
   readonly lockNodes: readonly Node[];
   /** @throws InfrastructureError if there is no node of that name */
   node(name: string): Node;

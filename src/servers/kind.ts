@@ -6,7 +6,7 @@
 import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
-import type { Cluster, Node } from './cluster.ts';
+import type { Cluster, Node, Shard } from './cluster.ts';
 import type { Link } from './links/links.ts';
 import type { ImageRecipe } from './runtime/docker/build-images.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
@@ -39,6 +39,8 @@ export interface ReadyServers {
   readonly succession?: Succession;
   /** Begins to replace failed servers, if they cannot do that themselves. It ends with the cluster. */
   supervise?(): Disposable;
+  /** Only for Redis Cluster, where each shard has its own succession. */
+  readonly shards?: readonly Shard[];
   /** Prepares the servers again after they have lost their data. */
   readonly setup?: Cluster['setup'];
   /** What a client of these links needs besides the nodes' addresses, such as the sentinels. */
@@ -74,8 +76,6 @@ export interface ClientSupport {
   readonly sessions?: true;
   /** Clients consider a server silent if it does not answer within this time. */
   readonly answerLimit: Millis;
-  /** A further hint for a user whose program takes its lock without asking these servers. */
-  readonly unseenHint?: string;
   /** True if locks on this kind are mostly leader elections, whose winners do not release. */
   readonly hasElections?: true;
   /** Turns a lock's name into its key. Only for kinds where the key determines the server. */

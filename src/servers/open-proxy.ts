@@ -6,6 +6,7 @@
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
+import { KEY_STORING_ROLES } from '../model/topology.ts';
 import type { Cluster } from './cluster.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
 import { type ProxiedLink, type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
@@ -62,7 +63,7 @@ export const openProxy = async (
   options: Omit<ProxyOptions, 'links' | 'servers'>,
 ): Promise<QueryProxy> => {
   const known = knownServersOf(plan);
-  const servers = cluster.lockNodes.map((node): ProxiedServer => {
+  const servers = cluster.withRole(...KEY_STORING_ROLES).map((node): ProxiedServer => {
     const { name, role } = node;
     // The product is known only for a server of a stack, whose role is `other`.
     const { product, password } = known[name] ?? {};

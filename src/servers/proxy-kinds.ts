@@ -21,6 +21,7 @@ export const KIND_PROXIES: KindProxies = {
   sentinel: openSentinelProxy,
   shard: openRedisProxy,
   'shard-replica': openRedisProxy,
+  'other-shard': openRedisProxy,
 
   database: openPostgresProxy,
   standby: openPostgresProxy,

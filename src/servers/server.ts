@@ -172,8 +172,13 @@ export interface Succession {
   /**
    * The current primary, confirmed by itself and by a majority of those that elect it; undefined
    * without one.
+   * @param failed a primary that is being replaced. It may be frozen, so it need not be asked.
    */
-  primary(): Promise<string | undefined>;
+  primary(failed?: string): Promise<string | undefined>;
+  /** Whether all running servers know this primary, and serve their clients again. */
+  isSettledOn?(primary: string): Promise<boolean>;
+  /** Gives a restarted node the settings for elections that it has forgotten. */
+  rejoin?(node: string): Promise<void>;
   /**
    * Says for a report how we know that this is the primary, such as `a majority of sentinels say
    * redis-7, and its ROLE is master`.

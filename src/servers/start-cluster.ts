@@ -8,19 +8,16 @@ import { InfrastructureError, messageOf } from '../model/errors.ts';
 import type { ObservedKey } from '../model/event.ts';
 import { list } from '../model/phrases.ts';
 import type { Millis } from '../model/time.ts';
-import {
-  type Address,
-  type Endpoint,
-  KEY_STORING_ROLES,
-  type NodeRole,
-} from '../model/topology.ts';
+import type { Address, Endpoint, NodeRole } from '../model/topology.ts';
 import { checkReachable } from './check-reachable.ts';
-import type { Cluster, Node } from './cluster.ts';
+import type { Cluster, Node, Shard } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
 import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import { type Link, type NamespaceLinks, openLinks } from './links/links.ts';
+import type { LockKeySpec } from './links/proxy/lock-keys.ts';
+import { lockNodesOf } from './lock-nodes.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
@@ -35,6 +32,8 @@ const EXIT_CHECK_INTERVAL: Millis = 1_000;
 export interface StartOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
+  /** On Redis Cluster, they determine the shards of the lock. Default: `LOCK_KEY`. */
+  readonly keys?: LockKeySpec;
   /** How long the user's setup of the servers may take. Default: that of `--setup-timeout`. */
   readonly setupLimit?: Millis;
   readonly signal: AbortSignal;
@@ -49,6 +48,7 @@ export interface StartOptions {
 export const startCluster = async ({
   runtime,
   plan,
+  keys,
   setupLimit = setupLimitOf(undefined),
   signal: outerSignal,
   doing,
@@ -142,6 +142,7 @@ export const startCluster = async ({
       runtime,
       plan,
       nodes,
+      lockNodes: lockNodesOf(plan, keys),
       namespaces,
       ready,
       stackAddresses: await StackAddresses.of(plan.nodes, runtime),
@@ -255,6 +256,7 @@ interface StartedClusterOptions {
   readonly runtime: Runtime;
   readonly plan: ClusterPlan;
   readonly nodes: ReadonlyMap<string, Node>;
+  readonly lockNodes: readonly string[];
   /** The links of each network namespace, which has its own Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
@@ -267,6 +269,8 @@ class StartedCluster implements Cluster {
   readonly links: readonly Link[];
   readonly versions: Cluster['versions'];
   readonly succession?: NonNullable<Cluster['succession']>;
+  readonly shards?: readonly Shard[];
+  readonly lockNodes: readonly Node[];
   readonly #plan: ClusterPlan;
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
@@ -274,7 +278,15 @@ class StartedCluster implements Cluster {
   readonly #probes: Probe[] = [];
   readonly #supervisions: readonly Disposable[];
 
-  constructor({ runtime, plan, nodes, namespaces, ready, stackAddresses }: StartedClusterOptions) {
+  constructor({
+    runtime,
+    plan,
+    nodes,
+    lockNodes,
+    namespaces,
+    ready,
+    stackAddresses,
+  }: StartedClusterOptions) {
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
@@ -291,7 +303,13 @@ class StartedCluster implements Cluster {
       ),
       toxiproxy: namespaces[0]?.version ?? 'unknown',
     };
-    const succession = this.#ready.find((servers) => servers.succession)?.succession;
+    this.lockNodes = lockNodes.map((name) => this.node(name));
+    const shards = this.#ready
+      .flatMap((servers) => servers.shards ?? [])
+      .filter((shard) => shard.nodes.some((name) => lockNodes.includes(name)));
+    if (shards.length > 0) this.shards = shards;
+    const succession =
+      shards[0]?.succession ?? this.#ready.find((servers) => servers.succession)?.succession;
     if (succession) this.succession = succession;
   }
 
@@ -303,10 +321,6 @@ class StartedCluster implements Cluster {
 
   withRole(...roles: readonly NodeRole[]): Node[] {
     return [...this.nodes.values()].filter(({ role }) => roles.includes(role));
-  }
-
-  get lockNodes(): Node[] {
-    return this.withRole(...KEY_STORING_ROLES);
   }
 
   get addresses(): ReadonlyMap<string, Endpoint> {
@@ -402,10 +416,10 @@ class StartedCluster implements Cluster {
   async observe(key: string): Promise<Readonly<Record<string, ObservedKey>>> {
     const observeOn = ({ server }: Node): Promise<ObservedKey> =>
       server.observe(key).catch((error: unknown) => ({ error: messageOf(error) }));
+    const shard = this.shards?.find(({ hasKey }) => hasKey(key));
+    const nodes = shard?.nodes.map((name) => this.node(name)) ?? this.lockNodes;
     return Object.fromEntries(
-      await Promise.all(
-        this.lockNodes.map(async (node) => [node.name, await observeOn(node)] as const),
-      ),
+      await Promise.all(nodes.map(async (node) => [node.name, await observeOn(node)] as const)),
     );
   }
 

@@ -237,6 +237,7 @@ export class Testbed implements AsyncDisposable {
       cluster = await startCluster({
         runtime,
         plan: databaseGuard?.plan ?? plan,
+        keys: options.proxy.keys,
         setupLimit: setupLimitOf(program?.source),
         signal,
         doing,

@@ -1,16 +1,46 @@
 /** The kinds of failover in Redis Cluster. */
 
-import { COMMON_FAILOVERS, type Failovers, NO_SENTINELS } from './failover.ts';
+import type { Millis } from '../../model/time.ts';
+import {
+  COMMON_FAILOVERS,
+  type Failover,
+  type Failovers,
+  NO_SENTINELS,
+  PATIENT_SERVERS,
+} from './failover.ts';
+import { inject, workingPrimary } from './steps.ts';
 
-const NOT_PLAYED = { whyNot: 'the test does not play it on Redis Cluster' };
+const SHARD_NUMBERS = [1, 2, 3];
+/** The nodes need about three more seconds to agree on the failure and to vote. */
+const SLOW_FAILURE_TIMEOUT: Millis = 12_000;
+
+/** One shard follows the other, because an election needs the votes of both other primaries. */
+const onEachUsedShard = ({ steps }: Failover): Failover => ({
+  servers: PATIENT_SERVERS,
+  steps: SHARD_NUMBERS.flatMap((shard) =>
+    steps.map((step) => ({
+      ...step,
+      name: shard === 1 ? step.name : `${step.name}-${shard}`,
+      shard,
+    })),
+  ),
+});
+
+const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 
 export const CLUSTER_FAILOVERS: Failovers = {
-  ...COMMON_FAILOVERS,
-  'slow-election': NOT_PLAYED,
+  killed: onEachUsedShard(killed),
+  'slow-election': { ...killed, servers: { promoteAfter: SLOW_FAILURE_TIMEOUT } },
   demoted: {
     whyNot: 'in Redis Cluster, a demoted primary redirects its clients; --on managed tries it',
   },
+  frozen: onEachUsedShard(frozen),
   'frozen-with-sentinel': NO_SENTINELS,
   'sentinels-restart': NO_SENTINELS,
-  'subscription-killed': NOT_PLAYED,
+  'subscription-killed': {
+    servers: PATIENT_SERVERS,
+    steps: [inject('kill', { kind: 'kill', nodes: 'a subscribed node' }), workingPrimary()],
+  },
+  planned: onEachUsedShard(planned),
+  twice: { ...twice, servers: PATIENT_SERVERS },
 };

@@ -31,6 +31,9 @@ export interface NotPlayed {
 /** What each kind of failover is on one topology. */
 export type Failovers = Readonly<Record<FailoverId, Failover | NotPlayed>>;
 
+/** With the one second of the compose file, a busy machine could cause a failover by itself. */
+export const PATIENT_SERVERS: Servers = { promoteAfter: 3_000 };
+
 /** Clients get this long to settle on the new primary before that fails too. */
 const CALM_BETWEEN_FAILOVERS: Millis = 5_000;
 

@@ -1,16 +1,48 @@
 /** The kinds of failover under Redis Sentinel. */
 
-import { COMMON_FAILOVERS, type Failovers } from './failover.ts';
+import type { Millis } from '../../model/time.ts';
+import { COMMON_FAILOVERS, type Failovers, PATIENT_SERVERS } from './failover.ts';
+import { delayed, FREEZE_PRIMARY, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
 
-const NOT_PLAYED = { whyNot: 'the test does not play it on Sentinel' };
+/** In the order of `REDIS_SENTINELS`, in which most clients try them. */
+const SENTINELS = ['sentinel-1', 'sentinel-2', 'sentinel-3'] as const;
+/** The sentinels need about one more second to agree on the failure and to promote a replica. */
+const SLOW_FAILURE_TIMEOUT: Millis = 14_000;
+/** Clients get this long to notice the death of one sentinel, and to turn to the next. */
+const BETWEEN_DEATHS: Millis = 1_000;
+const WITHOUT_SENTINELS: Millis = 4_000;
+const CALM_AFTER_RETURN: Millis = 3_000;
+
+const deaths = SENTINELS.map((name, index) => {
+  const death = inject(`kill-${name}`, { kind: 'kill', nodes: name });
+  return index === 0 ? death : delayed(BETWEEN_DEATHS, death);
+});
+
+const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 
 export const SENTINEL_FAILOVERS: Failovers = {
-  ...COMMON_FAILOVERS,
-  'slow-election': NOT_PLAYED,
+  killed: { ...killed, servers: PATIENT_SERVERS },
+  'slow-election': { ...killed, servers: { promoteAfter: SLOW_FAILURE_TIMEOUT } },
   demoted: {
     whyNot: 'Sentinel closes the connections of a demoted primary; --on managed tries it',
   },
-  'frozen-with-sentinel': NOT_PLAYED,
-  'sentinels-restart': NOT_PLAYED,
-  'subscription-killed': NOT_PLAYED,
+  frozen: { ...frozen, servers: PATIENT_SERVERS },
+  'frozen-with-sentinel': {
+    servers: PATIENT_SERVERS,
+    steps: [inject('freeze', { ...FREEZE_PRIMARY, nodes: ['primary', SENTINELS[0]] }), promotion()],
+  },
+  'sentinels-restart': {
+    servers: PATIENT_SERVERS,
+    steps: [
+      ...deaths,
+      delayed(WITHOUT_SENTINELS, heal('return', ...deaths.map(({ name }) => name))),
+      delayed(CALM_AFTER_RETURN, inject('kill', KILL_PRIMARY)),
+      promotion(),
+    ],
+  },
+  'subscription-killed': {
+    whyNot: 'subscriptions are on the primary here, and the test already kills that',
+  },
+  planned: { ...planned, servers: PATIENT_SERVERS },
+  twice: { ...twice, servers: PATIENT_SERVERS },
 };

@@ -22,6 +22,9 @@ export const heal = (name: string, ...steps: string[]): Step => ({ name, ...AT_O
 
 export const promotion = (name = 'promotion'): Step => ({ name, ...AT_ONCE, await: 'promotion' });
 
+/** For a fault that may have hit either a primary or a replica. */
+export const workingPrimary = (): Step => ({ name: 'promotion', ...AT_ONCE, await: 'primary' });
+
 export const demotion = (name = 'demotion'): Step => ({ name, ...AT_ONCE, await: 'demotion' });
 
 export const delayed = (delay: Millis, step: Step): Step => ({

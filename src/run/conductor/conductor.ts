@@ -28,9 +28,9 @@ import {
   nanosToMillis,
   type Origin,
 } from '../../model/time.ts';
-import { KEY_STORING_ROLES } from '../../model/topology.ts';
 import type { Phase } from '../../model/verdict.ts';
 import type { Cluster } from '../../servers/cluster.ts';
+import { lockNodesOf } from '../../servers/lock-nodes.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
@@ -121,11 +121,7 @@ export class Conductor implements Disposable {
       deployment,
       plan.topology,
     );
-    const { nodes, externalNodes } = this.#servers;
-    const keyNodes = [
-      ...nodes.filter(({ role }) => KEY_STORING_ROLES.includes(role)),
-      ...externalNodes,
-    ].map(({ name }) => name);
+    const keyNodes = lockNodesOf(this.#servers, this.#keys.proxied);
     const begin = beginLineOf(options, { keys: this.#keys.contended, nodes: keyNodes });
     this.#history = new RunHistory(
       { file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) },

@@ -36,6 +36,7 @@ import {
 } from '../../model/scenario.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { ProxyControl } from '../../model/trap.ts';
+import { VICTIM } from '../../model/trial.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
@@ -49,6 +50,8 @@ import { whyLate } from './late-faults.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 import { Promotions } from './promotions.ts';
+import { ShardChoice } from './shard-choice.ts';
+import { SubscribedNodes } from './subscribed-nodes.ts';
 import type { TrialRunner, TrialsOptions } from './trial-runner.ts';
 import { type TriggerContext, waitFor } from './triggers.ts';
 
@@ -116,6 +119,8 @@ export class Nemesis {
   readonly #options: NemesisOptions;
   readonly #acquireGates: AcquireGates;
   readonly #promotions: Promotions;
+  readonly #shards: ShardChoice;
+  readonly #subscribedNodes = new SubscribedNodes();
   readonly #detention: Detainer;
   readonly #trials: TrialRunner | undefined;
   readonly #companions: Companions;
@@ -141,6 +146,7 @@ export class Nemesis {
     this.#acquireGates = new AcquireGates(options.contenders, options.story.workload.waiting ?? []);
     this.#companions = new Companions(options, this.#acquireGates);
     this.#promotions = new Promotions(options);
+    this.#shards = new ShardChoice(options.cluster.shards ?? [], options.watch.run);
     const reportUntested = (step: string, why: string): void =>
       options.log.milestone(step, 'missed', why);
     this.#detention =
@@ -174,9 +180,8 @@ export class Nemesis {
     let areGatesClosed = false;
     let succeeded = true;
     const { steps } = this.#options.story;
-    const { isWanted } = this.#options;
     for (const [index, step] of steps.entries()) {
-      if (isWanted && !(await isWanted(step.name))) continue;
+      if (await this.#skips(step)) continue;
       if (areGatesClosed) await this.#acquireGates.open();
       areGatesClosed = step.when.on === 'gate';
       succeeded = await this.#step(step, steps[index + 1], start);
@@ -187,6 +192,12 @@ export class Nemesis {
     await this.#detention.ended();
     await this.#companions.finish();
     return (await Promise.all(this.#selfHealing)).every((healed) => healed) && succeeded;
+  }
+
+  async #skips({ name, shard }: Step): Promise<boolean> {
+    const { isWanted } = this.#options;
+    if (isWanted && !(await isWanted(name))) return true;
+    return shard !== undefined && !this.#shards.turnTo(shard);
   }
 
   /** Events count for this step from now on, including those that arrive while its gates close. */
@@ -201,6 +212,8 @@ export class Nemesis {
     this.#acquireGates.see(event);
     this.#detention.see?.(event);
     this.#companions.see(event);
+    this.#shards.see(event);
+    this.#subscribedNodes.see(event);
     this.#trials?.see?.(event);
     this.#countAttempts(event);
     // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
@@ -249,6 +262,8 @@ export class Nemesis {
       signal,
       failWork: this.#options.failWork,
       holder: this.#triggeredBy,
+      shard: this.#shards.current,
+      subscribedNodes: this.#subscribedNodes.all,
       votesOf: (contender) =>
         grantingNodes(
           watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {
@@ -288,6 +303,7 @@ export class Nemesis {
   async #adoptHolder(step: Step, trigger: HistoryEvent): Promise<void> {
     this.#triggeredBy = processOf(trigger.writer);
     this.#heldKey = 'key' in trigger ? trigger.key : undefined;
+    if (step.shard === undefined) this.#shards.followHolder(this.#triggeredBy, this.#heldKey);
     if (step.detain) await this.#detention.detain(step.name, trigger.writer, step.detain);
     if (trigger.type === 'enter') await this.#companions.join(step.name, trigger.writer);
   }
@@ -424,7 +440,8 @@ export class Nemesis {
     reportIfHolderLeft();
     if ('heal' in step) return this.#heal(step);
     if ('trial' in step) return this.#trials?.run(step.name, step.trial) ?? false;
-    if ('await' in step) return this.#promotions.waitFor(step.name, step.await, limit);
+    if ('await' in step)
+      return this.#promotions.waitFor(step.name, step.await, limit, this.#shards.lastHit);
     if ('let' in step) await this.#acquireGates.let(step.let);
     if ('keep' in step) await this.#acquireGates.keep(step.keep);
     return true;
@@ -435,11 +452,15 @@ export class Nemesis {
    * (`succession`), this also waits for the new primary.
    */
   async #injectInTrial(name: string, fault: AimableFault): Promise<boolean> {
+    this.#shards.followHolder(VICTIM);
     if ((await this.#inject({ name }, fault, DEFAULT_LIMIT, () => {})) === undefined) return false;
     const { deposesPrimary, handsOver } = effectsOf(fault.kind);
     const isReplaced =
       (deposesPrimary || handsOver) && this.#options.cluster.succession !== undefined;
-    return !isReplaced || this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT);
+    return (
+      !isReplaced ||
+      this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT, this.#shards.lastHit)
+    );
   }
 
   /**
@@ -476,6 +497,7 @@ export class Nemesis {
     const { log, injectedFaults, signal, progress, clock, story } = this.#options;
     const fault = await this.#aim(step, aimableFault);
     if (!fault) return undefined;
+    this.#shards.followFault(fault.nodes);
     const injected = { step, kind: aimableFault.kind, fault };
     injectedFaults.push(injected);
     log.injection(

@@ -5,11 +5,14 @@
  */
 
 import { until } from '../../model/deadline.ts';
+import type { Action } from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
-import type { Cluster } from '../../servers/cluster.ts';
+import type { Cluster, Shard } from '../../servers/cluster.ts';
 import { SUCCESSION_INTERVAL, type Succession } from '../../servers/server.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
 import type { NemesisLog } from './nemesis-log.ts';
+
+type AwaitedChange = Extract<Action, { readonly await: unknown }>['await'];
 
 export interface PromotionsOptions {
   readonly cluster: Cluster;
@@ -20,8 +23,8 @@ export interface PromotionsOptions {
 
 export class Promotions {
   readonly #options: PromotionsOptions;
-  /** The last known primary. If the servers name another, it has been promoted. */
-  #primary: string | undefined;
+  /** The last known primary of each succession. If the servers name another, it has been promoted. */
+  readonly #primaries = new Map<Succession | undefined, string | undefined>();
   /**
    * The primary before the last promotion. A demotion is awaited for this server, so a step that
    * awaits the promotion must come first.
@@ -34,63 +37,75 @@ export class Promotions {
 
   /** Notes who is the primary. Call it before the first fault. */
   async prepare(): Promise<void> {
-    this.#primary = await this.#succession?.primary();
+    const { cluster } = this.#options;
+    for (const { succession } of cluster.shards ?? [cluster]) {
+      this.#primaries.set(succession, await succession?.primary());
+    }
   }
 
   /**
    * @returns false if the change did not come in time; the history then says why, if the servers
    * show it
    */
-  async waitFor(step: string, what: 'promotion' | 'demotion', limit: Millis): Promise<boolean> {
-    const { log, signal, progress } = this.#options;
+  async waitFor(step: string, what: AwaitedChange, limit: Millis, shard?: Shard): Promise<boolean> {
+    const { cluster, log, signal, progress } = this.#options;
+    // It is undefined if the servers have no failover. Every wait then times out.
+    const { succession } = shard ?? cluster;
+    const known = this.#primaries.get(succession);
     progress(`waiting for ${what}`);
-    const poll = what === 'promotion' ? this.#newPrimaryPoller() : this.#demotedPrimaryPoller();
+    const poll = {
+      promotion: () => this.#workingPrimary(succession, known),
+      primary: () => this.#workingPrimary(succession),
+      demotion: () => this.#demotedPrimary(succession),
+    }[what];
     const node = await unlessLate(
       until(limit, what, poll, signal, SUCCESSION_INTERVAL),
       undefined,
       signal,
     );
     if (node === undefined) {
-      const missed = MISSED_TEXT[this.#succession?.title ?? 'primary'][what];
-      const reason = (await this.#succession?.whyNoPromotion()) ?? '';
+      const missed = MISSED_TEXT[succession?.title ?? 'primary'][what];
+      const reason = (await succession?.whyNoPromotion()) ?? '';
       log.milestone(step, 'missed', `${missed} within ${limit} ms${reason}`);
       return false;
     }
     if (what === 'demotion') {
-      log.milestone(step, 'demoted', this.#succession?.followsProof ?? '', node);
+      log.milestone(step, 'demoted', succession?.followsProof ?? '', node);
       return true;
     }
-    this.#formerPrimary = this.#primary;
-    this.#primary = node;
-    log.promotion(step, this.#succession?.proof(node) ?? '', node, this.#formerPrimary);
+    if (node === known) return true;
+    this.#formerPrimary = known;
+    this.#primaries.set(succession, node);
+    log.promotion(step, succession?.proof(node) ?? '', node, known);
     return true;
   }
 
-  /** Undefined if the servers have no failover. Every wait then times out. */
-  get #succession(): Succession | undefined {
-    return this.#options.cluster.succession;
+  async #workingPrimary(
+    succession: Succession | undefined,
+    failed?: string,
+  ): Promise<string | undefined> {
+    const primary = await succession?.primary(failed);
+    if (primary === undefined || primary === failed) return undefined;
+    // A client with keys on several shards can work only once the whole cluster is up again.
+    const { shards = [] } = this.#options.cluster;
+    return shards.length <= 1 || (await succession?.isSettledOn?.(primary)) ? primary : undefined;
   }
 
-  #newPrimaryPoller(): () => Promise<string | undefined> {
-    return async () => {
-      const primary = await this.#succession?.primary();
-      return primary === this.#primary ? undefined : primary;
-    };
-  }
-
-  #demotedPrimaryPoller(): () => Promise<string | undefined> {
+  async #demotedPrimary(succession: Succession | undefined): Promise<string | undefined> {
     const former = this.#formerPrimary ?? '';
-    return async () => ((await this.#succession?.follows(former)) ? former : undefined);
+    return (await succession?.follows(former)) ? former : undefined;
   }
 }
 
 /** By the word that this kind of server uses for its primary. */
 const MISSED_TEXT = {
   primary: {
+    primary: 'there was no working primary',
     promotion: 'no replica was promoted',
     demotion: 'the old primary was not made a replica',
   },
   leader: {
+    primary: 'there was no working leader',
     promotion: 'no other leader was chosen',
     demotion: 'the old leader does not follow the new one',
   },

@@ -19,9 +19,9 @@ interface ConnectedServer extends OpenServer {
 
 /**
  * The key on one server: its `value` and its milliseconds left (`pttl`), `null` if it is absent, or
- * an `error`. `replica` means that the server is a replica, which grants no lock.
+ * an `error`. A `bystander` cannot grant this lock: it is a replica, or belongs to another shard.
  */
-type KeyOnNode = ObservedKey | 'replica';
+type KeyOnNode = ObservedKey | 'bystander';
 
 interface NodeState {
   readonly name: string;
@@ -99,7 +99,7 @@ export class KeyLookup implements AsyncDisposable {
   async find(key: string): Promise<LookupResult> {
     const { clock, quorum, leaseStep, sessions, ignoresTtl } = this.#options;
     const from = clock.now();
-    const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'replica');
+    const nodes = (await this.#nodeStates(key)).filter(({ state }) => state !== 'bystander');
     const values = new Set(nodes.flatMap(({ state }) => (hasValue(state) ? [state.value] : [])));
     const held = [...values].map((token): HeldKey & { readonly count: number } => {
       const keysWithValue = nodes.flatMap(({ state }) =>
@@ -145,7 +145,7 @@ export class KeyLookup implements AsyncDisposable {
    */
   async refusals(key: string): Promise<readonly NodeAnswer[]> {
     return (await this.#nodeStates(key)).flatMap(({ name, state, at }) => {
-      if (state === null || state === 'replica') return [];
+      if (state === null || state === 'bystander') return [];
       return [{ node: name, said: 'error' in state ? 'timeout' : 'refused', at } as const];
     });
   }
@@ -168,11 +168,11 @@ export class KeyLookup implements AsyncDisposable {
       // Both queries are sent at once. A replica's answer about the key does not matter, and
       // neither does its error.
       const [isReplica] = await Promise.all([follows, observed.catch(() => null)]);
-      return isReplica ? 'replica' : observed;
+      return isReplica ? 'bystander' : observed;
     };
-    return within(this.#options.limit, name, read()).catch((error: unknown) => ({
-      error: String(error),
-    }));
+    return within(this.#options.limit, name, read()).catch((error: unknown) =>
+      /\bMOVED \d/.test(String(error)) ? 'bystander' : { error: String(error) },
+    );
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -181,7 +181,7 @@ export class KeyLookup implements AsyncDisposable {
 }
 
 const hasValue = (state: KeyOnNode): state is { readonly value: string; readonly pttl?: Millis } =>
-  state !== null && state !== 'replica' && 'value' in state;
+  state !== null && state !== 'bystander' && 'value' in state;
 
 const answerOf = (node: string, state: KeyOnNode, value: string, at: Nanos): NodeAnswer => {
   if (state !== null && !hasValue(state)) return { node, said: 'timeout', at };

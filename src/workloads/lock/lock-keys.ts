@@ -70,6 +70,7 @@ const proxiedKeysOf = (
     // A lock that is one field of a hash shares its key with the user's data, which must not be
     // recorded.
     hidesValues: foundLock?.isField,
+    ...(service && !description && { isLockUnknown: true }),
     patterns,
     acquires: customLock && hasAbility(customLock.on, 'redis') ? description?.acquires : undefined,
   };

@@ -271,7 +271,7 @@ const servers = z.strictObject({
   promoteAfter: millis
     .optional()
     .describe(
-      'Milliseconds for which the primary of a managed Redis is down before its replica is promoted. Default: 2000.',
+      'Milliseconds for which a Redis primary is down before its failover begins. Default: 1000 on Sentinel and Cluster, and 2000 on a managed Redis.',
     ),
 });
 
@@ -323,6 +323,14 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
         .literal(true)
         .optional()
         .describe('If the lock refuses every contender, the story goes on without a holder.'),
+      shard: z
+        .number()
+        .int()
+        .positive()
+        .optional()
+        .describe(
+          'On Redis Cluster, the step is about this one of the shards in use, of which 1 is the busiest. It is skipped if fewer are in use.',
+        ),
       inject: fault.optional().describe('Breaks something.'),
       for: z
         .union([millis, z.literal('ttl')])
@@ -331,10 +339,10 @@ const buildSchemas = ({ fault, lock }: PluggableSchemas) => {
           'Heals the fault after this many milliseconds, or after one lease (ttl), while later steps go on.',
         ),
       await: z
-        .enum(['promotion', 'demotion'])
+        .enum(['promotion', 'demotion', 'primary'])
         .optional()
         .describe(
-          'Waits until another server is the primary or leader (promotion), or until the old one follows it (demotion).',
+          'Waits until another server is the primary or leader (promotion), until the old one follows it (demotion), or until the old or a new one works (primary).',
         ),
       heal: names.optional().describe('Heals the faults of earlier steps, by their names.'),
       let: contenders

@@ -1,7 +1,6 @@
 /**
  * Registers Redis Cluster as a kind of server. Each master of the cluster stores a part of the
- * keys. The lock's key always lands on the same master (`shard`), which has a replica, so that
- * faults know whom to hit.
+ * keys. Faults aim at the shards that the application uses.
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
@@ -24,9 +23,8 @@ const clusterClients: ClientSupport = {
   variable: 'REDIS_URLS',
   leaseStep: 1,
   answerLimit: 300,
-  unseenHint: 'Or does it use another key than LOCK_KEY? The key determines the server.',
-  // Only the hash tag in braces determines a key's server. `{lock}` puts every key on `shard`,
-  // where the faults act.
+  // Only the hash tag in braces determines a key's server. With it, all keys that a lock derives
+  // from `LOCK_KEY` share a slot, as a script requires.
   keyName: (key) => `{lock}:${key}`,
   /** `natMap` has the address of each node's link, by the address that the node announces. */
   async addresses({ natMap }, open) {

@@ -1,6 +1,6 @@
 /**
- * The layout of Redis Cluster. One primary (`shard`) and its replica store the lock's key. The
- * other primaries serve the remaining hash slots, and vote in a failover.
+ * The layout of Redis Cluster. One primary (`shard`) and its replica store `LOCK_KEY`. The
+ * other primaries and replicas serve the remaining hash slots, where an application's keys may lie.
  */
 import { defineLayout } from '../../../model/layout.ts';
 
@@ -8,7 +8,11 @@ export const redisCluster = defineLayout({
   roles: {
     shard: { words: ['primary', 'primaries'], storesKeys: true, canLead: true },
     'shard-replica': { words: ['replica', 'replicas'], storesKeys: true, canLead: true },
-    'other-shard': { words: ['server of other slots', 'servers of other slots'] },
+    'other-shard': {
+      words: ['server of other slots', 'servers of other slots'],
+      storesKeys: true,
+      canLead: true,
+    },
   },
   arrangements: {
     cluster: {

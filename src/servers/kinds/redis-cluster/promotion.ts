@@ -1,16 +1,17 @@
 /**
  * Failover in Redis Cluster, where the other masters elect the replica of a master that fails. This
- * implements `Succession` for the shard that stores the lock.
+ * implements `Succession` for one shard.
  */
 import { InfrastructureError } from '../../../model/errors.ts';
+import type { Node } from '../../cluster.ts';
 import type { Succession } from '../../server.ts';
-import { majorityOf } from '../redis/promotion.ts';
+import { firstMajorityOf } from '../redis/promotion.ts';
 import type { ClusterServer, Membership } from './server.ts';
 
-type Member = Pick<Membership, 'id'> & { readonly server: ClusterServer };
+type Member = Pick<Membership, 'id'> & Pick<Node, 'runs'> & { readonly server: ClusterServer };
 
 /**
- * `members` has all nodes by name. `shardNames` has the names of the lock's master and its replica.
+ * `members` has all nodes by name. `shardNames` has the names of the shard's master and its replica.
  */
 export const clusterFailover = (
   members: ReadonlyMap<string, Member>,
@@ -24,14 +25,25 @@ export const clusterFailover = (
       ?.server.follows()
       .catch(() => undefined);
   return {
-    /** The node that most of the cluster sees as the shard's master, if that node agrees. */
-    async primary() {
+    /**
+     * The node that half of the cluster sees as the shard's master, if that node agrees. The other
+     * half is gone once each shard has failed over.
+     */
+    async primary(failed) {
       const answers = [...members.values()].map(async ({ server }) => {
         const masters = await server.masters().catch((): readonly string[] => []);
         return shardMembers.find(([, { id }]) => masters.includes(id))?.[0];
       });
-      const name = majorityOf(await Promise.all(answers));
-      return name !== undefined && (await isReplica(name)) === false ? name : undefined;
+      const name = await firstMajorityOf(answers, members.size / 2);
+      if (name === undefined || name === failed) return undefined;
+      return (await isReplica(name)) === false ? name : undefined;
+    },
+    async isSettledOn(primary) {
+      const id = members.get(primary)?.id ?? '';
+      const agrees = async ({ server, runs }: Member): Promise<boolean> =>
+        !(await runs()) || ((await server.isClusterUp()) && (await server.masters()).includes(id));
+      const answers = [...members.values()].map((member) => agrees(member).catch(() => false));
+      return (await Promise.all(answers)).every(Boolean);
     },
     proof: (primary) => `most servers of the cluster say ${primary}, and its ROLE is master`,
     follows: async (name) => (await isReplica(name)) === true,

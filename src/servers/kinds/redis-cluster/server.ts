@@ -18,6 +18,11 @@ export class ClusterServer extends RedisServer {
     return super.observe(key);
   }
 
+  override async lockEntries(): Promise<ReadonlyMap<string, string>> {
+    await this.call('READONLY');
+    return super.lockEntries();
+  }
+
   async membership(): Promise<Membership> {
     // The node's own line reads `<id> <host:port>@<bus port> myself,master ...`.
     const [, id = '', announced = ''] =
@@ -35,15 +40,14 @@ export class ClusterServer extends RedisServer {
     return ranges.map(([, , [, , id]]) => id);
   }
 
-  /** Whether every slot has a master, and replication is running. */
+  /** Whether every slot has a master. Otherwise this node answers CLUSTERDOWN. */
+  async isClusterUp(): Promise<boolean> {
+    return String(await this.call('CLUSTER', 'INFO')).includes('cluster_state:ok');
+  }
+
+  /** Whether the cluster is up, and replication is running. */
   async isReady(): Promise<boolean> {
-    const [cluster, replication] = await Promise.all([
-      this.call('CLUSTER', 'INFO'),
-      this.info('replication'),
-    ]);
-    return (
-      String(cluster).includes('cluster_state:ok') &&
-      /state=online|master_link_status:up/.test(replication)
-    );
+    const [isUp, replication] = await Promise.all([this.isClusterUp(), this.info('replication')]);
+    return isUp && /state=online|master_link_status:up/.test(replication);
   }
 }

@@ -8,6 +8,7 @@ import type { ReadyServers, StartContext } from '../../kind.ts';
 import { versionIn } from '../redis/version.ts';
 import { clusterFailover } from './promotion.ts';
 import type { ClusterServer } from './server.ts';
+import { shardsOf } from './shards.ts';
 
 /** A master waits for two seconds after its start before it answers. */
 const READY_LIMIT: Millis = 30_000;
@@ -20,7 +21,7 @@ export const startRedisCluster = async ({
 }: StartContext): Promise<ReadyServers> => {
   const shardNodes = withRole('shard', 'shard-replica');
   const servers = [...shardNodes, ...withRole('other-shard')].map(
-    ({ name, server }) => [name, server as ClusterServer] as const,
+    ({ name, server, runs }) => [name, server as ClusterServer, runs] as const,
   );
   const names = new Set(servers.map(([name]) => name));
   await start(plan.nodes.filter(({ name }) => names.has(name)));
@@ -33,7 +34,8 @@ export const startRedisCluster = async ({
   const members = new Map(
     await Promise.all(
       servers.map(
-        async ([name, server]) => [name, { server, ...(await server.membership()) }] as const,
+        async ([name, server, runs]) =>
+          [name, { server, runs, ...(await server.membership()) }] as const,
       ),
     ),
   );
@@ -41,6 +43,10 @@ export const startRedisCluster = async ({
   return {
     version: first ? versionIn(await first.server.info('server')) : 'unknown',
     succession: clusterFailover(members, new Set(shardNodes.map(({ name }) => name))),
+    shards: shardsOf(plan.nodes).map((shard) => ({
+      ...shard,
+      succession: clusterFailover(members, new Set(shard.nodes)),
+    })),
     /**
      * Clients find the master of a key themselves. `natMap` translates each address that a node
      * announces into that of its link.

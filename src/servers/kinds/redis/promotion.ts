@@ -23,24 +23,18 @@ export interface PromotionOptions {
   readonly servers: ReadonlyMap<string, RedisServer>;
 }
 
-/** The answer that more than half have given; undefined if there is none. */
-export const majorityOf = (answers: readonly (string | undefined)[]): string | undefined =>
-  answers.find(
-    (candidate) =>
-      candidate !== undefined &&
-      answers.filter((answer) => answer === candidate).length > answers.length / 2,
-  );
-
 /** Resolves as soon as a majority agrees, so that a frozen server does not delay the answer. */
 export const firstMajorityOf = (
   questions: readonly Promise<string | undefined>[],
+  needed = Math.floor(questions.length / 2) + 1,
 ): Promise<string | undefined> =>
   new Promise((resolve) => {
-    const answers = questions.map((): string | undefined => undefined);
-    const counted = questions.map(async (question, index) => {
-      answers[index] = await question;
-      const agreed = majorityOf(answers);
-      if (agreed !== undefined) resolve(agreed);
+    const answers: string[] = [];
+    const counted = questions.map(async (question) => {
+      const answer = await question;
+      if (answer === undefined) return;
+      answers.push(answer);
+      if (answers.filter((other) => other === answer).length >= needed) resolve(answer);
     });
     void Promise.allSettled(counted).then(() => resolve(undefined));
   });
@@ -52,9 +46,9 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
     return role?.[0];
   };
   return {
-    async primary() {
+    async primary(failed) {
       const name = await firstMajorityOf(sentinels.map(({ sentinel }) => sentinel.primary()));
-      return (await roleOf(name)) === 'master' ? name : undefined;
+      return name !== failed && (await roleOf(name)) === 'master' ? name : undefined;
     },
     proof: (primary) => `a majority of sentinels say ${primary}, and its ROLE is master`,
     follows: async (name) => (await roleOf(name)) === 'slave',
@@ -71,6 +65,9 @@ export const promotionBy = ({ sentinels, servers }: PromotionOptions): Successio
       return tiltedNames.length === 0
         ? ''
         : `: in TILT, so they do nothing for 30 s: ${tiltedNames.join(', ')}`;
+    },
+    async rejoin(name) {
+      await sentinels.find(({ node }) => node.name === name)?.sentinel.setTimers();
     },
     async handOver() {
       for (const { node, sentinel } of sentinels) {

@@ -39,14 +39,30 @@ const DEFAULT_PERIODS = [
   '2000',
 ] as const;
 
+/** A sentinel whose timer is late by this much enters TILT mode. The default is two seconds. */
+const PATIENT_TILT_TRIGGER: Millis = 60_000;
+/** After a split vote, the next election begins after twice this time. */
+const SHORT_FAILOVER_TIMEOUT: Millis = 5_000;
+
+export interface SentinelTimers {
+  /** These override the default periods. */
+  readonly periods: Readonly<Record<string, Millis>>;
+  /** The time after which a silent primary counts as down. */
+  readonly downAfter: Millis;
+  /** The scenario has chosen when a failover comes, so a busy machine must not put that off. */
+  readonly isPunctual: boolean;
+}
+
 export class Sentinel {
   readonly name: string;
   readonly #connection: RedisConnection;
   /** The sentinel's name for the primary and its replicas. */
   readonly #group: string;
+  readonly #timers: SentinelTimers;
   #hasShortPeriods = false;
 
-  constructor(name: string, connection: RedisConnection, group: string) {
+  constructor(name: string, connection: RedisConnection, group: string, timers: SentinelTimers) {
+    this.#timers = timers;
     this.name = name;
     this.#connection = connection;
     this.#group = group;
@@ -97,14 +113,16 @@ export class Sentinel {
     );
   }
 
-  /**
-   * Sets the timers for the run: the default periods, overridden by the scenario's `periods`, and
-   * the time after which a silent primary counts as down.
-   */
-  async restorePeriods(
-    periods: Readonly<Record<string, Millis>>,
-    downAfter: Millis,
-  ): Promise<void> {
+  /** Sets the timers for the run. A sentinel forgets them when it restarts. */
+  async setTimers(): Promise<void> {
+    const { periods, downAfter, isPunctual } = this.#timers;
+    if (isPunctual) {
+      await this.#ask('SET', this.#group, 'failover-timeout', String(SHORT_FAILOVER_TIMEOUT));
+    }
+    // A sentinel that has refused the short periods is too old for DEBUG.
+    if (isPunctual && this.#hasShortPeriods) {
+      await this.#ask('DEBUG', 'TILT-TRIGGER', String(PATIENT_TILT_TRIGGER));
+    }
     const changedPeriods = Object.entries(periods).flat().map(String);
     if (this.#hasShortPeriods || changedPeriods.length > 0) {
       await this.#ask('DEBUG', ...DEFAULT_PERIODS, ...changedPeriods);

@@ -4,6 +4,7 @@
  */
 
 import { until } from '../../../model/deadline.ts';
+import type { Servers } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { LockServers, NodeRole } from '../../../model/topology.ts';
 import type { Node } from '../../cluster.ts';
@@ -13,7 +14,7 @@ import type { NodePlan } from '../../runtime/plan.ts';
 import { announcedPortOf } from './announced-port.ts';
 import { startProvider } from './managed/start.ts';
 import { promotionBy } from './promotion.ts';
-import { Sentinel } from './sentinel.ts';
+import { Sentinel, type SentinelTimers } from './sentinel.ts';
 import { type SentinelSettings, sentinelSettings, withDownAfter } from './sentinel-settings.ts';
 import { redisOf } from './server.ts';
 import { versionIn } from './version.ts';
@@ -46,12 +47,12 @@ export const startRedis = async (context: StartContext): Promise<ReadyServers> =
   await context.start(
     planned('sentinel').map((node) => withDownAfter(node, DOWN_AFTER_UNTIL_READY)),
   );
-  const sentinels = context
-    .withRole('sentinel')
-    .map((node) => ({ node, sentinel: new Sentinel(node.name, redisOf(node), settings.group) }));
+  const sentinels = context.withRole('sentinel').map((node) => {
+    const timers = timersOf(node.name, settings, plan.settings);
+    return { node, sentinel: new Sentinel(node.name, redisOf(node), settings.group, timers) };
+  });
   await waitForSentinels(
     sentinels.map(({ sentinel }) => sentinel),
-    settings,
     context,
   );
   const servers = new Map(
@@ -84,11 +85,25 @@ const waitForReplicas = async ({ withRole, signal }: StartContext): Promise<void
   await until(READY_LIMIT, 'replicas online on the primary', online, signal);
 };
 
+/** A scenario's `promoteAfter` keeps the differences between sentinels, which avoid split votes. */
+const timersOf = (
+  name: string,
+  { downAfter }: SentinelSettings,
+  { sentinel: periods = {}, promoteAfter }: Servers,
+): SentinelTimers => {
+  const shortest = Math.min(...Object.values(downAfter));
+  const lag = (downAfter[name] ?? shortest) - shortest;
+  return {
+    periods,
+    downAfter: (promoteAfter ?? shortest) + lag,
+    isPunctual: promoteAfter !== undefined,
+  };
+};
+
 /** Waits until each sentinel knows all servers, and then gives it the timers for the run. */
 const waitForSentinels = async (
   sentinels: readonly Sentinel[],
-  { downAfter }: SentinelSettings,
-  { plan, withRole, signal }: StartContext,
+  { withRole, signal }: StartContext,
 ): Promise<void> => {
   await Promise.all(sentinels.map((sentinel) => sentinel.shortenPeriods()));
   const replicas = withRole('replica').length;
@@ -99,10 +114,7 @@ const waitForSentinels = async (
       until(READY_LIMIT, `${sentinel.name} seeing everyone`, () => seesEveryone(sentinel), signal),
     ),
   );
-  const periods = plan.settings.sentinel ?? {};
-  await Promise.all(
-    sentinels.map((sentinel) => sentinel.restorePeriods(periods, downAfter[sentinel.name] ?? 0)),
-  );
+  await Promise.all(sentinels.map((sentinel) => sentinel.setTimers()));
 };
 
 /**

@@ -194,7 +194,9 @@ const withOwnLinks = (
  * value of a setting.
  */
 const settingsAsOptions = (role: NodeRole, name: string, servers: Servers): string[] => {
+  const nodeTimeout = ARRANGEMENTS.cluster.roles.includes(role) && servers.promoteAfter;
   const settings = {
+    ...(nodeTimeout && { 'cluster-node-timeout': String(nodeTimeout) }),
     ...(KEY_STORING_ROLES.includes(role) && servers.redis),
     ...servers.nodes?.[name],
   };

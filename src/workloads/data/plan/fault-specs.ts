@@ -57,7 +57,9 @@ export const faultFor = (
     return WOULD_LOSE_DATA;
   }
   const { inject } = failure.fault;
-  return lockLoss.needs === 'replicas' ? inject : onFewestServers(inject, lockServer, targets);
+  return lockLoss.needs === 'replicas'
+    ? onShardOf(inject, lockServer, targets)
+    : onFewestServers(inject, lockServer, targets);
 };
 
 const WOULD_LOSE_DATA = 'the same server stores your data, and that would be lost in any case';
@@ -74,6 +76,21 @@ const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets
 const losesData = ({ fault, loss }: ServerFailure, lockServer: string): boolean => {
   const isDurable = loss.of === 'sessions' || lockServer === 'mysql';
   return fault.inject.kind === 'kill' && !isDurable;
+};
+
+/**
+ * Each shard of a Redis Cluster has a primary. If the rival was kept out on several, the lock's key
+ * changes, and the run must find the shard from the keys of the delayed request.
+ */
+const onShardOf = (
+  fault: FaultSpec,
+  lockServer: string,
+  { service, barriers }: FaultTargets,
+): FaultSpec => {
+  const isOnlyBarrier = barriers.every((node) => node === lockServer || node === DATA_NODE);
+  return service.on === 'cluster' && isOnlyBarrier
+    ? { ...fault, nodes: `primary of ${lockServer}` }
+    : fault;
 };
 
 /** A fault that needs no replica hits all of our servers, or the one of the user's with the lock. */

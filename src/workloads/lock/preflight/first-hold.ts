@@ -144,14 +144,13 @@ const whyNoKey = async (
   { printedName, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
 ): Promise<Error> => {
   const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
-  const usesOtherServers = !hasAskedServers || (await bed.servers.hasKeysOnOtherShards());
   const keyGoneError = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
   // A key was removed before the entry. It was the lock only if a second instance can now get in.
   const wasLockLost =
     keyGoneError && (await admitsSecondInstance(bed, name, printedName, acquireTime));
   await endHold(bed, name, printedName);
   if (wasLockLost) return keyGoneError;
-  return usesOtherServers ? noKeyFound(name, on) : new UnseenLock();
+  return hasAskedServers ? new UnseenLock() : noKeyFound(name, on);
 };
 
 /** Starts the second instance, and tells whether it enters while the first one is inside. */

@@ -44,11 +44,11 @@ export class UnseenLock extends Error {}
 
 /** The error for a program whose lock is not on the servers that the faults would hit. */
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
-  const { defaultAddress, variable, unseenHint } = clientsOf(on) ?? {};
+  const { defaultAddress, variable } = clientsOf(on) ?? {};
   return new UsageError(
     `${name} reported that it had the lock, but there was no key on any server (${ARRANGEMENTS[on].words})`,
     {
-      hint: `Does it use another server, such as ${defaultAddress}? ${variable} has the right address.${unseenHint ? ` ${unseenHint}` : ''}`,
+      hint: `Does it use another server, such as ${defaultAddress}? ${variable} has the right address.`,
     },
   );
 };

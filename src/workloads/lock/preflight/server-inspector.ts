@@ -76,13 +76,6 @@ export class ServerInspector implements AsyncDisposable {
     return this.#cluster.lockNodes.some(({ server }) => server.records);
   }
 
-  /** Whether a Redis Cluster stores keys on servers that no fault is aimed at. */
-  async hasKeysOnOtherShards(): Promise<boolean> {
-    const shards = this.#cluster.withRole('other-shard');
-    const keys = await Promise.all(shards.map(({ server }) => server.keys?.() ?? []));
-    return keys.flat().length > 0;
-  }
-
   /**
    * From now on, `keys` lists a database's ordinary records, instead of only what looks like a
    * lock.
