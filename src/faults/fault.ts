@@ -47,7 +47,7 @@ export interface FaultContext {
   /** On Redis Cluster, the shard that words such as `primary` mean. */
   readonly shard?: Shard | undefined;
   /** The servers on which the instances have subscribed to a channel. */
-  readonly subscribedNodes?: readonly string[];
+  subscribedNodes?(): readonly string[];
   /**
    * Nodes that granted the lock to this contender; empty if none did, or the lock does not report
    * them.

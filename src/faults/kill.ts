@@ -121,8 +121,15 @@ const killActionsFor = async (
   let wasAlreadyRunning = false;
   // `heal` may be called again after a failure, and must not start the node twice.
   let started = false;
+  const links = context.cluster.links.filter(({ to }) => to === node.name);
+  const tellLinks = (state: 'dead' | 'alive') =>
+    Promise.all(links.map((link) => link.setServerState(state)));
   return {
-    inject: () => runtime.kill(node.name, how === 'kill' ? 'SIGKILL' : 'SIGTERM'),
+    async inject(): Promise<void> {
+      // This comes first, because a client reconnects as soon as its connection breaks.
+      await tellLinks('dead');
+      await runtime.kill(node.name, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
+    },
     async prove(): Promise<Proof> {
       const state = await runtime.state(node.name);
       const answers = await node.server.answers(ANSWER_LIMIT);
@@ -142,6 +149,7 @@ const killActionsFor = async (
         if (!started) await runtime.start(node.name);
         started = true;
         await awaitRestart(node, runtime);
+        await tellLinks('alive');
         await context.cluster.succession?.rejoin?.(node.name);
         processAfter = await node.server.process();
       });

@@ -88,8 +88,9 @@ const drawOneOf = ({ random }: FaultContext, all: readonly Node[]): Node[] =>
   all.length === 0 ? [] : [drawOne(random, all)];
 
 /** @throws UsageError if there is none, which makes the run a skip */
-const subscribedNode = ({ cluster, subscribedNodes = [] }: FaultContext): Node[] => {
-  const node = cluster.lockNodes.find(({ name }) => subscribedNodes.includes(name));
+const subscribedNode = ({ cluster, subscribedNodes }: FaultContext): Node[] => {
+  const names = subscribedNodes?.() ?? [];
+  const node = cluster.lockNodes.find(({ name }) => names.includes(name));
   if (!node) throw new UsageError('no instance has a subscription');
   return [node];
 };

@@ -9,7 +9,7 @@ import type { QueryTraits } from '../model/query-traits.ts';
 import type { Nanos } from '../model/time.ts';
 import { createTraitsReader } from './older-lines.ts';
 import { SpanIndex } from './span-index.ts';
-import type { TimeSpan } from './time-span.ts';
+import { NEVER, type TimeSpan } from './time-span.ts';
 
 /**
  * `from` and `to` are both the time at which the query was sent, so that a `SpanIndex` can find it.
@@ -91,6 +91,25 @@ export class Traffic {
 
   exchange(id: number | undefined): Exchange | undefined {
     return this.#byId.get(id);
+  }
+
+  get all(): Exchange[] {
+    return [...this.#byId.values()];
+  }
+
+  /**
+   * The Redis servers with an open connection that has subscribed. An UNSUBSCRIBE does not count,
+   * since a client uses the same connection for its next channel.
+   */
+  get subscribedNodes(): string[] {
+    const subscriptions = this.all.filter(
+      ({ shape, reply }) => /^[PS]?SUBSCRIBE$/.test(shape) && !reply?.error,
+    );
+    const isOpen = ({ by, at, connection }: Exchange): boolean =>
+      !this.connectionsOf(by, at, NEVER).some(
+        (line) => line.connection === connection && line.state === 'closed',
+      );
+    return [...new Set(subscriptions.filter(isOpen).map(({ node }) => node))];
   }
 
   sentBy(process: string, from: Nanos, to: Nanos): Exchange[] {

@@ -101,6 +101,8 @@ export interface LockServers {
   readonly natMap: Readonly<Record<string, Address>>;
   /** For a managed Redis: the server that knows to which of `nodes` its one address leads. */
   readonly addressRecord?: Address;
+  /** These addresses refuse connections while their servers are dead, and forwarders must too. */
+  readonly refusesWhileDead?: true;
   /** The server of `--data`. */
   readonly data?: Address;
   readonly announced?: readonly AnnouncedAddress[];

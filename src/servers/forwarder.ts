@@ -33,38 +33,43 @@ export interface ForwarderOptions {
 }
 
 export class Forwarder implements AsyncDisposable {
+  readonly #options: ForwarderOptions;
   readonly #listener: Server;
   readonly #openSockets = new Set<Socket>();
 
-  constructor({ connect, answers, watch }: ForwarderOptions) {
-    this.#listener = createServer(async (client) => {
-      this.#track(client);
-      const upstream = await connect().catch(() => undefined);
-      if (!upstream) {
-        client.destroy();
-        return;
-      }
-      const { socket: server, answers: filter = (chunk) => chunk } = upstream;
-      this.#track(server);
-      if (client.destroyed) {
-        server.destroy();
-        return;
-      }
-      for (const socket of [client, server]) socket.setNoDelay(true);
-      client.once('close', () => server.destroy());
-      server.once('close', () => client.destroy());
-      const tlsWatch = watch?.(client);
-      if (tlsWatch) {
-        client.on('data', (chunk: Buffer) => tlsWatch.fromClient(chunk));
-        client.on('end', () => tlsWatch.onClientEnd());
-        server.on('data', (chunk: Buffer) => tlsWatch.fromServer(chunk));
-      }
-      client.pipe(server);
-      const rewrite = answers?.();
-      server.on('data', (chunk: Buffer) => {
-        const filtered = filter(chunk);
-        client.write(rewrite ? rewrite(filtered) : filtered);
-      });
+  constructor(options: ForwarderOptions) {
+    this.#options = options;
+    this.#listener = createServer((client) => void this.forward(client));
+  }
+
+  protected async forward(client: Socket): Promise<void> {
+    const { connect, answers, watch } = this.#options;
+    this.#track(client);
+    const upstream = await connect().catch(() => undefined);
+    if (!upstream) {
+      client.destroy();
+      return;
+    }
+    const { socket: server, answers: filter = (chunk) => chunk } = upstream;
+    this.#track(server);
+    if (client.destroyed) {
+      server.destroy();
+      return;
+    }
+    for (const socket of [client, server]) socket.setNoDelay(true);
+    client.once('close', () => server.destroy());
+    server.once('close', () => client.destroy());
+    const tlsWatch = watch?.(client);
+    if (tlsWatch) {
+      client.on('data', (chunk: Buffer) => tlsWatch.fromClient(chunk));
+      client.on('end', () => tlsWatch.onClientEnd());
+      server.on('data', (chunk: Buffer) => tlsWatch.fromServer(chunk));
+    }
+    client.pipe(server);
+    const rewrite = answers?.();
+    server.on('data', (chunk: Buffer) => {
+      const filtered = filter(chunk);
+      client.write(rewrite ? rewrite(filtered) : filtered);
     });
   }
 

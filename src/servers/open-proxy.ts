@@ -79,6 +79,7 @@ export const openProxy = async (
     };
   });
   if (options.keys.watchesFailover) {
+    for (const link of cluster.links) link.refuseWhileDead();
     servers.push(...cluster.withRole('sentinel').map(({ name, role }) => ({ name, role })));
   }
   // If the thread has crashed, that is the real cause of the failure.

@@ -21,6 +21,7 @@ import {
   type Nanos,
   nanosToMillis,
 } from '../model/time.ts';
+import type { Refusal } from '../servers/refusing-forwarder.ts';
 import type { InstanceContainer } from '../servers/runtime/application.ts';
 import { connectionsOfGroups } from '../servers/runtime/connections.ts';
 import { processTable } from '../servers/runtime/process-table.ts';
@@ -114,6 +115,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   #finishing = false;
   /** Counts a program's connections and queries. testbed.ts sets it once the proxies listen. */
   trafficOf: ((name: string) => Promise<ClientTraffic>) | undefined;
+  #refusals: readonly Refusal[] | undefined;
 
   constructor(options: ContendersOptions) {
     this.#options = options;
@@ -201,6 +203,7 @@ export class Contenders implements ContenderControl, AsyncDisposable {
     {
       using _ = assignment.customLock && (await this.#options.pool?.programStarts.take());
       signal.throwIfAborted();
+      if (this.#refusals) member.tell({ type: 'refusals', refusals: this.#refusals });
       member.tell(this.#withOwnClock(assignment));
       await within(START_SLOT_LIMIT, what, member.ready, signal).catch(() => {});
     }
@@ -224,6 +227,12 @@ export class Contenders implements ContenderControl, AsyncDisposable {
   /** Lets the contenders begin their first attempts. */
   go(): void {
     for (const member of this.#incarnations) member.tell({ type: 'go' });
+  }
+
+  /** Tells the forwarders of all contenders, including later ones, which servers are dead. */
+  setRefusals(refusals: readonly Refusal[]): void {
+    this.#refusals = refusals;
+    for (const member of this.#incarnations) member.tell({ type: 'refusals', refusals });
   }
 
   recover(): void {

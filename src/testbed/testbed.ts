@@ -258,6 +258,9 @@ export class Testbed implements AsyncDisposable {
       const proxy = await openProxy(cluster, servers, {
         ...options.proxy,
         onFailure: options.onFailure,
+        onRefusals: (refusals) => {
+          if (options.proxy.keys.watchesFailover) contenders.setRefusals(refusals);
+        },
         onLocalhost: resources?.needsLocalhost,
         history: history.file,
         origin,
@@ -282,7 +285,10 @@ export class Testbed implements AsyncDisposable {
     ...task
   }: LockTask): Promise<void> {
     const { history, origin, signal, pool, clockSteps } = this.#options;
-    const serversFor = (name: string): LockServers => this.proxy.proxied(name, linksFor(name));
+    const serversFor = (name: string): LockServers => ({
+      ...this.proxy.proxied(name, linksFor(name)),
+      ...(this.#options.proxy.keys.watchesFailover && { refusesWhileDead: true }),
+    });
     // The next run may reuse a contender's process, unless its clock was replaced or it has run a
     // user's lock. A module would stay loaded, with all that it remembers.
     const mayStay = pool !== undefined && !clockSteps && !customLock;

@@ -51,7 +51,6 @@ import type { NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 import { Promotions } from './promotions.ts';
 import { ShardChoice } from './shard-choice.ts';
-import { SubscribedNodes } from './subscribed-nodes.ts';
 import type { TrialRunner, TrialsOptions } from './trial-runner.ts';
 import { type TriggerContext, waitFor } from './triggers.ts';
 
@@ -120,7 +119,6 @@ export class Nemesis {
   readonly #acquireGates: AcquireGates;
   readonly #promotions: Promotions;
   readonly #shards: ShardChoice;
-  readonly #subscribedNodes = new SubscribedNodes();
   readonly #detention: Detainer;
   readonly #trials: TrialRunner | undefined;
   readonly #companions: Companions;
@@ -212,8 +210,6 @@ export class Nemesis {
     this.#acquireGates.see(event);
     this.#detention.see?.(event);
     this.#companions.see(event);
-    this.#shards.see(event);
-    this.#subscribedNodes.see(event);
     this.#trials?.see?.(event);
     this.#countAttempts(event);
     // `lost`: its lock told it that it was lost. `left`: its program went on without waiting.
@@ -263,7 +259,7 @@ export class Nemesis {
       failWork: this.#options.failWork,
       holder: this.#triggeredBy,
       shard: this.#shards.current,
-      subscribedNodes: this.#subscribedNodes.all,
+      subscribedNodes: () => watch.run.traffic.subscribedNodes,
       votesOf: (contender) =>
         grantingNodes(
           watch.run.holds.grants.findLast((grant) => grant.contender === contender) ?? {

@@ -6,8 +6,7 @@
  */
 
 import type { RunState } from '../../history/run-state.ts';
-import type { QueryLine } from '../../model/conversation.ts';
-import type { HistoryEvent } from '../../model/event.ts';
+import type { Exchange } from '../../history/traffic.ts';
 import { sum } from '../../model/sum.ts';
 import type { Shard } from '../../servers/cluster.ts';
 
@@ -15,38 +14,25 @@ import type { Shard } from '../../servers/cluster.ts';
 const WITHOUT_SLOT =
   /^(?:PUBLISH|PUBSUB|P?(?:UN)?SUBSCRIBE|READONLY|READWRITE|TIME|DBSIZE|SCAN|KEYS)\b/;
 
-const usesKey = ({ traits, shape }: QueryLine): boolean =>
-  ['read', 'write', 'unknown'].includes(traits?.use ?? '') && !WITHOUT_SLOT.test(shape);
+const usesKey = ({ traits, shape, reply }: Exchange): boolean => {
+  const isRedirected = reply?.error && reply.text.startsWith('MOVED');
+  return (
+    ['read', 'write', 'unknown'].includes(traits.use) && !WITHOUT_SLOT.test(shape) && !isRedirected
+  );
+};
 
 export class ShardChoice {
   readonly #shards: readonly Shard[];
-  readonly #run: Pick<RunState, 'entries'>;
-  /** By node. */
-  readonly #queryCounts = new Map<string, number>();
-  /** A query counts at once, since it may block. It is taken back if the node redirects it. */
-  readonly #unansweredCounts = new Map<number | undefined, number>();
+  readonly #run: Pick<RunState, 'entries' | 'traffic'>;
   /** The shard that each number of a step has stood for, so that all its steps agree. */
   readonly #numbered = new Map<number, Shard | undefined>();
   #holder: { readonly name: string; readonly key: string | undefined } | undefined;
   #chosen: Shard | undefined;
   #lastHit: Shard | undefined;
 
-  constructor(shards: readonly Shard[], run: Pick<RunState, 'entries'>) {
+  constructor(shards: readonly Shard[], run: Pick<RunState, 'entries' | 'traffic'>) {
     this.#shards = shards;
     this.#run = run;
-  }
-
-  see(event: HistoryEvent): void {
-    if (this.#shards.length === 0) return;
-    if (event.type === 'request' && usesKey(event)) {
-      const count = 1 + (event.omitted ?? 0);
-      this.#unansweredCounts.set(event.id, count);
-      this.#count(event.node, count);
-    } else if (event.type === 'reply') {
-      const count = this.#unansweredCounts.get(event.request) ?? 0;
-      this.#unansweredCounts.delete(event.request);
-      if (event.error && event.text.startsWith('MOVED')) this.#count(event.node, -count);
-    }
   }
 
   /** The shard for the next fault. */
@@ -92,14 +78,11 @@ export class ShardChoice {
     return shard !== undefined || number === 1;
   }
 
-  #count(node: string, count: number): void {
-    this.#queryCounts.set(node, (this.#queryCounts.get(node) ?? 0) + count);
-  }
-
   /** Only the shards that were used. */
   #busiestFirst(): Shard[] {
-    const countOf = ({ nodes }: Shard) =>
-      sum(nodes.map((node) => this.#queryCounts.get(node) ?? 0));
+    const queries = this.#run.traffic.all.filter(usesKey);
+    const countOf = ({ nodes }: Shard): number =>
+      sum(queries.map(({ node, omitted = 0 }) => (nodes.includes(node) ? 1 + omitted : 0)));
     return this.#shards
       .filter((shard) => countOf(shard) > 0)
       .sort((one, other) => countOf(other) - countOf(one));

@@ -96,6 +96,8 @@ export class Link {
   readonly #outage: Outage;
   readonly #switchListeners: ((state: LinkState) => Promise<void>)[] = [];
   #isEnabled = true;
+  #refusesWhileDead = false;
+  #isServerDead = false;
   #upstream: string;
 
   constructor(plan: LinkPlan, address: Address, toxiproxyLink: ToxiproxyProxy) {
@@ -287,8 +289,22 @@ export class Link {
     this.#switchListeners.push(listener);
   }
 
+  /**
+   * From now on the link counts as `closed` while its server is dead. Toxiproxy itself would accept
+   * a connection and then close it, whereas a real host refuses it.
+   */
+  refuseWhileDead(): void {
+    this.#refusesWhileDead = true;
+  }
+
+  async setServerState(state: 'dead' | 'alive'): Promise<void> {
+    if (!this.#refusesWhileDead) return;
+    this.#isServerDead = state === 'dead';
+    await this.#notifyListeners();
+  }
+
   get #wantedState(): LinkState {
-    if (!this.#isEnabled) return 'closed';
+    if (!this.#isEnabled || this.#isServerDead) return 'closed';
     return [...this.#wanted.values()].some(({ type }) => type === 'outage') ? 'down' : 'up';
   }
 

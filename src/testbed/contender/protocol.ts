@@ -8,6 +8,7 @@ import type { Cancellable, GateName } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Millis, Origin } from '../../model/time.ts';
 import type { Address, LockServers } from '../../model/topology.ts';
+import type { Refusal } from '../../servers/refusing-forwarder.ts';
 import type { ContainerOrder } from '../drivers/program-container.ts';
 import type { ProgramEnd } from '../drivers/program-process.ts';
 
@@ -72,6 +73,8 @@ export type RunMessage =
     }
   /** Begins the recovery: opens all gates, and removes the limit on attempts. */
   | { readonly type: 'recover' }
+  /** Says which forwarders must refuse connections. */
+  | { readonly type: 'refusals'; readonly refusals: readonly Refusal[] }
   /** Blocks the event loop for so long. */
   | { readonly type: 'block'; readonly for: Millis }
   /** Reads the wall clock; answered by `wall` with the same id. */

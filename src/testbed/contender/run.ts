@@ -7,6 +7,7 @@
 import type { Body } from '../../model/event.ts';
 import type { Lock } from '../../model/lock.ts';
 import { clockFrom, type Millis, millisToNanos } from '../../model/time.ts';
+import { applyRefusals } from '../../servers/refusing-forwarder.ts';
 import type { ProgramHost } from '../drivers/contender-context.ts';
 import type { Asker } from './asker.ts';
 import type { FromContender, RunMessage } from './protocol.ts';
@@ -80,6 +81,9 @@ export class Run {
         break;
       case 'recover':
         this.#beginRecovery();
+        break;
+      case 'refusals':
+        void applyRefusals(message.refusals);
         break;
       case 'block':
         keepBusy(message.for);

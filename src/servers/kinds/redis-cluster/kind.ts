@@ -4,8 +4,8 @@
  */
 import { UsageError } from '../../../model/errors.ts';
 import type { Address } from '../../../model/topology.ts';
-import { Forwarder } from '../../forwarder.ts';
 import type { ClientSupport, ServerKind } from '../../kind.ts';
+import { forwarderTo } from '../../refusing-forwarder.ts';
 import { connectAuthenticated } from '../redis/clients/authenticated-connection.ts';
 import { addressTranslator } from '../redis/clients/translate.ts';
 import { redis } from '../redis/kind.ts';
@@ -27,13 +27,14 @@ const clusterClients: ClientSupport = {
   // from `LOCK_KEY` share a slot, as a script requires.
   keyName: (key) => `{lock}:${key}`,
   /** `natMap` has the address of each node's link, by the address that the node announces. */
-  async addresses({ natMap }, open) {
+  async addresses(servers, open) {
     // The address of each node's forwarder, by the `host:port` that the node announces.
     const forwarders = new Map<string, Address>();
     const rewriteReplies = addressTranslator((host, port) => forwarders.get(`${host}:${port}`));
-    for (const [announced, address] of Object.entries(natMap)) {
+    for (const [announced, address] of Object.entries(servers.natMap)) {
       const forwarder = open(
-        new Forwarder({
+        forwarderTo(servers, {
+          target: async () => address,
           connect: async () => connectAuthenticated(address),
           answers: rewriteReplies,
         }),

@@ -4,6 +4,7 @@
  * again on the same port.
  */
 import { randomInt } from 'node:crypto';
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { createServer, type Server, type Socket } from 'node:net';
 import type { Address } from '../../../model/topology.ts';
@@ -15,12 +16,14 @@ import type { Address } from '../../../model/topology.ts';
 const PORTS = { from: 28_100, to: 32_768 };
 const MAX_ATTEMPTS = 100;
 
-/** The ports of this thread's listeners. A listener keeps its port while it refuses connections. */
-const takenPorts = new Set<number>();
-
 export class Listener {
   readonly address: Address;
   readonly #server: Server;
+  /**
+   * Each listener first binds the UDP port of the same number. That reserves the number against the
+   * listeners of all processes, also while this one refuses connections.
+   */
+  readonly #reservation = createSocket('udp4');
 
   private constructor(server: Server, address: Address) {
     this.#server = server;
@@ -31,13 +34,12 @@ export class Listener {
   static async open(host: string, onClient: (client: Socket) => void): Promise<Listener> {
     for (let attempt = 1; ; attempt += 1) {
       const port = randomInt(PORTS.from, PORTS.to);
-      if (takenPorts.has(port) && attempt < MAX_ATTEMPTS) continue;
-      takenPorts.add(port);
       const listener = new Listener(
         createServer({ allowHalfOpen: true, noDelay: true }, onClient),
         { host, port },
       );
       try {
+        await once(listener.#reservation.bind(port, host), 'listening');
         await listener.accept();
         return listener;
       } catch (error) {
@@ -60,6 +62,6 @@ export class Listener {
 
   close(): void {
     this.refuse();
-    takenPorts.delete(this.address.port);
+    this.#reservation.close();
   }
 }

@@ -9,7 +9,8 @@ import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
 import type { ProxyControl, Trap, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
-import type { Link } from '../links.ts';
+import type { Refusal } from '../../refusing-forwarder.ts';
+import type { Link, LinkState } from '../links.ts';
 import type { TlsSign, TlsSigns } from '../tls-watch.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
 
@@ -24,6 +25,8 @@ export interface ProxyOptions extends Omit<ProxyPlan, 'routes'> {
    * server.
    */
   readonly onLocalhost?: boolean | undefined;
+  /** Called with the state of all its addresses when a link changes, and once at the start. */
+  readonly onRefusals?: ((refusals: readonly Refusal[]) => void) | undefined;
   /** Called soon after the proxy has written lines to the history. */
   readonly onWrite: () => void;
   /** Called if it cannot write, or its thread has ended. */
@@ -110,9 +113,22 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     }
     // The proxy must know when a fault takes a link down, to keep new connections waiting or refuse
     // them.
+    const states = new Map<string, LinkState>();
+    const reportRefusals = (): void =>
+      options.onRefusals?.(
+        proxy.#routes.map(({ link }, index) => ({
+          address: proxy.#addresses[index] as Address,
+          isRefused: states.get(link) === 'closed',
+        })),
+      );
     for (const link of options.links) {
-      link.onSwitch((state) => proxy.#callIfOpen('switchLink', link.name, state));
+      link.onSwitch(async (state) => {
+        await proxy.#callIfOpen('switchLink', link.name, state);
+        states.set(link.name, state);
+        reportRefusals();
+      });
     }
+    reportRefusals();
     return proxy;
   }
 

@@ -14,6 +14,7 @@ import type { Millis } from '../../../../model/time.ts';
 import type { Address, Endpoint, LockServers } from '../../../../model/topology.ts';
 import { Forwarder, type ServerConnection } from '../../../forwarder.ts';
 import type { ClientAddresses, ClientSupport } from '../../../kind.ts';
+import { forwarderTo } from '../../../refusing-forwarder.ts';
 import { RedisConnection } from '../connection.ts';
 import { resolveAddress } from '../managed/address-record.ts';
 import { firstMajorityOf } from '../promotion.ts';
@@ -39,13 +40,23 @@ const withoutCredentials = async (address: Endpoint, open: Open): Promise<Addres
 /** A managed Redis has one address. An open connection stays with its server when that moves. */
 const managedAddresses = async (
   record: Address,
-  { nodes }: LockServers,
+  servers: LockServers,
   open: Open,
 ): Promise<ClientAddresses> => {
   const ledger = open(new RedisConnection('the ledger', record));
-  const connect = async () => connectAuthenticated((await resolveAddress(ledger, nodes)).address);
-  const url = urlOf(await open(new Forwarder({ connect })).listening());
+  const target = async () => (await resolveAddress(ledger, servers.nodes)).address;
+  const url = await movingUrl(servers, open, target);
   return { nodes: [url], url, sentinels: [], variables: { REDIS_URL: url, REDIS_URLS: url } };
+};
+
+/** A URL that leads each new connection to the server that `target` names at that moment. */
+const movingUrl = async (
+  servers: LockServers,
+  open: Open,
+  target: () => Promise<Address>,
+): Promise<string> => {
+  const connect = async () => connectAuthenticated(await target());
+  return urlOf(await open(forwarderTo(servers, { target, connect })).listening());
 };
 
 /** `onDiscovery` is called when the program first connects to a sentinel. */
@@ -82,20 +93,20 @@ const addresses = async (
   for (const sentinel of sentinels) {
     sentinelForwarders.push(
       await open(
-        new Forwarder({ connect: () => connectToSentinel(sentinel), answers: rewriteReplies }),
+        forwarderTo(servers, {
+          target: async () => sentinel,
+          connect: () => connectToSentinel(sentinel),
+          answers: rewriteReplies,
+        }),
       ).listening(),
     );
   }
   const sentinelConnections = unproxiedSentinels.map((address, index) =>
     open(new RedisConnection(`sentinel ${index + 1}`, address)),
   );
-  const primaryForwarder = open(
-    new Forwarder({
-      connect: async () =>
-        connectAuthenticated(await primaryOf(sentinelConnections, group, servers.natMap)),
-    }),
+  const url = await movingUrl(servers, open, () =>
+    primaryOf(sentinelConnections, group, servers.natMap),
   );
-  const url = urlOf(await primaryForwarder.listening());
   const sentinelVariables = {
     REDIS_SENTINELS: sentinelForwarders.map(({ host, port }) => `${host}:${port}`).join(),
     REDIS_SENTINEL_NAME: group,
