@@ -5,18 +5,20 @@
  */
 import { join } from 'node:path';
 import { Command } from 'commander';
+import { wholeNumber } from '../../../src/model/options/parsers.ts';
 import { shellWords } from '../../../src/model/shell-words.ts';
 import { choose, each, exitOnError, interruption } from '../../harness/benchmark.ts';
 import { buildWorker } from '../../harness/build-worker.ts';
 import { writeSection } from '../../harness/markdown.ts';
-import { testSchema } from '../../harness/observation.ts';
 import { identifyBuild, invoke, isSameBuild, ROOT } from '../../harness/product.ts';
 import { conditionsSince, storedIn, storeResult } from '../../harness/results.ts';
 import { RESULTS, type ReportResult, renderSections, sharedOptions } from './page.ts';
 import { type Report, readReports, SIDES, type Side, subjectOf } from './reports.ts';
+import { findingsOf } from './symptom.ts';
 
 interface Flags {
   readonly for: string;
+  readonly parallel: number;
   readonly again?: true;
   readonly buildOnly?: true;
   readonly pageOnly?: true;
@@ -43,20 +45,10 @@ const measure = async ({ report, side, path }: Subject, flags: Flags): Promise<R
     folder: join(ROOT, '.redlock-chaos', 'bench', 'production', subject),
     signal: interruption.signal,
   });
-  const { bugs = [], precautions = [] } =
-    stdout === '' ? {} : testSchema.parse(JSON.parse(stdout)).groups;
-  const { names: prefixes, scenario } = report.symptom;
-  const hasSymptom = bugs.some(
-    ({ name, scenarios }) =>
-      prefixes.some((prefix) => name?.startsWith(prefix)) &&
-      (!scenario || scenarios.includes(scenario)),
-  );
   const result = {
     subject,
     exitCode,
-    hasSymptom,
-    bugs,
-    precautions,
+    ...findingsOf(report.symptom, stdout),
     build,
     for: flags.for,
     ...conditionsSince(start),
@@ -79,10 +71,11 @@ const main = async (names: readonly string[], flags: Flags): Promise<void> => {
     path: buildWorker(report.worker, report[side][0]).path,
   }));
   if (flags.buildOnly) return;
-  await each(built, 1, async (one) => {
-    const { subject, exitCode, hasSymptom } = await measure(one, flags);
+  await each(built, flags.parallel, async (one) => {
+    const { subject, exitCode, hasSymptom, recovery } = await measure(one, flags);
+    const detail = recovery ? ` (${recovery.failover}: ${recovery.text})` : '';
     console.log(
-      `${subject}: exit code ${exitCode}, ${hasSymptom ? 'with' : 'without'} the symptom`,
+      `${subject}: exit code ${exitCode}, ${hasSymptom ? 'with' : 'without'} the symptom${detail}`,
     );
   });
   for (const { section, text } of renderSections(reports, storedIn(RESULTS))) {
@@ -94,6 +87,7 @@ await exitOnError(
   new Command('npm run bench:production --')
     .argument('[names...]', 'list-N, a report, NAME.buggy or NAME.control; default: all')
     .option('--for <time>', 'how long a test lasts at most', '4m')
+    .option('--parallel <n>', 'tests at once', wholeNumber('--parallel'), 1)
     .option('--again', 'repeat what this build has measured')
     .option('--build-only', 'build the workers, and end')
     .option('--page-only', 'write the page from the stored results, and end')

@@ -42,6 +42,22 @@ it.each([
   expect(renderList(reports, results)).toContain(`first test, **${found} of 1**`);
 });
 
+it.each([
+  ['recovered', 1, 'works again'],
+  ['open', 0, 'no answer'],
+])('counts a failover only if the control has recovered from it: %s', (outcome, found, answer) => {
+  const page = renderList(reports, [
+    result('buggy', true, { recovery: { failover: 'killed', outcome: 'stuck' } }),
+    result('control', false, { exitCode: 2, recovery: { failover: 'killed', outcome } }),
+  ]);
+  expect(page).toContain(`first test, **${found} of 1**`);
+  expect(page).toContain(`| 5.7.14: ${answer} in \`recovery/killed\` |`);
+});
+
+it('gives no score to a list without results', () => {
+  expect(renderList(reports, [])).toBe('These reports have not been tested yet.');
+});
+
 it('says that a bug is no longer unseen when a later test finds it', () => {
   const results = [result('buggy', false), result('control', false), result('buggy', true)];
   expect(renderList(reports, results)).toMatch(

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { code, methodOf, paragraphs, table } from '../../harness/markdown.ts';
 import type { Result, RunConditions } from '../../harness/results.ts';
 import { type Report, SIDES, type Side, subjectOf } from './reports.ts';
+import { type Findings, isFreeOfSymptom } from './symptom.ts';
 
 export const RESULTS = join(import.meta.dirname, 'results.jsonl');
 
@@ -19,22 +20,22 @@ export const sharedOptions = (time: string): string[] => [
   'local',
 ];
 
-interface Failure {
-  readonly name?: string | undefined;
-  readonly causeUnknown?: boolean | undefined;
-  readonly scenarios: readonly string[];
-}
-
 export interface ReportResult
   extends Pick<Result, 'subject' | 'exitCode' | 'build'>,
+    Findings,
     RunConditions {
-  readonly hasSymptom: boolean;
-  readonly bugs: readonly Failure[];
-  readonly precautions: readonly Failure[];
   readonly for: string;
 }
 
-const findingsIn = ({ bugs, exitCode }: ReportResult): string => {
+const RECOVERY_ANSWERS = {
+  recovered: 'works again',
+  stuck: 'a bug',
+  unprepared: 'a missing precaution',
+  open: 'no answer',
+};
+
+const answerIn = ({ bugs, exitCode, recovery }: ReportResult): string => {
+  if (recovery) return `${RECOVERY_ANSWERS[recovery.outcome]} in \`recovery/${recovery.failover}\``;
   const names = bugs.map(({ name = 'a failure', causeUnknown }) =>
     causeUnknown ? `${code([name])} with an unknown cause` : code([name]),
   );
@@ -60,7 +61,8 @@ const OTHER_FAILURES = [
 
 const isFound = ({ buggy, control }: Row): boolean =>
   buggy.hasSymptom &&
-  control?.hasSymptom === false &&
+  control !== undefined &&
+  isFreeOfSymptom(control) &&
   !OTHER_FAILURES.some(({ subject, build }) => subject === buggy.subject && build === buggy.build);
 
 /** Takes the first of `results` for each side, and leaves out a bug that was not tested. */
@@ -88,7 +90,7 @@ const tableOf = (rows: readonly Row[]): string =>
         isFound(row) ? '**yes**' : 'no',
         ...SIDES.map((side) => {
           const result = row[side];
-          return `${versionOf(row.report, side)}: ${result ? findingsIn(result) : 'not tested'}`;
+          return `${versionOf(row.report, side)}: ${result ? answerIn(result) : 'not tested'}`;
         }),
       ]),
     ),
@@ -100,6 +102,7 @@ export const renderList = (
   results: readonly ReportResult[],
 ): string => {
   const first = rowsOf(reports, results);
+  if (first.length === 0) return 'These reports have not been tested yet.';
   const firstResults = paragraphs(
     `In their first test, ${scoreOf(first)} bugs failed with their reported symptom, while their control did not have that symptom.`,
     tableOf(first),
@@ -116,7 +119,7 @@ export const renderList = (
   );
 };
 
-const SHOWN_LISTS = [2, 3];
+const SHOWN_LISTS = [2, 3, 4];
 
 export const renderSections = (
   reports: readonly Report[],

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parse } from 'yaml';
 import { z } from 'zod';
+import { FAILOVER_IDS } from '../../../src/model/failovers.ts';
 import { recipeSchema } from '../../harness/build-worker.ts';
 
 /** The library's version, and the worker's arguments. */
@@ -15,8 +16,12 @@ const reportSchema = z.strictObject({
   report: z.url(),
   /** The reported symptom in a sentence, for the page. Only the lists on it need one. */
   summary: z.string().optional(),
-  /** A failure whose name begins with one of `names`. Without `scenario`, any run may show it. */
-  symptom: z.strictObject({ names: z.array(z.string()), scenario: z.string().optional() }),
+  symptom: z.union([
+    /** A failure whose name begins with one of `names`. Without `scenario`, any run may show it. */
+    z.strictObject({ names: z.array(z.string()), scenario: z.string().optional() }),
+    /** An instance does not work again after this kind of failover. */
+    z.strictObject({ failover: z.enum(FAILOVER_IDS) }),
+  ]),
   options: z.array(z.string()),
   buggy: sideSchema,
   control: sideSchema,

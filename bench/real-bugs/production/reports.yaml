@@ -242,13 +242,14 @@
   worker: { sources: [redis_py_app.py, work_address.py], package: redis, runtime: python-3.7 }
 
 # The third list has three reports whose bugs need Sentinel or Cluster. Each symptom was reproduced
-# without redlock-chaos, and its control lacked it.
+# without redlock-chaos, and its control lacked it. Their first tests ran every situation, and
+# counted any failure of `liveness`. The kinds of failover were fixed before they were tested again.
 - name: ioredis-silent-primary
   list: 3
   report: https://github.com/redis/ioredis/issues/1314
   summary: A client misses a failover while its connection to the old primary hangs.
-  symptom: { names: [liveness] }
-  options: [--on, sentinel]
+  symptom: { failover: frozen }
+  options: &sentinel-recovery [--on, sentinel, --only, recovery, --require, recovery]
   buggy: ["4.26.0"]
   control: ["4.27.9", detector]
   worker:
@@ -257,8 +258,9 @@
   list: 3
   report: https://github.com/redis/redis-py/issues/3874
   summary: A client retries the dead primary, and does not ask the sentinels again.
-  symptom: { names: [liveness] }
-  options: [--on, sentinel]
+  # The primary must fail during a command. A freeze ensures that, and a kill does not.
+  symptom: { failover: frozen }
+  options: *sentinel-recovery
   buggy: ["7.1.0"]
   control: ["7.1.0", impatient]
   worker: { sources: [redis_py_sentinel_app.py, work_address.py], package: redis }
@@ -266,12 +268,79 @@
   list: 3
   report: https://github.com/civitai/civitai/pull/1953
   summary: A client of a cluster never finds the replica that has replaced a dead primary.
-  symptom: { names: [liveness] }
-  options: [--on, cluster]
+  symptom: { failover: killed }
+  options: &cluster-recovery [--on, cluster, --only, recovery, --require, recovery]
   buggy: ["4.7.0"]
   control: ["4.7.0", rediscover]
   worker:
     { sources: [node-redis-cluster-app.mjs, recurring-job.mjs, work-address.mjs], package: redis }
+
+# The fourth list has six reports of a program that does not work again after a failover. Each
+# symptom was reproduced without redlock-chaos, and its control recovered from the same failover.
+- name: go-redis-read-only
+  list: 4
+  report: https://github.com/redis/go-redis/issues/790
+  summary: A client keeps its connections to a demoted primary, and every write fails.
+  symptom: { failover: demoted }
+  options: [--on, managed, --only, recovery, --require, recovery, --request, POST /visits]
+  buggy: [v6.12.0+incompatible]
+  control: [v6.15.9+incompatible]
+  worker: { sources: [go-redis-service.go], package: github.com/go-redis/redis }
+- name: pyrate-limiter-lost-script
+  list: 4
+  report: https://github.com/vutran1710/PyrateLimiter/issues/182
+  summary: A rate limiter fails on every call, because the new primary lacks its script.
+  symptom: { failover: killed }
+  options: [--on, managed, --only, recovery, --require, recovery]
+  buggy: ["3.7.0"]
+  control: ["3.7.0", reload]
+  worker:
+    sources: [pyrate_limiter_app.py, work_address.py]
+    package: pyrate-limiter
+    with: { redis: "5.0.8" }
+- name: django-rq-silent-sentinel
+  list: 4
+  report: https://github.com/rq/django-rq/issues/302
+  summary: Requests hang on a silent sentinel, although a timeout is set.
+  symptom: { failover: frozen-with-sentinel }
+  options: [--on, sentinel, --only, recovery, --require, recovery, --request, POST /exports]
+  buggy: ["1.2.0"]
+  control: ["1.3.0"]
+  worker:
+    sources: [django_rq_service.py]
+    package: django-rq
+    with: { django: "2.2.28", rq: "0.13.0", redis: "3.5.3" }
+    runtime: python-3.7
+- name: bullmq-ended-connection
+  list: 4
+  report: https://github.com/taskforcesh/bullmq/issues/4378
+  summary: A worker takes no more jobs after the sentinels were briefly unreachable.
+  # It showed when the primary died while the sentinels were down for 8 s, and not when it died
+  # after their restart.
+  symptom: { failover: sentinels-restart }
+  options: *sentinel-recovery
+  buggy: ["5.81.2"]
+  control: ["5.81.3"]
+  worker: { sources: [bullmq-sentinel-app.mjs, work-address.mjs], package: bullmq }
+- name: ioredis-unfollowed-redirect
+  list: 4
+  report: https://github.com/redis/ioredis/issues/2075
+  summary: Commands that are batched automatically keep getting `MOVED` from the former primary.
+  symptom: { failover: planned }
+  options: *cluster-recovery
+  buggy: ["6.0.0"]
+  control: ["6.0.0", unbatched]
+  worker: { sources: [ioredis-autopipeline-app.mjs, work-address.mjs], package: ioredis }
+- name: go-redis-wrong-shard
+  list: 4
+  report: https://github.com/redis/go-redis/issues/3806
+  summary: A sharded subscription reconnects to a random node, and gets no more messages.
+  # By chance, an instance may reconnect to the right node.
+  symptom: { failover: subscription-killed }
+  options: *cluster-recovery
+  buggy: [v9.19.0]
+  control: [v9.20.1]
+  worker: { sources: [go-redis-subscriber.go], package: github.com/redis/go-redis/v9 }
 
 # These guided the work on the product, and belong to no list.
 - name: bullmq-closing-unrenewed
