@@ -801,7 +801,7 @@ export const PRECAUTIONS = {
   },
   'no-reply-timeout': {
     title: 'It does not get past a server that has stopped answering',
-    inShort: 'close a connection that stops answering, and look for the primary again',
+    inShort: 'give up a server that stops answering, and keep looking for the new primary',
     advice: () =>
       'Close a connection that stays silent, and then look for the primary again, starting with another server. A timeout that fails the command but keeps its connection is not enough.',
   },

@@ -37,6 +37,11 @@ export class Comeback {
     this.#steadyTime = isOneRoundEnough ? 0 : STEADY_WORK;
   }
 
+  /** The new primaries that it needs, and that have not served it. */
+  get unreachedPrimaries(): string[] {
+    return this.#unreachedShards.flatMap((shard) => shard.at(-1) ?? []);
+  }
+
   servedBy(node: string, at: Nanos): void {
     this.#unreachedShards = this.#unreachedShards.filter((shard) => !shard.includes(node));
     if (this.#unreachedShards.length === 0) this.reconnectedAt ??= at;

@@ -10,6 +10,15 @@ const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => 
   return record.formerPrimaries.includes(node) ? `the former primary ${node}` : node;
 };
 
+const unservedInWords = (laggard: Laggard): string => {
+  const { name, comeback, record, from, to } = laggard;
+  const [primary = record.newPrimaries[0] ?? 'Redis'] = comeback.unreachedPrimaries;
+  const last = record.commandsOf(name, from, to).findLast(({ node }) => node === primary);
+  return last
+    ? `last heard ${last.reply?.text ?? 'nothing'} from ${nodeInWords(primary, laggard)}`
+    : `sends no command to ${nodeInWords(primary, laggard)}`;
+};
+
 /** Follows "it" or "each". */
 export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
   const node = nodeInWords(symptom.command?.node ?? '', laggard);
@@ -27,7 +36,7 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
     case 'stays-on-former-primary':
       return `last heard ${symptom.command?.reply?.text} from ${node}, and is still connected there`;
     case 'never-reconnected':
-      return 'has not got a command through to the new primary';
+      return unservedInWords(laggard);
     case 'idle':
       return symptom.missingSigns.length > 0
         ? `has reached the new primary, but has not resumed ${list(symptom.missingSigns.map(scriptInWords))}`

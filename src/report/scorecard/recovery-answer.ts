@@ -74,8 +74,13 @@ const gapsOf = (untried: RecoveryFacts['untried']): string[] =>
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
 
-const failoversOf = (rows: readonly Answer[]): string =>
-  anyOf(rows.map(({ question }) => question));
+const MOST_NAMED = 3;
+
+/** Such as `if the primary freezes`, or `after 5 kinds of failover`. */
+const whenInWords = (rows: readonly Answer[]): string =>
+  rows.length > MOST_NAMED
+    ? `after ${rows.length} kinds of failover`
+    : `if ${anyOf(rows.map(({ question }) => question))}`;
 
 /** The worst row decides. A pass needs a result for every failover that was planned. */
 const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) => {
@@ -87,7 +92,7 @@ const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) =
       outcome,
       colour,
       label,
-      ...saying(`an instance stays stuck if ${failoversOf(failed)}`),
+      ...saying(`an instance stays stuck ${whenInWords(failed)}`),
     };
   }
   if (whyUnanswered !== undefined) {
@@ -121,7 +126,7 @@ export const recoveryAnswerOf = (
   });
   const open = rowsWith(rows, 'not-tested');
   const whyUnfinished =
-    open.length > 0 ? `there is no answer if ${failoversOf(open)}` : unplayed[0]?.why;
+    open.length > 0 ? `there is no answer ${whenInWords(open)}` : unplayed[0]?.why;
   const whyNoRow = rows.length === 0 ? (facts.untried[0]?.why ?? ENDED_EARLY) : undefined;
   return {
     ...NO_SCENARIOS,
@@ -144,6 +149,6 @@ export const recoveryInHeadline = (answer: RecoveryAnswer | undefined): string[]
     return ['It is not known whether each instance works again after every failover'];
   const slow = rows.filter(({ label }) => label === SLOW);
   const slowNote =
-    outcome === 'survives' && slow.length > 0 ? `, but slowly if ${failoversOf(slow)}` : '';
+    outcome === 'survives' && slow.length > 0 ? `, but slowly ${whenInWords(slow)}` : '';
   return [`${effect.replace(/^./, (letter) => letter.toUpperCase())}${slowNote}`];
 };

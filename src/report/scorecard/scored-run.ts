@@ -127,13 +127,15 @@ export const scoredRun = (result: RunResult, index: number): ScoredRun => {
 
 /**
  * Whether a run passes in `test`, which goes by the class of a failure, and not by what the
- * scenario tolerates. An unmet `--require` does not fail its runs; it fails the test separately.
+ * scenario tolerates. An unmet `--require` does not fail a scenario; it fails the test separately.
  */
 export const statusInTest = (
   { failureClass, mistakes, status, result }: ScoredRun,
-  { ignored }: Pick<TestFacts, 'ignored'>,
+  { ignored, required }: Pick<TestFacts, 'ignored'> & Partial<Pick<TestFacts, 'required'>>,
 ): TestStatus => {
   if (!failureClass || result.accepted !== undefined) return status;
+  // The user must mend this precaution, so the answer shows its proof and its advice.
+  if (result.recovery?.outcome === 'unprepared' && required?.includes('recovery')) return 'failed';
   const isIgnored =
     failureClass === 'bug' &&
     mistakes.length > 0 &&

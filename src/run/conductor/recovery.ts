@@ -7,11 +7,10 @@
 import { isGrant } from '../../history/is-grant.ts';
 import { lockModelOf } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { Begin } from '../../model/event.ts';
 import type { Story } from '../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
-import { unlessLate } from '../../testbed/unless-late.ts';
 import type { Watch } from '../../testbed/watch.ts';
 import type { NemesisLog } from '../nemesis/nemesis-log.ts';
 import type { Overtime } from '../nemesis/overtime.ts';
@@ -70,41 +69,31 @@ export const awaitRecovery = async ({
   // A scenario asks for no grants if its work does not come again.
   if (grants === 0) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
-  let waited = alreadyWaited;
   let grantsSeen = 0;
-  const awaitGrants = async (limit: Millis): Promise<boolean> => {
-    // `watch.next` replays all events since the mark, so a second wait counts from 0 again.
-    grantsSeen = 0;
-    const isLastWantedGrant = (event: HistoryEvent): boolean => {
-      if (!isGrant(event, begin)) return false;
-      grantsSeen += 1;
-      return grantsSeen === grants;
-    };
-    waited += limit;
-    const lastGrant = watch.next(isLastWantedGrant, limit, signal);
-    return (await unlessLate(lastGrant, undefined, signal)) !== undefined;
-  };
+  const stopCounting = watch.onEvent((event) => {
+    if (isGrant(event, begin)) grantsSeen += 1;
+  });
   // A run with overtime needs no extra wait for an orphaned session, because the overtime is at
   // least as long.
-  const restOfSession = unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin) - within;
-  const recovered =
-    (await awaitGrants(within - alreadyWaited)) ||
-    (await overtime.extend(awaitGrants)) ||
-    (restOfSession > 0 && (await awaitGrants(restOfSession)));
+  const deadline = Math.max(within, unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin));
+  const { hasCome: recovered, waited } = await overtime
+    .waitFor(
+      (limit) => watch.until(() => grantsSeen >= grants, limit, signal),
+      deadline - alreadyWaited,
+    )
+    .finally(stopCounting);
   if (recovered) {
     log.milestone(RECOVERY, 'recovered', `${grants} more grants ${when}`);
   } else {
-    const missed = missedInWords({ seen: grantsSeen, wanted: grants, within: waited });
+    const missed = missedInWords({
+      seen: grantsSeen,
+      wanted: grants,
+      within: alreadyWaited + waited,
+    });
     log.milestone(RECOVERY, 'missed', `${missed} ${when}`);
   }
   // Programs that a fault has ended come back one by one. The first may take all these grants
   // alone, which would prove nothing. So wait until another has competed with it.
-  if (recovered && contention.isMissing) {
-    await unlessLate(
-      watch.next(() => !contention.isMissing, CONTENTION_LIMIT, signal),
-      undefined,
-      signal,
-    );
-  }
+  if (recovered) await watch.until(() => !contention.isMissing, CONTENTION_LIMIT, signal);
   return recovered;
 };

@@ -36,6 +36,24 @@ export class Overtime {
   }
 
   /**
+   * Waits for work until its deadline, and then through the overtime.
+   * @param comesWithin waits for at most this long, and tells whether the work has come
+   * @returns also the sum of the limits, for the message about work that has not come
+   */
+  async waitFor(
+    comesWithin: (limit: Millis) => Promise<boolean>,
+    deadline: Millis,
+  ): Promise<{ readonly hasCome: boolean; readonly waited: Millis }> {
+    let waited = 0;
+    const wait = (limit: Millis): Promise<boolean> => {
+      waited += limit;
+      return comesWithin(limit);
+    };
+    const hasCome = (await wait(deadline)) || (await this.extend(wait));
+    return { hasCome, waited };
+  }
+
+  /**
    * Call it when a wait for the lock has timed out.
    * @param wait waits again for at most this long, and tells whether the lock has come
    * @returns whether it has come late

@@ -118,12 +118,9 @@ export class Aftermath {
    * @throws StuckError
    */
   async #awaitGrant(isGranted: () => boolean, waiters: () => string): Promise<void> {
-    let waited: Millis = 0;
-    const comesWithin = (limit: Millis): Promise<boolean> => {
-      waited += limit;
-      return this.#cast.until(isGranted, limit);
-    };
-    if ((await comesWithin(this.patience)) || (await this.overtime.extend(comesWithin))) return;
+    const comesWithin = (limit: Millis) => this.#cast.until(isGranted, limit);
+    const { hasCome, waited } = await this.overtime.waitFor(comesWithin, this.patience);
+    if (hasCome) return;
     throw new StuckError(`${waiters()} did not get the lock within ${duration(waited)}`);
   }
 
