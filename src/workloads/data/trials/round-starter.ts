@@ -36,7 +36,7 @@ import { plannedCallsOf } from './interpreter.ts';
 import { lateWriteWarning } from './late-writes.ts';
 import { Preparations, type RoundStart } from './preparations.ts';
 import { RecordedRounds } from './recorded-rounds.ts';
-import { Round, type RoundContext, type RoundTrial } from './round.ts';
+import { Round, type RoundContext, type RoundTrial, UnprovedError } from './round.ts';
 import type { Script } from './script.ts';
 
 export interface SharedByRuns {
@@ -164,7 +164,7 @@ export class RoundStarter {
     const requests = known?.life === this.#lifeOf(instance) ? known.requests : new Set<number>();
     if (requests.has(index)) return;
 
-    const makeWarmUpCall = async (): Promise<boolean> => {
+    const makeWarmUpCall = async (): Promise<WarmUp> => {
       await this.#prepare({
         step,
         pair: [index, index],
@@ -172,12 +172,20 @@ export class RoundStarter {
         waitsFor: 0,
       });
       const call = await calls.make(step, instance);
-      return doesWorkOf(profilesIn(this.#profile)[index]?.first ?? [], call.signatures());
+      const usualWork = profilesIn(this.#profile)[index]?.first ?? [];
+      if (doesWorkOf(usualWork, call.signatures())) return 'worked';
+      return call.returned()?.reply.outcome === 'unknown' ? 'failed' : 'differed';
     };
     // The first call after a restart of a server may meet a dead connection.
-    if (!(await makeWarmUpCall().catch(falseIfUnprepared))) {
+    if ((await makeWarmUpCall().catch(failedIfUnprepared)) !== 'worked') {
       this.renew();
-      await makeWarmUpCall();
+      const isBroken = (await makeWarmUpCall()) === 'failed' && this.#bed.run.faults.all.length > 0;
+      // A trial would pass just because this instance takes no part, so it needs fresh servers.
+      if (isBroken) {
+        throw new UnprovedError(
+          `${this.#bed.nameOf(instance)} still failed after an earlier fault`,
+        );
+      }
     }
     // The instance's life is read again, since a program may end after each round of its loop.
     this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(index) });
@@ -263,8 +271,11 @@ export class RoundStarter {
   }
 }
 
-/** For `catch`: a preparation that has failed gives false, and any other error is thrown on. */
-const falseIfUnprepared = (error: unknown): false => {
-  if (error instanceof PreparationError) return false;
+/** A call that `differed` has got its reply, but has not made its usual writes. */
+type WarmUp = 'worked' | 'differed' | 'failed';
+
+/** For `catch`: any error but that of a preparation is thrown on. */
+const failedIfUnprepared = (error: unknown): WarmUp => {
+  if (error instanceof PreparationError) return 'failed';
   throw error;
 };
