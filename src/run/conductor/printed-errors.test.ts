@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { lastErrorIn } from './printed-errors.ts';
+import { lastErrorIn, withoutQuotedValues } from './printed-errors.ts';
 
 it.each([
   ['the last of several errors', 'Error: first\nError: second\nretrying\n', 'Error: second'],
@@ -17,4 +17,19 @@ it.each([
   ['nothing in ordinary output', 'job 7 is done\n0 errors\n', undefined],
 ])('finds %s', (_, output, error) => {
   expect(lastErrorIn(output)).toBe(error);
+});
+
+it.each(['Connection is closed.', "READONLY You can't write against a read only replica."])(
+  'finds the bare message "%s", and keeps all of it',
+  (message) => {
+    expect(withoutQuotedValues(lastErrorIn(`${message}\nretrying\n`) ?? '')).toBe(message);
+  },
+);
+
+it.each([
+  ["error: Duplicate entry 'ann@example.com' for key", 'error: Duplicate entry ? for key'],
+  ['error: Key (email)=(ann@example.com) already exists', 'error: Key (email)=?'],
+  ['{"user":"ann","error":"Connection is closed."}', '{"user":?,"error":"Connection is closed."}'],
+])('leaves the values out of %s', (error, masked) => {
+  expect(withoutQuotedValues(error)).toBe(masked);
 });

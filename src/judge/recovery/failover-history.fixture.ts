@@ -1,0 +1,129 @@
+/** Builds the history of a failover from `old` to `new`, line by line, with times in seconds. */
+import { Readable } from 'node:stream';
+import type { Begin, RollCallLine } from '../../model/event.ts';
+import { holds } from '../../model/expectation.ts';
+import { checkHistory } from '../check-history.ts';
+
+interface Command {
+  readonly shape?: string;
+  /** `null` leaves the command without a reply. */
+  readonly reply?: string | null;
+  readonly listens?: true;
+}
+
+export const SERVICE: Partial<Begin> = { data: { trials: true } };
+export const WORKER: Partial<Begin> = { witness: 'work', application: { interval: 500 } };
+export const BOTH = ['c1', 'c2'];
+
+export class FailoverHistory {
+  seconds = 0;
+  readonly #lines: object[] = [];
+  readonly #counts = new Map<string, number>();
+  readonly #connections = new Map<string, number>();
+
+  constructor(subject: Partial<Begin>) {
+    const expectation = holds('each instance works again');
+    this.write('conductor', {
+      ...{ type: 'begin', version: 1, scenario: 'recovery-killed', failover: 'killed' },
+      ...{ lock: 'node app.js', topology: 'managed', infra: 'local', seed: '1', keys: [] },
+      ...{ contenders: BOTH, nodes: ['old', 'new', 'other'], work: true, thresholds: [] },
+      ...{ expectation, reference: { lock: 'single', expectation }, origin: '0', startedAt: '' },
+      coverage: { faultsMeetLiveLock: false },
+      ...subject,
+    });
+    this.step('calm');
+  }
+
+  get #now(): number {
+    return Math.round(this.seconds * 1e9);
+  }
+
+  #next(counter: string): number {
+    this.#counts.set(counter, (this.#counts.get(counter) ?? 0) + 1);
+    return this.#counts.get(counter) ?? 0;
+  }
+
+  write(writer: string, body: object): void {
+    this.seconds += 0.001;
+    const seq = this.#next(`${writer}#1`);
+    this.#lines.push({ writer, incarnation: 1, seq, at: this.#now, ...body });
+  }
+
+  step(step: RollCallLine['step'], instances = BOTH): void {
+    const flags = step === 'begin' && { afterFailover: true };
+    this.write('nemesis', { type: 'roll-call', step, instances, ...flags });
+  }
+
+  /** Lets each instance act twice a second for this long. */
+  during(seconds: number, act: (instance: string) => void, instances = BOTH): void {
+    for (const end = this.seconds + seconds; this.seconds < end; this.seconds += 0.5) {
+      for (const instance of instances) act(instance);
+    }
+  }
+
+  command(by: string, node: string, { shape = 'INCR', reply = 'OK', listens }: Command = {}): void {
+    const isNew = !this.#connections.has(`${by} ${node}`);
+    if (isNew) this.#connections.set(`${by} ${node}`, this.#next('connection'));
+    const where = { by, node, connection: this.#connections.get(`${by} ${node}`) };
+    const id = this.#next('command');
+    if (isNew) this.write('tap', { type: 'connection', ...where, state: 'open' });
+    this.write('tap', {
+      type: 'request',
+      ...where,
+      id,
+      topic: 'other',
+      text: shape,
+      shape,
+      listens,
+    });
+    if (reply === null) return;
+    const kind = { OK: {}, nil: { refused: true } }[reply] ?? { error: true };
+    this.write('tap', { type: 'reply', ...where, request: id, text: reply, ...kind });
+  }
+
+  request(instance: string, status: number, handle = (): void => {}): void {
+    const from = this.#now;
+    handle();
+    const outcome = { 2: 'accepted', 4: 'refused' }[Math.floor(status / 100)] ?? 'unknown';
+    const number = this.#next(`load of ${instance}`);
+    const line = { instance, number, request: 'POST /orders', from, outcome, reply: `${status}` };
+    this.write('conductor', { type: 'load', ...line });
+  }
+
+  hold(instance: string): void {
+    const op = this.#next('hold');
+    for (const type of ['enter', 'exit'])
+      this.write(`${instance}/1`, { type, op, key: `job-${op}` });
+  }
+
+  /** Ends with the start of the roll call. Only a kill closes the old connections. */
+  failOver(fault: 'kill' | 'pause' | 'planned-failover'): void {
+    const line = { type: 'fault', step: 'fault', fault, targets: ['old'], nodes: ['old'] };
+    for (const phase of ['inject', 'proved'])
+      this.write('nemesis', { ...line, phase, detail: fault });
+    for (const [name, connection] of fault === 'kill' ? this.#connections : []) {
+      const [by, node] = name.split(' ');
+      if (node === 'old')
+        this.write('tap', { type: 'connection', by, node, connection, state: 'closed' });
+    }
+    const promotion = { step: 'promotion', what: 'promoted', node: 'new', replaces: 'old' };
+    this.write('nemesis', { type: 'milestone', ...promotion, detail: '' });
+    this.step('begin');
+  }
+
+  restart(instance: string): void {
+    this.write('conductor', { type: 'kill', contender: instance, of: 1, reason: 'the roll call' });
+    this.step('fresh', [instance]);
+  }
+
+  judge({ isCutShort = false } = {}) {
+    if (!isCutShort) {
+      this.step('end', []);
+      const counts = Object.fromEntries([...this.#counts].filter(([name]) => name.includes('#')));
+      const ownCount = (counts['conductor#1'] ?? 0) + 1;
+      this.write('conductor', { type: 'end', counts: { ...counts, 'conductor#1': ownCount } });
+    }
+    const text = this.#lines.map((line) => `${JSON.stringify(line)}\n`).join('');
+    return checkHistory(Readable.from([Buffer.from(text)]));
+  }
+}

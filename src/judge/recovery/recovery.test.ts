@@ -1,0 +1,175 @@
+import { describe, expect, it } from 'vitest';
+import { BOTH, FailoverHistory, SERVICE, WORKER } from './failover-history.fixture.ts';
+
+type Act = (history: FailoverHistory, instance: string) => void;
+
+const serves =
+  (node: string, status = 201, command = {}): Act =>
+  (history, instance) =>
+    history.request(instance, status, () => history.command(instance, node, command));
+const answers =
+  (status: number): Act =>
+  (history, instance) =>
+    history.request(instance, status);
+const takesJob =
+  (node: string): Act =>
+  (history, instance) => {
+    history.command(instance, node, { shape: 'LPOP' });
+    history.hold(instance);
+  };
+const all =
+  (...acts: Act[]): Act =>
+  (history, instance) => {
+    for (const act of acts) act(history, instance);
+  };
+const sends =
+  (node: string, command = {}): Act =>
+  (history, instance) =>
+    history.command(instance, node, command);
+const NOTHING = all();
+
+const play = (history: FailoverHistory, seconds: number, act: Act, instances = BOTH) => {
+  history.during(seconds, (instance) => act(history, instance), instances);
+  return history;
+};
+
+const after = (
+  fault: 'kill' | 'pause' | 'planned-failover',
+  calm = serves('old'),
+  subject = SERVICE,
+) => {
+  const history = play(new FailoverHistory(subject), 3, calm);
+  history.failOver(fault);
+  return history;
+};
+
+/** Both instances act like this for the whole wait. With `successor`, c1 is then restarted. */
+const overdue = (history: FailoverHistory, act: Act, successor?: Act) => {
+  history.step('experiment');
+  play(history, 90, act).step('overdue');
+  if (successor) history.restart('c1');
+  return play(history, 8, successor ?? NOTHING, ['c1']).judge();
+};
+
+/** The outcome if the run ends after 10 s of this. */
+const soon = async (history: FailoverHistory, act: Act, instances = BOTH) =>
+  (await play(history, 10, act, instances).judge({ isCutShort: true })).recovery;
+
+describe('an instance that works again', () => {
+  it.each([
+    [1, undefined],
+    [70, true],
+  ])('after %i s passes, with its time and its failed requests', async (seconds, isSlow) => {
+    const history = play(after('kill'), seconds, answers(500));
+    const { exitCode, recovery } = await play(history, 3, serves('new')).judge();
+    expect([exitCode, recovery?.outcome, recovery?.isSlow]).toEqual([0, 'recovered', isSlow]);
+    expect(Math.floor(Number(recovery?.instances[0]?.afterMillis) / 1_000)).toBe(seconds);
+    expect(recovery?.text).toContain(`${4 * seconds} requests failed`);
+  });
+
+  it('after a crash is named with its last error', async () => {
+    const history = after('kill');
+    history.write('conductor', { type: 'printed', instance: 'c2', text: 'Error: gone' });
+    history.write('c2', { type: 'rerun', code: 1 });
+    expect((await soon(history, serves('new')))?.text).toContain('c2 crashed with "Error: gone"');
+  });
+
+  it.each([
+    [
+      'refuses as it did before',
+      serves('old', 409, { reply: 'nil' }),
+      serves('new', 409, { reply: 'nil' }),
+    ],
+    ['has sold out', serves('old'), serves('new', 409)],
+    ['follows each MOVED', serves('old'), all(sends('old', { reply: 'MOVED' }), serves('new'))],
+    [
+      'gets an error of its own script',
+      serves('old'),
+      all(sends('new', { reply: 'ERR' }), serves('new')),
+    ],
+    ['only reads from the demoted primary', serves('old'), serves('old')],
+  ])('passes if it %s', async (_, before, later) => {
+    expect((await soon(after('planned-failover', before), later))?.outcome).toBe('recovered');
+  });
+});
+
+describe('no check mark is given', () => {
+  const withWorker = all(serves('old'), sends('old', { shape: 'BLPOP', listens: true }));
+
+  it.each([
+    ['a usual refusal hides the lost Redis', serves('old', 409), answers(409)],
+    [
+      'a new refusal comes from a blocked lock',
+      serves('old'),
+      serves('new', 409, { shape: 'SET NX', reply: 'nil' }),
+    ],
+    ['every other request fails', serves('old'), all(serves('new'), answers(500))],
+    ['only another shard is reached', serves('old'), serves('other')],
+    ['the worker inside a service stays away', withWorker, serves('new')],
+  ])('if %s', async (_, before, later) => {
+    expect((await soon(after('kill', before), later))?.outcome).toBe('open');
+  });
+
+  it('if only one instance works', async () => {
+    const recovery = await soon(after('kill'), serves('new'), ['c1']);
+    expect(recovery?.text).toMatch(/^c2 had not recovered after 10 s/);
+  });
+
+  it('for jobs that were fetched before the fault', async () => {
+    const history = after('pause', takesJob('old'), WORKER);
+    expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');
+  });
+});
+
+describe('an instance that does not work again', () => {
+  it.each([
+    ['planned-failover', 'READONLY', 'no-readonly-reconnect', 'READONLY on its old connection'],
+    ['pause', null, 'no-reply-timeout', 'waits for a reply from the frozen old'],
+  ] as const)('after %s lacks a precaution', async (fault, reply, precaution, words) => {
+    expect(await overdue(after(fault), serves('old', 500, { reply }))).toMatchObject({
+      exitCode: 2,
+      precaution,
+      recovery: { outcome: 'unprepared', text: expect.stringContaining(words) },
+    });
+  });
+
+  it.each([
+    ['keeps getting NOSCRIPT', serves('new', 500, { reply: 'NOSCRIPT' }), undefined],
+    ['sends no command to the new primary', answers(500), serves('new')],
+  ])('has a bug if it %s', async (words, act, successor) => {
+    expect(await overdue(after('kill'), act, successor)).toMatchObject({
+      exitCode: 2,
+      mistakes: ['liveness:hung-instance'],
+      recovery: { outcome: 'stuck', text: expect.stringContaining(words) },
+    });
+  });
+
+  it.each([
+    ['a fresh instance fails too', answers(500), answers(500)],
+    ['it may answer from its own cache', answers(201), undefined],
+    ['a lock may have ended just before its restart', serves('new', 500), serves('new')],
+  ])('is not blamed if %s', async (_, act, successor) => {
+    const { exitCode, recovery } = await overdue(after('kill'), act, successor);
+    expect([exitCode, recovery?.outcome]).toEqual([3, 'open']);
+  });
+
+  it.each([
+    [6, 'open'],
+    [16, 'stuck'],
+  ])('after six jobs, with a successor that does %i, is %s', async (jobCount, outcome) => {
+    let jobsLeft = jobCount;
+    const successor: Act = (history, instance) => {
+      jobsLeft -= 1;
+      if (jobsLeft >= 0) takesJob('new')(history, instance);
+      history.seconds += jobCount === 6 ? 0.6 : 0;
+    };
+    const history = after('kill', takesJob('old'), WORKER);
+    expect((await overdue(history, NOTHING, successor)).recovery?.outcome).toBe(outcome);
+  });
+
+  it('is not blamed if the proxy has stopped recording', async () => {
+    const history = after('kill');
+    history.write('tap', { type: 'tap-full' });
+    expect((await overdue(history, answers(500), serves('new'))).recovery?.outcome).toBe('open');
+  });
+});

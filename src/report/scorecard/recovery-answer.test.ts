@@ -1,0 +1,77 @@
+import { expect, it } from 'vitest';
+import { FailoverHistory, SERVICE } from '../../judge/recovery/failover-history.fixture.ts';
+import type { TestFacts } from '../../model/test-facts.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import { scorecardOf } from './scorecard.ts';
+
+/** A run whose instances get this reply from this node after the failover. */
+const runWith = async (node: string, reply: string, isCutShort = false): Promise<RunResult> => {
+  const history = new FailoverHistory(SERVICE);
+  const serve = (server: string, text: string) => (instance: string) =>
+    history.request(instance, text === 'OK' ? 201 : 500, () =>
+      history.command(instance, server, { reply: text }),
+    );
+  history.during(3, serve('old', 'OK'));
+  history.failOver('planned-failover');
+  history.during(40, serve(node, reply));
+  if (reply !== 'OK' && !isCutShort) history.step('overdue');
+  return {
+    ...(await history.judge({ isCutShort })),
+    ...{ scenario: 'recovery/killed', lock: 'node app.js', topology: 'managed', infra: 'local' },
+    ...{ seed: '1', phases: [], versions: {}, images: {}, folder: 'run' },
+    ...(isCutShort && { exitCode: 4, failure: 'the run did not end within 1 min' }),
+  };
+};
+
+const RUNS = {
+  recovered: await runWith('new', 'OK'),
+  unprepared: await runWith('old', 'READONLY'),
+  stuck: await runWith('new', 'NOSCRIPT'),
+  'cut short': await runWith('new', 'NOSCRIPT', true),
+};
+
+const answerTo = (run: RunResult, facts: Partial<TestFacts> = {}) =>
+  scorecardOf({
+    runs: [run],
+    skipped: [],
+    test: {
+      ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
+      sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
+      recovery: { planned: ['killed'], untried: [] },
+      ...facts,
+    },
+  }).test;
+
+const exitCodesOf = (run: RunResult, facts: Partial<TestFacts> = {}) =>
+  [{}, { only: ['recovery'] }, { required: ['recovery'] }].map(
+    (named) => answerTo(run, { ...facts, ...named })?.exitCode,
+  );
+
+it.each([
+  ['recovered', [0, 0, 0]],
+  ['unprepared', [0, 0, 2]],
+  ['stuck', [2, 2, 2]],
+  ['cut short', [0, 3, 3]],
+] as const)('%s exits with %j: by default, with --only, and with --require', (name, codes) => {
+  expect(exitCodesOf(RUNS[name])).toEqual(codes);
+});
+
+it('lets --ignore pass the bug, unless the recovery is required', () => {
+  expect(exitCodesOf(RUNS.stuck, { ignored: ['liveness:hung-instance'] })).toEqual([0, 0, 2]);
+});
+
+it('names a missing precaution in the last line', () => {
+  expect(answerTo(RUNS.unprepared)?.headline.parts).toEqual([
+    'No bugs found. A precaution is missing: an instance stays stuck if the primary is killed',
+  ]);
+});
+
+it('lists each failover without a run, and gives no pass while a planned one is missing', () => {
+  const untried = [{ failover: 'demoted', why: 'it cannot happen here' }] as const;
+  const recovery = { planned: ['killed', 'frozen'], untried } as const;
+  expect(exitCodesOf(RUNS.recovered, { recovery })).toEqual([0, 3, 3]);
+  expect(answerTo(RUNS.recovered, { recovery })?.untested.slice(-2)).toEqual([
+    'whether each instance works again if the primary freezes (the test ended early)',
+    'whether each instance works again if the primary is demoted (it cannot happen here)',
+  ]);
+});
