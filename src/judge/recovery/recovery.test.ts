@@ -33,7 +33,7 @@ const play = (history: FailoverHistory, seconds: number, act: Act, instances = B
   return history;
 };
 
-const after = (
+const failedOver = (
   fault: 'kill' | 'pause' | 'planned-failover',
   calm = serves('old'),
   subject = SERVICE,
@@ -60,7 +60,7 @@ describe('an instance that works again', () => {
     [1, undefined],
     [70, true],
   ])('after %i s passes, with its time and its failed requests', async (seconds, isSlow) => {
-    const history = play(after('kill'), seconds, answers(500));
+    const history = play(failedOver('kill'), seconds, answers(500));
     const { exitCode, recovery } = await play(history, 3, serves('new')).judge();
     expect([exitCode, recovery?.outcome, recovery?.isSlow]).toEqual([0, 'recovered', isSlow]);
     expect(Math.floor(Number(recovery?.instances[0]?.afterMillis) / 1_000)).toBe(seconds);
@@ -68,7 +68,7 @@ describe('an instance that works again', () => {
   });
 
   it('after a crash is named with its last error', async () => {
-    const history = after('kill');
+    const history = failedOver('kill');
     history.write('conductor', { type: 'printed', instance: 'c2', text: 'Error: gone' });
     history.write('c2', { type: 'rerun', code: 1 });
     expect((await soon(history, serves('new')))?.text).toContain('c2 crashed with "Error: gone"');
@@ -89,7 +89,7 @@ describe('an instance that works again', () => {
     ],
     ['only reads from the demoted primary', serves('old'), serves('old')],
   ])('passes if it %s', async (_, before, later) => {
-    expect((await soon(after('planned-failover', before), later))?.outcome).toBe('recovered');
+    expect((await soon(failedOver('planned-failover', before), later))?.outcome).toBe('recovered');
   });
 });
 
@@ -107,16 +107,16 @@ describe('no check mark is given', () => {
     ['only another shard is reached', serves('old'), serves('other')],
     ['the worker inside a service stays away', withWorker, serves('new')],
   ])('if %s', async (_, before, later) => {
-    expect((await soon(after('kill', before), later))?.outcome).toBe('open');
+    expect((await soon(failedOver('kill', before), later))?.outcome).toBe('open');
   });
 
   it('if only one instance works', async () => {
-    const recovery = await soon(after('kill'), serves('new'), ['c1']);
+    const recovery = await soon(failedOver('kill'), serves('new'), ['c1']);
     expect(recovery?.text).toMatch(/^c2 had not recovered after 10 s/);
   });
 
   it('for jobs that were fetched before the fault', async () => {
-    const history = after('pause', takesJob('old'), WORKER);
+    const history = failedOver('pause', takesJob('old'), WORKER);
     expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');
   });
 });
@@ -126,7 +126,7 @@ describe('an instance that does not work again', () => {
     ['planned-failover', 'READONLY', 'no-readonly-reconnect', 'READONLY on its old connection'],
     ['pause', null, 'no-reply-timeout', 'waits for a reply from the frozen old'],
   ] as const)('after %s lacks a precaution', async (fault, reply, precaution, words) => {
-    expect(await overdue(after(fault), serves('old', 500, { reply }))).toMatchObject({
+    expect(await overdue(failedOver(fault), serves('old', 500, { reply }))).toMatchObject({
       exitCode: 2,
       precaution,
       recovery: { outcome: 'unprepared', text: expect.stringContaining(words) },
@@ -137,7 +137,7 @@ describe('an instance that does not work again', () => {
     ['keeps getting NOSCRIPT', serves('new', 500, { reply: 'NOSCRIPT' }), undefined],
     ['sends no command to the new primary', answers(500), serves('new')],
   ])('has a bug if it %s', async (words, act, successor) => {
-    expect(await overdue(after('kill'), act, successor)).toMatchObject({
+    expect(await overdue(failedOver('kill'), act, successor)).toMatchObject({
       exitCode: 2,
       mistakes: ['liveness:hung-instance'],
       recovery: { outcome: 'stuck', text: expect.stringContaining(words) },
@@ -149,7 +149,7 @@ describe('an instance that does not work again', () => {
     ['it may answer from its own cache', answers(201), undefined],
     ['a lock may have ended just before its restart', serves('new', 500), serves('new')],
   ])('is not blamed if %s', async (_, act, successor) => {
-    const { exitCode, recovery } = await overdue(after('kill'), act, successor);
+    const { exitCode, recovery } = await overdue(failedOver('kill'), act, successor);
     expect([exitCode, recovery?.outcome]).toEqual([3, 'open']);
   });
 
@@ -163,12 +163,12 @@ describe('an instance that does not work again', () => {
       if (jobsLeft >= 0) takesJob('new')(history, instance);
       history.seconds += jobCount === 6 ? 0.6 : 0;
     };
-    const history = after('kill', takesJob('old'), WORKER);
+    const history = failedOver('kill', takesJob('old'), WORKER);
     expect((await overdue(history, NOTHING, successor)).recovery?.outcome).toBe(outcome);
   });
 
   it('is not blamed if the proxy has stopped recording', async () => {
-    const history = after('kill');
+    const history = failedOver('kill');
     history.write('tap', { type: 'tap-full' });
     expect((await overdue(history, answers(500), serves('new'))).recovery?.outcome).toBe('open');
   });
