@@ -330,7 +330,7 @@ services:
         sentinel known-sentinel locks ${REDLOCK_CHAOS_ADDRESS:-127.0.0.1} 26401 1111111111111111111111111111111111111111
         sentinel known-sentinel locks ${REDLOCK_CHAOS_ADDRESS:-127.0.0.1} 26402 2222222222222222222222222222222222222222
 
-  # A Redis Cluster: three masters with a replica each. The lock's key lies on the first of them.
+  # A Redis Cluster: three masters with a replica each. LOCK_KEY lies on the first of them.
   cluster-1:
     <<: *cluster
     labels: { redlock-chaos.role: shard, redlock-chaos.port: "16434" }

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
 import { failoverOn } from '../../faults/server-failures/catalogue.ts';
 import type { Failover } from '../../faults/server-failures/failover.ts';
@@ -83,6 +84,14 @@ const isRefused = async ({ host, port }: Address): Promise<boolean> => {
       ({ code }) => code === 'ECONNREFUSED',
     )
     .finally(() => socket.destroy());
+};
+
+/** Everything in which a node of a cluster announces addresses, in RESP2 and then in RESP3. */
+const announcementsOf = ({ host, port }: Address): Promise<string> => {
+  const questions = ['CLUSTER SLOTS', 'CLUSTER SHARDS', 'CLUSTER NODES', 'GET a', 'GET b'];
+  const socket = connect(port, host);
+  socket.write([...questions, 'HELLO 3', ...questions, 'QUIT', ''].join('\r\n'));
+  return text(socket);
 };
 
 /** Leaves the faults unhealed. */
@@ -174,6 +183,10 @@ const check = async (
   for (const { node = '', replaces = '' } of promotions.slice(-1)) {
     expect(await cluster.takesWrite(node, 'c1')).toBe(true);
     expect(await cluster.takesWrite(replaces, 'c1')).toBe(false);
+    if (on !== 'cluster') continue;
+    const announcements = await announcementsOf(addressOf(node));
+    expect(announcements).toMatch(/txt:.*-MOVED/s);
+    expect(announcements, 'a port of the compose file').not.toMatch(/:643[4-9]\b/);
   }
   if (subscribes) expect(await runtime.state(subscribes)).toBe('exited');
   for (const { name } of servers.nodes) {

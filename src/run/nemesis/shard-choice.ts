@@ -6,6 +6,7 @@
  */
 
 import type { RunState } from '../../history/run-state.ts';
+import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { sum } from '../../model/sum.ts';
 import type { Shard } from '../../servers/cluster.ts';
@@ -98,11 +99,13 @@ export class ShardChoice {
     const own = this.#run.entries.open
       .filter(({ owner }) => owner === name)
       .sort((one, other) => other.from - one.from);
-    const entry =
-      own.find(({ created }) => created.key === key) ??
-      own.find(({ created }) => key !== undefined && created.key.includes(key)) ??
-      own.find(({ created }) => created.exchange?.traits?.takesLock) ??
-      own[0];
-    return entry && this.#shards.find(({ nodes }) => nodes.includes(entry.node));
+    // Of `order:7` and `order:17`, the shorter one is the closer match for `7`.
+    const [named] = own
+      .filter(({ created }) => key !== undefined && created.key.includes(key))
+      .sort((one, other) => one.created.key.length - other.created.key.length);
+    const entry = named ?? own.find(({ created }) => created.exchange?.traits?.takesLock) ?? own[0];
+    // A server may report the key only after the holder has entered, but the query is never late.
+    const trace = entry ?? this.#run.traffic.lockQueriesOf(name, 0, NEVER).findLast(usesKey);
+    return trace && this.#shards.find(({ nodes }) => nodes.includes(trace.node));
   }
 }

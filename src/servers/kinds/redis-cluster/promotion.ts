@@ -45,7 +45,7 @@ export const clusterFailover = (
       const answers = [...members.values()].map((member) => agrees(member).catch(() => false));
       return (await Promise.all(answers)).every(Boolean);
     },
-    proof: (primary) => `most servers of the cluster say ${primary}, and its ROLE is master`,
+    proof: (primary) => `the servers of the cluster say ${primary}, and its ROLE is master`,
     follows: async (name) => (await isReplica(name)) === true,
     title: 'primary',
     followsProof: 'its ROLE is slave',
