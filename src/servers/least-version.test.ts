@@ -19,7 +19,14 @@ it.each([
   ['consul', '1.6.10', '1.7.3', 'consul is Consul 1.6.10, and this run needs 1.7 or newer'],
 ])('refuses a %s that is too old', async (name, old, enough, message) => {
   const kind = KINDS.find((one) => one.name === name);
-  const roles = kind?.roles.filter((role) => role !== 'sentinel') ?? [];
+  const roles = kind?.roles.filter((role) => role !== 'sentinel' && role !== 'primary') ?? [];
   await expect(kind?.check?.(roles, program(old))).rejects.toThrow(message);
   for (const version of [enough, '99.1', 'unknown']) await kind?.check?.(roles, program(version));
+});
+
+it('needs Redis 6.2 for a managed Redis, whose handover pauses writes', async () => {
+  const redis = KINDS.find(({ name }) => name === 'redis');
+  await expect(redis?.check?.(['primary', 'replica'], program('6.0.20'))).rejects.toThrow(
+    'a managed Redis needs 6.2 or newer',
+  );
 });
