@@ -90,6 +90,8 @@ export interface Application extends ApplicationTraits {
   readonly renews: boolean;
   /** How long a holder can be inside. Infinite with the work address, and for a leader. */
   readonly longestHold: Millis;
+  /** The preflight has found no lock, and no job of a killed worker was handed out again. */
+  readonly isQueueWithoutLock?: boolean;
   /** It keeps its lock between its pieces of work. */
   readonly isLeader: boolean;
   /** After successful work, another instance gets the same key. */

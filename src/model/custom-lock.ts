@@ -250,6 +250,8 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
       mayReleaseAfterWork,
     renews: traits.renews === true,
     longestHold: canStayInside ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
+    isQueueWithoutLock:
+      application.jobs !== undefined && application.takeover === null && !traits.foundLock,
     isLeader: log?.leader !== undefined || traits.contract?.leader === true,
     period: traits.contract?.oncePer?.length,
   };

@@ -159,6 +159,8 @@ export interface AroundFault extends Omit<Outline, 'steps'> {
    * for certain.
    */
   readonly headStart?: 'within-lease' | 'to-the-end';
+  /** If no rival enters, the story does not apply, and its run is skipped with this reason. */
+  readonly withoutRival?: string | undefined;
 }
 
 /**
@@ -192,6 +194,7 @@ export const faultDuringHold = (
     sequel = [],
     holder,
     headStart,
+    withoutRival,
     ...outline
   }: AroundFault & { readonly holder?: Pick<Step, 'when'> },
 ): Story => {
@@ -213,7 +216,11 @@ export const faultDuringHold = (
       { ...fault, when: NOW, limit: detainHolder.limit },
     ];
   }
-  const steps = [...before, ...faults, ...sequel, watchForRival(holdTime), LET_OVERLAP_SHOW];
+  const rival: Step =
+    withoutRival === undefined
+      ? watchForRival(holdTime)
+      : { name: 'rival', when: RIVAL_ENTERS, limit: holdTime, leftOut: withoutRival, let: [] };
+  const steps = [...before, ...faults, ...sequel, rival, LET_OVERLAP_SHOW];
   return storyOf(application, { steps, meeting: [fault.name], ...outline });
 };
 

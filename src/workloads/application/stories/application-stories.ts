@@ -424,6 +424,9 @@ const crashRestart: StoryBuilder = (application, topology) => {
   });
 };
 
+const NO_LOCK_TO_LOSE =
+  'the test saw no lock that a failover could lose, and the new primary did not hand the job out again';
+
 const failover: StoryBuilder = (application, topology) => {
   const failure = nearestToFailoverOn(topology);
   if ('whyNot' in failure) return undefined;
@@ -437,7 +440,11 @@ const failover: StoryBuilder = (application, topology) => {
   const expect = expectationAfter(failure, application);
   const around = { before, sequel: sequelOf(failure), expect, unhealed: true } as const;
   const canStageTakeover = before.length > 0 && lease !== undefined && period === undefined;
-  if (!canStageTakeover) return faultOnServers(application, fault, around);
+  // Such a job runs twice only if the replica still has it waiting. The test cannot arrange that,
+  // so another run would show no more.
+  const withoutRival =
+    application.isQueueWithoutLock && before.length > 0 ? NO_LOCK_TO_LOSE : undefined;
+  if (!canStageTakeover) return faultOnServers(application, fault, { ...around, withoutRival });
   // If replication were cut at just any moment, the replicas might keep an earlier holder's lock,
   // or lack the job too. So a holder is killed first. The replicas then have its job, with a lock
   // that has ended, and miss only the takeover. The new holder has a whole lease, so its renewal
