@@ -51,6 +51,15 @@ it('keeps each query of a known lock that works', () => {
   expect(lines).toHaveLength(2_001);
 });
 
+it('keeps each query of a steady stream of requests', () => {
+  const { ask, wait, lines } = open(false);
+  for (let count = 0; count < 1_000; count += 1) {
+    ask('OK');
+    wait(100);
+  }
+  expect(lines).toHaveLength(2_001);
+});
+
 it('samples reconnections, and writes the last one with its hanging query', () => {
   const { ask, close, connect, wait, lines } = open(true);
   for (let count = 0; count < 1_000; count += 1) {
@@ -69,6 +78,6 @@ it.each(['OK', 'MOVED'])('ends with %s if that is the last of alternating replie
   for (let count = 0; count < 1_000; count += 1) ask(count % 2 === 0 ? 'OK' : 'MOVED');
   ask(last);
   wait(1_000);
-  expect(lines.length).toBeLessThan(130);
+  expect(lines.length).toBeLessThan(250);
   expect(lines.at(-1)).toMatchObject({ text: last });
 });

@@ -18,6 +18,11 @@ import { RecentMap } from './recent-map.ts';
 import { Sampler } from './sampler.ts';
 
 const RATE = { burst: 20, interval: 500 };
+/**
+ * For the queries that work. It is several times the rate of a request stream, since a request is
+ * judged by the queries that it has caused.
+ */
+const WORKING_RATE = { burst: 50, interval: 50 };
 const LONGEST_DELAY: Nanos = millisToNanos(1_000);
 /** Beyond this many lines, which is about 20 MB, even the traffic of a known lock is sampled. */
 const MOST_LINES_IN_FULL = 60_000;
@@ -56,6 +61,7 @@ const outcomeOf = ({ error, refused, text }: ReplyLine): string => {
 export class FailoverSample {
   readonly #options: FailoverSampleOptions;
   readonly #sampler: Sampler;
+  readonly #workingSampler: Sampler;
   readonly #connections = new Map<number, ConnectionState>();
   readonly #writtenQueries = new WeakSet<QueryLine>();
   readonly #queries = new RecentMap<number, QueryLine>(QUERIES_REMEMBERED);
@@ -66,6 +72,7 @@ export class FailoverSample {
   constructor(options: FailoverSampleOptions) {
     this.#options = options;
     this.#sampler = new Sampler(options.clock, RATE);
+    this.#workingSampler = new Sampler(options.clock, WORKING_RATE);
   }
 
   add(line: ConversationLine): void {
@@ -124,9 +131,9 @@ export class FailoverSample {
     state.unanswered.set(line.id, { line, at: this.#options.clock.now() });
     this.#queries.set(line.id, line);
     const group = groupOf(line);
-    const isKept =
-      line.topic === 'lock' && this.#keepsLockInFull && !this.#failingGroups.has(group);
-    const omitted = isKept ? 0 : this.#sampler.admit(group);
+    const isFailing = this.#failingGroups.has(group);
+    const isKept = line.topic === 'lock' && this.#keepsLockInFull && !isFailing;
+    const omitted = isKept ? 0 : (isFailing ? this.#sampler : this.#workingSampler).admit(group);
     if (omitted !== undefined) this.#writeQuery(line, omitted);
   }
 
