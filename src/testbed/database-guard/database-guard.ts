@@ -234,10 +234,13 @@ export class DatabaseGuard implements Disposable {
    * Allows the instance's own addresses. Otherwise its connections would wait for milliseconds,
    * while /proc is searched for the process that listens there.
    */
-  addInstance({ values }: InstanceAssignment, { nodes, data }: LockServers): void {
+  addInstance({ values }: InstanceAssignment, servers: LockServers): void {
+    const { nodes, sentinels, addressRecord, data } = servers;
     const ports = Object.entries(values).filter(([name]) => isFreePort(name));
     this.#runAddresses.push(
       ...nodes.map(({ address }) => address),
+      ...sentinels,
+      ...(addressRecord ? [addressRecord] : []),
       ...(data ? [data] : []),
       ...ports.map(([, port]) => ({ host: 'localhost', port: Number(port) })),
     );
