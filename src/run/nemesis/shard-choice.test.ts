@@ -36,13 +36,21 @@ const open = () => {
 
 it('numbers only the shards that have served keys, with the busiest first', () => {
   const { choice, ask } = open();
-  for (const shape of ['CLUSTER SLOTS', 'PING', 'SUBSCRIBE']) ask('a', shape);
+  for (const shape of ['CLUSTER SLOTS', 'PING', 'PUBLISH']) ask('a', shape);
   ask('a', 'GET', { error: 'MOVED' });
   for (const node of ['b', 'c', 'c']) ask(node, 'GET');
   const numbered = () => [1, 2, 3].map((number) => choice.turnTo(number) && choice.current);
   expect(numbered()).toEqual([THIRD, SECOND, false]);
   for (const node of ['a', 'b', 'b']) ask(node, 'GET');
   expect(numbered()).toEqual([THIRD, SECOND, false]);
+});
+
+it('numbers a shard with only a subscription after those with keys', () => {
+  const { choice, ask } = open();
+  ask('a', 'SUBSCRIBE');
+  ask('b', 'GET');
+  const numbered = [1, 2, 3].map((number) => choice.turnTo(number) && choice.current);
+  expect(numbered).toEqual([SECOND, FIRST, false]);
 });
 
 it("prefers the holder's lock to its newer keys", () => {

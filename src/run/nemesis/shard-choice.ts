@@ -69,7 +69,9 @@ export class ShardChoice {
       const taken = [...this.#numbered.values()];
       this.#numbered.set(
         number,
-        this.#busiestFirst().find((shard) => !taken.includes(shard)),
+        [...this.#busiestFirst(), ...this.#withSubscriptions()].find(
+          (shard) => !taken.includes(shard),
+        ),
       );
     }
     // There is always a first shard, so that even an idle application sees a failover.
@@ -79,7 +81,13 @@ export class ShardChoice {
     return shard !== undefined || number === 1;
   }
 
-  /** Only the shards that were used. */
+  /** A client may subscribe on any node, even in a shard that has none of its keys. */
+  #withSubscriptions(): Shard[] {
+    const { subscribedNodes } = this.#run.traffic;
+    return this.#shards.filter(({ nodes }) => nodes.some((node) => subscribedNodes.includes(node)));
+  }
+
+  /** Only the shards whose keys were used. */
   #busiestFirst(): Shard[] {
     const queries = this.#run.traffic.all.filter(usesKey);
     const countOf = ({ nodes }: Shard): number =>
