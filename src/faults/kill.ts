@@ -25,6 +25,7 @@ import { closeLink } from './refuse.ts';
 import { selector } from './target.ts';
 
 const STATE_POLL_INTERVAL: Millis = 1_000;
+const HANG_TIME: Millis = 1_000;
 const ANSWER_LIMIT: Millis = 100;
 /**
  * A restart gets as much time as a first start, because a Java server starts slowly on a busy
@@ -36,9 +37,11 @@ const parameters = z.strictObject({
   kind: z.literal('kill'),
   nodes: selector,
   how: z
-    .enum(['kill', 'stop'])
+    .enum(['kill', 'stop', 'hang'])
     .default('kill')
-    .describe('kill: SIGKILL. stop: SIGTERM, so that the server shuts down in order.'),
+    .describe(
+      'kill: SIGKILL. stop: SIGTERM, so that the server shuts down in order. hang: SIGSTOP for a second and then SIGKILL, so that it dies with unanswered queries.',
+    ),
   lose: z
     .enum(LOSSES)
     .optional()
@@ -105,7 +108,7 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
 
 const killActionsFor = async (
   node: Node,
-  how: 'kill' | 'stop',
+  how: z.output<typeof parameters>['how'],
   lose: DiskLoss | undefined,
   context: FaultContext,
 ): Promise<FaultActions> => {
@@ -126,9 +129,13 @@ const killActionsFor = async (
     Promise.all(links.map((link) => link.setServerState(state)));
   return {
     async inject(): Promise<void> {
-      // This comes first, because a client reconnects as soon as its connection breaks.
+      if (how === 'hang') {
+        await runtime.pause(node.name, 'stop');
+        await pause(HANG_TIME);
+      }
+      // This comes before the kill, because a client reconnects as soon as its connection breaks.
       await tellLinks('dead');
-      await runtime.kill(node.name, how === 'kill' ? 'SIGKILL' : 'SIGTERM');
+      await runtime.kill(node.name, how === 'stop' ? 'SIGTERM' : 'SIGKILL');
     },
     async prove(): Promise<Proof> {
       const state = await runtime.state(node.name);
@@ -203,7 +210,7 @@ export const killFault = defineFault({
     const fault = await aimAtNodes(
       context,
       nodes,
-      (names) => `${how} ${names}`,
+      (names) => `${how === 'hang' ? 'freeze and then kill' : how} ${names}`,
       (node) => killActionsFor(node, how, lose, context),
     );
     return lose === 'everything' ? withSetup(fault, context) : fault;

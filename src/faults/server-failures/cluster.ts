@@ -7,6 +7,7 @@ import {
   type Failovers,
   NO_SENTINELS,
   PATIENT_SERVERS,
+  slowElection,
 } from './failover.ts';
 import { inject, workingPrimary } from './steps.ts';
 
@@ -30,7 +31,7 @@ const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 
 export const CLUSTER_FAILOVERS: Failovers = {
   killed: onEachUsedShard(killed),
-  'slow-election': { ...killed, servers: { promoteAfter: SLOW_FAILURE_TIMEOUT } },
+  'slow-election': slowElection(SLOW_FAILURE_TIMEOUT),
   demoted: {
     whyNot: 'in Redis Cluster, a demoted primary redirects its clients; --on managed tries it',
   },

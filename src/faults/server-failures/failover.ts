@@ -53,6 +53,15 @@ export const COMMON_FAILOVERS = {
   },
 } as const satisfies Partial<Failovers>;
 
+/**
+ * A busy primary dies with commands in flight, which some clients then await for ever. The test's
+ * light load would seldom have any, so here the primary hangs first.
+ */
+export const slowElection = (promoteAfter: Millis): Failover => ({
+  servers: { promoteAfter },
+  steps: [inject('kill', { ...KILL_PRIMARY, how: 'hang' }), promotion()],
+});
+
 export const NO_SENTINELS: NotPlayed = {
   whyNot: 'these servers have no sentinels; --on sentinel tries it',
 };

@@ -1,7 +1,7 @@
 /** The kinds of failover under Redis Sentinel. */
 
 import type { Millis } from '../../model/time.ts';
-import { COMMON_FAILOVERS, type Failovers, PATIENT_SERVERS } from './failover.ts';
+import { COMMON_FAILOVERS, type Failovers, PATIENT_SERVERS, slowElection } from './failover.ts';
 import { delayed, FREEZE_PRIMARY, heal, inject, KILL_PRIMARY, promotion } from './steps.ts';
 
 /** In the order of `REDIS_SENTINELS`, in which most clients try them. */
@@ -22,7 +22,7 @@ const { killed, frozen, planned, twice } = COMMON_FAILOVERS;
 
 export const SENTINEL_FAILOVERS: Failovers = {
   killed: { ...killed, servers: PATIENT_SERVERS },
-  'slow-election': { ...killed, servers: { promoteAfter: SLOW_FAILURE_TIMEOUT } },
+  'slow-election': slowElection(SLOW_FAILURE_TIMEOUT),
   demoted: {
     whyNot: 'Sentinel closes the connections of a demoted primary; --on managed tries it',
   },

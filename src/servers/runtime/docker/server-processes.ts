@@ -61,6 +61,7 @@ export class ServerProcesses {
     await callUnlessGone(`killing ${node}`, (abortSignal) =>
       container.kill({ signal: actualSignal, abortSignal }),
     );
+    this.#frozen.delete(node);
     // We compare process ids instead of waiting for the container: if something has started it
     // again, the wait would not end.
     await until(KILL_LIMIT, `${node} ending after ${actualSignal}`, async () => {

@@ -193,6 +193,7 @@ export class LocalRuntime implements Runtime {
 
   async kill(node: string, signal: 'SIGKILL' | 'SIGTERM' = 'SIGKILL'): Promise<void> {
     await this.#process(node).kill(signal);
+    this.#paused.delete(node);
   }
 
   /** Waits until the process has stopped, which takes a moment if it runs on another CPU. */
