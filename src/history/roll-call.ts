@@ -12,6 +12,7 @@ import { patienceOf } from '../model/takeover-waits.ts';
 import { type Millis, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
+import { ageAtChangeOf } from './failover/age-at-change.ts';
 import { FailoverRecord } from './failover/failover-record.ts';
 import { getsStream } from './failover/routine.ts';
 import { isGrant } from './is-grant.ts';
@@ -102,17 +103,18 @@ export class RollCallRecord {
    * Whether the idle `instance` had work to do, to judge by the `work` of the fresh instance that
    * has replaced it. That work must go on for at least `BACKOFF`. An application may also give
    * itself some jobs at each start, which the idle instance may simply have finished. So the fresh
-   * instance must do more jobs than the idle one ever did.
+   * instance must do more jobs than the idle one ever did. A web service gets its work from the test,
+   * so there its age counts instead.
    */
   outworks(instance: string, work: readonly Moment[]): boolean {
-    // A web service may likewise accept only so many requests in its life.
-    const mayRunOut = this.#begin.application !== undefined || getsStream(this.#begin);
-    const possibleStartupJobs = mayRunOut ? (this.#workCounts.get(instance) ?? 0) : 0;
+    const workTime = (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0);
+    if (this.failover && getsStream(this.#begin)) {
+      const overdueAt = this.step('overdue')?.at ?? 0;
+      return workTime >= ageAtChangeOf(instance, this.failover, overdueAt) + BACKOFF;
+    }
+    const possibleStartupJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
     // One more job may have been left over by the kill.
-    return (
-      work.length > possibleStartupJobs + 1 &&
-      (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0) >= BACKOFF
-    );
+    return work.length > possibleStartupJobs + 1 && workTime >= BACKOFF;
   }
 
   /** Must be called with every event of the history. */
@@ -132,9 +134,8 @@ export class RollCallRecord {
 
   #countWork(event: HistoryEvent): void {
     if (event.type === 'death') this.#workCounts.delete(event.contender);
-    const isAcceptedLoad = event.type === 'load' && event.outcome === 'accepted';
-    if (!isAcceptedLoad && !isGrant(event, this.#begin)) return;
-    const instance = event.type === 'load' ? event.instance : processOf(event.writer);
+    if (!isGrant(event, this.#begin)) return;
+    const instance = processOf(event.writer);
     this.#workCounts.set(instance, (this.#workCounts.get(instance) ?? 0) + 1);
   }
 

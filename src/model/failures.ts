@@ -803,7 +803,7 @@ export const PRECAUTIONS = {
     title: 'It does not get past a server that has stopped answering',
     inShort: 'give up a server that stops answering, and keep looking for the new primary',
     advice: () =>
-      'Close a connection that stays silent, and then look for the primary again, starting with another server. A timeout that fails the command but keeps its connection is not enough.',
+      'Close a connection that stays silent, and then look for the primary again, starting with another server. A timeout that fails the command but keeps its connection is not enough, and its error must not end the loop that asks for work.',
   },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 

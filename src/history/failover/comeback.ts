@@ -22,19 +22,14 @@ export class Comeback {
   workedAt: Nanos | undefined;
   /** When it last showed each sign, even without having reconnected. */
   readonly lastSeen = new Map<string, Nanos>();
-  readonly #steadyTime: Nanos;
   #unreachedShards: readonly (readonly string[])[];
   readonly #signsOfRound = new Set<string>();
   #steadySince: Nanos | undefined;
 
-  /**
-   * @param shards for each shard that it needs, the nodes that have been its primary
-   * @param isOneRoundEnough for a leader whose log shows nothing after its election
-   */
-  constructor(routine: Routine, shards: readonly (readonly string[])[], isOneRoundEnough: boolean) {
+  /** @param shards for each shard that it needs, the nodes that have been its primary */
+  constructor(routine: Routine, shards: readonly (readonly string[])[]) {
     this.routine = routine;
     this.#unreachedShards = shards;
-    this.#steadyTime = isOneRoundEnough ? 0 : STEADY_WORK;
   }
 
   /** The new primaries that it needs, and that have not served it. */
@@ -47,16 +42,20 @@ export class Comeback {
     if (this.#unreachedShards.length === 0) this.reconnectedAt ??= at;
   }
 
-  show(sign: string, moment: Moment): void {
+  /** @param steadyTime is 0 for the election of a leader whose log shows nothing after that */
+  show(sign: string, moment: Moment, steadyTime = STEADY_WORK): void {
     if (!this.routine.signs.has(sign)) return;
     this.lastSeen.set(sign, moment.at);
-    if (this.reconnectedAt === undefined) return;
+    // An instance that seldom uses Redis, as behind a cache, is not slow for being late there.
+    if (this.reconnectedAt === undefined && this.routine.nodes.size > 0) return;
     this.#signsOfRound.add(sign);
     if (this.#signsOfRound.size < this.routine.signs.size) return;
     this.#signsOfRound.clear();
-    this.rounds.push(moment);
     this.#steadySince ??= moment.at;
-    if (moment.at - this.#steadySince >= this.#steadyTime) this.workedAt ??= this.#steadySince;
+    if (this.reconnectedAt === undefined) return;
+    this.rounds.push(moment);
+    if (moment.at - Math.max(this.#steadySince, this.reconnectedAt) >= steadyTime)
+      this.workedAt ??= this.#steadySince;
   }
 
   fail(): void {

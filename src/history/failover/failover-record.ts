@@ -6,17 +6,28 @@
  * traffic itself.
  */
 
+import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
+import { STEADY_WORK } from '../../model/tolerances.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
 import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
-import { type Calm, getsStream, HOLD, MESSAGE, routineOf, signOfCommand } from './routine.ts';
+import {
+  type Calm,
+  getsStream,
+  HOLD,
+  MESSAGE,
+  routineOf,
+  SUBSCRIPTION,
+  signOfCommand,
+} from './routine.ts';
+import { Subscriptions } from './subscriptions.ts';
 
 export type Load = EventOf<'load'> & Moment;
 type Promotion = EventOf<'milestone'> & Moment;
@@ -39,19 +50,25 @@ export class FailoverRecord {
   readonly comebacks = new Map<string, Comeback>();
   /** The latest fresh instance of each name, which the roll call has started for a comparison. */
   readonly freshComebacks = new Map<string, Comeback>();
-  /** The instances that are inside. Only kept for a leader whose log shows just its election. */
-  readonly leaders = new Set<string>();
+  /**
+   * By key: the instance that was elected last, while it leads. Only kept for a leader whose log
+   * shows just its election.
+   */
+  readonly leaders = new Map<string, string>();
   /** The first sign that the proxy has not recorded every command. */
   blindness: Blindness | undefined;
   faultAt: Nanos = NEVER;
   lastAt: Nanos = 0;
   #calmSince: Nanos = 0;
   readonly #showsOnlyElections: boolean;
+  readonly #subscriptions: Subscriptions;
+  #subscribers: readonly string[] = [];
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
 
   constructor(begin: Begin, showsOnlyElections: boolean) {
     this.begin = begin;
+    this.#subscriptions = new Subscriptions(begin.nodes);
     this.#showsOnlyElections = showsOnlyElections;
   }
 
@@ -60,7 +77,7 @@ export class FailoverRecord {
     const from = this.#calmSince;
     const to = Math.min(this.faultAt, this.lastAt);
     const loads = this.loads.filter(({ at }) => from <= at && at <= to);
-    return { begin, traffic, loads, from, to };
+    return { begin, traffic, loads, from, to, subscribers: this.#subscribers };
   }
 
   /** The nodes that have been replaced, and are no primary now. */
@@ -101,7 +118,9 @@ export class FailoverRecord {
     this.traffic.see(event, line);
     if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
     this.#seeTest(event, line);
+    this.#subscriptions.see(event);
     this.#seeProcess(event, line);
+    if (this.#showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
     const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
     const roundsBefore = comeback?.rounds.length;
@@ -110,13 +129,16 @@ export class FailoverRecord {
     if (event.type === 'reply' && comeback) this.#seeReply(event, moment, comeback);
     if (isGrant(event, this.begin)) {
       this.holds.push({ instance, ...moment });
-      comeback?.show(HOLD, moment);
+      comeback?.show(HOLD, moment, this.#showsOnlyElections ? 0 : STEADY_WORK);
     }
     return comeback?.rounds.length === roundsBefore ? undefined : instance;
   }
 
   #seeTest(event: HistoryEvent, line: number): void {
-    if (event.type === 'fault') this.faultAt = Math.min(this.faultAt, event.at);
+    if (event.type === 'fault' && this.faultAt === NEVER) {
+      this.faultAt = event.at;
+      this.#subscribers = this.#subscriptions.steadySince(event.at - STEADY_WORK);
+    }
     if (event.type === 'milestone' && event.what === 'promoted') {
       this.promotions.push({ ...event, line });
     }
@@ -128,11 +150,19 @@ export class FailoverRecord {
     }
   }
 
+  #seeElection(event: HistoryEvent): void {
+    const instance = instanceIn(event);
+    if (event.type === 'enter') {
+      this.leaders.set(hasOneHolder(this.begin.contract) ? event.key : instance, instance);
+    }
+    if (event.type === 'exit' || event.type === 'death') {
+      for (const [key, leader] of this.leaders) if (leader === instance) this.leaders.delete(key);
+    }
+  }
+
   #seeProcess(event: HistoryEvent, line: number): void {
     const instance = instanceIn(event);
     if (event.type === 'printed') this.printed.push({ ...event, line });
-    if (event.type === 'enter' && this.#showsOnlyElections) this.leaders.add(instance);
-    if (event.type === 'exit' || event.type === 'death') this.leaders.delete(instance);
     if (event.type === 'kill') this.#killed.add(event.contender);
     // Each thread of a lock program has a line for its death, and the first stands for all.
     const hasDied =
@@ -147,7 +177,7 @@ export class FailoverRecord {
   #comebackOf(instance: string): Comeback {
     const routine = routineOf(instance, this.calm);
     const shards = this.#shards.filter((shard) => shard.some((node) => routine.nodes.has(node)));
-    return new Comeback(routine, shards, this.#showsOnlyElections);
+    return new Comeback(routine, shards);
   }
 
   #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback): void {
@@ -166,12 +196,13 @@ export class FailoverRecord {
       comeback.fail();
     }
     const sign = signOfCommand(command, this.begin);
-    // A leader that stays in office logs nothing, so its renewal stands for its work.
-    if (sign !== undefined) comeback.show(this.leaders.has(reply.by) ? HOLD : sign, moment);
+    // A leader that stays in office logs nothing, so its commands stand for its work.
+    const isLeader = [...this.leaders.values()].includes(reply.by);
+    if (sign !== undefined) comeback.show(isLeader ? HOLD : sign, moment);
   }
 
   #seeLoad(load: Load, comeback: Comeback | undefined): void {
-    const { instance, number, request } = load;
+    const { instance, number } = load;
     this.loads.push(load);
     const hasFailed = load.at > this.faultAt && !this.#hasWorked(load);
     if (hasFailed) this.failedLoads.push(load);
@@ -180,7 +211,17 @@ export class FailoverRecord {
     if (number < lastNumber) return;
     this.#lastLoadNumbers.set(instance, number);
     if (hasFailed || number > lastNumber + 1) comeback?.fail();
-    if (!hasFailed) comeback?.show(request, { at: load.at, line: load.line });
+    if (hasFailed || !comeback) return;
+    for (const sign of this.#signsIn(load, comeback)) comeback.show(sign, load);
+  }
+
+  /** A request that is rightly refused does not need the commands of an accepted one. */
+  #signsIn({ instance, request, outcome, from, at }: Load, { routine }: Comeback): string[] {
+    const served = this.commandsOf(instance, from, at).filter(wasServed);
+    const commands = (routine.commandsOfRequests.get(request) ?? []).filter(
+      (usual) => outcome === 'refused' || served.some(({ shape }) => shape === usual),
+    );
+    return [...commands, ...(this.#subscriptions.has(instance) ? [SUBSCRIPTION] : []), request];
   }
 
   /**

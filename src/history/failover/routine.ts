@@ -3,8 +3,9 @@
  * a failover. Each recurring thing is a *sign of work*, and they make up its *routine*.
  *
  * A lock program or an application has one sign: a hold. The routine of a web service has each of
- * its requests, and what it keeps doing between them. For example, a service with a worker inside
- * may have `POST /orders` and `BRPOP`. If only the request comes back, its worker is stuck.
+ * its requests, the commands that they cause, and what it keeps doing between them. For example, a
+ * service with a worker inside may have `POST /orders`, `LPUSH` and `BRPOP`. If only the first two
+ * come back, its worker is stuck.
  */
 
 import type { Begin, EventOf } from '../../model/event.ts';
@@ -14,11 +15,12 @@ import { workerOf } from '../../model/workers.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
-import { failoverErrorOf, isDataCommand } from './commands.ts';
+import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
 
 /** Signs are also shown to the user. */
 export const HOLD = 'its work';
 export const MESSAGE = 'the messages of its subscription';
+export const SUBSCRIPTION = 'its subscription';
 const WORK_CALL = 'its calls to the work address';
 
 /** Something that happens less often may belong to the instance's start. */
@@ -26,6 +28,8 @@ const FEWEST_REPEATS = 3;
 
 export interface Routine {
   readonly signs: ReadonlySet<string>;
+  /** By request: those of the signs that it causes whenever it is accepted. */
+  readonly commandsOfRequests: ReadonlyMap<string, readonly string[]>;
   /** The servers on which it keeps using data. */
   readonly nodes: ReadonlySet<string>;
   /** The shapes of the commands that keep getting an error such as NOSCRIPT even without a fault. */
@@ -37,6 +41,8 @@ export interface Calm extends TimeSpan {
   readonly begin: Begin;
   readonly traffic: Traffic;
   readonly loads: readonly EventOf<'load'>[];
+  /** The instances with a lasting subscription. */
+  readonly subscribers: readonly string[];
 }
 
 /** Whether the test sends the requests itself, and records no holds. */
@@ -62,6 +68,29 @@ const recurring = (items: readonly string[]): Set<string> =>
 const directLoadsOf = (instance: string, { loads }: Calm): EventOf<'load'>[] =>
   loads.filter((load) => load.instance === instance && !load.isIndirect);
 
+/**
+ * A service may swallow the errors of one of its clients, and still answer 200. The first command on
+ * each connection is enough to notice that, and later ones tend to depend on the data.
+ */
+const commandsOfRequestsOf = (instance: string, calm: Calm): Map<string, string[]> => {
+  const firstShapesIn = ({ from, at }: EventOf<'load'>): string[] => {
+    const commands = calm.traffic
+      .sentBy(instance, from, at)
+      .filter(
+        (command) => isDataCommand(command, calm.begin) && wasServed(command) && !command.listens,
+      );
+    const byConnection = grouped(commands, ({ connection }) => connection);
+    return [...byConnection.values()].flatMap(([first]) => first?.shape ?? []);
+  };
+  const commonShapesOf = (loads: readonly EventOf<'load'>[]): string[] => {
+    const [first = [], ...others] = loads.length >= FEWEST_REPEATS ? loads.map(firstShapesIn) : [];
+    return first.filter((shape) => others.every((shapes) => shapes.includes(shape)));
+  };
+  const accepted = directLoadsOf(instance, calm).filter(({ outcome }) => outcome === 'accepted');
+  const byRequest = [...grouped(accepted, ({ request }) => request)];
+  return new Map(byRequest.map(([request, loads]) => [request, commonShapesOf(loads)]));
+};
+
 const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
   const { begin, traffic, loads, from, to } = calm;
   const belongsToRequest = ({ at, listens }: Exchange): boolean =>
@@ -81,8 +110,11 @@ const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
 /** One worker may have got all jobs so far, so the instances of a role share their routine. */
 const signsUnderStream = (instance: string, calm: Calm): string[] => {
   const peers = calm.begin.contenders.filter((other) => arePeers(instance, other, calm.begin));
+  const requests = directLoadsOf(instance, calm).map(({ request }) => request);
   return [
-    ...directLoadsOf(instance, calm).map(({ request }) => request),
+    ...requests,
+    // A subscription alone is no work, so it does not make an instance one that is judged.
+    ...(requests.length > 0 && calm.subscribers.includes(instance) ? [SUBSCRIPTION] : []),
     ...peers.flatMap((peer) => [...recurring(signsBetweenRequests(peer, calm))]),
   ];
 };
@@ -92,8 +124,11 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
   const commands = traffic
     .sentBy(instance, from, to)
     .filter((command) => isDataCommand(command, begin));
+  const commandsOfRequests = commandsOfRequestsOf(instance, calm);
+  const signs = getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD];
   return {
-    signs: new Set(getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD]),
+    signs: new Set([signs, ...commandsOfRequests.values()].flat()),
+    commandsOfRequests,
     nodes: recurring(commands.map(({ node }) => node)),
     failingShapes: recurring(commands.filter(failoverErrorOf).map(({ shape }) => shape)),
   };

@@ -9,6 +9,8 @@ interface Command {
   /** `null` leaves the command without a reply. */
   readonly reply?: string | null;
   readonly listens?: true;
+  /** Each client of an instance has its own connection. */
+  readonly client?: string;
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -61,10 +63,15 @@ export class FailoverHistory {
     }
   }
 
-  command(by: string, node: string, { shape = 'INCR', reply = 'OK', listens }: Command = {}): void {
-    const isNew = !this.#connections.has(`${by} ${node}`);
-    if (isNew) this.#connections.set(`${by} ${node}`, this.#next('connection'));
-    const where = { by, node, connection: this.#connections.get(`${by} ${node}`) };
+  command(
+    by: string,
+    node: string,
+    { shape = 'INCR', reply = 'OK', listens, client }: Command = {},
+  ): void {
+    const name = [by, node, client].join(' ');
+    const isNew = !this.#connections.has(name);
+    if (isNew) this.#connections.set(name, this.#next('connection'));
+    const where = { by, node, connection: this.#connections.get(name) };
     const id = this.#next('command');
     if (isNew) this.write('tap', { type: 'connection', ...where, state: 'open' });
     this.write('tap', {

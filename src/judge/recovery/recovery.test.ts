@@ -26,6 +26,13 @@ const sends =
   (node: string, command = {}): Act =>
   (history, instance) =>
     history.command(instance, node, command);
+const alsoEnqueues =
+  (node: string): Act =>
+  (history, instance) =>
+    history.request(instance, 201, () => {
+      history.command(instance, node);
+      history.command(instance, node, { shape: 'LPUSH', client: 'queue' });
+    });
 const NOTHING = all();
 
 const play = (history: FailoverHistory, seconds: number, act: Act, instances = BOTH) => {
@@ -48,7 +55,7 @@ const overdue = (history: FailoverHistory, act: Act, successor?: Act) => {
   history.step('experiment');
   play(history, 90, act).step('overdue');
   if (successor) history.restart('c1');
-  return play(history, 8, successor ?? NOTHING, ['c1']).judge();
+  return play(history, 12, successor ?? NOTHING, ['c1']).judge();
 };
 
 /** The outcome if the run ends after 10 s of this. */
@@ -80,7 +87,7 @@ describe('an instance that works again', () => {
       serves('old', 409, { reply: 'nil' }),
       serves('new', 409, { reply: 'nil' }),
     ],
-    ['has sold out', serves('old'), serves('new', 409)],
+    ['has sold out', alsoEnqueues('old'), serves('new', 409)],
     ['follows each MOVED', serves('old'), all(sends('old', { reply: 'MOVED' }), serves('new'))],
     [
       'gets an error of its own script',
@@ -105,6 +112,7 @@ describe('no check mark is given', () => {
     ],
     ['every other request fails', serves('old'), all(serves('new'), answers(500))],
     ['only another shard is reached', serves('old'), serves('other')],
+    ['it swallows the errors of a second client', alsoEnqueues('old'), serves('new')],
     ['the worker inside a service stays away', withWorker, serves('new')],
   ])('if %s', async (_, before, later) => {
     expect((await soon(failedOver('kill', before), later))?.outcome).toBe('open');
@@ -118,6 +126,40 @@ describe('no check mark is given', () => {
   it('for jobs that were fetched before the fault', async () => {
     const history = failedOver('pause', takesJob('old'), WORKER);
     expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');
+  });
+});
+
+it.each([
+  ['kill', false, 'open'],
+  ['pause', false, 'open'],
+  ['planned-failover', false, 'recovered'],
+  ['kill', true, 'recovered'],
+] as const)(
+  'a quiet subscription after %s (renewed: %s) is %s',
+  async (fault, isRenewed, outcome) => {
+    const history = new FailoverHistory(SERVICE);
+    const subscription = { shape: 'SUBSCRIBE', listens: true, client: 'subscriber' } as const;
+    history.command('c1', 'old', subscription);
+    play(history, 3, serves('old')).failOver(fault);
+    if (isRenewed) history.command('c1', 'new', subscription);
+    expect((await soon(history, serves('new')))?.outcome).toBe(outcome);
+  },
+);
+
+describe('a service that answers from its own cache', () => {
+  const failedOverWithCache = () => {
+    const history = play(new FailoverHistory(SERVICE), 0.5, serves('old'));
+    play(history, 3, answers(201)).failOver('kill');
+    return history;
+  };
+
+  it('is not slow for asking Redis late', async () => {
+    const history = play(failedOverWithCache(), 30, answers(201));
+    expect((await soon(history, serves('new')))?.instances[0]?.afterMillis).toBeLessThan(1_000);
+  });
+
+  it('is not blamed if it never asks', async () => {
+    expect((await overdue(failedOverWithCache(), answers(201))).recovery?.outcome).toBe('open');
   });
 });
 
@@ -136,6 +178,7 @@ describe('an instance that does not work again', () => {
   it.each([
     ['keeps getting NOSCRIPT', serves('new', 500, { reply: 'NOSCRIPT' }), undefined],
     ['sends no command to the new primary', answers(500), serves('new')],
+    ['sends no command', answers(201), serves('new')],
   ])('has a bug if it %s', async (words, act, successor) => {
     expect(await overdue(failedOver('kill'), act, successor)).toMatchObject({
       exitCode: 2,
@@ -146,7 +189,6 @@ describe('an instance that does not work again', () => {
 
   it.each([
     ['a fresh instance fails too', answers(500), answers(500)],
-    ['it may answer from its own cache', answers(201), undefined],
     ['a lock may have ended just before its restart', serves('new', 500), serves('new')],
   ])('is not blamed if %s', async (_, act, successor) => {
     const { exitCode, recovery } = await overdue(failedOver('kill'), act, successor);
@@ -165,6 +207,11 @@ describe('an instance that does not work again', () => {
     };
     const history = failedOver('kill', takesJob('old'), WORKER);
     expect((await overdue(history, NOTHING, successor)).recovery?.outcome).toBe(outcome);
+  });
+
+  it('is not blamed for a rate limit that its successor has not had the time to reach', async () => {
+    const history = play(failedOver('kill'), 10, answers(500));
+    expect((await overdue(history, answers(429), serves('new'))).recovery?.outcome).toBe('open');
   });
 
   it('is not blamed if the proxy has stopped recording', async () => {

@@ -39,7 +39,7 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
       return unservedInWords(laggard);
     case 'idle':
       return symptom.missingSigns.length > 0
-        ? `has reached the new primary, but has not resumed ${list(symptom.missingSigns.map(scriptInWords))}`
+        ? `has reached the new primary, but no longer succeeds with ${list(symptom.missingSigns.map(scriptInWords))}`
         : 'has reached the new primary, but does no steady work';
   }
 };

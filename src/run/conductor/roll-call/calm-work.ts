@@ -8,16 +8,19 @@ import { getsStream } from '../../../history/failover/routine.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration, list } from '../../../model/phrases.ts';
+import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { STEADY_WORK } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';
 
 const FEWEST_HOLDS = 3;
 /** Of each request. Even a job that only one in three of them enqueues is then seen to recur. */
 const FEWEST_REQUESTS = 16;
+/** A loop that polls every two seconds is then seen to recur. */
+const SHORTEST_STREAM: Nanos = millisToNanos(7_000);
 
-const hasEnoughWork = ({ calm, holds, leaders }: FailoverRecord): boolean => {
+const hasEnoughWork = ({ begin, calm, holds, leaders }: FailoverRecord): boolean => {
   if (leaders.size > 0) return true;
-  if (calm.to - calm.from < STEADY_WORK) return false;
+  if (calm.to - calm.from < (getsStream(begin) ? SHORTEST_STREAM : STEADY_WORK)) return false;
   const loadsByRequest = [...grouped(calm.loads, ({ request }) => request).values()];
   return loadsByRequest.length > 0
     ? loadsByRequest.every(({ length }) => length >= FEWEST_REQUESTS)

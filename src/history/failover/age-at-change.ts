@@ -1,0 +1,23 @@
+/**
+ * A web service may change by itself as it ages: its warm-up ends, or the test's requests use up a
+ * rate limit in its memory. A restart "cures" that too. So a fresh instance proves something only
+ * if it still works at a greater age than the one at which the old instance changed.
+ */
+
+import type { Nanos } from '../../model/time.ts';
+import { LATELY } from '../../model/tolerances.ts';
+import type { FailoverRecord } from './failover-record.ts';
+
+/** The age of the instance when it began to behave as it still did at `overdueAt`. */
+export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: Nanos): Nanos => {
+  const { faultAt, traffic, comebacks, failedLoads } = record;
+  const [firstCommand] = traffic.sentBy(name, 0, faultAt);
+  const failures = failedLoads.filter(({ instance, at }) => instance === name && at <= overdueAt);
+  const firstOfLastKind = failures.find(({ reply }) => reply === failures.at(-1)?.reply);
+  const lastSigns = [...(comebacks.get(name)?.lastSeen.values() ?? [])];
+  const endsOfSigns = lastSigns.filter((at) => at < overdueAt - LATELY);
+  // Signs are followed only from the roll call on, so one may also have ended during the failover.
+  const hasReconnected = comebacks.get(name)?.reconnectedAt !== undefined;
+  const earliest = (hasReconnected ? record.promotions.at(-1)?.at : undefined) ?? faultAt;
+  return Math.max(earliest, firstOfLastKind?.from ?? 0, ...endsOfSigns) - (firstCommand?.at ?? 0);
+};

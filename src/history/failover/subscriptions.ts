@@ -1,0 +1,51 @@
+/** Follows on which connections the instances can receive messages. */
+
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
+import type { Nanos } from '../../model/time.ts';
+
+export class Subscriptions {
+  /** By connection: its first SUBSCRIBE. */
+  readonly #open = new Map<number, EventOf<'request'>>();
+  /** The instances that also unsubscribe, and so may rightly be without a subscription. */
+  readonly #occasional = new Set<string>();
+  readonly #frozenNodes = new Set<string>();
+  readonly #nodes: readonly string[];
+
+  /** @param nodes the Redis servers. A subscription to a sentinel is the client's own business. */
+  constructor(nodes: readonly string[]) {
+    this.#nodes = nodes;
+  }
+
+  see(event: HistoryEvent): void {
+    if (event.type === 'request' && this.#nodes.includes(event.node)) this.#seeCommand(event);
+    if (event.type === 'connection' && event.state === 'closed')
+      this.#open.delete(event.connection);
+    if (event.type !== 'fault' || event.fault !== 'pause') return;
+    for (const node of event.targets) {
+      if (event.phase === 'inject') this.#frozenNodes.add(node);
+      if (event.phase === 'healed') this.#frozenNodes.delete(node);
+    }
+  }
+
+  /** The instances that have been subscribed since this time or longer, and never unsubscribe. */
+  steadySince(since: Nanos): string[] {
+    return this.#working.flatMap(({ by, at }) =>
+      at <= since && !this.#occasional.has(by) ? by : [],
+    );
+  }
+
+  has(instance: string): boolean {
+    return this.#working.some(({ by }) => by === instance);
+  }
+
+  get #working(): EventOf<'request'>[] {
+    return [...this.#open.values()].filter(({ node }) => !this.#frozenNodes.has(node));
+  }
+
+  #seeCommand(command: EventOf<'request'>): void {
+    const { shape, connection, by } = command;
+    if (/^[PS]?UNSUBSCRIBE$/.test(shape)) this.#occasional.add(by);
+    if (/^[PS]?SUBSCRIBE$/.test(shape) && !this.#open.has(connection))
+      this.#open.set(connection, command);
+  }
+}
