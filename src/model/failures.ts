@@ -795,15 +795,16 @@ export const PRECAUTIONS = {
   },
   'no-readonly-reconnect': {
     title: 'It stays connected to a primary that has become a replica',
-    inShort: 'connect again after a READONLY error',
+    inShort: 'connect again after a READONLY error (in ioredis, with `reconnectOnError`)',
     advice: () =>
-      'Close the connection when Redis answers READONLY, and open a new one. Only a new connection reaches the new primary.',
+      'Close the connection when Redis answers READONLY, and open a new one. Only a new connection reaches the new primary. In ioredis, set `reconnectOnError`.',
   },
   'no-reply-timeout': {
     title: 'It does not get past a server that has stopped answering',
-    inShort: 'give up a server that stops answering, and keep looking for the new primary',
+    inShort:
+      'close a connection that stays silent (in ioredis, with `socketTimeout`), and keep looking for the new primary',
     advice: () =>
-      'Close a connection that stays silent, and then look for the primary again, starting with another server. A timeout that fails the command but keeps its connection is not enough, and its error must not end the loop that asks for work.',
+      'Close a connection that stays silent, and then look for the primary again. If you ask sentinels or cluster nodes for it, skip one that does not answer. In ioredis, set `socketTimeout`. A timeout that fails the command but keeps its connection is not enough, and its error must not end the loop that asks for work.',
   },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 

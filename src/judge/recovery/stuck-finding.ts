@@ -30,7 +30,7 @@ const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLin
   if (!command) return [];
   const { reply, ...unanswered } = command;
   const isLast = kind === 'never-reconnected' || kind === 'idle';
-  const seen = reply && reply.at <= laggard.to ? command : unanswered;
+  const seen = reply && (kind === 'keeps-failing' || reply.at <= laggard.to) ? command : unanswered;
   return [exchangeLine(seen, isLast ? 'its last command' : undefined)];
 };
 

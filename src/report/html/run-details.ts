@@ -174,6 +174,12 @@ const timelineOfTrial = async (run: RunResult, proofs: Proofs): Promise<Timeline
   return { html: figureOf(picture), axis: { zero, until: trial.to } };
 };
 
+/** A stream of requests has no holds to draw, so the proof of a stuck instance takes their place. */
+const timelineOfStream = (run: RunResult): TimelineSection => {
+  const { breach, evidence: proof = breach } = run.checks[0]?.findings[0] ?? {};
+  return { html: proof ? section('Timeline', sequenceDiagram(proof)) : '' };
+};
+
 const timelineOfScenario = async (
   run: RunResult,
   { historyOf }: Reported,
@@ -181,6 +187,7 @@ const timelineOfScenario = async (
   const timeline = await timelineOf(run, historyOf(run), MAX_HISTORY_LINES);
   if (!timeline) return { html: whyNoTimeline('the history is too long') };
   if (timeline.keys.length === 0) {
+    if (run.recovery) return timelineOfStream(run);
     return { html: whyNoTimeline('the history was removed, or no instance began to work') };
   }
   const picture = pictureOf(timeline, run.witness ? 'work' : 'lock');

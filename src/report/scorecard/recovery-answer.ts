@@ -126,7 +126,9 @@ export const recoveryAnswerOf = (
   });
   const open = rowsWith(rows, 'not-tested');
   const whyUnfinished =
-    open.length > 0 ? `there is no answer ${whenInWords(open)}` : unplayed[0]?.why;
+    open.length > 0
+      ? `the test could not tell what happens ${whenInWords(open)}`
+      : unplayed[0]?.why;
   const whyNoRow = rows.length === 0 ? (facts.untried[0]?.why ?? ENDED_EARLY) : undefined;
   return {
     ...NO_SCENARIOS,

@@ -111,6 +111,9 @@ const singleRunWarning = (answers: readonly Answer[], [run]: readonly RunResult[
   if (run?.checks.length === 1 && run.checks[0]?.name === 'data') {
     return 'This run has repeated a single trial. For the full answer, run your `test` command again.';
   }
+  if (run?.recovery) {
+    return 'This run has played one kind of failover. For the full answer, run your `test` command again.';
+  }
   const tested = answers.find(({ outcome }) => outcome !== 'not-tested');
   const all = plural(answers.length, 'situation');
   const scope = tested

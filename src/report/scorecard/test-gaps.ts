@@ -224,10 +224,10 @@ const gapsOfFullTest = ({ runs, rows, facts, subject }: Coverage): Gaps => {
 const gapsOfChosen = (coverage: Coverage): Gaps =>
   isOnlyRecovery(coverage.facts.only)
     ? [
-        'whether a failover loses a lock or data, and all other situations (to try them, leave out --only)',
+        'whether a failover loses a lock or data, and all other situations (`test` without --only tries them)',
       ]
     : [
-        'all other situations (to try them, leave out --only)',
+        'all other situations (`test` without --only tries them)',
         ...gapsOfFullTest(coverage).filter((gap) => gap && !gap.includes(LEFT_OUT_BY_ONLY)),
       ];
 

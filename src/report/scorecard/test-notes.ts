@@ -62,6 +62,7 @@ export const remediesOf = (
         : [],
     ),
   );
+  const staysStuck = tolerated.some(({ result }) => result.recovery?.outcome === 'unprepared');
   const hasLimit = tolerated.some(({ failureClass }) => failureClass === 'limit');
   const bugsWithoutFix = runs.filter(
     ({ failureClass, mistakes }) =>
@@ -87,6 +88,7 @@ export const remediesOf = (
     precautions.size > 0
       ? `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`
       : '',
+    staysStuck ? 'To fail the test while an instance stays stuck, add --require recovery.' : '',
     needsIdempotencyAdvice ? IDEMPOTENCY_ADVICE : '',
   ].filter(Boolean);
 };

@@ -49,7 +49,7 @@ export const faultFor = (
   if (lockServer === undefined) {
     return targets.barriers.length > 0
       ? 'the test injects no faults into the server that stores your data'
-      : 'the test tries that only on a server that made one request wait for another';
+      : 'the test found no lock that this could take away, since no request had to wait for another';
   }
   const failure = lockLoss.on(targets.service.on, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
