@@ -10,7 +10,7 @@
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 import type { Moment } from '../time-span.ts';
-import type { Routine } from './routine.ts';
+import { HOLD, type Routine } from './routine.ts';
 
 export class Comeback {
   readonly routine: Routine;
@@ -46,8 +46,9 @@ export class Comeback {
   show(sign: string, moment: Moment, steadyTime = STEADY_WORK): void {
     if (!this.routine.signs.has(sign)) return;
     this.lastSeen.set(sign, moment.at);
-    // An instance that seldom uses Redis, as behind a cache, is not slow for being late there.
-    if (this.reconnectedAt === undefined && this.routine.nodes.size > 0) return;
+    // A hold may be for a job from before the fault. But a service that answers from its cache
+    // meanwhile is not slow for asking Redis late.
+    if (this.reconnectedAt === undefined && sign === HOLD) return;
     this.#signsOfRound.add(sign);
     if (this.#signsOfRound.size < this.routine.signs.size) return;
     this.#signsOfRound.clear();

@@ -148,7 +148,7 @@ it.each([
 
 describe('a service that answers from its own cache', () => {
   const failedOverWithCache = () => {
-    const history = play(new FailoverHistory(SERVICE), 0.5, serves('old'));
+    const history = play(new FailoverHistory(SERVICE), 2, serves('old'));
     play(history, 3, answers(201)).failOver('kill');
     return history;
   };

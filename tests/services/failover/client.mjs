@@ -35,4 +35,4 @@ const open = (options) => {
 
 export const report = (error) => console.error(error.message);
 
-export const connect = (form = CLIENT) => open(OPTIONS[form] ?? CORRECT).on('error', report);
+export const connect = () => open(OPTIONS[CLIENT] ?? CORRECT).on('error', report);

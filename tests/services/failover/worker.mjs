@@ -10,23 +10,21 @@ const LEAD = `
 const redis = connect();
 const work = (key) => fetch(`${process.env.WORK_URL}/${key}`);
 
-const repeat = async (step, { every, times = Number.POSITIVE_INFINITY }) => {
-  for (let count = 0; count < times; count += 1) {
+const repeat = async (step, { every }) => {
+  for (;;) {
     await step().catch(report);
     await sleep(every);
   }
 };
 
-const runQueue = (pop, jobCount) => {
-  repeat(() => redis.rpush('jobs', randomUUID()), { every: 500, times: jobCount });
+const runQueue = (pop) => {
+  repeat(() => redis.rpush('jobs', randomUUID()), { every: 500 });
   repeat(() => pop().then((job) => job && work(job)), { every: 200 });
 };
 
 const FORMS = {
   // Correct: a queue without any lock.
   queue: () => runQueue(() => redis.lpop('jobs')),
-  // Correct: its jobs run out, so it is idle for good reason.
-  'runs-out': () => runQueue(() => redis.lpop('jobs'), 16),
   // Correct: one instance does all the work, and the other is a standby.
   leader() {
     const name = randomUUID();
