@@ -3,6 +3,13 @@
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
 
+/** Redis Cluster refuses or cancels a sharded subscription on a node that does not serve its slot. */
+export const endsSubscription = ({
+  error,
+  text,
+}: Pick<EventOf<'reply'>, 'error' | 'text'>): boolean =>
+  error === true || text.startsWith('sunsubscribe');
+
 export class Subscriptions {
   /** By connection: its first SUBSCRIBE. */
   readonly #open = new Map<number, EventOf<'request'>>();
@@ -20,6 +27,7 @@ export class Subscriptions {
     if (event.type === 'request' && this.#nodes.includes(event.node)) this.#seeCommand(event);
     if (event.type === 'connection' && event.state === 'closed')
       this.#open.delete(event.connection);
+    if (event.type === 'reply') this.#seeReply(event);
     if (event.type !== 'fault' || event.fault !== 'pause') return;
     for (const node of event.targets) {
       if (event.phase === 'inject') this.#frozenNodes.add(node);
@@ -40,6 +48,12 @@ export class Subscriptions {
 
   get #working(): EventOf<'request'>[] {
     return [...this.#open.values()].filter(({ node }) => !this.#frozenNodes.has(node));
+  }
+
+  #seeReply(reply: EventOf<'reply'>): void {
+    const { connection, request } = reply;
+    const isAboutIt = request === undefined || request === this.#open.get(connection)?.id;
+    if (isAboutIt && endsSubscription(reply)) this.#open.delete(connection);
   }
 
   #seeCommand(command: EventOf<'request'>): void {

@@ -13,6 +13,7 @@ import type { Comeback } from './comeback.ts';
 import { type FailoverError, failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { HOLD } from './routine.ts';
+import { endsSubscription } from './subscriptions.ts';
 
 /** Fewer errors than this are an ordinary retry. */
 const FEWEST_ERRORS = 3;
@@ -108,11 +109,16 @@ const keepsExiting = ({ name, record, from, to }: Laggard): Symptom | undefined 
   return isLooping ? { kind: 'keeps-exiting', count: exits.length, command: undefined } : undefined;
 };
 
-/** Its last subscription was on a connection that the failover has ended, or on a frozen server. */
+/** The failover has ended its last subscription or that connection, or has frozen that server. */
 const lostSubscription = (laggard: Laggard): Symptom | undefined => {
   const { name, record, frozenNodes, from, to } = laggard;
   const command = record.commandsOf(name, 0, to).findLast(({ shape }) => /SUBSCRIBE/.test(shape));
-  if (!command?.listens || command.at > from) return undefined;
+  if (!command?.listens) return undefined;
+  const isEnded = [command.reply ?? [], record.traffic.notificationsTo(name, command.at, to)]
+    .flat()
+    .some((reply) => reply.at > record.faultAt && endsSubscription(reply));
+  if (isEnded) return { kind: 'lost-subscription', command };
+  if (command.at > from) return undefined;
   const wasActive = isOpen(command, { ...laggard, to: record.faultAt });
   const isLost = frozenNodes.includes(command.node) || !isOpen(command, laggard);
   return wasActive && isLost ? { kind: 'lost-subscription', command } : undefined;
@@ -158,6 +164,10 @@ export const symptomOf = (laggard: Laggard): Symptom => {
   const missingSigns = missingSignsOf(laggard).filter((sign) => sign !== HOLD);
   return lostSubscription(laggard) ?? { kind: 'idle', missingSigns, command };
 };
+
+/** Whether a lock or a schedule could explain why it is idle, so that it needs a second chance. */
+export const mayBeKeptOut = (laggard: Laggard): boolean =>
+  hasReconnected(laggard) && symptomOf(laggard).kind !== 'lost-subscription';
 
 /**
  * Whether the proxy has seen the instance try in vain, which proves that it has work to do. With

@@ -214,6 +214,15 @@ describe('an instance that does not work again', () => {
     expect((await overdue(history, answers(429), serves('new'))).recovery?.outcome).toBe('open');
   });
 
+  it('has a bug if its new subscription was refused, and a restart cures it', async () => {
+    const history = failedOver('kill', takesJob('old'), WORKER);
+    history.command('c1', 'other', { shape: 'SSUBSCRIBE', listens: true, reply: 'MOVED' });
+    expect((await overdue(history, sends('new'), takesJob('new'))).recovery).toMatchObject({
+      outcome: 'stuck',
+      text: expect.stringContaining('got MOVED when it subscribed on other'),
+    });
+  });
+
   it('is not blamed if the proxy has stopped recording', async () => {
     const history = failedOver('kill');
     history.write('tap', { type: 'tap-full' });

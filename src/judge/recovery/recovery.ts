@@ -44,7 +44,7 @@ const unprovedInWords = (laggard: Laggard, names: readonly string[], run: RunSta
   const symptom = symptomOf(laggard);
   const seen = `${namesInWords([laggard.name], laggard)} ${symptomInWords(symptom, laggard)}`;
   if (!run.rollCall.step('end'))
-    return `${waited}, when the test ended (a verdict may need --for 4m); ${seen}`;
+    return `${waited}, when the test ended (a verdict needs more time: see --for); ${seen}`;
   if (laggard.comeback.workedAt !== undefined) {
     return `${waited}, and the work went on only when the test stopped or started another instance`;
   }

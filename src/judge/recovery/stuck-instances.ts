@@ -1,9 +1,9 @@
 /** Decides whether an instance that has not worked again after a failover is proved to be stuck. */
 
 import {
-  hasReconnected,
   isSeenTrying,
   type Laggard,
+  mayBeKeptOut,
   type Symptom,
   symptomOf,
 } from '../../history/failover/symptom.ts';
@@ -40,7 +40,7 @@ const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined =
   const isSteady = record.freshComebacks.get(name)?.workedAt !== undefined;
   // An instance that asks the new primary may have been kept out by a lock, which the whole
   // comparison rules out.
-  const hadWork = hasReconnected(laggard)
+  const hadWork = mayBeKeptOut(laggard)
     ? comparisonIn(run) !== undefined
     : showsOnlyElections(run) || rollCall.outworks(name, work);
   return firstWork && isSteady && hadWork ? { step, firstWork } : undefined;

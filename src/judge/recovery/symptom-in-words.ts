@@ -32,7 +32,9 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
     case 'works-without-redis':
       return 'goes on with its work, but has sent no command to the new primary';
     case 'lost-subscription':
-      return `had its subscription on ${node}, and has not subscribed again`;
+      return symptom.command?.reply?.error
+        ? `got ${symptom.command.reply.text} when it subscribed on ${node}, and has not tried again`
+        : `had its subscription on ${node}, and has not subscribed again`;
     case 'stays-on-former-primary':
       return `last heard ${symptom.command?.reply?.text} from ${node}, and is still connected there`;
     case 'never-reconnected':

@@ -115,7 +115,9 @@ export class Conductor implements Disposable {
     const { folder, clock, plan, compose, deployment, progress, keyPrefix } = options;
     const { resource = 'orders' } = plan.story.workload;
     this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
-    this.#keys = plan.workload.keysIn(plan, this.#names);
+    const keys = plan.workload.keysIn(plan, this.#names);
+    const watchesFailover = plan.story.recovery.failover !== undefined;
+    this.#keys = { ...keys, proxied: { ...keys.proxied, watchesFailover } };
     this.#servers = withUsersServers(
       planCluster(compose, clusterRequirements(plan)),
       deployment,
@@ -382,7 +384,7 @@ export class Conductor implements Disposable {
       mayEnd,
       proxy: {
         contenders,
-        keys: { ...this.#keys.proxied, watchesFailover: story.recovery.failover !== undefined },
+        keys: this.#keys.proxied,
         mostBytes: this.#keys.proxied.recordsAll ? MOST_PROXY_BYTES_OF_DATA : undefined,
       },
       onFailure: (error) => this.#earlyEnd.abort(error),

@@ -19,8 +19,8 @@ import { laggardsIn } from '../../../history/failover/laggards.ts';
 import { routineOf } from '../../../history/failover/routine.ts';
 import {
   frozenNodesAt,
-  hasReconnected,
   isSeenTrying,
+  mayBeKeptOut,
   symptomOf,
 } from '../../../history/failover/symptom.ts';
 import { periodLengthOf, showsOnlyElections, takeoverTimeOf } from '../../../history/roll-call.ts';
@@ -268,12 +268,11 @@ export class RollCall {
     const suspects = laggards.filter(
       (laggard) => symptomOf(laggard).kind !== 'works-without-redis',
     );
-    const survivor = suspects.find((laggard) => !hasReconnected(laggard)) ?? suspects[0];
+    const survivor = suspects.find((laggard) => !mayBeKeptOut(laggard)) ?? suspects[0];
     if (!survivor || laggards.some(isSeenTrying)) return;
     const { name } = survivor;
     const rivals = roster.rivalsOf([name]);
-    // Only an instance that asks the new primary can be waiting for a lock, or for a schedule.
-    if (hasReconnected(survivor)) {
+    if (mayBeKeptOut(survivor)) {
       if (rivals.length > 0 && (await roster.leaveAlone([name], this.#pastTakeover))) return;
       if (!(await missesSecondChance(name, roster))) return;
     }
