@@ -105,11 +105,15 @@ export class Traffic {
     const subscriptions = this.all.filter(
       ({ shape, reply }) => /^[PS]?SUBSCRIBE$/.test(shape) && !reply?.error,
     );
-    const isOpen = ({ by, at, connection }: Exchange): boolean =>
-      !this.connectionsOf(by, at, NEVER).some(
-        (line) => line.connection === connection && line.state === 'closed',
-      );
-    return [...new Set(subscriptions.filter(isOpen).map(({ node }) => node))];
+    const open = subscriptions.filter((query) => this.staysConnected(query, NEVER));
+    return [...new Set(open.map(({ node }) => node))];
+  }
+
+  /** Whether the connection that has carried this query is still open at `until`. */
+  staysConnected({ by, at, connection }: Exchange, until: Nanos): boolean {
+    return !this.connectionsOf(by, at, until).some(
+      (line) => line.connection === connection && line.state === 'closed',
+    );
   }
 
   sentBy(process: string, from: Nanos, to: Nanos): Exchange[] {

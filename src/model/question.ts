@@ -56,6 +56,9 @@ export const isChosen = (
   only: readonly string[] | undefined,
 ): boolean => only === undefined || (id !== undefined && only.includes(id));
 
+/** A failover may lose a lock or data, and it may leave an instance stuck. */
+export const FAILOVER_SITUATIONS: readonly string[] = ['failover', 'recovery'];
+
 export const isOnlyRecovery = (only: readonly string[] | undefined): boolean =>
   only?.every((id) => id === 'recovery') === true;
 

@@ -84,7 +84,7 @@ export const TIME_TO_FOLLOW: Nanos = millisToNanos(20_000);
 export const STUCK_AFTER: Millis = 90_000;
 /** An instance works again once its work has gone on for this long without an error. */
 export const STEADY_WORK: Nanos = millisToNanos(2_000);
-/** A client that backs off tries again within this time, so it still does what it has done in it. */
+/** A client that backs off retries within this time, so an error this recent counts as ongoing. */
 export const LATELY: Nanos = millisToNanos(OVERTIME);
 /**
  * The lease that is assumed if a lease or session has an unknown length. A longer time to live may

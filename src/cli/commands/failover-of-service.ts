@@ -5,12 +5,11 @@
 
 import { UsageError } from '../../model/errors.ts';
 import { flagOf, optionsWhere } from '../../model/options/table.ts';
+import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { runTestCommand } from './test-command.ts';
-
-const SITUATIONS: readonly string[] = ['failover', 'recovery'];
 
 interface Typed {
   readonly flags: Partial<RunFlags>;
@@ -44,9 +43,9 @@ export const testFailoverOfWebService = (
       hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',
     });
   }
-  const require = required.filter((id) => SITUATIONS.includes(id));
+  const require = required.filter((id) => FAILOVER_SITUATIONS.includes(id));
   return runTestCommand(
-    { ...typed, only: SITUATIONS },
+    { ...typed, only: FAILOVER_SITUATIONS },
     { ...configuration, ofTest: { ...ofTest, require } },
     scenarios,
     command,

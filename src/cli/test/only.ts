@@ -1,6 +1,7 @@
 /** Implements `test --only`, which chooses the situations to test. */
 
 import { UsageError } from '../../model/errors.ts';
+import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
 import type { RunFlags } from '../run-flags.ts';
 
@@ -20,7 +21,7 @@ export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFl
       hint: `Use --only ${[...only, ...leftOut].join()}, or require less.`,
     });
   }
-  const needsReplica = only.every((id) => id === 'failover' || id === 'recovery');
+  const needsReplica = only.every((id) => FAILOVER_SITUATIONS.includes(id));
   if (needsReplica && on && hasAbility(on, 'redis') && hasAbility(on, 'sole-server')) {
     throw new UsageError(`a failover needs a replica, and ${topologyInWords(on)} has none`, {
       hint: 'Use --on managed, --on sentinel or --on cluster, whichever is most like your production.',

@@ -14,8 +14,7 @@ import { HOLD, type Routine } from './routine.ts';
 
 export class Comeback {
   readonly routine: Routine;
-  /** The ends of all its rounds. */
-  readonly rounds: Moment[] = [];
+  roundCount = 0;
   /** When the last of the servers that it needs had served it. */
   reconnectedAt: Nanos | undefined;
   /** When its steady work began. */
@@ -54,7 +53,7 @@ export class Comeback {
     this.#signsOfRound.clear();
     this.#steadySince ??= moment.at;
     if (this.reconnectedAt === undefined) return;
-    this.rounds.push(moment);
+    this.roundCount += 1;
     if (moment.at - Math.max(this.#steadySince, this.reconnectedAt) >= steadyTime)
       this.workedAt ??= this.#steadySince;
   }

@@ -123,7 +123,7 @@ export class FailoverRecord {
     if (this.#showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
     const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
-    const roundsBefore = comeback?.rounds.length;
+    const roundsBefore = comeback?.roundCount;
     const moment = { at: event.at, line };
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
     if (event.type === 'reply' && comeback) this.#seeReply(event, moment, comeback);
@@ -131,7 +131,7 @@ export class FailoverRecord {
       this.holds.push({ instance, ...moment });
       comeback?.show(HOLD, moment, this.#showsOnlyElections ? 0 : STEADY_WORK);
     }
-    return comeback?.rounds.length === roundsBefore ? undefined : instance;
+    return comeback?.roundCount === roundsBefore ? undefined : instance;
   }
 
   #seeTest(event: HistoryEvent, line: number): void {

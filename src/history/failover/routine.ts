@@ -28,7 +28,7 @@ const FEWEST_REPEATS = 3;
 
 export interface Routine {
   readonly signs: ReadonlySet<string>;
-  /** By request: those of the signs that it causes whenever it is accepted. */
+  /** By request: the Redis commands that it causes whenever it is accepted. They are signs too. */
   readonly commandsOfRequests: ReadonlyMap<string, readonly string[]>;
   /** The servers on which it keeps using data. */
   readonly nodes: ReadonlySet<string>;

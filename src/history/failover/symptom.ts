@@ -49,10 +49,8 @@ export const frozenNodesAt = (at: Nanos, faults: readonly FaultSpan[]): string[]
     return stopsNode && !losesKeys && healAt > at ? targets : [];
   });
 
-const isOpen = ({ connection, at }: Exchange, { name, record, to }: Laggard): boolean =>
-  !record.traffic
-    .connectionsOf(name, at, to)
-    .some((line) => line.connection === connection && line.state === 'closed');
+const isOpen = (command: Exchange, { record, to }: Laggard): boolean =>
+  record.traffic.staysConnected(command, to);
 
 /**
  * Whether it has sent its commands to the servers that work. A blocking read has no reply yet, but
@@ -119,7 +117,7 @@ const lostSubscription = (laggard: Laggard): Symptom | undefined => {
     .some((reply) => reply.at > record.faultAt && endsSubscription(reply));
   if (isEnded) return { kind: 'lost-subscription', command };
   if (command.at > from) return undefined;
-  const wasActive = isOpen(command, { ...laggard, to: record.faultAt });
+  const wasActive = record.traffic.staysConnected(command, record.faultAt);
   const isLost = frozenNodes.includes(command.node) || !isOpen(command, laggard);
   return wasActive && isLost ? { kind: 'lost-subscription', command } : undefined;
 };

@@ -70,8 +70,8 @@ export const withRecovery = (
   recovery: JudgedRecovery | undefined,
 ): readonly CheckResult[] => {
   if (!recovery) return checks;
-  const { verdict, measured, findings } = checkOf(recovery);
   if (checks.length === 0) return [checkOf(recovery)];
+  const { verdict, measured, findings } = checkOf(recovery);
   return checks.map((check) =>
     check.name === 'liveness' && verdict === 'fail'
       ? { ...check, verdict, measured, findings: [...findings, ...check.findings] }

@@ -13,7 +13,7 @@ import { STEADY_WORK } from '../../../model/tolerances.ts';
 import type { Roster } from './roster.ts';
 
 const FEWEST_HOLDS = 3;
-/** Of each request. Even a job that only one in three of them enqueues is then seen to recur. */
+/** Each request is sent this often, so that a job recurs even if only every third enqueues one. */
 const FEWEST_REQUESTS = 16;
 /** A loop that polls every two seconds is then seen to recur. */
 const SHORTEST_STREAM: Nanos = millisToNanos(7_000);

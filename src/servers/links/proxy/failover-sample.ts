@@ -46,7 +46,10 @@ interface ConnectionState {
 
 export interface FailoverSampleOptions {
   readonly clock: Pick<Clock, 'now'>;
-  /** If the lock is known, its holds are read from its queries, so those that work are all kept. */
+  /**
+   * True if the test knows the lock's keys. The lock's queries are then sampled only while they
+   * fail, because the judge needs each acquire and release to tell who holds the lock.
+   */
   readonly isLockKnown: boolean;
   readonly write: (line: ConversationLine) => void;
 }

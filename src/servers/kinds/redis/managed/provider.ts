@@ -3,6 +3,7 @@
  * primary is dead or frozen, moves the address there, and makes a returning primary a replica.
  */
 
+import pLimit from 'p-limit';
 import { pause } from '../../../../model/deadline.ts';
 import { InfrastructureError } from '../../../../model/errors.ts';
 import {
@@ -41,7 +42,8 @@ export class Provider implements Succession {
   #replica: Member;
   /** Undefined while the primary runs. */
   #downSince: Nanos | undefined;
-  #lastChange: Promise<unknown> = Promise.resolve();
+  /** Changes of roles run one at a time, so each must check again that it is still needed. */
+  readonly #change = pLimit(1);
 
   constructor({ primary, replica, ledger, promoteAfter }: ProviderOptions) {
     this.#primary = primary;
@@ -107,13 +109,6 @@ export class Provider implements Succession {
         .then(check)
         .catch(() => {});
     }
-  }
-
-  /** Changes of roles run one at a time, so each must check again that it is still needed. */
-  #change(change: () => Promise<void>): Promise<void> {
-    const done = this.#lastChange.then(change);
-    this.#lastChange = done.catch(() => {});
-    return done;
   }
 
   async #replaceFailedPrimary(): Promise<void> {
