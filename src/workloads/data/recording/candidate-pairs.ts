@@ -1,5 +1,6 @@
 /** Ranks the pairs of recorded requests that may work on the same data. */
 
+import { doesWorkOf } from '../../../history/call-queries.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { canConflict } from '../plan/pairs.ts';
 import { isSafeMethod, type RecordedRequest } from './recording.ts';
@@ -50,10 +51,18 @@ export const isPageView = (variant: Variant, routine: readonly string[]): boolea
 const credentialsOf = ({ message }: RecordedRequest): string =>
   message.head.fields.filter(([name]) => CREDENTIALS.test(name)).join();
 
-const areSame = (one: RecordedRequest, other: RecordedRequest): boolean =>
+/** Such requests may still differ in a header that matters, such as an idempotency key. */
+export const lookAlike = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  one.route === other.route &&
   one.message.head.url === other.message.head.url &&
   one.message.body.equals(other.message.body) &&
   credentialsOf(one) === credentialsOf(other);
+
+const lookDifferent = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  !lookAlike(one, other);
+
+const differInHeaders = (one: RecordedRequest, other: RecordedRequest): boolean =>
+  lookAlike(one, other) && one.message.head.fields.join() !== other.message.head.fields.join();
 
 const countOfSharedIds = (one: RecordedRequest, other: RecordedRequest): number =>
   [...one.ids].filter((id) => other.ids.has(id)).length;
@@ -73,12 +82,17 @@ export const obstaclesOf = (
     .slice(0, TRIES);
 
 /** Pairs that share more ids come first. Among equal pairs, the closest in time comes first. */
-const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): Candidate[] =>
+const closestOf = (
+  first: ReplayedGroup,
+  second: ReplayedGroup,
+  count = TRIES,
+  areWanted = lookDifferent,
+): Candidate[] =>
   first.requests
     .flatMap((one) =>
       second.requests
         .filter((other) => first !== second || one.from < other.from)
-        .filter((other) => one.route !== other.route || !areSame(one, other))
+        .filter((other) => areWanted(one, other))
         .map((other) => ({
           one,
           other,
@@ -95,6 +109,15 @@ const closestOf = (first: ReplayedGroup, second: ReplayedGroup, count = TRIES): 
       ] as const;
       return one.from < other.from ? members : [members[1], members[0]];
     });
+
+/**
+ * If a repeat of a request does its work again, its race with itself stands for all that look like
+ * it. Otherwise two of those may be different requests, which a replay has to show.
+ */
+const lookalikesOf = (one: ReplayedGroup, other: ReplayedGroup): Candidate[] => {
+  const { first, second } = one.variant.profile;
+  return doesWorkOf(first, second) ? [] : closestOf(one, other, TRIES, differInHeaders);
+};
 
 /**
  * A higher score means a likelier race. A shared table counts for more if few requests write it.
@@ -165,7 +188,10 @@ export const candidatesAmong = (
     .filter(areRelated)
     .flatMap(([one, other]) => {
       const score = scoreOf(one.variant, other.variant, variants);
-      return choicesFor(one, other).map((candidates) => ({ candidates, promise: score }));
+      return [...choicesFor(one, other), lookalikesOf(one, other)].map((candidates) => ({
+        candidates,
+        promise: score,
+      }));
     })
     .filter(({ candidates }) => candidates.length > 0)
     .sort((one, other) => other.promise - one.promise)

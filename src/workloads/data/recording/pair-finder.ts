@@ -8,7 +8,7 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
-import type { Candidate, Member } from './candidate-pairs.ts';
+import { type Candidate, lookAlike, type Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
 import { haveSameItems, type RacePlan } from './race-plan.ts';
 import { locatorOf } from './recording.ts';
@@ -144,6 +144,15 @@ export class PairFinder {
     });
   }
 
+  /** Whether the guest still writes something after the host that a repeat of the host does not. */
+  async #isOtherRequest(host: RequestOnData, guest: RequestOnData): Promise<boolean> {
+    const writesAfterHost = async (next: RequestOnData): Promise<string[]> => {
+      await this.#replayer.replay(host);
+      return lastingWrites((await this.#replayer.sendNext(next)).queries).map(signatureOf);
+    };
+    return missingFrom(await writesAfterHost(host), await writesAfterHost(guest)).length > 0;
+  }
+
   async #addPair(host: Member, ofGuest: Working): Promise<Fate> {
     const { state } = ofGuest;
     const ofHost = await this.#tryOn(state, host);
@@ -152,6 +161,9 @@ export class PairFinder {
       await this.#replayer.replay(ofGuest);
       if (!(await this.#mayInfluence(ofGuest, ofHost))) return 'unrelated';
     }
+    const isRepeat =
+      lookAlike(host.request, ofGuest.request) && !(await this.#isOtherRequest(ofHost, ofGuest));
+    if (isRepeat) return 'unrelated';
     const first = await this.#variantOf(ofHost);
     const second = await this.#variantOf(ofGuest);
     if (!first || !second) return 'without-data';
