@@ -2,8 +2,8 @@
  * Compares the result of a trial with the samples.
  *
  * A sample *explains* a trial if it has the same facts, and its replies fit: every call that was
- * accepted in the trial is accepted in the sample too. A call that was refused or has failed may be
- * missing from the sample, since it may have had no effect.
+ * accepted in the trial, or has committed its usual writes, is accepted in the sample too. Any other
+ * call may be missing from the sample, since it may have had no effect.
  */
 
 import type { RequestOutcome } from '../../../model/app-request.ts';
@@ -33,12 +33,15 @@ export interface Mismatch {
   readonly hasOtherReplies: boolean;
 }
 
+const effectOf = ({ outcome, hasCommitted }: ObservedCall): RequestOutcome =>
+  hasCommitted ? 'accepted' : outcome;
+
 /** The sample may accept more calls than the trial, but only in place of unknown outcomes. */
 const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean =>
   [...trial.calls, ...sample.calls].map(clientOf).every((client) => {
     const count = ({ calls }: Result, outcome?: RequestOutcome): number =>
       calls.filter(
-        (call) => clientOf(call) === client && call.outcome === (outcome ?? call.outcome),
+        (call) => clientOf(call) === client && effectOf(call) === (outcome ?? effectOf(call)),
       ).length;
     const extraAccepted = count(sample, 'accepted') - count(trial, 'accepted');
     return (
@@ -100,11 +103,14 @@ export const mismatchOf = (
       other.sample.calls.length - one.sample.calls.length,
   );
   if (!closest) return undefined;
+  // A call that has failed after its writes is no harm to the replies, if the data shows the harm.
+  const byReplies = { ...trial, calls: trial.calls.map(({ hasCommitted: _, ...call }) => call) };
+  const judged = closest.differing.length > 0 ? byReplies : trial;
   return {
     trial,
     nearest: closest.sample,
     tables: tablesOf(closest.differing),
-    hasOtherReplies: fitting.length === 0,
+    hasOtherReplies: fittingSamples(judged, samples, clientOf).length === 0,
   };
 };
 

@@ -14,7 +14,7 @@ type Column = string;
 
 export const nameOfColumn = (table: string, column: string): Column => `${table} ${column}`;
 
-const cellsOf = ({ changes }: Result) =>
+export const cellsOf = ({ changes }: Result) =>
   changes
     .filter(({ kind }) => kind !== 'removed')
     .flatMap((row) =>
@@ -31,10 +31,10 @@ const cellsOf = ({ changes }: Result) =>
       ),
     );
 
-type Cell = ReturnType<typeof cellsOf>[number];
+export type Cell = ReturnType<typeof cellsOf>[number];
 
 /** A counter is a whole number that had a value before. A key of Redis need not have had one. */
-const isCounter = ({ row, column, value, old }: Cell): boolean =>
+export const isCounter = ({ row, column, value, old }: Cell): boolean =>
   /^\d+$/.test(value) && (isKeyName(row.table) ? column === 'value' : Boolean(old));
 
 /** Reads the one number in which texts such as `INV-2030-007` differ, or else their last number. */

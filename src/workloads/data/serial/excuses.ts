@@ -4,6 +4,7 @@
  */
 
 import { plainName } from '../../../history/queries/sql-names.ts';
+import type { DataFault } from '../../../model/data.ts';
 import { coversKey } from '../../../model/data-names.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { without } from '../../../model/without.ts';
@@ -16,10 +17,11 @@ import { type DrawnNumbers, drawnNumbersIn, nameOfColumn } from './drawn-numbers
 import { freeRowsIn } from './free-rows.ts';
 import type { ObservedCall } from './observation.ts';
 import type { Reference } from './reference.ts';
+import { tokenGapsIn } from './token-gaps.ts';
 import { isUnfinished, writesTo } from './unfinished-calls.ts';
 
 export type Excuse =
-  | { readonly kind: 'numbers' | 'other-rows' | 'other-batches' }
+  | { readonly kind: 'numbers' | 'token-gap' | 'other-rows' | 'other-batches' }
   /** This call was refused or has failed, and has only added rows. */
   | { readonly kind: 'added-rows'; readonly call: ObservedCall };
 
@@ -123,7 +125,7 @@ const isMarkOfWorker = (
 const excuseAgainst = (
   sample: Result,
   trial: Result,
-  drawn: DrawnNumbers,
+  drawn: DrawnNumbers & { readonly tokens: readonly string[] },
   samples: readonly Result[],
 ): Excuse | undefined => {
   const { pools, columns } = freeRowsIn(trial, sample);
@@ -146,6 +148,7 @@ const excuseAgainst = (
       pools: [],
     },
     { kind: 'numbers', columns: new Set(numbers), pools: [] },
+    { kind: 'token-gap', columns: new Set([...numbers, ...drawn.tokens]), pools: [] },
     { kind: 'other-rows', columns: new Set([...numbers, ...columns]), pools },
   ] as const;
   for (const { kind, ...blur } of blurs) {
@@ -157,12 +160,40 @@ const excuseAgainst = (
   return undefined;
 };
 
-export const excuseFor = (wholeTrial: Result, reference: Reference): Excuse | undefined => {
+/** Whether the trial differs from a serial order only in fencing tokens that it was seen to skip. */
+export const hasOnlySkippedTokens = (
+  wholeTrial: Result,
+  { serial, isData, clientOf }: Reference,
+  fault: DataFault,
+): boolean => {
+  const trial = within(wholeTrial, isData);
+  return fittingSamples(trial, serial, clientOf).some((sample) => {
+    const gaps = tokenGapsIn({ trial, sample, samples: serial, fault }).filter(
+      ({ isProved }) => isProved,
+    );
+    const blur = { columns: new Set(gaps.flatMap(({ columns }) => columns)), pools: [] };
+    const data = within(sample, isData);
+    return (
+      gaps.length > 0 &&
+      surplusOf(trial, data, blur)?.length === 0 &&
+      differingFacts(data, trial).relations.length === 0
+    );
+  });
+};
+
+export const excuseFor = (
+  wholeTrial: Result,
+  reference: Reference,
+  fault: DataFault,
+): Excuse | undefined => {
   const { serial, interleaved, isData, clientOf } = reference;
   const drawn = drawnNumbersIn(wholeTrial, serial);
   const trial = within(wholeTrial, isData);
   for (const sample of fittingSamples(trial, [...serial, ...interleaved], clientOf)) {
-    const excuse = excuseAgainst(within(sample, isData), trial, drawn, serial);
+    const tokens = tokenGapsIn({ trial, sample, samples: serial, fault }).flatMap(
+      ({ columns }) => columns,
+    );
+    const excuse = excuseAgainst(within(sample, isData), trial, { ...drawn, tokens }, serial);
     if (excuse) return excuse;
   }
   return undefined;

@@ -25,11 +25,15 @@ export interface ObservedWrite {
   readonly by?: string;
   /** It came after the reply, or from another instance. */
   readonly isOfJob?: boolean;
+  /** It is known to be this call's own, and to have done what it does in a successful call. */
+  readonly isCertain?: boolean;
 }
 
 export interface ObservedCall extends PlannedCall, Omit<CallReply, 'inFull'> {
   /** They may include another call's writes, if both calls were in one instance. */
   readonly writes: readonly ObservedWrite[];
+  /** It was not accepted, but has made the writes of a successful call. */
+  readonly hasCommitted?: true;
   /** The shapes of its writes that have failed, or have changed nothing. */
   readonly vainWrites?: readonly string[];
   /**

@@ -24,11 +24,14 @@ it('keeps one refusal of each side, and every call that may have had an effect',
     callOf(1, 'refused'),
     callOf(2, 'refused'),
     callOf(2, 'unknown'),
-    callOf(2, 'unknown'),
+    callOf(2, 'unknown', 'UPDATE stock'),
+    callOf(2, 'unknown', 'UPDATE stock'),
     callOf(2),
     callOf(2),
   ];
-  expect(withoutRepeatedRefusals([...kept, callOf(2, 'refused')])).toEqual(kept);
+  expect(withoutRepeatedRefusals([...kept, callOf(2, 'refused'), callOf(2, 'unknown')])).toEqual(
+    kept,
+  );
 });
 
 describe('the HTTP requests of two commands', () => {

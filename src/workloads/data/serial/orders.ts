@@ -56,15 +56,22 @@ export const nearestFirst = (orders: readonly SerialOrder[], start: readonly Pla
   ];
 };
 
+const isTurnedAway = ({ outcome, writes, hasCommitted }: ObservedCall): boolean =>
+  outcome === 'refused' ? !hasCommitted : outcome === 'unknown' && writes.length === 0;
+
 /**
- * A client may repeat a refused request many times while it waits for a lock. One of those stands
- * for all, since each of them may also have had no effect.
+ * A client may repeat its request many times while it waits for a lock, or for a new primary. One of
+ * the tries that were turned away stands for all, since each of them may also have had no effect.
  */
 export const withoutRepeatedRefusals = (calls: readonly ObservedCall[]): ObservedCall[] =>
   calls.filter(
     (call) =>
-      call.outcome !== 'refused' ||
-      call === calls.find(({ side, outcome }) => side === call.side && outcome === 'refused'),
+      !isTurnedAway(call) ||
+      call ===
+        calls.find(
+          (other) =>
+            other.side === call.side && other.outcome === call.outcome && isTurnedAway(other),
+        ),
   );
 
 /**

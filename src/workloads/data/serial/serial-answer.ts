@@ -25,7 +25,7 @@ import {
   differingNames,
   harmOf,
 } from './difference.ts';
-import { type Excuse, excuseFor } from './excuses.ts';
+import { type Excuse, excuseFor, hasOnlySkippedTokens } from './excuses.ts';
 import { hiddenRefusalIn } from './hidden-refusal.ts';
 import { interleavingsOf, MOST_ORDERS } from './orders.ts';
 import { type Reference, THE_REPLIES } from './reference.ts';
@@ -82,8 +82,13 @@ const dataOf = ({ reference }: Evidence, results: readonly Result[]): Result[] =
   results.map((result) => within(result, reference.isData));
 
 const mismatchInData = (evidence: Evidence, samples: readonly Result[]): Mismatch | undefined => {
-  const { isData, clientOf } = evidence.reference;
-  return mismatchOf(within(evidence.trial, isData), dataOf(evidence, samples), clientOf);
+  const { trial, reference, fault } = evidence;
+  const data = within(trial, reference.isData);
+  const mismatch = mismatchOf(data, dataOf(evidence, samples), reference.clientOf);
+  // Only a fault can take a lock away, which is when a fence has to skip a token.
+  const isFenceAtWork =
+    mismatch && fault !== 'race' && hasOnlySkippedTokens(trial, reference, fault);
+  return isFenceAtWork ? undefined : mismatch;
 };
 
 /**
@@ -201,7 +206,7 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   const what = differenceInWords(mismatch);
   if (tables.some(isReplyTable)) return words.otherBodies(names, what);
   if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
-  const excuse = excuseFor(evidence.trial, reference);
+  const excuse = excuseFor(evidence.trial, reference, fault);
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const queueWarning = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;
   const faultWarning = fault === 'race' ? undefined : warningOnFault(evidence, mismatch, what);

@@ -18,7 +18,12 @@
 
 import { polledTablesOf } from '../../../history/background.ts';
 import type { AppRequest, Pair, Side } from '../../../model/app-request.ts';
-import { type CallProfile, type DataFault, profilesIn } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type DataFault,
+  interruptsCall,
+  profilesIn,
+} from '../../../model/data.ts';
 import { isKeyName } from '../../../model/data-names.ts';
 import {
   appRequestsOf,
@@ -29,6 +34,7 @@ import {
 import { NO_SERIAL_FACTS, type SerialFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { listOfFacts } from '../facts/facts.ts';
+import { withCommittedCalls } from './committed-calls.ts';
 import type { Mismatch } from './comparison.ts';
 import type { Observation, PlannedCall, PlayOrder } from './observation.ts';
 import type { KeyRules } from './reference.ts';
@@ -98,7 +104,8 @@ export class SerialCheck {
   readonly #fullyExamined = new Set<string>();
   /**
    * For each column of a pair, in how many races no experiment has explained its difference. After
-   * two such races no experiment is left, so later ones are judged at first sight.
+   * two such races no experiment is left, so later ones are judged at first sight. The faults that
+   * let two calls overlap have one count of their own.
    */
   readonly #harmCounts = new Map<string, number>();
   /** How many rounds have been judged for each pair. */
@@ -151,7 +158,7 @@ export class SerialCheck {
       referenceOfPair.isData(table) && (observation.keys !== undefined || !isKeyName(table));
     const reference = { ...referenceOfPair, isData };
     return {
-      trial: reference.resultOf(observation),
+      trial: withCommittedCalls(reference.resultOf(observation), reference.serial, fault),
       fault,
       worker,
       hitsWork,
@@ -174,7 +181,7 @@ export class SerialCheck {
     if (isProbe) return atFirstSight;
     this.#roundCounts.set(pair.join(), (this.#roundCounts.get(pair.join()) ?? 0) + 1);
     const harmKeysOf = ({ harm = [] }: SerialAnswer): string[] =>
-      fault === 'race' ? harm.map((name) => `${pair} ${name}`) : [];
+      interruptsCall(fault) ? [] : harm.map((name) => `${pair} ${fault === 'race'} ${name}`);
     const counts = harmKeysOf(atFirstSight).map((name) => this.#harmCounts.get(name) ?? 0);
     const mismatch = mismatchIn(evidence);
     const isHarmFullyExamined = counts.length > 0 && Math.min(...counts) >= 2;

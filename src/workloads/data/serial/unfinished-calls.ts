@@ -83,10 +83,14 @@ export const unfinishedWriterOf = (
   samples: readonly Result[],
   clientOf: ClientOf,
 ): ObservedCall | undefined => {
-  const compared = [...tables, ...tablesOf(samples.flatMap(({ changes }) => changes))];
+  const usualTables = tablesOf(samples.flatMap(({ changes }) => changes));
+  const compared = [...tables, ...usualTables];
+  // A call that has committed its usual writes can excuse only its further ones, as to an error log.
+  const isInUsualTable = tables.some((table) => usualTables.includes(table));
   return trial.calls.find(
     (call) =>
       isUnfinished(call, samples) &&
+      !(call.hasCommitted && isInUsualTable) &&
       (call.outcome === 'accepted' || !hasOtherReplies) &&
       compared.some((name) => writesTo(call, name)) &&
       !haveFinishedCallsRaced(call, trial, samples, clientOf),

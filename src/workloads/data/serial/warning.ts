@@ -8,6 +8,7 @@ import { REPLIES } from './difference.ts';
 const KINDS = {
   'added-rows': { title: (what) => `A request that does not succeed still writes ${what}` },
   numbers: { title: (what) => `The numbers in ${what} have a gap or another order` },
+  'token-gap': { title: (what) => `${what} skips a number`, needsFault: true },
   'other-rows': { title: (what) => `A change of ${what} goes to another row` },
   'other-batches': { title: (what) => `Jobs share ${what} in another way` },
   bodies: { title: (what) => `The replies differ in ${what}` },

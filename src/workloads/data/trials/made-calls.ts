@@ -3,7 +3,7 @@
  * `unanswered` is a query whose reply the test has dropped after the server had carried it out.
  */
 
-import { lastingWrites, mayWrite, targetOf } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite, targetOf, transactionOf } from '../../../history/call-effects.ts';
 import {
   hasSucceeded,
   isSqlWork,
@@ -23,13 +23,14 @@ import { noReply } from '../clients/reply.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { ObservedCall, ObservedWrite } from '../serial/observation.ts';
 
+const endOf = ({ returned }: AppCall): number => returned()?.at ?? Number.POSITIVE_INFINITY;
+
 /**
  * The queries of a call, without those that its instance and the workers have sent for later calls.
  * A call that has written nothing has enqueued no job, so no worker's query is its own.
  */
 const ownQueriesOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
-  const returnedAt = call.returned()?.at ?? Number.POSITIVE_INFINITY;
-  const laterCalls = made.filter(({ from }) => from >= returnedAt);
+  const laterCalls = made.filter(({ from }) => from >= endOf(call));
   const queries = call.possibleQueries();
   const mayHaveJob = lastingWrites(queries.filter(({ by }) => by === call.instance)).length > 0;
   return queries.filter(({ by, at }) => {
@@ -50,6 +51,43 @@ const observedWriteOf = (write: Exchange, call: AppCall): ObservedWrite => {
   return { shape, table: namesItsTable ? targetOf(write) : undefined, by, isOfJob };
 };
 
+/**
+ * Whether the write is the call's own, and has done its work. A script, a function or a statement
+ * that begins with WITH may report a conflict in a value that the proxy cannot interpret. So an
+ * accepted call must have got the same answer to it.
+ */
+const isCertain = (
+  write: Exchange,
+  call: AppCall,
+  made: readonly AppCall[],
+  bed: DataBed,
+): boolean => {
+  const { by, at, traits, reply, shape } = write;
+  const others = made.filter((other) => other !== call);
+  const mayBeOfOther = others.some(
+    (other) => other.instance === by && other.from <= at && at <= endOf(other),
+  );
+  if (by !== call.instance || mayBeOfOther) return false;
+  // A rollback to a savepoint can undo a write although its transaction commits.
+  const mayBeUndone =
+    reply?.deferred &&
+    transactionOf(write, bed.sentBy(by, at)).some((query) => query.traits.verb === 'ROLLBACK');
+  if (mayBeUndone) return false;
+  const isPlain = useOf(write) === 'write' && !traits.hasUnknownEffects && traits.verb !== 'WITH';
+  const hasSameAnswer = (query: Exchange): boolean =>
+    query !== write &&
+    query.shape === shape &&
+    reply?.answer !== undefined &&
+    query.reply?.answer === reply.answer;
+  return (
+    isPlain ||
+    others.some(
+      (other) =>
+        other.returned()?.reply.outcome === 'accepted' && other.queries().some(hasSameAnswer),
+    )
+  );
+};
+
 /** Whether the write may change data that the serial check compares. */
 const changesData = (write: Exchange, { options, comparedData }: DataBed): boolean =>
   changesRows(write) || options.state !== undefined || comparedData.areKeysData;
@@ -62,8 +100,12 @@ export const observedCallsOf = (
   made: readonly AppCall[],
   unanswered: Exchange | undefined,
   bed: DataBed,
-): ObservedCall[] =>
-  made.map((call) => {
+): ObservedCall[] => {
+  // A script that renews a lock, or tries it in vain, looks like a write.
+  const lockKeys = made.flatMap((call) => locksIn(call.queries()).map(({ key }) => key));
+  const isOfLock = ({ keys = [] }: Exchange): boolean =>
+    keys.length > 0 && keys.every((key) => lockKeys.includes(key));
+  return made.map((call) => {
     const { inFull: _, ...reply } = call.returned()?.reply ?? noReply('');
     const queries = ownQueriesOf(call, made);
     // Every table or key that a query names counts as read. The exception is the first name of a
@@ -72,8 +114,11 @@ export const observedCallsOf = (
       namesIn(query).slice(query.traits.verb === 'INSERT' && hasSucceeded(query) ? 1 : 0),
     );
     const writes = lastingWrites(queries, unanswered)
-      .filter((write) => changesData(write, bed))
-      .map((write) => observedWriteOf(write, call));
+      .filter((write) => changesData(write, bed) && !isOfLock(write))
+      .map((write) => ({
+        ...observedWriteOf(write, call),
+        isCertain: isCertain(write, call, made, bed),
+      }));
     return {
       side: call.side,
       instance: call.instance,
@@ -90,6 +135,7 @@ export const observedCallsOf = (
       ),
     };
   });
+};
 
 /** Whether the instances have written no more than these two calls do by themselves. */
 export const hasOnlyUsualWrites = (

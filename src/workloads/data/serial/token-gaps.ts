@@ -1,0 +1,117 @@
+/**
+ * Recognises a fencing token that has skipped numbers. A holder draws the token 1 and loses its
+ * lock, the next one stores 2, and the database refuses the first. The row then has a 2 after one
+ * successful request, which no serial order gives.
+ *
+ * A token that is lower than in the serial order is never excused, since a lost update or a token
+ * that was given twice looks like that.
+ */
+
+import { plainName } from '../../../history/queries/sql-names.ts';
+import { type DataFault, interruptsCall } from '../../../model/data.ts';
+import { grouped } from '../../../model/grouped.ts';
+import { type Result, shapesOf } from './comparison.ts';
+import { type Cell, cellsOf, isCounter } from './drawn-numbers.ts';
+import type { ObservedCall } from './observation.ts';
+
+const numbersOf = (result: Result): Cell[] =>
+  cellsOf(result).filter(({ value }) => /^\d+$/.test(value));
+
+const valuesIn = (result: Result, column: string): number[] =>
+  numbersOf(result).flatMap(({ name, value }) => (name === column ? Number(value) : []));
+
+/** Whether each call in turn raises the column by one at most. */
+const countsCalls = (column: string, samples: readonly Result[]): boolean =>
+  samples.every((sample) =>
+    numbersOf(sample)
+      .filter(({ name }) => name === column)
+      .map(({ value, old }) => Number(value) - Number(old ?? 0))
+      .every((step) => step >= 1 && step <= sample.calls.length),
+  );
+
+/** The counters in other tables or keys whose value the column has after each successful call. */
+const countersBehind = ({ name, row }: Cell, samples: readonly Result[]): string[] => {
+  const successes = samples.filter(
+    (sample) =>
+      sample.calls.every(({ outcome }) => outcome === 'accepted') &&
+      valuesIn(sample, name).length > 0,
+  );
+  const isCopied = (counter: string): boolean =>
+    successes.every(
+      (sample) => valuesIn(sample, counter).join() === `${Math.max(...valuesIn(sample, name))}`,
+    );
+  return successes
+    .slice(0, 1)
+    .flatMap(numbersOf)
+    .filter((cell) => isCounter(cell) && cell.row.table !== row.table)
+    .map((cell) => cell.name)
+    .filter((counter) => countsCalls(counter, samples) && isCopied(counter));
+};
+
+const writesIn = ({ calls }: Result, table: string) =>
+  calls
+    .flatMap(({ writes }) => writes)
+    .filter((write) => write.table === undefined || write.table === plainName(table));
+
+/** Whether the call has given up before one of these writes, or has begun again after its refusal. */
+const hasStoppedShort = (
+  { vainWrites = [], outcome, writes }: ObservedCall,
+  shapes: readonly string[],
+): boolean =>
+  shapes.some((shape) =>
+    shapesOf(writes).includes(shape)
+      ? vainWrites.includes(shape)
+      : outcome !== 'accepted' && (writes.length > 0 || vainWrites.includes(shape)),
+  );
+
+interface Comparison {
+  readonly trial: Result;
+  readonly sample: Result;
+  /** All serial orders with their keys, since the counter is often in Redis. */
+  readonly samples: readonly Result[];
+  readonly fault: DataFault;
+}
+
+const drawsIn = ({ calls }: Result): number =>
+  calls.flatMap(({ increments = [] }) => increments).filter(({ verb }) => verb.includes('INCR'))
+    .length;
+
+export interface TokenGap {
+  /** The token's column, and the counters behind it. */
+  readonly columns: readonly string[];
+  /** The proxy has seen the further numbers being drawn. */
+  readonly isProved: boolean;
+}
+
+/**
+ * Whether the trial's calls can have skipped numbers in this table. An ordinary count that has been
+ * raised too often is higher too, so one of these must hold:
+ * - The column follows a counter, and no further write has raised it.
+ * - After a fault, a call has stopped short of a write to its table.
+ */
+const maySkipIn = (
+  table: string,
+  hasCounter: boolean,
+  { trial, sample, fault }: Comparison,
+): boolean => {
+  const usualWrites = writesIn(sample, table);
+  if (hasCounter && writesIn(trial, table).length <= usualWrites.length) return true;
+  const mayBeStopped = interruptsCall(fault) ? hasCounter : fault !== 'race';
+  return mayBeStopped && trial.calls.some((call) => hasStoppedShort(call, shapesOf(usualWrites)));
+};
+
+/** Finds the columns in which the trial has a later token than the sample. */
+export const tokenGapsIn = (comparison: Comparison): TokenGap[] => {
+  const { trial, sample, samples } = comparison;
+  return [...grouped(numbersOf(trial), ({ name }) => name)].flatMap(([column, [cell]]) => {
+    const inTurn = valuesIn(sample, column);
+    const gap = Math.max(...valuesIn(trial, column)) - Math.max(...inTurn);
+    if (inTurn.length === 0 || gap <= 0) return [];
+    const counters = countersBehind(cell, samples);
+    if (counters.length === 0 && !countsCalls(column, samples)) return [];
+    const wasDrawn = drawsIn(sample) > 0 && drawsIn(trial) - drawsIn(sample) >= gap;
+    if (!maySkipIn(cell.row.table, wasDrawn || counters.length > 0, comparison)) return [];
+    // In a new row, the number may be that of an invoice, whose gaps deserve a warning.
+    return { columns: [column, ...counters], isProved: wasDrawn && cell.row.kind === 'changed' };
+  });
+};
