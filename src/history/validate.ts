@@ -363,6 +363,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     barrier: optional(text),
     keptOut: optional(oneOf(...KEPT_OUT)),
     enteredAfter: optional(number),
+    rivalHeld: optional(fields({ request: count, releasedAt: number })),
     pair: optional(list(count)),
     names: optional(list(text)),
     cause: optional((value) => value === 'unknown' || raceCauseSchema.safeParse(value).success),

@@ -41,6 +41,7 @@ export const raceCauseSchema = z.strictObject({
 export const dataTrialSchema = z.strictObject({
   fault: z.enum([...DATA_FAULT_NAMES, 'learn']),
   at: query.optional(),
+  rivalAt: query.optional(),
   beforeCommit: flag,
   beforeReply: flag,
   oneInstance: flag,

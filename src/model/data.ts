@@ -151,6 +151,8 @@ export interface DataTrial {
    * other fault comes between two calls, which shows whether it destroys data by itself.
    */
   readonly at?: CallQuery;
+  /** The rival is held back at this write, until the first call has gone on as far as it can. */
+  readonly rivalAt?: CallQuery;
   /** The statement `at` runs, and only its commit is held back. */
   readonly beforeCommit?: true;
   /** The query `at` arrives, and the instance is killed while its reply is held back. */
@@ -377,6 +379,8 @@ export interface RaceLine extends Pick<DataTrial, 'pair' | 'heldSide'> {
   readonly hasRivalEnded?: true;
   /** The rival got past the barrier while the query was held, after this time. */
   readonly enteredAfter?: Millis;
+  /** The `id` of the rival's query that was held back too, and when it was let go. */
+  readonly rivalHeld?: { readonly request: number; readonly releasedAt: Nanos };
   /** The names of the first call's `--request` and of the rival's. Absent with one `--load`. */
   readonly names?: readonly [string, string];
   /** The first call has made all its writes. */

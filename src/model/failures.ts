@@ -673,7 +673,7 @@ export const BREACHES = {
     duty: 'keep the data right',
     title: 'A holder that has lost its lock still changes the data',
     advice:
-      'Let the database refuse a stale write, and roll the request back if it does. Read the row with SELECT … FOR UPDATE, or put the value that was read into the WHERE clause of the write. A fencing token works too: a number that grows each time the lock is granted, and that the write must not fall behind.',
+      'Let the database refuse a stale write, and roll the request back if it does. Read the row with SELECT … FOR UPDATE, or put the value that was read into the WHERE clause of the write. A fencing token, which is a number that grows each time the lock is granted, works only if the holder stores it when it reads, and writes only if it is still there.',
     endsLock: false,
   },
   'data:half-done': {

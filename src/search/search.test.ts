@@ -156,10 +156,10 @@ it.each([
   ).toMatchObject({ confirmed });
 });
 
-it('confirms nothing and drops the group if its control fails', async () => {
+it('confirms nothing if its control fails, and goes on with its group', async () => {
   const rules = { ...ONE_GROUP, control: async () => 'fails' as const };
   expect(await searchWith(trialsOf('a:theft b'), { rules })).toMatchObject({
-    batches: ['a'],
+    batches: ['a', 'b'],
     confirmed: [],
     decisions: ['a control-failed'],
   });

@@ -104,9 +104,9 @@ export interface SearchRules<Trial, Suspected, Run = RunResult> {
   /** Whether a bug is only a consequence of some known ones, and needs no report of its own. */
   isExplainedBy?(bug: string, knownBugs: ReadonlySet<string>): boolean;
   /**
-   * Trials of one group ask the same question, and share one control. A bug that is not ignored, or
-   * a failed control, settles the group, and its remaining trials are dropped. Without this method,
-   * every trial is run.
+   * Trials of one group ask the same question, and share a control that has passed. A bug that is
+   * not ignored settles the group, and its remaining trials are dropped. Without this method, every
+   * trial is run.
    */
   groupOf?(trial: Trial): string;
   /** The further trials that a batch has shown to be needed. */
@@ -214,7 +214,7 @@ export class Search<
     const decided = Promise.resolve(earlierDecision).then(async () => {
       const decision = await this.#examine(suspicion, firstRun);
       const group = this.#groupOf(suspicion.blamed);
-      if (group !== undefined && (decision === 'bug' || decision === 'control-failed')) {
+      if (group !== undefined && decision === 'bug') {
         this.#settledGroups.add(group);
       }
       this.#options.onDecision?.(suspicion, decision);

@@ -161,7 +161,7 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     if (unansweredTries >= TRIES) return;
     this.#waiting.add(failed);
     // The trial may make its next run end early too, so it goes last. A series keeps its order.
-    if (failed.series === undefined) {
+    if (failed.series === undefined || !this.#trials.includes(failed)) {
       this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
     }
   }

@@ -166,7 +166,7 @@ const MISTAKES: Readonly<Record<string, Mistake>> = {
   },
   'stale-holder-on-mysql': {
     title: STALE,
-    advice: 'Let the database refuse a stale write',
+    advice: 'Read it with SELECT … FOR UPDATE',
     marks: [['UPDATE shows', 'its lock has ended']],
   },
   'ignored-row-count': {

@@ -27,6 +27,8 @@ export interface Diagnosis extends Partial<CallMistake> {
   readonly name: DataBreach;
   /** What the test did, as a sentence. */
   readonly happened: string;
+  /** The read that the order of the queries singles out, in a trial without a `cause`. */
+  readonly staleRead?: Exchange | undefined;
   /** The expiry of the first call's lock, if that came while its query was held back. */
   readonly expiry?: Change | undefined;
 }

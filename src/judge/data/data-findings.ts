@@ -165,11 +165,21 @@ const fateOfHeldInWords = (
   return `${beforeCommit ? 'its commit ' : ''}delayed by the test for ${span(held.at, releasedAt)}`;
 };
 
-/** Says what the test did to the query, in front of what the diagnosis says about it. */
-const remarkOnHeld = (held: Exchange, race: Race, diagnosisRemarks: readonly Remark[]): Remark => {
-  const [, comment, decides] = diagnosisRemarks.findLast(([query]) => query === held) ?? [];
-  const text = [fateOfHeldInWords(race, held), comment].filter(Boolean).join(', ');
-  return decides ? [held, text, decides] : [held, text];
+/** Says what the test did to each held query, in front of what the diagnosis says about it. */
+const withRemarksOnHeld = (
+  remarks: readonly Remark[],
+  race: Race,
+  { traffic }: RunState,
+): Remark[] => {
+  const holds = race.rivalHeld ? [race, { ...race, ...race.rivalHeld }] : [race];
+  const onHeld = holds.flatMap((hold): Remark[] => {
+    const held = traffic.exchange(hold.request);
+    if (!held) return [];
+    const [, comment, decides] = remarks.findLast(([query]) => query === held) ?? [];
+    const text = [fateOfHeldInWords(hold, held), comment].filter(Boolean).join(', ');
+    return [decides ? [held, text, decides] : [held, text]];
+  });
+  return [...remarks, ...onHeld];
 };
 
 /**
@@ -226,10 +236,7 @@ export const warningFinding = (
   ];
   const lines = [
     ...startLines(race, starts),
-    ...queryLines(
-      bothCalls(calls),
-      calls.held ? [...remarks, remarkOnHeld(calls.held, race, [])] : remarks,
-    ),
+    ...queryLines(bothCalls(calls), withRemarksOnHeld(remarks, race, run)),
     ...faultLines(run, race.from, race.at),
   ];
   const finding = findingFor(name, answer, happened, lines, { label, advice: '' });
@@ -253,9 +260,7 @@ export const raceFinding = (
     : diagnosisOf(race, calls, run, { invariant: namesOfHarm, inTurn });
   const { name, happened, expiry, remarks: diagnosisRemarks = [], advice } = diagnosis;
   const title = titleOf(race, diagnosis);
-  const remarks = held
-    ? [...diagnosisRemarks, remarkOnHeld(held, race, diagnosisRemarks)]
-    : diagnosisRemarks;
+  const remarks = withRemarksOnHeld(diagnosisRemarks, race, run);
   const queries = [...new Set([...bothCalls(calls), ...remarks.map(([query]) => query)])];
   const lines = [
     ...startLines(race, starts),

@@ -3,38 +3,26 @@
  * recorded queries prove one.
  */
 
-import { locksIn, useOf } from '../../history/call-queries.ts';
+import { useOf } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { Change, Exchange } from '../../history/traffic.ts';
-import { type CallProfile, interruptsCall } from '../../model/data.ts';
+import type { Exchange } from '../../history/traffic.ts';
+import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
-import type { DataBreach, Diagnosis } from './call-mistake.ts';
+import type { Diagnosis } from './call-mistake.ts';
 import { hasUsualConflict } from './conflict.ts';
-import { type Interleaving, interleavingOf, nameOf, type Race } from './interleaving.ts';
+import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { doubledJob, jobDiagnosisOf, missingJob, repeatedJob } from './job-mistakes.ts';
-import { ignoredRefusal, isSurelyData, lateWrite, mistakeOfLock } from './lock-mistakes.ts';
+import { lateWrite, mistakeOfLock } from './lock-mistakes.ts';
 import { type ConflictEvidence, mistakeOfOlderRace } from './older-races.ts';
 import { queryInWords } from './proof-lines.ts';
 import { mistakeShownBy } from './race-cause.ts';
+import { staleHolder } from './stale-holder.ts';
+import { staleWriteIn } from './stale-write.ts';
 import {
   overtakenByTimeout,
   repeatedOutsideTransaction,
   repeatedWrite,
 } from './transaction-mistakes.ts';
-
-const TOKEN_FROM_DATA =
-  " Count the tokens in the data's own database: a counter beside the lock can repeat after this fault.";
-const HEED_REFUSAL =
-  'The store refused a stale write. Check how many rows that write has changed, and roll the whole transaction back if it changed none.';
-const OTHER_SERVICE =
-  'The lock does not reach the server that gets the late request. Let that server refuse it, by an idempotency key, a condition or a fencing token.';
-
-const haveSameRequest = ({ names }: Race): boolean => names?.[0] === names?.[1];
-
-const rivalCallInWords = (race: Race, calls: Interleaving): string =>
-  haveSameRequest(race)
-    ? `${nameOf(race.rival, calls)} got the same request`
-    : `${nameOf(race.rival, calls)} got "${race.names?.[1]}"`;
 
 /** The expiry of a key that the first call had created like a lock, by SET NX or a script. */
 const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunState) => {
@@ -45,50 +33,6 @@ const expiryOfLock = ({ releasedAt }: Race, { first }: Interleaving, run: RunSta
     ({ created, ended }) =>
       changes.includes(created) && ended?.what === 'expired' && ended.at < releasedAt,
   )?.ended;
-};
-
-/**
- * The first call went on after its lock had ended. A write is late if it came after the held query
- * was let through.
- */
-const staleHolder = (
-  race: Race,
-  calls: Interleaving,
-  held: Exchange,
-  firstLateWrite: Exchange | undefined,
-  expiry: Change | undefined,
-): Diagnosis => {
-  const { fault, barrier } = race;
-  // A key that no query releases may be a rate limit, or a marker, and is not called a lock.
-  const isOnlyKey =
-    expiry !== undefined && [calls.first, calls.rival].flatMap(locksIn).length === 0;
-  const guard = isOnlyKey ? `the key ${expiry.key}` : 'its lock';
-  const ending = isOnlyKey
-    ? 'a key that kept other requests out has expired'
-    : 'its lock has ended';
-  // The late write may be only the release of a lock that is stored in a table.
-  const writesData = firstLateWrite !== undefined && isSurelyData(firstLateWrite, calls);
-  // A `burst` is traffic in a protocol that the proxy cannot read.
-  const writesToOtherService = firstLateWrite?.topic === 'burst' && firstLateWrite.node !== barrier;
-  const ignoredRefusedWrite = writesData ? ignoredRefusal(calls, held, firstLateWrite) : undefined;
-  return {
-    name: 'data:stale-holder',
-    happened: `${nameOf(held.by, calls)} lost ${guard} at ${queryInWords(held)}, ${rivalCallInWords(race, calls)}, and ${nameOf(held.by, calls)} went on.`,
-    remarks: [
-      ...(firstLateWrite
-        ? [[firstLateWrite, `written after ${guard} has ended`, 'write'] as const]
-        : []),
-      ...(ignoredRefusedWrite
-        ? [[ignoredRefusedWrite, 'refused, but the request goes on'] as const]
-        : []),
-    ],
-    ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
-    ...(writesToOtherService && { advice: OTHER_SERVICE }),
-    ...(ignoredRefusedWrite && { advice: HEED_REFUSAL }),
-    ...((fault === 'restart' || fault === 'failover') && {
-      advice: BREACHES['data:stale-holder'].advice + TOKEN_FROM_DATA,
-    }),
-  };
 };
 
 /** The first call was stopped, or lost a reply, and the rival's call was the client's retry. */
@@ -120,6 +64,7 @@ const delayedCall = (
   calls: Interleaving,
   held: Exchange,
   run: RunState,
+  harm: readonly string[],
 ): Diagnosis | undefined => {
   const { fault, barrier, enteredAfter, isComplete: madeAllWrites } = race;
   const expiry = expiryOfLock(race, calls, run);
@@ -131,7 +76,7 @@ const delayedCall = (
     (expiry !== undefined && (fault === 'race' || barrier !== undefined));
   const firstLateWrite = lateWrite(calls, held);
   if (lostLock && (firstLateWrite || madeAllWrites)) {
-    return { ...staleHolder(race, calls, held, firstLateWrite, expiry), expiry };
+    return staleHolder(race, calls, { held, firstLateWrite, expiry, harm });
   }
   if (fault === 'race') return undefined;
 
@@ -191,8 +136,20 @@ export const diagnosisOf = (
   if (repeat) return repeat;
   if (held && race.job) return jobDiagnosisOf(race, calls, held);
   if (held && interruptsCall(race.fault)) return interruptedCall(race, calls, held);
-  const delayed = held && !calls.isOneInstance && delayedCall(race, calls, held, run);
+  const delayed =
+    held && !calls.isOneInstance && delayedCall(race, calls, held, run, [evidence.invariant]);
   if (delayed) return delayed;
+  const stale = race.rivalHeld && staleWriteIn(calls, [evidence.invariant]);
+  if (stale) {
+    return {
+      name: 'data:race',
+      happened: raceInWords(race, calls),
+      advice: stale.remedy ?? '',
+      remarks: [...stale.remarks, [stale.write, 'the conflicting write', 'write']],
+      isWholeProof: true,
+      staleRead: stale.read,
+    };
+  }
   return {
     name: 'data:race',
     happened: raceInWords(race, calls),
@@ -228,10 +185,3 @@ export const titleOf = (race: Race, diagnosis: Diagnosis): string | undefined =>
   const pair = `${isSelf && race.home ? 'The job of ' : ''}${rival} races with ${opponent}`;
   return title === undefined ? pair : `${pair}: ${mistake}`;
 };
-
-/**
- * The name that the judge will give to a failure in this trial. The workload calls this while the
- * run goes on.
- */
-export const bugOfTrial = (race: Race, run: RunState, profile: CallProfile): DataBreach =>
-  diagnosisOf(race, interleavingOf(race, run, profile), run, { invariant: '', inTurn: [] }).name;

@@ -20,6 +20,8 @@ import { jobsOfCalls } from './jobs-of-calls.ts';
 /** The record of a trial, with the time `at` which both of its calls had ended. */
 export type Race = RaceLine & { readonly at: Nanos };
 
+export const haveSameRequest = ({ names }: Race): boolean => names?.[0] === names?.[1];
+
 export interface Interleaving {
   readonly first: readonly Exchange[];
   readonly rival: readonly Exchange[];

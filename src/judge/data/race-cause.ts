@@ -36,11 +36,11 @@ const MOST_READS_SHOWN = 3;
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
 
-const shownWithoutComment = (queries: readonly (Exchange | undefined)[]): Remark[] =>
+export const shownWithoutComment = (queries: readonly (Exchange | undefined)[]): Remark[] =>
   queries.flatMap((query) => (query ? [[query, ''] as const] : []));
 
 /** The first write of each call to each table that has gone wrong. */
-const writesOfHarm = ({ first, rival }: Interleaving, harm: readonly string[]): Exchange[] =>
+export const writesOfHarm = ({ first, rival }: Interleaving, harm: readonly string[]): Exchange[] =>
   [first, rival].flatMap((call) => {
     const writes = lastingWrites(call).filter((write) => isNamedIn(harm, write));
     const firstWrites = [...grouped(writes, targetOf).values()].map(([write]) => write);

@@ -26,5 +26,5 @@ export const fencingAdvice = (unsafe: readonly RunResult[]): string | undefined 
   }
   const alternative =
     unsafe.some(isConsensus) || unsafe.every(isOverrun) ? '' : ', or a lock on a consensus system';
-  return `Where no lock of this kind is safe, use a fencing token that the resource checks${alternative}.`;
+  return `Where no lock of this kind is safe, use a fencing token that the resource checks${alternative}. If a write depends on a read, store the token when you read.`;
 };

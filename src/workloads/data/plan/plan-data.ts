@@ -67,7 +67,7 @@ export const storyOfCases = (
 });
 
 /** Describes a query in a trial's name: the shape `UPDATE stock 0b0b0b` gives `update-stock`. */
-const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
+export const slugOf = ({ shape, followedBy = shape }: CallQuery): string =>
   followedBy
     .replace(/ [\da-f]{6}$/, '')
     .toLowerCase()
@@ -159,6 +159,11 @@ export const inTurnOf = (
   },
   ...(isCold && { isCold, isAlone: true }),
 });
+
+export const isSameTrap = (one: CallQuery, other: CallQuery): boolean =>
+  (['node', 'shape', 'count', 'followedBy', 'worker'] as const).every(
+    (field) => one[field] === other[field],
+  );
 
 /** The profile with only the places of this worker, or of web. */
 export const ofRole = (profile: CallProfile, worker: string | undefined): CallProfile => ({

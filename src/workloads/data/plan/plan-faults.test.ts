@@ -65,9 +65,9 @@ it('counts the queries that are too many for a fault', () => {
 describe('under a lock', () => {
   it('pauses a call at its first write and its effects, for longer than the lock lasts', () => {
     expect(namesFor('pause', locked())).toEqual([
+      'pause-at-7-command',
       'pause-at-2-write',
       'pause-at-4-commit',
-      'pause-at-7-command',
     ]);
     expect(firstTrialOf('pause', locked())?.patience).toBeGreaterThan(4_000);
   });

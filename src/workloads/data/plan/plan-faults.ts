@@ -26,6 +26,7 @@ import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
+import { likeliestFirst } from './guarded-writes.ts';
 import {
   caseOf,
   type DataCase,
@@ -208,13 +209,14 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const patience = patienceOf(planning);
   const timeouts = timeoutsOf(profile, service);
   const stalePlaces = ownStalePlacesIn(profile);
-  const guarded = safePlaces
-    .filter(({ at, keptOut }) => keptOut !== undefined && stalePlaces.includes(at))
-    .map(({ at }) => ({
-      at,
-      // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
-      patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
-    }));
+  const guardedPlaces = stalePlaces.filter((at) =>
+    safePlaces.some((place) => place.at === at && place.keptOut !== undefined),
+  );
+  const guarded = likeliestFirst(guardedPlaces, profile).map((at) => ({
+    at,
+    // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
+    patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
+  }));
   // With a known race, a fault at an unguarded query could just show that race again.
   if (hasRace || isServerFault(fault)) return guarded;
   const unguarded = effectsIn(stalePlaces)

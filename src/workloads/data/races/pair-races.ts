@@ -3,15 +3,17 @@
  * of either request has its walk. The races that can name no cause come after the walks.
  */
 
-import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesOfTrial } from '../../../model/data.ts';
+import { grouped } from '../../../model/grouped.ts';
 import { rolesOf } from '../../../model/roles.ts';
 import type { DataService } from '../data-service.ts';
 import { aimedAtPair } from '../plan/pairs.ts';
 import { caseOf, type DataCase } from '../plan/plan-data.ts';
 import { plainRaces, racesInOneInstance, racesOfFirstCall } from '../plan/plan-races.ts';
+import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
+import { dataWritesIn } from '../trials/barrier.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { mistakesIn, type RaceMistake } from './mistakes.ts';
 import { jobStartsIn, placesToWalk } from './stops.ts';
@@ -39,12 +41,16 @@ const holdsEveryQuery = (): boolean => process.env['REDLOCK_CHAOS_HOLD'] === 'ev
  * makes that write. So the refusal is dropped if the rival has made the same writes as when it came
  * before the first query.
  */
-const withoutFalseRefusal = (outcome: TrialOutcome, walk: Walk): TrialOutcome => {
+const withoutFalseRefusal = (
+  outcome: TrialOutcome,
+  walk: Walk,
+  rival: CallProfile,
+): TrialOutcome => {
   const { race, trace } = outcome;
   const unhindered = walk.outcomeAt(0)?.trace;
   if (race?.keptOut !== 'refused' || race.home || !trace || !unhindered) return outcome;
   const writesIn = ({ meanwhile }: RaceTrace): string[] =>
-    lastingWrites(meanwhile).map(signatureOf);
+    dataWritesIn(meanwhile, rival).map(signatureOf);
   const usual = writesIn(unhindered);
   if (usual.length === 0 || missingFrom(writesIn(trace), usual).length > 0) return outcome;
   const { keptOut: _keptOut, barrier: _barrier, foundDone: _foundDone, ...rest } = race;
@@ -120,11 +126,27 @@ export class PairRaces {
     });
   }
 
+  /**
+   * Each unusual write of the rival is held once, in the earliest race that has shown it. The first
+   * call has most of its work ahead there, so it is likeliest to reach the same write.
+   */
+  get #racesHoldingBoth(): DataCase[] {
+    return this.#walks.flatMap(({ walk }) => {
+      const races = walk.stops.flatMap(({ race }, stop) =>
+        rivalHoldsAfter(race, walk.outcomeAt(stop)),
+      );
+      return [...grouped(races, ({ trial }) => trial.data.rivalAt?.shape).values()].map(
+        ([race]) => race,
+      );
+    });
+  }
+
   /** The races that are known to be needed. The list grows as the walks go on. */
   get cases(): DataCase[] {
     return [
       ...this.#racesOfWalks,
       ...this.#racesWithinStatements,
+      ...this.#racesHoldingBoth,
       ...this.#racesWithoutCause,
       ...this.fresh,
     ];
@@ -167,7 +189,7 @@ export class PairRaces {
       .flatMap(({ walk }) =>
         walk.covered.map((covered) => ({
           ...covered,
-          outcome: withoutFalseRefusal(covered.outcome, walk),
+          outcome: withoutFalseRefusal(covered.outcome, walk, this.#profilesOf(heldSide).rival),
         })),
       );
   }

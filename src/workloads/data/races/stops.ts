@@ -1,10 +1,7 @@
 /** Lists the places of a call that its walks go along. */
 
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
-import { effectsIn, ofRole } from '../plan/plan-data.ts';
-
-const isSameTrap = (one: CallQuery, other: CallQuery): boolean =>
-  (['node', 'shape', 'count', 'followedBy'] as const).every((field) => one[field] === other[field]);
+import { effectsIn, isSameTrap, ofRole } from '../plan/plan-data.ts';
 
 /** The places of web, or of this worker, at which a trap can hold a usual call. */
 export const placesToWalk = (

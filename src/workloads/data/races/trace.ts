@@ -35,7 +35,7 @@ export interface RaceTrace {
 }
 
 /** Finds a place among the queries of a call, in the same way as a trap does. */
-const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | undefined => {
+export const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | undefined => {
   const { node, shape, count, followedBy, notOn = [] } = place;
   const counted = own.filter(
     (query) => query.node === node && query.shape === shape && !notOn.includes(keyFamilyOf(query)),

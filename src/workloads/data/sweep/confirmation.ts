@@ -10,6 +10,7 @@ import { findingOf } from '../../../search/search.ts';
 import { callOn } from '../calls/calls.ts';
 import { FIRST_CALLERS } from '../learn/learn-request.ts';
 import { type DataCase, faultControlOf, inTurnOf } from '../plan/plan-data.ts';
+import { REPLIES } from '../serial/difference.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion, Failure, PlayedBatch, Replayed } from './played-batch.ts';
@@ -77,11 +78,17 @@ export class Confirmation {
    * fault is also injected between two calls. Undefined if that gives no answer.
    */
   async control(): Promise<'passes' | 'fails' | undefined> {
-    const { blamed, bug } = this.#suspicion;
+    const { blamed, bug, failure } = this.#suspicion;
     if (!isServerFault(blamed.trial.data.fault)) return 'passes';
-    const { result } = await this.#batch.playAgain(faultControlOf(blamed));
-    if (result === 'holds') return 'passes';
-    if (result === 'broken') return 'fails';
+    const control = await this.#batch.playAgain(faultControlOf(blamed));
+    if (control.result === 'holds') return 'passes';
+    if (control.result === 'broken') {
+      // A restart alone sets a fencing token back, but that does not account for a lost balance.
+      const hasOwnHarm = failure.harm.some(
+        (name) => name !== REPLIES && !control.harm.includes(name),
+      );
+      return hasOwnHarm && failure.staleRead ? 'passes' : 'fails';
+    }
     await this.#keepSighting();
     return this.#leaveOpen(
       `the same fault between two requests gave no answer, so ${bug} is not proved`,

@@ -12,6 +12,7 @@ import {
 import type { DataService } from '../data-service.ts';
 import { pairNameOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
+import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { PairRaces } from '../races/pair-races.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { Confirmation } from './confirmation.ts';
@@ -95,10 +96,11 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     this.serialFacts = joinedSerialFacts(this.serialFacts, outcome.serial);
   }
 
-  /** The race of the same pair that comes after this one. */
-  #raceAfter(dataCase: DataCase): DataCase | undefined {
+  /** The next race of the same pair, or the same fault with both calls held. */
+  #trialAfter(dataCase: DataCase): DataCase | undefined {
     const { fault, at } = dataCase.trial.data;
-    return fault === 'race' && !at?.isFirstOnly ? this.#racesOf(dataCase).next : undefined;
+    if (fault !== 'race') return rivalHoldsAfter(dataCase, this.outcomes.get(dataCase.name))[0];
+    return at?.isFirstOnly ? undefined : this.#racesOf(dataCase).next;
   }
 
   /**
@@ -117,7 +119,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       this.#record(dataCase, outcome);
       await this.#prover.keepWarnings(dataCase, outcome, batch);
       const goesOn = outcome.result !== 'broken' && run.isReusable && !signal.aborted;
-      return goesOn && playFrom(this.#raceAfter(dataCase));
+      return goesOn && playFrom(this.#trialAfter(dataCase));
     };
     for (const dataCase of cases) {
       // Another run may have taken the trial meanwhile.
@@ -141,7 +143,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
 
   followUpsOf({ outcomes, undecidedProbes }: PlayedBatch): DataCase[] {
     const last = [...outcomes.keys()].at(-1);
-    const next = last && this.#raceAfter(last);
+    const next = last && this.#trialAfter(last);
     return [...(next ? [next] : []), ...undecidedProbes];
   }
 

@@ -364,17 +364,17 @@ describe('a bug', () => {
   const IGNORING = { ignored: ['data:half-done'] };
   const twoBugs: Play = ({ fault, at }) => {
     if (fault !== 'pause') return HOLDS;
-    return at?.shape === 'third' ? breaking('data:stale-holder') : HALF_DONE;
+    return at?.shape === 'second' ? breaking('data:stale-holder') : HALF_DONE;
   };
 
   it('makes the other trials of its fault needless', async () => {
     const { finds, trialsOf, facts } = await sweepWith(twoBugs);
-    expect([finds, trialsOf('pause').length]).toEqual([['pause-at-1-first'], 2]);
+    expect([finds, trialsOf('pause').length]).toEqual([['pause-at-3-third'], 2]);
     expect(facts.faults['pause']).toEqual({
       trials: 3,
       held: 0,
       isBroken: true,
-      provedBy: ['data/pause-at-1-first'],
+      provedBy: ['data/pause-at-3-third'],
     });
   });
 
@@ -392,18 +392,18 @@ describe('a bug', () => {
 
   it('hides no other if it is ignored, and is confirmed only once', async () => {
     const { finds, trialsOf } = await sweepWith(twoBugs, IGNORING);
-    expect(finds).toEqual(['pause-at-1-first', 'pause-at-3-third']);
+    expect(finds).toEqual(['pause-at-3-third', 'pause-at-2-second']);
     expect(trialsOf('pause')).toHaveLength(5);
   });
 
   it('does not count trials without an answer as done if it is ignored', async () => {
-    const withThird = async (outcome: TrialOutcome) => {
+    const withSecond = async (outcome: TrialOutcome) => {
       const play: Play = (trial, name) =>
-        name === 'pause-at-3-third' ? outcome : twoBugs(trial, name);
+        name === 'pause-at-2-second' ? outcome : twoBugs(trial, name);
       return (await sweepWith(play, IGNORING)).facts;
     };
-    const open = await withThird(RUN_FAILS);
-    const complete = await withThird(HOLDS);
+    const open = await withSecond(RUN_FAILS);
+    const complete = await withSecond(HOLDS);
     expect(verdictOf(open).objections).toContain('A part of the test got no result.');
     expect(verdictOf(complete).exitCode).toBe(0);
     expect(verdictOf(open, complete).objections).toContain('A part of the test got no result.');
@@ -440,9 +440,61 @@ describe('a bug', () => {
     const { finds } = await sweepWith(({ fault, at }) =>
       fault === 'restart' && at ? breaking('data:stale-holder') : HOLDS,
     );
-    expect(finds).toEqual(['restart-at-1-first']);
+    expect(finds).toEqual(['restart-at-3-third']);
+  });
+
+  it('is one if a stale read does more harm than that fault does between two calls', async () => {
+    const failing = (...harm: string[]) =>
+      ({
+        ...breaking('data:stale-holder'),
+        harm,
+        staleRead: { side: 1, position: 9 },
+      }) as TrialOutcome;
+    const { finds, facts } = await sweepWith(({ fault, at }) => {
+      if (fault !== 'restart') return HOLDS;
+      return at?.shape === 'second' ? failing('token', 'balance') : failing('token');
+    });
+    expect(finds).toEqual(['restart-at-2-second']);
+    expect(facts.faults['restart']?.isBroken).toBe(true);
+  });
+
+  it('is proved by a failover, although a cut and a jump of the clock show it too', async () => {
+    const { finds } = await sweepWith(
+      ({ fault, at }) =>
+        at && ['cut', 'clock-jump', 'failover'].includes(fault)
+          ? breaking('data:stale-holder')
+          : HOLDS,
+      { service: { ...SERVICE, on: 'sentinel' } },
+    );
+    expect(finds).toEqual(['failover-at-3-third']);
   });
 });
+
+describe.each(['race', 'pause', 'clock-jump', 'failover'])(
+  'a %s that calls for holding both requests',
+  (kind) => {
+    const sweepIf = (withBothHeld: TrialOutcome) =>
+      sweepWith(
+        ({ fault, at, rivalAt }) => {
+          if (rivalAt) return withBothHeld;
+          return fault === kind && at?.shape === 'third' ? { ...HOLDS, rivalPlaces: [at] } : HOLDS;
+        },
+        { service: { ...SERVICE, on: 'sentinel' } },
+      );
+
+    it('gets that trial', async () => {
+      const { finds } = await sweepIf(breaking('data:stale-holder'));
+      expect(finds).toEqual([`${kind}-at-3-third-and-other-at-third`]);
+    });
+
+    it('passes only if that trial does', async () => {
+      const { facts, played } = await sweepIf(RUN_FAILS);
+      expect(played.filter(({ trial }) => trial.rivalAt)).toHaveLength(3);
+      expect(verdictOf(facts).exitCode).toBe(3);
+      expect(verdictOf((await sweepIf(HOLDS)).facts).exitCode).toBe(0);
+    });
+  },
+);
 
 describe('the parts of --shard', () => {
   const PARTS = [1, 2].map((index) => ({ index, total: 2 }));

@@ -327,26 +327,37 @@ export class DataSweep {
     };
   }
 
+  /**
+   * The faults that the others must wait for. The kills decide which deploys are needed. And a bug
+   * is proved by the first fault that shows it, so that should be one that is likely in production.
+   */
+  get #leadingFaults(): DataFault[] {
+    const isPlanned = (fault: DataFault): boolean => this.#casesOf(fault).length > 0;
+    const mayLoseLock = this.#pairs.some(({ showsLease }) => showsLease);
+    if (!mayLoseLock && !this.#faults.includes('deploy')) return [];
+    const likeliest = (['failover', 'pause'] as const).filter(isPlanned);
+    return [...(likeliest.length > 0 ? likeliest : (['restart'] as const)), 'kill'];
+  }
+
+  #casesOf(fault: DataFault): DataCase[] {
+    return talliesOf(this.#pairs).flatMap((tally) => tally.casesToRun(fault));
+  }
+
   /** Call it after `planFaults`. */
   async injectFaults(): Promise<void> {
-    const faults = this.#faults;
-    if (faults.includes('deploy')) {
-      // The kills decide which deploys are needed. With the pauses, they also give the best proofs.
-      await this.#inject(['pause', 'kill'], { isLast: false });
-      if (this.#options.signal.aborted) return;
+    const leading = this.#leadingFaults;
+    const remaining = this.#faults.filter((fault) => !leading.includes(fault));
+    await this.#inject(leading, { isLast: remaining.length === 0 });
+    if (this.#options.signal.aborted) return;
+    if (remaining.includes('deploy')) {
       for (const worker of workersAmong(this.#pairs)) this.#planFault({ fault: 'deploy', worker });
       this.#areDeploysPlanned = true;
     }
-    const remaining = faults.includes('deploy')
-      ? faults.filter((fault) => fault !== 'pause' && fault !== 'kill')
-      : faults;
     await this.#inject(remaining, { isLast: true });
   }
 
   async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {
-    const cases = faults.flatMap((fault) =>
-      talliesOf(this.#pairs).flatMap((tally) => tally.casesToRun(fault)),
-    );
+    const cases = faults.flatMap((fault) => this.#casesOf(fault));
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;
     };

@@ -9,10 +9,12 @@ import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { FaultPlan } from '../plan/plan-faults.ts';
+import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion } from './played-batch.ts';
 
 const RACE = 'data:race';
+const DESTROYS_DATA = 'this fault destroys data on its server, whatever your code does';
 
 export class DataTally {
   readonly #outcomes: ReadonlyMap<string, TrialOutcome>;
@@ -21,6 +23,8 @@ export class DataTally {
   /** The faults that break the data with a bug that is not ignored. They need no more trials. */
   readonly #faultsWithBug = new Set<DataFault>();
   readonly #faultsWithIgnoredBug = new Set<DataFault>();
+  /** The faults that have broken the data even between two calls. */
+  readonly #destructiveFaults = new Set<DataFault>();
   /** For each fault that breaks the data, the scenarios of the runs that prove its bugs. */
   readonly #proofs = new Map<DataFault, Set<string>>();
   /** The bugs that are both confirmed and ignored. */
@@ -101,9 +105,7 @@ export class DataTally {
       culpritTally.#faultsWithIgnoredBug.add(culprit);
       this.#raceTally.#ignoredBugs.add(bug);
     } else if (decision === 'control-failed') {
-      // The control injects the same fault between two calls, and the data broke even then.
-      const skipped = 'this fault destroys data on its server, whatever your code does';
-      this.setPlan(fault, { cases: [], skipped });
+      this.#destructiveFaults.add(fault);
     }
   }
 
@@ -116,6 +118,9 @@ export class DataTally {
     // The test has ended before this fault was planned. We report one trial without an answer, so
     // that the fault does not count as passed.
     if (!plan) return { trials: 1, held: 0 };
+    if (this.#destructiveFaults.has(fault) && !this.#proofs.has(fault)) {
+      return { trials: 0, held: 0, skipped: DESTROYS_DATA };
+    }
     const cases = this.#countedCasesOf(fault, plan);
     // A trial does not count if its query turned out not to be the call's (`absent`). But some
     // query must have been held back, or the fault was not tested at all.
@@ -183,7 +188,12 @@ export class DataTally {
    */
   #countedCasesOf(fault: DataFault, plan: FaultPlan): DataCase[] {
     const own = this.#ownCasesOf(plan);
-    if (fault !== 'race') return own;
+    if (fault !== 'race') {
+      return own.flatMap((played) => [
+        played,
+        ...rivalHoldsAfter(played, this.#outcomes.get(played.name)),
+      ]);
+    }
     const isOpen = ({ name }: DataCase): boolean =>
       !this.#hasPassed(name) && !this.#showedIgnoredBug(name);
     return plan.cases.filter((race) => own.includes(race) || isOpen(race));

@@ -75,7 +75,11 @@ export class Prover {
     const needsReportWithoutCause =
       this.proofsOf(suspicion).length === 0 ||
       (!findUnacceptedProof() && newHarmIn(failure).length > 0);
-    if (needsReportWithoutCause) await this.#report(suspicion, confirmed, failure);
+    if (needsReportWithoutCause) {
+      const { staleRead } = this.occurrences.entryFor(failure) ? {} : failure;
+      const code = staleRead && (await this.#details.codeOf(suspicion.blamed, staleRead, batch));
+      await this.#report(suspicion, confirmed, failure, { code });
+    }
     // A mistake can do other harm when the call is held elsewhere. That harm is added to a bug that
     // fails the test anyway. If the baseline accepts all known bugs, it may be a new race instead,
     // and needs a full trial.

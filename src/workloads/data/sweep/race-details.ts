@@ -7,14 +7,14 @@ import { isDeepStrictEqual } from 'node:util';
 import type { CallProfile } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import { locateCode, type QueryOfTrial } from '../code-lines/locate-code.ts';
-import { type DataCase, probeOf } from '../plan/plan-data.ts';
+import { type DataCase, inTurnOf, probeOf } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
 const ONLY_ACROSS_INSTANCES =
   'The test saw this race only across two instances. Within one, the same trial passes, as it would with a lock in memory, a single connection, or a server that handles one request at a time.';
 
 const TWO_OF_ONE_ROUTE =
-  'These are two different requests that your client sent to this route, such as those of two users.';
+  'These are two different requests that your client sent to this route, such as those of two users, or with two idempotency keys.';
 
 /** A route alone does not tell which requests have met, and on which data. */
 const notesOnRecording = ({ recordedPairs }: CallProfile, { trial }: DataCase): string[] => {
@@ -71,10 +71,11 @@ export class DetailFinder {
   ): Promise<CodeLocation | undefined> {
     const { currentProfile, signal } = this.#options;
     const name = `${race.trial.data.pair?.[query.side - 1]} ${query.position}`;
+    // One call without a fault is enough, so a failover's trial needs no fresh servers for this.
     const code =
       this.#locations.get(name) ??
       (await locateCode(race, query, { profile: currentProfile(), signal }, () =>
-        batch.runFor(race),
+        batch.runFor(inTurnOf(race, [])),
       ));
     this.#locations.set(name, code);
     return code;

@@ -18,6 +18,8 @@ import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isIdle } from '../calls/readiness.ts';
 
+/** Each look at a call compares all its queries, and may ask the database. */
+export const LOOK_INTERVAL: Millis = 30;
 /** The database is asked about a statement once it has been without a reply for this long. */
 const ASK_AFTER: Millis = 20;
 /**

@@ -4,6 +4,7 @@
  * servers and instances.
  */
 
+import type { CallQuery } from '../../../model/data.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
 import type { Millis } from '../../../model/time.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
@@ -34,6 +35,8 @@ export interface Actions {
   disconnect(): Promise<void>;
   drop(): Promise<void>;
   release(): Promise<void>;
+  holdRival(at: CallQuery): Promise<void>;
+  releaseRival(): Promise<void>;
   finish(): Promise<void>;
   observe(): Promise<unknown>;
   check(after: 'trial' | 'control'): Promise<void>;
@@ -59,6 +62,10 @@ const act = (
       return actions.wait(step.for);
     case 'heal':
       return actions.heal(step.name);
+    case 'hold-rival':
+      return actions.holdRival(step.at);
+    case 'release-rival':
+      return actions.releaseRival();
     case 'check':
       return actions.check(step.after);
     default:

@@ -1,10 +1,11 @@
 /**
  * Follows the rival of a trial. If something keeps it out, it can try again until it gets past the
- * barrier, for example because the lock has expired. Its progress is measured by comparing the
- * signatures of its queries with the signatures of a usual call.
+ * barrier, for example because the lock has expired.
  */
 
+import { doneAt } from '../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-queries.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, RaceLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
@@ -12,15 +13,17 @@ import { duration } from '../../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import { compareWithUsual, type Obstacle, obstacleOf } from './call-progress.ts';
+import { Barrier, isAboutLock } from './barrier.ts';
+import { compareWithUsual, LOOK_INTERVAL, type Obstacle, obstacleOf } from './call-progress.ts';
 
 /**
  * A trial is planned so that the lease ends at least this long before the rival's `patience` does.
  */
 const LAST_CHANCE: Millis = 1_000;
-/** Each look at a call compares all its queries, and may ask the database. */
-const LOOK_INTERVAL: Millis = 30;
-/** How long to wait beyond the patience for a rival that sleeps between its attempts. */
+/**
+ * How long to wait beyond the patience for a rival that sleeps between its attempts, or has yet to
+ * find the new primary.
+ */
 const BACK_OFF_LIMIT: Millis = 30_000;
 /**
  * The pause between two calls is the time spent so far, divided by this, but at least the minimum.
@@ -30,19 +33,31 @@ const MIN_RETRY_PAUSE: Millis = 250;
 
 type RivalFacts = Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone' | 'enteredAfter'>;
 
+interface RivalOptions {
+  /** The signatures of the writes that the held call had made for good before the rival came. */
+  readonly writesOfHeldCall: readonly string[];
+  readonly isHeldUnderLock: boolean;
+  /** Whether the test now holds back a query of the rival too. */
+  readonly isCaught: () => boolean;
+}
+
 export class Rival {
   facts: RivalFacts = {};
+  /**
+   * It has kept trying, but has neither got in, nor been refused by a working server at the end. So
+   * nobody knows whether it could have got in.
+   */
+  hasMissedItsChance = false;
   readonly #bed: DataBed;
   readonly #profile: CallProfile;
-  /** The signatures of the writes that the held call had made for good before the rival came. */
-  readonly #writesOfHeldCall: readonly string[];
-  /** How many queries of a usual call the first try made before it was kept out. */
-  #progressOfFirstTry = 0;
+  readonly #options: RivalOptions;
+  /** Undefined unless the first try was kept out. */
+  #barrier: Barrier | undefined;
 
-  constructor(bed: DataBed, profile: CallProfile, writesOfHeldCall: readonly string[]) {
+  constructor(bed: DataBed, profile: CallProfile, options: RivalOptions) {
     this.#bed = bed;
     this.#profile = profile;
-    this.#writesOfHeldCall = writesOfHeldCall;
+    this.#options = options;
   }
 
   /**
@@ -55,7 +70,7 @@ export class Rival {
     const signatures = call.signatures();
     return (
       call.isOver() &&
-      (doesWorkOf(first, [...signatures, ...this.#writesOfHeldCall]) ||
+      (doesWorkOf(first, [...signatures, ...this.#options.writesOfHeldCall]) ||
         (repeats && doesWorkOf(second, signatures)))
     );
   }
@@ -75,8 +90,10 @@ export class Rival {
    * @throws TooLateError
    */
   async await(call: AppCall, isFirstTry: boolean): Promise<void> {
+    const { isCaught, isHeldUnderLock } = this.#options;
     let obstacle: Obstacle | undefined;
     const hasStopped = async (): Promise<boolean> => {
+      if (isCaught()) return true;
       obstacle = call.isOver() ? undefined : await obstacleOf(this.#bed, call, this.#profile);
       return call.isOver() || obstacle !== undefined;
     };
@@ -85,11 +102,11 @@ export class Rival {
         `the request to ${call.instance} did not end within ${duration(CALL_LIMIT)}`,
       );
     }
-    if (!isFirstTry || this.#hasDoneWork(call)) return;
+    if (!isFirstTry || isCaught() || this.#hasDoneWork(call)) return;
     const { how, node } = obstacle ?? this.#refusalOf(call);
     const foundDone =
       call.isOver() && missingFrom(this.#profile.second, call.signatures()).length === 0;
-    this.#progressOfFirstTry = compareWithUsual(call.queries(), this.#profile).usual.length;
+    this.#barrier = new Barrier(call.queries(), this.#profile, isHeldUnderLock);
     this.facts = {
       keptOut: how,
       ...(node !== undefined && { barrier: node }),
@@ -98,17 +115,44 @@ export class Rival {
   }
 
   /**
-   * Whether the call is still kept out after `leaseEnd`. A rival may sleep through that moment, so
-   * its last query must have been answered later, or still be waiting inside a server.
+   * Whether the call has asked to be let in after `leaseEnd`. A rival may sleep through that moment,
+   * or lack a server. So an attempt must have been answered later, or still wait inside a server.
    */
-  async #hasHadItsChance(call: AppCall, leaseEnd: Nanos): Promise<boolean> {
-    const hasAskedSince = (call.queries().at(-1)?.reply?.at ?? leaseEnd) >= leaseEnd;
-    return hasAskedSince && (await obstacleOf(this.#bed, call, this.#profile)) !== undefined;
+  #hasAskedSince(call: AppCall, barrier: Barrier, leaseEnd: Nanos): boolean {
+    return barrier.attemptsAmong(call.queries()).some((attempt) => {
+      const { reply, listens } = attempt;
+      if (!reply) return !call.isOver() && this.#bed.isPending(attempt);
+      return reply.at >= leaseEnd && !reply.error && !listens;
+    });
+  }
+
+  /** Notes when the rival first got in. */
+  #noteEntry(call: AppCall, barrier: Barrier, began: Nanos): void {
+    const [first] = barrier.queriesBeyond(call.queries());
+    const enteredAt = first ? doneAt(first) : this.#bed.now;
+    if (this.facts.enteredAfter !== undefined || !(first || this.#hasDoneWork(call))) return;
+    const enteredAfter = Math.ceil(nanosToMillis(Math.max(0, enteredAt - began)));
+    this.facts = { ...this.facts, enteredAfter };
   }
 
   /**
-   * Repeats the call of a rival that was kept out. Resolves when it has got in, or after
-   * `patience`.
+   * A rival that has got in may find the work done, or wait for a row lock, and write nothing. It
+   * needs another call only if this one has failed before it could write.
+   */
+  #hasGotThrough(call: AppCall, barrier: Barrier): boolean {
+    const queries = call.queries();
+    const [first] = barrier.queriesBeyond(queries);
+    if (!first) return this.#hasDoneWork(call);
+    const isFailed = (query: Exchange): boolean =>
+      query.line >= first.line &&
+      !isAboutLock(query, this.#profile) &&
+      (query.reply?.error ?? !query.reply);
+    return !call.isOver() || this.#hasDoneWork(call) || !queries.some(isFailed);
+  }
+
+  /**
+   * Repeats the call of a rival that was kept out. Resolves when it has got in, or is still refused
+   * after `patience`.
    */
   async keepTrying(
     firstTry: AppCall,
@@ -116,37 +160,31 @@ export class Rival {
     callAgain: () => Promise<AppCall>,
   ): Promise<void> {
     const bed = this.#bed;
+    const barrier = this.#barrier;
+    if (!barrier) return;
     const began = bed.now;
     const timeLeft = (): Millis => patience - bed.since(began);
     const leaseEnd = began + millisToNanos(patience - LAST_CHANCE);
-    for (let call = firstTry; this.facts.keptOut !== undefined; call = await callAgain()) {
-      await bed.until(call.isOver, timeLeft());
-      await bed.until(
-        async () => call.isOver() || (await this.#hasHadItsChance(call, leaseEnd)),
-        BACK_OFF_LIMIT,
-        LOOK_INTERVAL,
-      );
-      // The first usual query beyond those of the first try shows that the rival has got in.
-      const queryPastBarrier = compareWithUsual(call.queries(), this.#profile).usual[
-        this.#progressOfFirstTry
-      ];
-      const enteredAt =
-        queryPastBarrier?.reply?.at ?? (this.#hasDoneWork(call) ? bed.now : undefined);
-      if (enteredAt !== undefined) {
-        // The spread comes last, so that `enteredAfter` stays if an earlier try has got in.
-        this.facts = {
-          enteredAfter: Math.ceil(nanosToMillis(Math.max(0, enteredAt - began))),
-          ...this.facts,
-        };
+    const hasHadItsChance = (call: AppCall): boolean =>
+      timeLeft() <= 0 && this.#hasAskedSince(call, barrier, leaseEnd);
+    const hasStopped = async (call: AppCall): Promise<boolean> => {
+      if (call.isOver() || this.#options.isCaught()) return true;
+      const isInside = barrier.queriesBeyond(call.queries()).length > 0;
+      if (!isInside && !hasHadItsChance(call)) return false;
+      const obstacle = await obstacleOf(bed, call, this.#profile);
+      return timeLeft() > 0 ? obstacle?.how === 'blocked' : obstacle !== undefined;
+    };
+    for (let call = firstTry; ; call = await callAgain()) {
+      await bed.until(() => hasStopped(call), timeLeft() + BACK_OFF_LIMIT, LOOK_INTERVAL);
+      this.#noteEntry(call, barrier, began);
+      if (this.#hasGotThrough(call, barrier) || hasHadItsChance(call)) return;
+      if (!call.isOver() || timeLeft() + BACK_OFF_LIMIT <= 0) {
+        // The waiter of a lock that the proxy cannot read may rightly be silent.
+        this.hasMissedItsChance = call.isOver() || barrier.isVisible;
+        return;
       }
-      // A rival that has got in may find the work done, and write nothing. It needs another call
-      // only if a query of this one gave an error.
-      const hasGotThrough = queryPastBarrier && call.queries().every(({ reply }) => !reply?.error);
-      if (this.#hasDoneWork(call) || hasGotThrough || timeLeft() <= 0) return;
-      await pause(
-        Math.min(timeLeft(), Math.max(MIN_RETRY_PAUSE, bed.since(began) / RETRY_PAUSE_DIVISOR)),
-        bed.signal,
-      );
+      const backOff = Math.min(timeLeft(), bed.since(began) / RETRY_PAUSE_DIVISOR);
+      await pause(Math.max(MIN_RETRY_PAUSE, backOff), bed.signal);
     }
   }
 }

@@ -10,7 +10,15 @@ import type { AimableFault } from '../../../faults/fault.ts';
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import type { CallProfile, DataFault, DataTrial, JobFate, RaceLine } from '../../../model/data.ts';
+import {
+  type CallProfile,
+  type CallQuery,
+  type DataFault,
+  type DataTrial,
+  interruptsCall,
+  type JobFate,
+  type RaceLine,
+} from '../../../model/data.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
 import type { FaultSpec } from '../../../model/fault-kinds.ts';
@@ -22,6 +30,7 @@ import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
+import { rivalPlacesIn } from '../plan/plan-rival-holds.ts';
 import { causeIn, type RaceTrace } from '../races/trace.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';
@@ -30,6 +39,7 @@ import { UnfinishedJobError, watchJob } from './job-watch.ts';
 import { hasWritten, observedCallsOf, whyVacuous } from './made-calls.ts';
 import { hasPrefetched } from './prefetch.ts';
 import { Rival } from './rival.ts';
+import { RivalHold } from './rival-hold.ts';
 import type { Hold } from './script.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
@@ -38,6 +48,9 @@ const LATE_REPLY: Millis = 3_000;
 const MOST_INSISTING_CALLS = 6;
 /** In the step `insist`, the pause before each call grows by this much. */
 const INSISTING_PAUSE: Millis = 300;
+
+const MISSED_CHANCE =
+  'the other request neither reached the data nor kept asking for the lock, so the fault has tested nothing';
 
 /** The nemesis could not confirm that a fault took effect, or that it was healed. */
 export class UnprovedError extends Error {}
@@ -77,6 +90,8 @@ export class Round implements Actions {
   /** What the calls did. Undefined until they have ended, and in a control. */
   race: RaceLine | undefined;
   trace: RaceTrace | undefined;
+  /** Where a further trial should hold the rival back too. */
+  rivalPlaces: CallQuery[] = [];
   /** When its calls had ended. */
   endedAt: Nanos | undefined;
   /** The invariant that did not hold at the end, if any. */
@@ -100,6 +115,7 @@ export class Round implements Actions {
   #began: Nanos = 0;
   #held: HeldQuery | undefined;
   #rival: Rival | undefined;
+  #rivalHold: RivalHold | undefined;
   #releasedAt: Nanos | undefined;
   #isKilled = false;
   #hasRivalEnded = false;
@@ -119,7 +135,12 @@ export class Round implements Actions {
   async start(call: PlannedCall): Promise<void> {
     this.#began ||= this.#context.bed.now;
     if (this.#held) {
-      this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, this.#writesSoFar());
+      this.#rival ??= new Rival(this.#context.bed, this.#context.rivalProfile, {
+        writesOfHeldCall: this.#writesSoFar(),
+        isHeldUnderLock: this.#held.hold.at.isLocked === true,
+        isCaught: () => this.#rivalHold?.hasCaught === true,
+      });
+      if (this.#releasedAt === undefined) await this.#rivalHold?.setTraps();
     }
     // The queries of a held web instance are not this call's. Those of a held worker may be, since
     // another of its threads or children can do the job.
@@ -341,7 +362,35 @@ export class Round implements Actions {
     if (mayBeBackground && this.#trial.fault === 'race') {
       this.hasCaughtBackground ||= this.made[0]?.isOver() === true;
     }
+    this.rivalPlaces = this.#findRivalPlaces();
     for (const suffix of ['', '-close']) await this.#heal(suffix);
+  }
+
+  #findRivalPlaces(): CallQuery[] {
+    const { bed, profile, rivalProfile } = this.#context;
+    const held = this.#held;
+    // A trap cannot tell two calls in one instance apart.
+    if (!held || !this.#rival || this.#rivalHold || held.instance === this.#latest.instance)
+      return [];
+    return rivalPlacesIn({
+      race: { ...this.#rival.facts, fault: this.#trial.fault },
+      at: held.hold.at,
+      profile,
+      rivalProfile,
+      ofRival: this.#latest.queries().filter(({ by }) => by !== held.instance),
+      roles: bed.roles,
+    });
+  }
+
+  async holdRival(at: CallQuery): Promise<void> {
+    const { bed, profile } = this.#context;
+    const { instance, query } = this.#held as HeldQuery;
+    this.#rivalHold = new RivalHold(bed, at, { call: this.#latest, profile, instance, query });
+  }
+
+  async releaseRival(): Promise<void> {
+    await this.#rivalHold?.release();
+    this.#context.calls.resume();
   }
 
   async finish(): Promise<void> {
@@ -376,6 +425,7 @@ export class Round implements Actions {
       from: this.#began,
       releasedAt: this.#releasedAt ?? this.#began,
       ...this.#rival?.facts,
+      ...(this.#rivalHold?.record && { rivalHeld: this.#rivalHold.record }),
       ...(this.#hasRivalEnded && { hasRivalEnded: true }),
       isComplete: !this.#isKilled && doesWorkOf(profile.first, first.signatures()),
     };
@@ -437,6 +487,7 @@ export class Round implements Actions {
 
   /** Why correct data would prove nothing after this round. */
   get whyVacuous(): string | undefined {
+    if (this.#rival?.hasMissedItsChance && !interruptsCall(this.#trial.fault)) return MISSED_CHANCE;
     const needsRival = this.race !== undefined && this.#context.rivalProfile.first.length > 0;
     // In a deploy, the released commit may take effect after its instance has ended, so that it has
     // no reply. It counts as a write if the retry has found the work done.

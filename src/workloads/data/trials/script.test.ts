@@ -126,3 +126,9 @@ it('stops replication before the lock is taken, and only for a failover', () => 
   expect(script({ fault: 'failover', at }, KILL_SERVER, replicated)).toMatch(/^inject cut; hold/);
   expect(script({ fault: 'restart', at }, KILL_SERVER, replicated)).toMatch(/^hold/);
 });
+
+it('wakes a paused holder before it releases a rival that is held too', () => {
+  const steps = script({ fault: 'pause', at, rivalAt: at, patience: 900 }, PAUSE);
+  expect(steps).toMatch(/^hold c1's request; hold-rival .*; start other; /);
+  expect(steps).toContain('retry 900; release; heal pause; release-rival; finish');
+});

@@ -81,6 +81,10 @@ export type ScriptStep =
   | { readonly do: 'drop' }
   /** Lets the held query go on. */
   | { readonly do: 'release' }
+  /** Holds back this query of the calls that begin later. A wait for such a call ends there. */
+  | { readonly do: 'hold-rival'; readonly at: CallQuery }
+  /** Waits until the first call is done or kept out, and then lets that query go on. */
+  | { readonly do: 'release-rival' }
   /** Waits until all calls are over. */
   | { readonly do: 'finish' }
   /** Notes the replies so far, and the rows that have changed. */
@@ -232,10 +236,11 @@ const stalledJob = (trial: TrialWithSpec, at: CallQuery, limit: Millis): Script 
 
 /**
  * A second call runs while the query is held back. Its first try shows whether anything keeps it
- * out, and the fault comes after that. A race has no fault.
+ * out, and the fault comes after that. A race has no fault. With `rivalAt`, the second call is
+ * held back too, and the first one goes on first.
  */
 const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext): Script => {
-  const { fault, beforeCommit, oneInstance, holdsFor, heldSide } = trial;
+  const { fault, beforeCommit, oneInstance, holdsFor, heldSide, rivalAt } = trial;
   const { inject, heal } = faultSteps(trial);
   const secondCall: Script = [
     { do: 'start', on: oneInstance ? 'held' : 'other', side: heldSide === 2 ? 1 : 2 },
@@ -246,8 +251,11 @@ const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext):
   // Some applications look for overdue work only when another call comes.
   const longHold: Script =
     holdsFor === undefined ? [] : [{ do: 'wait', for: holdsFor }, ...secondCall];
+  const holdRival: Script = rivalAt ? [{ do: 'hold-rival', at: rivalAt }] : [];
+  const finish: Script = rivalAt ? [{ do: 'release-rival' }, FINISH] : [FINISH];
   return [
     firstCall(trial, { at, holds: beforeCommit ? 'commit' : 'request', scope: scopeOf(trial) }),
+    ...holdRival,
     ...secondCall,
     ...inject,
     ...disconnect,
@@ -256,7 +264,7 @@ const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext):
     RELEASE,
     // A paused instance must run again to finish its call. Other faults last until the calls are
     // over.
-    ...(fault === 'pause' ? [...heal, FINISH] : [FINISH, ...heal]),
+    ...(fault === 'pause' ? [...heal, ...finish] : [...finish, ...heal]),
     // A fault of a server can fail both calls, and leave dead connections for the next ones.
     ...(isServerFault(fault) ? [{ do: 'insist' } as const] : []),
     CHECK,

@@ -1,7 +1,8 @@
 /** How a trial of the data has come out. */
 
-import type { JobFate, RaceLine } from '../../../model/data.ts';
+import type { CallQuery, JobFate, RaceLine } from '../../../model/data.ts';
 import type { SerialFacts } from '../../../model/test-facts.ts';
+import type { QueryOfTrial } from '../code-lines/locate-code.ts';
 import type { RaceTrace } from '../races/trace.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialWarning } from './trial-warnings.ts';
@@ -19,6 +20,8 @@ export type TrialOutcome = {
       readonly warnings?: readonly TrialWarning[];
       /** One of the warnings is about a call to the work address which has taken effect again. */
       readonly hasRepeat?: true;
+      /** Where a further trial should hold the rival back too. */
+      readonly rivalPlaces?: readonly CallQuery[];
     }
   | {
       readonly result: 'broken';
@@ -40,6 +43,8 @@ export type TrialOutcome = {
       readonly bug: string | undefined;
       /** The id that the judge will give to its finding. */
       readonly id?: string | undefined;
+      /** The read that the judge will mark without further experiments, if it is a usual one. */
+      readonly staleRead?: QueryOfTrial | undefined;
       /** Work of earlier calls may have reached the check's tables after the restore. */
       readonly isRestoreInDoubt?: boolean;
       /** The calls that were made since the data was fresh, in order. */

@@ -9,9 +9,6 @@
  */
 
 import { polledTablesOf } from '../../../history/background.ts';
-import { bugOfTrial } from '../../../judge/data/diagnosis.ts';
-import { idOfBug } from '../../../judge/data/finding-id.ts';
-import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { ONLY_PAIR, type Pair } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -21,7 +18,6 @@ import {
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
-import type { Nanos } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -41,6 +37,7 @@ import type { SerialChecks } from '../serial/serial-checks.ts';
 import { AS_IN_TURN, strayWrite } from '../serial/serial-words.ts';
 import { plannedCallsOf, playScript } from './interpreter.ts';
 import { UnfinishedJobError } from './job-watch.ts';
+import { judgementOf } from './judgement.ts';
 import { awaitLateCalls } from './late-calls.ts';
 import { hasOnlyUsualWrites, hasSentVariant } from './made-calls.ts';
 import { BrokenReplayError } from './recorded-rounds.ts';
@@ -247,6 +244,10 @@ export class TrialPlayer {
         trace: ended.round.trace,
         serial: this.#serialFactsOf(playing, ended),
       };
+      const { rivalAt } = playing.data;
+      if (outcome.result === 'holds' && rivalAt && !outcome.race?.rivalHeld) {
+        return { result: 'absent', why: `the other request sent no ${rivalAt.shape}` };
+      }
       if (outcome.result === 'holds') return { ...outcome, ...this.#warningsOf(playing, ended) };
       const { hasCaughtBackground, hasPrefetched } = ended.round;
       const isWasted = (hasCaughtBackground || hasPrefetched) && 'isVacuous' in outcome;
@@ -319,9 +320,11 @@ export class TrialPlayer {
         worker: data.at?.worker,
         beganAt,
         isProbe: data.isProbe,
-        hasOnlyUsualWrites:
-          data.fault === 'race' &&
-          hasOnlyUsualWrites(bed, round.made, profilesOfTrial(this.#profile, data)),
+        hasOnlyUsualWrites: hasOnlyUsualWrites(
+          bed,
+          round.made,
+          profilesOfTrial(this.#profile, data),
+        ),
         isUnfinished: round.made.some(({ isRestless }) => isRestless()),
         observe: () => round.observe(),
         settle: (passes) => bed.until(passes, patience, SETTLE_INTERVAL),
@@ -372,15 +375,6 @@ export class TrialPlayer {
     return warnings.length > 0 ? { warnings } : {};
   }
 
-  #bugAndIdOf(race: RaceLine | undefined, at: Nanos, isRepeatedCall: boolean) {
-    if (!race) return { bug: undefined };
-    const { run } = this.#bed;
-    const bug = isRepeatedCall
-      ? bugOfRepeat(race.fault)
-      : bugOfTrial({ ...race, at }, run, this.#profile);
-    return { bug, id: idOfBug(bug, race, run) };
-  }
-
   #outcomeOf({ round, serial }: EndedRound): TrialOutcome {
     const { race, failure, made, hasCaughtBackground } = round;
     const calls = [
@@ -388,16 +382,17 @@ export class TrialPlayer {
       ...made.map(({ instance, side }) => ({ instance, side })),
     ];
     if (this.#starter.isCold) this.#earlierCalls = calls;
+    const harm = [
+      ...round.brokenInvariants.map((text) => text.replaceAll(/\s+/g, ' ').trim()),
+      ...(serial?.harm ?? []),
+    ];
     const broken = (output: string, tables: readonly string[], isRepeatedCall = false) =>
       ({
         result: 'broken',
         race,
-        ...this.#bugAndIdOf(race, round.endedAt ?? 0, isRepeatedCall),
+        ...judgementOf(round, { run: this.#bed.run, profile: this.#profile, harm, isRepeatedCall }),
         output,
-        harm: [
-          ...round.brokenInvariants.map((text) => text.replaceAll(/\s+/g, ' ').trim()),
-          ...(serial?.harm ?? []),
-        ],
+        harm,
         dependentData: serial?.dependentData,
         isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
         calls,
@@ -429,7 +424,7 @@ export class TrialPlayer {
       ? {
           result: 'holds',
           race,
-
+          rivalPlaces: round.rivalPlaces,
           ...(serial?.repeatWarning !== undefined && { hasRepeat: true }),
         }
       : { result: 'open', race, why, isVacuous: true };

@@ -1,0 +1,135 @@
+/** Explains a trial in which the first call went on after its lock had ended. */
+
+import { locksIn } from '../../history/call-queries.ts';
+import type { Change, Exchange } from '../../history/traffic.ts';
+import { isServerFault } from '../../model/data.ts';
+import { BREACHES } from '../../model/failures.ts';
+import type { Diagnosis, Remark } from './call-mistake.ts';
+import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
+import { ignoredRefusal, isSurelyData } from './lock-mistakes.ts';
+import { queryInWords } from './proof-lines.ts';
+import { type StaleWrite, staleWriteIn } from './stale-write.ts';
+
+const LOCK_IS_NOT_ENOUGH =
+  'A lock can be lost at any moment, so the store itself must protect the data.';
+const FENCE_THE_READ =
+  'A fencing token that only the write checks does not help, since the old holder can write first. Store the token when you read, and write only if it is still yours.';
+const REPEATED_TOKEN =
+  "Both requests drew the same number from Redis, which this fault has set back. If that is a fencing token, count it in the data's own database instead.";
+const HEED_REFUSAL =
+  'The store refused a stale write. Check how many rows that write has changed, and roll the whole transaction back if it changed none.';
+const OTHER_SERVICE =
+  'The lock does not reach the server that gets the late request. Let that server refuse it, by an idempotency key, a condition or a fencing token.';
+
+interface LostLock {
+  readonly held: Exchange;
+  /** The first write that took effect after the held query was let through. */
+  readonly firstLateWrite: Exchange | undefined;
+  readonly expiry: Change | undefined;
+  /** The invariant that has failed, and the columns and tables that differ. */
+  readonly harm: readonly string[];
+}
+
+/** Two increments of one key, one of each call, that have got the same answer. Empty without such. */
+const repeatedDrawsIn = ({ first, rival }: Interleaving): Exchange[] => {
+  const isDraw = ({ traits, reply }: Exchange): boolean =>
+    /^H?INCR/.test(traits.verb) && reply?.answer !== undefined && !reply.error && !reply.deferred;
+  const drawOf = ({ keys, reply }: Exchange): string => `${keys} ${reply?.answer}`;
+  return first.filter(isDraw).flatMap((draw) => {
+    const repeat = rival.find((other) => isDraw(other) && drawOf(other) === drawOf(draw));
+    return repeat ? [draw, repeat] : [];
+  });
+};
+
+const adviceOn = (race: Race, stale: StaleWrite | undefined, hasRepeatedDraw: boolean): string =>
+  [
+    hasRepeatedDraw && REPEATED_TOKEN,
+    stale?.remedy ? `${LOCK_IS_NOT_ENOUGH} ${stale.remedy}` : BREACHES['data:stale-holder'].advice,
+    stale?.remedy && race.rivalHeld && !hasRepeatedDraw && FENCE_THE_READ,
+  ]
+    .filter(Boolean)
+    .join(' ');
+
+/** If the rival was held too, it is the rightful holder that overwrites the late write. */
+const remarksOnWrites = (
+  { first }: Interleaving,
+  stale: StaleWrite | undefined,
+  firstLateWrite: Exchange | undefined,
+  guard: string,
+): Remark[] => {
+  const comment = `written after ${guard} has ended`;
+  if (!stale) return firstLateWrite ? [[firstLateWrite, comment, 'write']] : [];
+  const isLate = first.includes(stale.write) && stale.write.line >= (firstLateWrite?.line ?? 0);
+  if (isLate) return [...stale.remarks, [stale.write, comment, 'write']];
+  return [
+    ...stale.remarks,
+    ...(firstLateWrite ? [[firstLateWrite, comment] as const] : []),
+    [stale.write, 'the conflicting write', 'write'],
+  ];
+};
+
+/** The queries with which the two calls got the same key. Empty unless both can be found. */
+const remarksOnGrants = ({ fault }: Race, { first, rival }: Interleaving): Remark[] => {
+  // The first call may never get to release its lock, so its grant is found by that of the rival.
+  const grants = locksIn(rival).flatMap(({ acquire: second, key }) => {
+    const isGrant = ({ changes }: Exchange): boolean =>
+      changes.some((change) => change.key === key && change.what === 'created');
+    const earlier = first.find(isGrant);
+    return earlier ? { earlier, second } : [];
+  });
+  const { earlier, second } = grants.at(-1) ?? {};
+  if (!earlier || !second) return [];
+  const where =
+    fault === 'failover' && second.node !== earlier.node
+      ? `, from the new primary ${second.node}`
+      : '';
+  return [
+    [earlier, 'gets the lock'],
+    [second, `gets the lock too${where}`],
+  ];
+};
+
+const rivalCallInWords = (race: Race, calls: Interleaving): string =>
+  haveSameRequest(race)
+    ? `${nameOf(race.rival, calls)} got the same request`
+    : `${nameOf(race.rival, calls)} got "${race.names?.[1]}"`;
+
+export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock): Diagnosis => {
+  const { held, firstLateWrite, expiry, harm } = lostLock;
+  // A key that no query releases may be a rate limit, or a marker, and is not called a lock.
+  const isOnlyKey =
+    expiry !== undefined &&
+    !calls.profile?.locks &&
+    [calls.first, calls.rival].flatMap(locksIn).length === 0;
+  const guard = isOnlyKey ? `the key ${expiry.key}` : 'its lock';
+  const ending = isOnlyKey
+    ? 'a key that kept other requests out has expired'
+    : 'its lock has ended';
+  // The late write may be only the release of a lock that is stored in a table.
+  const writesData = firstLateWrite !== undefined && isSurelyData(firstLateWrite, calls);
+  // A `burst` is traffic in a protocol that the proxy cannot read.
+  const writesToOtherService =
+    firstLateWrite?.topic === 'burst' && firstLateWrite.node !== race.barrier;
+  const refusedWrite = writesData ? ignoredRefusal(calls, held, firstLateWrite) : undefined;
+  const stale = refusedWrite ? undefined : staleWriteIn(calls, harm);
+  const draws = isServerFault(race.fault) ? repeatedDrawsIn(calls) : [];
+  const grants = remarksOnGrants(race, calls);
+  const holder = nameOf(held.by, calls);
+  return {
+    name: 'data:stale-holder',
+    happened: `${holder} lost ${guard} at ${queryInWords(held)}, ${rivalCallInWords(race, calls)}, and ${holder} went on.`,
+    ...(stale && grants.length > 0 && { isWholeProof: true }),
+    remarks: [
+      ...grants,
+      ...draws.map((draw): Remark => [draw, 'both get the same number']),
+      ...remarksOnWrites(calls, stale, firstLateWrite, guard),
+      ...(refusedWrite ? [[refusedWrite, 'refused, but the request goes on'] as const] : []),
+    ],
+    ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
+    advice: adviceOn(race, stale, draws.length > 0),
+    ...(writesToOtherService && { advice: OTHER_SERVICE }),
+    ...(refusedWrite && { advice: HEED_REFUSAL }),
+    staleRead: stale?.read,
+    expiry,
+  };
+};

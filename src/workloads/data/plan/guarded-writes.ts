@@ -1,0 +1,40 @@
+/** Orders the writes that a lock guards, for the faults that can be tried at only a few of them. */
+
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
+
+/** The place itself, and in a transaction also the writes just after it, for which it stands. */
+const writesFrom = (at: CallQuery, places: readonly CallQuery[]): CallQuery[] => {
+  const later = places.slice(places.indexOf(at));
+  const end = later.findIndex(({ role }) => role !== 'write');
+  return later.slice(0, Math.max(1, end));
+};
+
+/** Whether it writes a table or key that the call has used before, and so may have read. */
+const writesBack = (at: CallQuery, { requests: places }: CallProfile): boolean => {
+  const used = places.slice(0, places.indexOf(at)).flatMap(({ touches = [] }) => touches);
+  return writesFrom(at, places).some(({ touches = [] }) =>
+    touches.some((name) => used.includes(name)),
+  );
+};
+
+/**
+ * The last write comes first, since all reads lie before it. But a call may end with writes that
+ * depend on nothing, such as a line in an audit log. So those that write back come before the
+ * others. Among the others, the first write comes second, since it follows the call's checks.
+ *
+ * @param guarded in the order of the call
+ */
+export const likeliestFirst = (
+  guarded: readonly CallQuery[],
+  profile: CallProfile,
+): CallQuery[] => {
+  const lastFirst = guarded.toReversed();
+  return [
+    ...new Set([
+      ...lastFirst.filter((at) => writesBack(at, profile)),
+      ...lastFirst.slice(0, 1),
+      ...guarded.slice(0, 1),
+      ...lastFirst,
+    ]),
+  ];
+};
