@@ -233,6 +233,15 @@ export const STARTERS: Readonly<Record<string, Starter>> = {
     lesson:
       'The shop can sell one unit twice. The test finds that by comparing two requests\nat once with the same two one after the other. To fix it, follow the comment in\nthe function `buy`, and test again.',
   },
+  wallet: {
+    files: ['wallet.mts', 'defences.mts', 'lock.mts', 'redlock-chaos.yaml'],
+    group: 'application',
+    summary: 'A TypeScript wallet that needs more than its lock in Redis',
+    prepare: 'npm install ioredis@5 pg redis-semaphore tsx',
+    run: '',
+    lesson:
+      'The wallet loses a withdrawal if a failover or a pause takes its lock away\nbetween the read and the write. To fix it, test again with --env DEFENCE=version.\nThe file defences.mts has the other defences, and says which of them are safe.',
+  },
   compose: {
     files: [
       'compose.yaml',
