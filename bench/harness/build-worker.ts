@@ -5,6 +5,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { homedir } from 'node:os';
 import { basename, extname, join, parse } from 'node:path';
 import { z } from 'zod';
@@ -77,6 +78,14 @@ const pomOf = ({ packages }: Build): string => {
 <dependencies>${dependencies.join('\n')}</dependencies></project>`;
 };
 
+const installWithNpm = ({ folder, packages }: Build): void => {
+  writeFileSync(
+    join(folder, 'package.json'),
+    JSON.stringify({ private: true, dependencies: Object.fromEntries(packages) }),
+  );
+  run(folder, 'npm', 'install', '--loglevel=error', '--no-audit', '--no-fund', '--ignore-scripts');
+};
+
 const LANGUAGES: Readonly<Record<string, Language>> = {
   '.py': {
     folder: 'python',
@@ -102,22 +111,18 @@ const LANGUAGES: Readonly<Record<string, Language>> = {
   '.mjs': {
     folder: 'node',
     protocol: ['protocol.mjs'],
-    install: ({ folder, packages }) => {
-      writeFileSync(
-        join(folder, 'package.json'),
-        JSON.stringify({ private: true, dependencies: Object.fromEntries(packages) }),
-      );
-      run(
-        folder,
-        'npm',
-        'install',
-        '--loglevel=error',
-        '--no-audit',
-        '--no-fund',
-        '--ignore-scripts',
-      );
-    },
+    install: installWithNpm,
     compile: ({ folder, sources }) => [process.execPath, join(folder, sources[0])],
+  },
+  // A starter in TypeScript, such as `wallet/wallet.mts`. Its recipe must have the package `tsx`.
+  '.mts': {
+    folder: '../../starters',
+    protocol: [],
+    install: installWithNpm,
+    compile: ({ folder, sources }) => {
+      const program = join(folder, basename(sources[0]));
+      return [process.execPath, '--import', createRequire(program).resolve('tsx'), program];
+    },
   },
   '.go': {
     folder: 'go',
