@@ -34,7 +34,13 @@ import {
   type Step,
   type Story,
 } from '../../model/scenario.ts';
-import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
+import {
+  type Clock,
+  type Millis,
+  millisToNanos,
+  type Nanos,
+  nanosToMillis,
+} from '../../model/time.ts';
 import type { ProxyControl } from '../../model/trap.ts';
 import { VICTIM } from '../../model/trial.ts';
 import { progressOfStep } from '../../report/scenarios/step-in-words.ts';
@@ -47,6 +53,7 @@ import { Companions } from './companions.ts';
 import { type Detainer, Detention } from './detention.ts';
 import type { InjectedFaults } from './injected-faults.ts';
 import { whyLate } from './late-faults.ts';
+import { whyTriggerMissed } from './missed-trigger.ts';
 import type { NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 import { Promotions } from './promotions.ts';
@@ -368,7 +375,7 @@ export class Nemesis {
    * - Otherwise the step is missed, and the run proves nothing.
    */
   async #withoutTrigger(step: Step, wasGranted: boolean): Promise<StepStart> {
-    const { log } = this.#options;
+    const { log, watch, key } = this.#options;
     const refusal = this.#refusalIn(step);
     if (refusal !== undefined) {
       log.milestone(step.name, 'refused', refusal);
@@ -380,14 +387,16 @@ export class Nemesis {
       await this.#detention.cancel?.(step);
       return { kind: 'begins' };
     }
-    const remedy = this.#options.begin.isOwnScenario
-      ? 'Run it again with --jobs 1, check its `when`, or raise its `limit`'
-      : 'The machine may have been too busy, so run it again with --jobs 1';
-    log.milestone(
-      step.name,
-      'missed',
-      `after ${duration(step.limit ?? DEFAULT_LIMIT)} the test was still ${progressOfStep(step)}. ${remedy}`,
+    const limit = step.limit ?? DEFAULT_LIMIT;
+    const to = this.#faultContext.clock.now();
+    watch.look();
+    const why = whyTriggerMissed(
+      step.when,
+      { key, from: to - millisToNanos(limit), to },
+      watch.run,
     );
+    const wait = `after ${duration(limit)} the test was still ${progressOfStep(step)}`;
+    log.milestone(step.name, 'missed', why === undefined ? wait : `${wait}. ${why}`);
     // A step that waits for a key polls the servers. If the lock was granted, a busy machine may
     // have missed its key between two polls, which is no reason to skip the scenario.
     const isKeyOverlooked = step.when.on === 'key' && wasGranted;
