@@ -43,7 +43,8 @@ export type StarterName =
   | 'read-write'
   | 'reentrant'
   | 'election'
-  | 'once-per';
+  | 'once-per'
+  | 'wallet';
 
 export const ownLock = (language: StarterName): StarterLock => {
   const java = (main: string): string[] => [
@@ -77,6 +78,8 @@ export const ownLock = (language: StarterName): StarterLock => {
     reentrant: ['--reentrant', ...java('Reentrant')],
     election: ['--', pathIn(language, 'worker')],
     'once-per': ['--once-per', '3s', ...java('Worker')],
+    // Its configuration file has the command.
+    wallet: [],
   }[language];
   return {
     isBuilt: existsSync(pathIn(language)),

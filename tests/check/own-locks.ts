@@ -34,7 +34,7 @@ const LANGUAGES = [
 ];
 
 /** The starters that tests with the tag `quick` run. */
-const QUICK_LANGUAGES = ['python', 'module'];
+const QUICK_LANGUAGES = ['python', 'module', 'wallet'];
 
 /** Go builds client-go faster without optimisation and debug information. */
 const QUICK_BUILD = {
