@@ -47,8 +47,13 @@ export const methodOf = (results: readonly Conditions[]): string => {
 
 const END = '<!-- end of results -->';
 
+const OTHER_PAGES: Readonly<Record<string, string>> = {
+  performance: 'performance.md',
+  lesson: 'which-lock.md',
+};
+
 const pagePath = (section: string, folder = join(ROOT, 'docs')): string =>
-  join(folder, section === 'performance' ? 'performance.md' : 'results.md');
+  join(folder, OTHER_PAGES[section] ?? 'results.md');
 
 /** Reads the whole page that has this section. */
 export const readPage = (section: string): string => readFileSync(pagePath(section), 'utf8');

@@ -13,6 +13,8 @@ export interface Observation {
   readonly finds: readonly Find[];
   /** The outcome of each question, by its id. */
   readonly answers?: Readonly<Record<string, string>>;
+  /** The outcome of two requests at once. Only a test of the data has it. */
+  readonly races?: 'bug' | 'survives' | 'not-tested';
   readonly sweep?: z.output<typeof sweepSchema>;
 }
 
@@ -22,6 +24,17 @@ const sweepSchema = z.object({
   tried: z.number(),
   took: z.number().optional(),
 });
+
+const racesSchema = z.object({
+  trials: z.number(),
+  held: z.number(),
+  isBroken: z.boolean().optional(),
+});
+
+const outcomeOfRaces = ({ trials, held, isBroken }: z.output<typeof racesSchema>) => {
+  if (isBroken) return 'bug';
+  return trials > 0 && held === trials ? 'survives' : 'not-tested';
+};
 
 const groupSchema = z.array(
   z.object({
@@ -36,7 +49,10 @@ export const testSchema = z.object({
   runs: z.array(z.unknown()),
   groups: z.object({ bugs: groupSchema, precautions: groupSchema }),
   questions: z.array(z.object({ id: z.string(), outcome: z.string() })).default([]),
-  test: z.object({ sweep: sweepSchema }),
+  test: z.object({
+    sweep: sweepSchema,
+    data: z.object({ faults: z.object({ race: racesSchema.optional() }) }).optional(),
+  }),
 });
 
 const ANNOUNCEMENT = /Bug after <?([\d.]+) (m?s): .* \(([\w:-]+)\)\.$/gm;
@@ -66,9 +82,11 @@ export const observeTest = (
       return { cause, scenario, after: announced.find((bug) => bug.cause === cause)?.after };
     },
   );
+  const races = test.data?.faults.race;
   return {
     finds,
     answers: Object.fromEntries(questions.map(({ id, outcome }) => [id, outcome])),
+    ...(races && { races: outcomeOfRaces(races) }),
     sweep: test.sweep,
   };
 };

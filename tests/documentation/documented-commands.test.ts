@@ -230,6 +230,10 @@ it.each(COMMANDS)('%s', async (documented) => {
   ) {
     writeFileSync('redlock-chaos.yaml', 'stack: compose.yml\n');
   }
+  // These commands vary the options that `init wallet` has written.
+  if (documented.includes('--env DEFENCE=')) {
+    cpSync(join(ROOT, 'starters/wallet'), '.', { recursive: true });
+  }
   await expectAccepted(words);
 });
 

@@ -1,5 +1,7 @@
 /** `npm run docs`: writes the parts of the manual that are generated from the source. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { writeSection } from '../../bench/harness/markdown.ts';
+import { renderResults, storedResults } from '../../bench/lesson/page.ts';
 import { SCENARIOS } from '../../chaos/catalogue.ts';
 import { renderScenariosPage } from '../../src/report/scenarios/scenarios-page.ts';
 import { PAGE_WITH_BUGS, withBugs } from './bug-table.ts';
@@ -12,3 +14,4 @@ writeFileSync(PAGE_WITH_BUGS, withBugs(readFileSync(PAGE_WITH_BUGS, 'utf8')));
 for (const path of PAGES_WITH_OUTCOMES) {
   writeFileSync(path, withOutcomes(readFileSync(path, 'utf8')));
 }
+writeSection('lesson', renderResults(storedResults()));
