@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
-import { askedBy } from './asked-by.ts';
+import { askedBy, askedByTrial } from './asked-by.ts';
 import { holds } from './expectation.ts';
 import type { FaultSpec, Step, Story } from './scenario.ts';
+import type { Trial } from './trial.ts';
 
 const enter = { on: 'event', type: 'enter', by: 'c1' } as const;
 const detain = { gate: 'exit', until: 'another-exit', atMost: 9_000 } as const;
@@ -28,6 +29,26 @@ const storyOf = (steps: readonly Step[], hold = 10): Story => ({
   expect: holds('a test'),
 });
 
+const trials = (...all: Trial[]): Story =>
+  storyOf(all.map((trial, at) => ({ name: `t${at}`, when: { on: 'previous' }, trial })));
+const LOST_REPLY = { phase: 'acquiring', fault: 'close-after' } as const;
+
+it.each<[Trial, string | undefined]>([
+  [{ phase: 'acquiring', fault: KILL }, 'holder-dies'],
+  [{ phase: 'holding', probe: 'takeover' }, 'holder-dies'],
+  [{ phase: 'holding', probe: 'health' }, 'long-work'],
+  [{ phase: 'holding', lasts: 8_000 }, 'long-work'],
+  [{ phase: 'holding', fault: STOP }, 'holder-paused'],
+  [{ phase: 'waiting', fault: { kind: 'refuse', nodes: 'all' } }, 'holder-cut-off'],
+  [{ phase: 'waiting', fault: { kind: 'kill', nodes: 'all' } }, 'server-restart'],
+  [{ phase: 'acquiring', fault: { kind: 'cut-replication' } }, 'failover'],
+  [{ phase: 'holding', fault: { kind: 'step-clock', nodes: 'all' } }, 'clock-jump'],
+  [{ phase: 'waiting', fault: KILL }, undefined],
+  [{ phase: 'holding', probe: 'names' }, undefined],
+])('the trial %j asks %s', (trial, question) => {
+  expect(askedByTrial(trial)?.question).toBe(question);
+});
+
 it.each<[string, string | undefined, Story]>([
   ['short work', undefined, storyOf([])],
   ['long work', 'long-work', storyOf([], 2_000)],
@@ -39,6 +60,13 @@ it.each<[string, string | undefined, Story]>([
       inject({ ...KILL, contender: 'the holder' }, { when: { on: 'event', type: 'enter' } }),
     ]),
   ],
+  [
+    'a kill once the key is set',
+    'mild holder-dies',
+    storyOf([inject(KILL, { when: { on: 'key', nodes: 'all', state: 'present' } })]),
+  ],
+  ['trials of one kind', 'mild slow-request', trials({ phase: 'holding' }, LOST_REPLY)],
+  ['mixed trials', undefined, trials(LOST_REPLY, { phase: 'holding', fault: KILL })],
   ['a killed waiter', undefined, storyOf([inject({ ...KILL, contender: 'c2' })])],
   [
     'a former holder',

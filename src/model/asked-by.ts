@@ -27,6 +27,8 @@ interface Injection {
   readonly effects: FaultEffects;
   /** The fault hits a contender that is in the critical section. */
   readonly hitsHolder: boolean;
+  /** The fault comes as soon as the lock's key is set, which may be before its owner enters. */
+  readonly followsGrant: boolean;
   /** The fault hits all contenders but the holder. */
   readonly hitsWaiters: boolean;
   /**
@@ -89,6 +91,7 @@ const injectionsOf = (story: Story): Injection[] =>
       fault,
       effects: effectsOf(fault.kind),
       hitsHolder: enterStep !== undefined,
+      followsGrant: step.when.on === 'key' && step.when.state === 'present',
       hitsWaiters: targets.includes('its rivals'),
       holderStays: isDetainedBeyondStep || longestHold(story) > story.workload.ttl,
       isBrief: typeof length === 'number' && length < story.workload.ttl,
@@ -170,7 +173,8 @@ const RULES: readonly (readonly [QuestionId | undefined, Rule])[] = [
   ['work-fails', ({ effects }) => effects.failsWork && 'full'],
   [
     'holder-dies',
-    ({ effects, hitsHolder }) => (effects.killsContender && hitsHolder ? 'full' : undefined),
+    ({ effects, hitsHolder, followsGrant }) =>
+      effects.killsContender && (hitsHolder || followsGrant) ? strength(hitsHolder) : undefined,
   ],
   // No question covers the death of a waiter.
   [undefined, ({ effects }) => (effects.killsContender ? 'full' : undefined)],
@@ -213,8 +217,8 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
       : [];
   const worker = dataTrial?.at?.worker;
   if (dataQuestion) return { question: dataQuestion, mild: true, ...(worker && { worker }) };
-  // Random faults and trials are series of unrelated faults.
-  if (story.random || hasTrials(story)) return undefined;
+  if (story.random) return undefined;
+  if (hasTrials(story)) return askedByAllTrials(story);
   if (faultsOf(story).length === 0) {
     return isLongWork(story) ? { question: 'long-work' } : undefined;
   }
@@ -228,21 +232,52 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
   return undefined;
 };
 
+/** The question of a story whose trials all ask the same, apart from those that provoke nothing. */
+const askedByAllTrials = ({ steps }: Story): Asked | undefined => {
+  if (steps.some((step) => 'inject' in step || ('trial' in step && step.trial.data)))
+    return undefined;
+  const [first, ...others] = steps
+    .flatMap((step) => ('trial' in step ? step.trial : []))
+    .filter(({ fault, probe, lasts }) => (fault ?? probe ?? lasts) !== undefined)
+    .map(askedByTrial);
+  return others.every((other) => other?.question === first?.question) ? first : undefined;
+};
+
+const questionOfTrial = ({ phase, fault, lasts, probe }: Trial): QuestionId | undefined => {
+  if (fault === undefined) {
+    if (probe === 'takeover') return 'holder-dies';
+    const worksLong = probe === 'health' || (phase === 'holding' && lasts !== undefined);
+    return worksLong ? 'long-work' : undefined;
+  }
+  // A string names something that the proxy does to one query, such as `late-reply`.
+  if (typeof fault === 'string') {
+    const blocksHolderForWholeLease = phase === 'holding' && lasts === 'lease';
+    return blocksHolderForWholeLease ? 'holder-cut-off' : 'slow-request';
+  }
+  return questionOfFault(fault, phase);
+};
+
+const questionOfFault = (fault: FaultSpec, phase: Trial['phase']): QuestionId | undefined => {
+  const effects = effectsOf(fault.kind);
+  if (effects.movesNodeClock) return 'clock-jump';
+  if (effects.losesKeys && fault['nodes'] === 'all') return 'server-restart';
+  // A grant that has not reached the replicas does harm only in a failover.
+  if (effects.losesKeys || effects.cutsReplication) return 'failover';
+  // Without `from`, a fault of the network hits every contender, and so the holder too.
+  const reachesHolder = phase === 'holding' || fault['from'] === undefined;
+  if (effects.losesQueries && reachesHolder) return 'holder-cut-off';
+  if (effects.delaysLinks) return 'slow-request';
+  // The remaining questions are about the holder, and this contender only waits for the lock.
+  if (phase === 'waiting') return undefined;
+  if (effects.killsContender) return 'holder-dies';
+  return effects.hitsContender && effects.stallsHolder ? 'holder-paused' : undefined;
+};
+
 /**
  * The question that a failure in this trial answers. It is always mild: a trial tolerates a holder
  * that overruns its lease, so a pass would answer nothing.
  */
-export const askedByTrial = ({ phase, fault, lasts }: Trial): Asked | undefined => {
-  const effects = typeof fault === 'object' ? effectsOf(fault.kind) : undefined;
-  const asks = (question: QuestionId): Asked => ({ question, mild: true });
-  // A string names something that the proxy does to one query, such as `late-reply`.
-  if (typeof fault === 'string') {
-    const blocksHolderForWholeLease = phase === 'holding' && lasts === 'lease';
-    return asks(blocksHolderForWholeLease ? 'holder-cut-off' : 'slow-request');
-  }
-  if (effects?.delaysLinks) return asks('slow-request');
-  // The remaining questions are about the holder, and this contender only waits for the lock.
-  if (phase === 'waiting') return undefined;
-  if (effects?.killsContender) return asks('holder-dies');
-  return effects?.hitsContender && effects.stallsHolder ? asks('holder-paused') : undefined;
+export const askedByTrial = (trial: Trial): Asked | undefined => {
+  const question = questionOfTrial(trial);
+  return question && { question, mild: true };
 };

@@ -195,7 +195,7 @@ describe('the printed answer', () => {
 
   it('explains the row of other scenarios, if there is one', () => {
     const note = 'The row "other scenarios" has the runs';
-    expect(printed(made([...CORRECT, STALL]))).toContain(note);
+    expect(printed(made([...CORRECT, { ...STALL, scenario: 'waiter-dies' }]))).toContain(note);
     expect(printed(made(CORRECT))).not.toContain(note);
   });
 

@@ -54,7 +54,7 @@ const planOwnStory = (run: StoryRun, subject: Subject): RunPlan => {
   }
 };
 
-export interface StoryRun extends Pick<ExecuteOptions, 'isWanted' | 'onBegin'> {
+export interface StoryRun extends Pick<ExecuteOptions, 'isWanted' | 'onBegin' | 'knownBugs'> {
   readonly story: Story;
   readonly seed: string;
   /** The name of the scenario. */
@@ -106,6 +106,7 @@ export class StoryRunner implements Disposable {
       ...this.#options,
       isWanted,
       onBegin,
+      ...(run.knownBugs && { knownBugs: run.knownBugs }),
       ...(slot && { slot }),
       progress: {
         ...SILENT,

@@ -87,6 +87,7 @@ export const makeTestRuns = async (
       ignored: [],
       accepted: record.rules.ignored,
       proved: record.bugs,
+      needsProof: (bug, situation) => record.needsProof(bug, situation),
       tally: NOTHING_TRIED,
       onTally: (tally) => void report(() => record.setSweep(tally)),
       onNoQueries: () => void report(() => record.skipSweep(ONLY_HEARTBEATS)),

@@ -32,6 +32,8 @@ it('puts a find under the question of its trial, even if it showed only in the n
   expect(record.conclude(false).runs).toMatchObject([
     { scenario: 'sweep/late', asked: { question: 'slow-request' } },
   ]);
+  expect(record.needsProof(FOREIGN_DELETE.name, 'slow-request')).toBe(false);
+  expect(record.needsProof(FOREIGN_DELETE.name, 'holder-paused')).toBe(true);
 });
 
 it('leaves out a run that hung in its warm-up only once the lock is known to hang', () => {

@@ -11,7 +11,7 @@ import { failsOccasionally } from '../../model/expectation.ts';
 import type { FailoverId } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
-import { isChosen } from '../../model/question.ts';
+import { isChosen, type QuestionId } from '../../model/question.ts';
 import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
 import {
   ALL_SCENARIOS,
@@ -167,6 +167,20 @@ export class TestRecord {
       scenario: `${SWEEP_PREFIX}${step?.name}`,
       ...(asked && { asked }),
     });
+  }
+
+  /**
+   * Whether a proof of this bug would change the answer for the situation. It would not if a bug
+   * fails the situation already, or if this one needs no fault at all.
+   */
+  needsProof(bug: string, situation: QuestionId): boolean {
+    const faultlessBugs = this.#runWithBugWithoutFault ? bugsOf(this.#runWithBugWithoutFault) : [];
+    if (faultlessBugs.some(({ name }) => name === bug)) return false;
+    const isAnswered = [...this.#context.record.runs.runs, ...this.#finds.values()]
+      .filter(({ asked }) => asked?.question === situation)
+      .flatMap(bugsOf)
+      .some(({ name }) => name === bug || this.failingBugs.has(name));
+    return !isAnswered && isChosen(situation, this.rules.only);
   }
 
   #storeFind(run: RunResult, isAccepted = false): void {

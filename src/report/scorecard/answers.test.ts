@@ -37,6 +37,7 @@ const skip = (scenario: string, more: Partial<SkippedRun> = {}): SkippedRun => (
   reason: `${scenario} needs renewal`,
   ...more,
 });
+const STALL = 'the test did not wait again for the stall of the bug residue:no-expiry';
 const LOST = { checks: [{ ...check('coverage', 'fail', '', ''), values: { lostUnmet: 1 } }] };
 
 it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
@@ -86,6 +87,12 @@ it.each<[string, QuestionId, readonly RunResult[], (readonly SkippedRun[])?]>([
     'not tested: crash-restart was not selected. Passed: aof-restart',
     'server-restart',
     [passed('aof-restart')],
+  ],
+  [
+    `not tested: crash-while-acquiring: ${STALL}`,
+    'holder-dies',
+    [passed('kill-holder'), passed('holder-power-loss')],
+    [skip('crash-while-acquiring', { reason: STALL })],
   ],
   ['survives: mine', 'failover', [passed('mine', { asked: { question: 'failover' } })]],
   [

@@ -16,6 +16,7 @@ import {
   questionOfRole,
   type SituationId,
 } from '../../model/question.ts';
+import { bugOfRepeatedStall } from '../../model/repeated-stall.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
 import {
   type DataFacts,
@@ -322,6 +323,12 @@ const answerTo = (id: QuestionId, results: BlamedResults, index: EvidenceIndex):
   if (failureOfRuns) return { ...row, ...failureOfRuns };
   if (!isChosen(id, results.only)) return { ...row, ...NOT_TESTED, ...saying(LEFT_OUT_BY_ONLY) };
   if (unrelated.length > 0) return { ...row, ...leftOpenBy(unrelated, results) };
+  // A run that was ended during a stall has proved nothing, but no pass may hide it.
+  const stall = evidence.skipped.find(({ reason }) => bugOfRepeatedStall(reason) !== undefined);
+  if (stall) {
+    const parts = [...namesOf([stall]), `: ${stall.reason}`];
+    return { ...row, ...NOT_TESTED, effect: stall.reason, parts };
+  }
   const answerOfData = answerFromData(id, results, evidence, index);
   if (answerOfData) return { ...row, ...answerOfData };
   // A pass is not always enough: its fault may have been too mild, or another scenario is needed.

@@ -19,17 +19,17 @@ import {
   ROLL_CALL_BREACHES,
 } from '../../model/failures.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
+import { bugOfRepeatedStall, repeatedStallInWords } from '../../model/repeated-stall.ts';
 import { type Clock, type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunHistory } from './run-history.ts';
 
 const LOOK_INTERVAL: Millis = 1_000;
-const REPEATS_STALL = 'the test did not wait again for the stall of the bug';
 
-const skipErrorFor = (bug: string): UsageError => new UsageError(`${REPEATS_STALL} ${bug}`);
+const skipErrorFor = (bug: string): UsageError => new UsageError(repeatedStallInWords(bug));
 
 export const hasRepeatedStall = ({ failure }: Pick<RunResult, 'failure'>): boolean =>
-  failure?.startsWith(REPEATS_STALL) === true;
+  bugOfRepeatedStall(failure) !== undefined;
 
 /** The lines that a run writes when it has waited for the lock in vain. */
 const GIVING_UP: readonly Body[] = [

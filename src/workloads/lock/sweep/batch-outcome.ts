@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { HistoryReader } from '../../../history/read-history.ts';
 import type { Milestone } from '../../../model/event.ts';
 import { ROLL_CALL_BREACHES } from '../../../model/failures.ts';
+import type { QuestionId } from '../../../model/question.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { hasRepeatedStall } from '../../../run/conductor/repeated-stall.ts';
 import type { PlannedTrial } from '../../../search/planned-trial.ts';
@@ -21,6 +22,8 @@ import { hitsServers } from './trial-story.ts';
 
 export interface LockSuspicion extends Suspicion<PlannedTrial> {
   readonly cause: HuntCause;
+  /** Set if a known bug is to be proved for this situation too. */
+  readonly subject?: QuestionId;
   /**
    * The trials up to the one in which the bug showed. Empty if it showed in the warm-up, which
    * comes before them and has no fault.

@@ -28,6 +28,7 @@ import type { HuntTally, SweepTally } from '../hunt/tally.ts';
 import { causesIn, type LockSuspicion, outcomeOfBatch } from './batch-outcome.ts';
 import { type LearnedLock, learnFrom } from './learn.ts';
 import { furtherTrials, singleFaults, timeOf } from './plan-trials.ts';
+import { type NeedsProof, withSituationProofs } from './situation-proofs.ts';
 import { learningTrials, storyOfTrials, topologyFor } from './trial-story.ts';
 
 /** `single`: one fault at one query. `further`: pairs of faults, long waits, server faults. */
@@ -45,6 +46,8 @@ export interface SweepOptions extends Omit<HuntOptions, 'jobs' | 'scope'> {
   readonly admit: Admit;
   /** The names of bugs that other runs of the command have proved so far. */
   readonly proved?: ReadonlySet<string>;
+  /** Without it, each bug is proved only once. */
+  readonly needsProof?: NeedsProof;
   /**
    * The bugs of `test --ignore`, which are reported but fail nothing. In contrast, the causes in
    * `ignored`, which come from `hunt --ignore`, are not reported at all.
@@ -99,6 +102,12 @@ const whyUnlearned = (
   );
 };
 
+/** A run answers only one situation, so it cannot serve if it has the bugs of several trials. */
+const showsOnly = (cause: HuntCause, run: RunResult): boolean => {
+  const [first, ...others] = causesIn(run, [], false);
+  return first === cause && others.length === 0;
+};
+
 export class Sweep {
   readonly #options: SweepOptions;
   readonly #search: Search<PlannedTrial, LockSuspicion>;
@@ -122,7 +131,7 @@ export class Sweep {
           .filter((cause) => this.#isSought(cause))
           .map(idOf),
       outcomeOf: (result, trials) => this.#outcomeOf(result, trials),
-      confirm: (suspicion, firstRun) => this.#confirm(suspicion, firstRun),
+      confirm: (suspicion, firstRun) => this.#confirmIfNeeded(suspicion, firstRun),
       isExplainedBy: (bug, knownBugs) =>
         CAUSES.some((cause) => idOf(cause) === bug && isReported(cause, knownBugs)),
     };
@@ -270,12 +279,14 @@ export class Sweep {
     // hang.
     const isCredible = ({ dependsOnTime, breach }: HuntCause): boolean =>
       isWarm || !dependsOnTime || breach !== undefined;
-    return {
+    const credibleOutcome = {
       ...outcome,
       suspicions: suspicions.filter(({ cause }) => isCredible(cause) && this.#isSought(cause)),
       whyNoAnswer: result.failure ?? result.doubts[0],
       isOverloaded: !isWarm,
     };
+    const { needsProof } = this.#options;
+    return needsProof ? withSituationProofs(credibleOutcome, result, needsProof) : credibleOutcome;
   }
 
   /** A run without a bug is discarded, so only the tally can tell the user that it was slow. */
@@ -292,12 +303,26 @@ export class Sweep {
     return !isAmong(cause, new Set(this.#options.ignored));
   }
 
+  async #confirmIfNeeded(suspicion: LockSuspicion, firstRun: RunResult): Promise<boolean> {
+    const { bug, subject: situation } = suspicion;
+    const { proved, needsProof } = this.#options;
+    if (situation) {
+      // The bug's first proof may have answered the situation meanwhile.
+      if (!needsProof?.(bug, situation)) return true;
+      // What did not repeat, or is only the symptom of another bug, must not become a bug here.
+      if (!proved?.has(bug) && !this.#sweepTally.found.includes(bug)) return false;
+    }
+    return await this.#confirm(suspicion, firstRun);
+  }
+
   /**
    * Reports the bug if it shows again: first in a run of the blamed trial alone, or else in a run
-   * of all trials up to the one in which it showed.
+   * of all trials up to the one in which it showed. The latter is left out for a further
+   * situation, since the faults of the other trials belong to other situations.
    * @returns whether it was reported
    */
-  async #confirm({ cause, trials, blamed }: LockSuspicion, firstRun: RunResult): Promise<boolean> {
+  async #confirm(suspicion: LockSuspicion, firstRun: RunResult): Promise<boolean> {
+    const { bug, cause, trials, blamed, subject: situation } = suspicion;
     const { signal, seed, onFind, runner, profile } = this.#options;
     const name = nameOfFind(cause, seed);
     // A probe waits long enough for its query to come, so one try is enough.
@@ -314,28 +339,32 @@ export class Sweep {
     const batchStory = this.#storyOf(trials);
     const trialsOf = (story: Story): readonly PlannedTrial[] =>
       story === aloneStory ? triesOfBlamedTrial : trials;
+    // A run that knew the bug would not wait until its stall is proved.
+    const runOptions = { name, ...(situation && { knownBugs: new Set<string>() }) };
     const repeats = new Repeats(firstRun, [aloneStory, batchStory], {
       runner,
       signal,
       jobs: 1,
       run: (story) =>
-        this.#run(trialsOf(story), { name }).catch(reportingTo(this.#options.onInternalError)),
+        this.#run(trialsOf(story), runOptions).catch(reportingTo(this.#options.onInternalError)),
       shows: async (result, story) =>
         (await outcomeOfBatch(result, trialsOf(story))).suspicions.some(
-          (suspicion) => suspicion.cause === cause,
+          (shown) => shown.cause === cause,
         ),
     });
     // The repeats stop at the first one that fails. The find then counts as shrunk, since its story
     // has only the blamed trial.
     const neededFailures = 1;
     const isShrunk = await repeats.fails(aloneStory, CONFIRMATIONS, neededFailures, neededFailures);
+    const mayRepeatBatch = !situation && trials.length > 1;
     const isRepeatable =
-      isShrunk || (trials.length > 1 && (await repeats.fails(batchStory, BATCH_CONFIRMATIONS)));
+      isShrunk || (mayRepeatBatch && (await repeats.fails(batchStory, BATCH_CONFIRMATIONS)));
     // A breach that does not depend on time is reported even without a repeat, since the history
     // proves it.
-    const needsRepeat = !cause.breach || cause.dependsOnTime;
+    const needsRepeat =
+      !cause.breach || cause.dependsOnTime || (situation && !showsOnly(cause, firstRun));
     if (needsRepeat && !isRepeatable) return false;
-    this.#updateSweepTally({ found: [...this.#sweepTally.found, idOf(cause)] });
+    this.#updateSweepTally({ found: [...new Set([...this.#sweepTally.found, bug])] });
     await onFind({
       ...repeats.scoreOf(isShrunk ? aloneStory : batchStory),
       cause,
@@ -357,7 +386,7 @@ export class Sweep {
 
   #run(
     trials: readonly PlannedTrial[],
-    runOptions: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted'>> = {},
+    runOptions: Partial<Pick<StoryRun, 'name' | 'onStep' | 'isWanted' | 'knownBugs'>> = {},
   ): Promise<RunResult | undefined> {
     const { runner, seed, signal, profile } = this.#options;
     const topology = topologyFor(
