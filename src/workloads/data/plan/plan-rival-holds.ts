@@ -13,6 +13,7 @@ import type { Exchange } from '../../../history/traffic.ts';
 import {
   type CallProfile,
   type CallQuery,
+  type DataTrial,
   interruptsCall,
   type RaceLine,
 } from '../../../model/data.ts';
@@ -26,7 +27,7 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { type DataCase, isSameTrap, slugOf } from './plan-data.ts';
 
 export interface PlayedOverlap {
-  readonly race: Pick<RaceLine, 'fault' | 'enteredAfter'>;
+  readonly race: Pick<RaceLine, 'fault' | 'enteredAfter'> & Pick<DataTrial, 'patience'>;
   /** Where the first call was held. */
   readonly at: CallQuery;
   readonly profile: CallProfile;
@@ -78,9 +79,12 @@ const placesOfUnusualWrites = (overlap: PlayedOverlap): CallQuery[] => {
 
 /** The places at which holding the rival too may make this trial end differently. */
 export const rivalPlacesIn = (overlap: PlayedOverlap): CallQuery[] => {
-  const { fault, enteredAfter } = overlap.race;
+  const { fault, enteredAfter, patience } = overlap.race;
   if (fault === 'race') return placesOfUnusualWrites(overlap);
-  return enteredAfter === undefined || interruptsCall(fault) ? [] : placesInLostLock(overlap);
+  // On a busy machine, a short lease may end before the rival is ever seen to be kept out.
+  const mayHaveEntered =
+    enteredAfter !== undefined || (overlap.at.isLocked && patience !== undefined);
+  return mayHaveEntered && !interruptsCall(fault) ? placesInLostLock(overlap) : [];
 };
 
 /** The trials that a passed trial has shown to be needed. Each is the same, but holds both calls. */

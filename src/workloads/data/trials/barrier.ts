@@ -11,7 +11,7 @@ import { namesIn } from '../learn/data-access.ts';
 import { compareWithUsual } from './call-progress.ts';
 
 /** Whether the query tries, renews or releases one of the locks that a usual call takes. */
-export const isAboutLock = (query: Exchange, { requests: places }: CallProfile): boolean => {
+const isAboutLock = (query: Exchange, { requests: places }: CallProfile): boolean => {
   const { takesLock, releasesLock } = query.traits;
   if (isSqlWork(query)) return Boolean(takesLock ?? releasesLock);
   const lockKeys = places.flatMap(({ role, touches = [] }) => (role === 'lock' ? touches : []));
@@ -37,6 +37,8 @@ export class Barrier {
   readonly #progress: number;
   /** The kinds of query that a usual call sends under its lock, and the first try did not reach. */
   readonly #guarded: readonly string[];
+  /** The last of them that writes. */
+  readonly #lastWrite: string | undefined;
   /** The kinds of query at which the first try may have been refused. */
   readonly #attempts: readonly string[];
 
@@ -50,10 +52,12 @@ export class Barrier {
     this.isVisible = isHeldUnderLock && profile.locks === true;
     this.#profile = profile;
     this.#progress = usual.length;
-    this.#guarded = profile.requests
+    const guarded = profile.requests
       .filter(({ isLocked, followedBy }) => isLocked && !followedBy)
-      .map(({ shape, touches }) => kindOf(shape, touches))
-      .filter((kind) => !reached.includes(kind));
+      .map(({ shape, touches, writes }) => ({ kind: kindOf(shape, touches), writes }))
+      .filter(({ kind }) => !reached.includes(kind));
+    this.#guarded = guarded.map(({ kind }) => kind);
+    this.#lastWrite = guarded.findLast(({ writes }) => writes)?.kind;
     this.#attempts = (unusual.length > 0 ? unusual : usual.slice(-1)).map(kindOfQuery);
   }
 
@@ -67,6 +71,11 @@ export class Barrier {
     return queries.filter(
       (query) => this.#guarded.includes(kindOfQuery(query)) && !isAboutLock(query, this.#profile),
     );
+  }
+
+  /** Whether a try has made the last write that the lock guards. */
+  hasLastWrite(queries: readonly Exchange[]): boolean {
+    return lastingWrites(queries).some((write) => kindOfQuery(write) === this.#lastWrite);
   }
 
   /** The queries with which a try has asked to be let in. Any may be one if the lock is invisible. */

@@ -5,7 +5,6 @@
 
 import { doneAt } from '../../../history/call-effects.ts';
 import { doesWorkOf, hasSucceeded, missingFrom } from '../../../history/call-queries.ts';
-import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, RaceLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { TooLateError } from '../../../model/errors.ts';
@@ -13,7 +12,7 @@ import { duration } from '../../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import { Barrier, isAboutLock } from './barrier.ts';
+import { Barrier } from './barrier.ts';
 import { compareWithUsual, LOOK_INTERVAL, type Obstacle, obstacleOf } from './call-progress.ts';
 
 /**
@@ -30,6 +29,9 @@ const BACK_OFF_LIMIT: Millis = 30_000;
  */
 const RETRY_PAUSE_DIVISOR = 12;
 const MIN_RETRY_PAUSE: Millis = 250;
+
+/** A rival that has got in this often without writing is taken to be refused by the data itself. */
+const MOST_ENTRIES = 3;
 
 type RivalFacts = Pick<RaceLine, 'barrier' | 'keptOut' | 'foundDone' | 'enteredAfter'>;
 
@@ -126,28 +128,26 @@ export class Rival {
     });
   }
 
-  /** Notes when the rival first got in. */
-  #noteEntry(call: AppCall, barrier: Barrier, began: Nanos): void {
+  /** Whether this try has got in. It notes the time of the first that has. */
+  #noteEntry(call: AppCall, barrier: Barrier, began: Nanos): boolean {
     const [first] = barrier.queriesBeyond(call.queries());
+    if (!first && !this.#hasDoneWork(call)) return false;
     const enteredAt = first ? doneAt(first) : this.#bed.now;
-    if (this.facts.enteredAfter !== undefined || !(first || this.#hasDoneWork(call))) return;
     const enteredAfter = Math.ceil(nanosToMillis(Math.max(0, enteredAt - began)));
-    this.facts = { ...this.facts, enteredAfter };
+    this.facts = { enteredAfter, ...this.facts };
+    return true;
   }
 
   /**
-   * A rival that has got in may find the work done, or wait for a row lock, and write nothing. It
-   * needs another call only if this one has failed before it could write.
+   * Whether a try that got in has failed or was refused before its last write. A fresh request may
+   * do better, as when a library counts the lease from the first attempt, and so grants it expired.
    */
-  #hasGotThrough(call: AppCall, barrier: Barrier): boolean {
+  #hasTurnedBack(call: AppCall, barrier: Barrier): boolean {
     const queries = call.queries();
-    const [first] = barrier.queriesBeyond(queries);
-    if (!first) return this.#hasDoneWork(call);
-    const isFailed = (query: Exchange): boolean =>
-      query.line >= first.line &&
-      !isAboutLock(query, this.#profile) &&
-      (query.reply?.error ?? !query.reply);
-    return !call.isOver() || this.#hasDoneWork(call) || !queries.some(isFailed);
+    if (!call.isOver() || this.#hasDoneWork(call) || barrier.hasLastWrite(queries)) return false;
+    return (
+      call.returned()?.reply.outcome !== 'accepted' || queries.some(({ reply }) => reply?.error)
+    );
   }
 
   /**
@@ -163,10 +163,11 @@ export class Rival {
     const barrier = this.#barrier;
     if (!barrier) return;
     const began = bed.now;
-    const timeLeft = (): Millis => patience - bed.since(began);
-    const leaseEnd = began + millisToNanos(patience - LAST_CHANCE);
+    let patientFrom = began;
+    const timeLeft = (): Millis => patience - bed.since(patientFrom);
     const hasHadItsChance = (call: AppCall): boolean =>
-      timeLeft() <= 0 && this.#hasAskedSince(call, barrier, leaseEnd);
+      timeLeft() <= 0 &&
+      this.#hasAskedSince(call, barrier, patientFrom + millisToNanos(patience - LAST_CHANCE));
     const hasStopped = async (call: AppCall): Promise<boolean> => {
       if (call.isOver() || this.#options.isCaught()) return true;
       const isInside = barrier.queriesBeyond(call.queries()).length > 0;
@@ -174,15 +175,23 @@ export class Rival {
       const obstacle = await obstacleOf(bed, call, this.#profile);
       return timeLeft() > 0 ? obstacle?.how === 'blocked' : obstacle !== undefined;
     };
+    let entries = 0;
+    const needsAnotherTry = (call: AppCall): boolean => {
+      if (this.#noteEntry(call, barrier, began)) {
+        entries += 1;
+        // A try that turns back may leave its own lock behind, which the next one must outlast.
+        patientFrom = bed.now;
+        return entries < MOST_ENTRIES && this.#hasTurnedBack(call, barrier);
+      }
+      if (hasHadItsChance(call)) return false;
+      if (call.isOver() && timeLeft() + BACK_OFF_LIMIT > 0) return true;
+      // The waiter of a lock that the proxy cannot read may rightly be silent.
+      this.hasMissedItsChance = call.isOver() || barrier.isVisible;
+      return false;
+    };
     for (let call = firstTry; ; call = await callAgain()) {
       await bed.until(() => hasStopped(call), timeLeft() + BACK_OFF_LIMIT, LOOK_INTERVAL);
-      this.#noteEntry(call, barrier, began);
-      if (this.#hasGotThrough(call, barrier) || hasHadItsChance(call)) return;
-      if (!call.isOver() || timeLeft() + BACK_OFF_LIMIT <= 0) {
-        // The waiter of a lock that the proxy cannot read may rightly be silent.
-        this.hasMissedItsChance = call.isOver() || barrier.isVisible;
-        return;
-      }
+      if (!needsAnotherTry(call)) return;
       const backOff = Math.min(timeLeft(), bed.since(began) / RETRY_PAUSE_DIVISOR);
       await pause(Math.max(MIN_RETRY_PAUSE, backOff), bed.signal);
     }

@@ -75,7 +75,7 @@ export interface RoundContext {
 
 export type RoundTrial = Pick<
   DataTrial,
-  'pair' | 'heldSide' | 'jobDeadline' | 'isProbe' | 'cause'
+  'pair' | 'heldSide' | 'jobDeadline' | 'patience' | 'isProbe' | 'cause'
 > & {
   readonly fault: DataFault;
 };
@@ -373,7 +373,7 @@ export class Round implements Actions {
     if (!held || !this.#rival || this.#rivalHold || held.instance === this.#latest.instance)
       return [];
     return rivalPlacesIn({
-      race: { ...this.#rival.facts, fault: this.#trial.fault },
+      race: { ...this.#rival.facts, ...this.#trial },
       at: held.hold.at,
       profile,
       rivalProfile,
