@@ -5,6 +5,7 @@ import type { Change, Exchange } from '../../history/traffic.ts';
 import { isServerFault } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
+import { preferring } from './conflict.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { ignoredRefusal, isSurelyData } from './lock-mistakes.ts';
 import { queryInWords } from './proof-lines.ts';
@@ -69,15 +70,19 @@ const remarksOnWrites = (
 };
 
 /** The queries with which the two calls got the same key. Empty unless both can be found. */
-const remarksOnGrants = ({ fault }: Race, { first, rival }: Interleaving): Remark[] => {
+const remarksOnGrants = (
+  { fault }: Race,
+  { first, rival }: Interleaving,
+  expiry: Change | undefined,
+): Remark[] => {
   // The first call may never get to release its lock, so its grant is found by that of the rival.
   const grants = locksIn(rival).flatMap(({ acquire: second, key }) => {
     const isGrant = ({ changes }: Exchange): boolean =>
       changes.some((change) => change.key === key && change.what === 'created');
     const earlier = first.find(isGrant);
-    return earlier ? { earlier, second } : [];
+    return earlier ? { earlier, second, key } : [];
   });
-  const { earlier, second } = grants.at(-1) ?? {};
+  const { earlier, second } = preferring(grants, ({ key }) => key === expiry?.key).at(-1) ?? {};
   if (!earlier || !second) return [];
   const where =
     fault === 'failover' && second.node !== earlier.node
@@ -113,7 +118,7 @@ export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock)
   const refusedWrite = writesData ? ignoredRefusal(calls, held, firstLateWrite) : undefined;
   const stale = refusedWrite ? undefined : staleWriteIn(calls, harm);
   const draws = isServerFault(race.fault) ? repeatedDrawsIn(calls) : [];
-  const grants = remarksOnGrants(race, calls);
+  const grants = remarksOnGrants(race, calls, expiry);
   const holder = nameOf(held.by, calls);
   return {
     name: 'data:stale-holder',

@@ -20,9 +20,10 @@ import { bothCalls, type Interleaving, nameOf } from './interleaving.ts';
 import { shownWithoutComment, writesOfHarm } from './race-cause.ts';
 import { remedyOf, type StaleRead } from './remedies.ts';
 
-const MOST_READS_SHOWN = 3;
+const MOST_QUERIES_SHOWN = 3;
 
 export interface StaleWrite {
+  /** If several writes of a transaction fit, their commit stands for them. */
   readonly write: Exchange;
   /** Undefined if several different reads have missed the other call's writes. */
   readonly read: Exchange | undefined;
@@ -74,10 +75,7 @@ export const staleWriteIn = (
     [...staleReadsOf(first, rival, harm), ...staleReadsOf(rival, first, harm)],
     ({ read, write }) => touches(read, targetOf(write)),
   );
-  // A fencing token may differ beside the data, and it is stored first. So the last write counts.
-  const chosen = candidates.findLast(
-    ({ write }) => targetOf(write) === targetOf(candidates[0]?.write ?? write),
-  );
+  const chosen = candidates.findLast(({ write }) => write === candidates[0]?.write);
   if (!chosen) return undefined;
   const { write, missed } = chosen;
   const reads = candidates.filter((other) => other.write === write).map(({ read }) => read);
@@ -86,14 +84,24 @@ export const staleWriteIn = (
   const comment = `too early to see ${nameOf(missedWrite.by, calls)}'s write`;
   const own = first.includes(write) ? first : rival;
   const commits = [missedWrite, write].map((query) => effectOf(query, bothCalls(calls)));
+  // Values are not recorded, so of two writes to one column, either may have hit the harmed row.
+  const alike = candidates
+    .map((other) => other.write)
+    .filter((other) => targetOf(other) === targetOf(write));
+  const isAmbiguous = alike.some(({ shape }) => shape !== write.shape);
   return {
-    write,
+    write: isAmbiguous ? effectOf(write, own) : write,
     read,
     remedy: read && remedyOf(chosen, { ...calls, first: own }),
     remarks: [
-      ...shownWithoutComment([...writesOfHarm(calls, harm), missedWrite, ...commits]),
+      ...shownWithoutComment([
+        ...writesOfHarm(calls, harm),
+        missedWrite,
+        ...alike.slice(0, MOST_QUERIES_SHOWN),
+        ...commits,
+      ]),
       ...reads
-        .slice(-MOST_READS_SHOWN)
+        .slice(-MOST_QUERIES_SHOWN)
         .map((stale): Remark => (stale === read ? [stale, comment, 'read'] : [stale, comment])),
     ],
   };

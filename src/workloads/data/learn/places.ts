@@ -20,14 +20,26 @@ import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-qu
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
+import { WORK_NODE } from '../../../model/work-route.ts';
 import { type RoleNames, workerOf } from '../../../model/workers.ts';
 import type { FinishedCall } from '../calls/calls.ts';
 import { namesIn } from './data-access.ts';
 
+/**
+ * A cart that expires is read and then stored with a time to live, just like a cache entry. But a
+ * call that has locked a cache entry fetches its value from another server in between.
+ */
+const updatesUnderLock = (write: Exchange, queries: readonly Exchange[]): boolean =>
+  locksIn(queries).some(({ acquire, release }) => {
+    const earlier = queries.filter(({ line }) => acquire.line < line && line < write.line);
+    const isUnderLock = followsRead(write, earlier) && write.line < (release?.line ?? 0);
+    return isUnderLock && !earlier.some((query) => isSqlWork(query) || query.node === WORK_NODE);
+  });
+
 const purposeOfWrite = (write: Exchange, queries: readonly Exchange[]): QueryPurpose => {
   if (write.reply?.deferred || commitAfter(write, queries)) return 'write';
   if (isSqlWork(write)) return 'statement';
-  return writesCache(write, queries) ? 'cache' : 'command';
+  return writesCache(write, queries) && !updatesUnderLock(write, queries) ? 'cache' : 'command';
 };
 
 /** @param others the queries that the application's other roles send for the same call */

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import {
   commit,
+  expiring,
   inTransaction,
   recorded,
   redis,
@@ -9,7 +10,7 @@ import {
 } from '../../../history/exchanges.fixture.ts';
 import { profileOfCall } from '../learn/places.ts';
 import { profileOf } from '../service.fixture.ts';
-import { likeliestFirst } from './guarded-writes.ts';
+import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import { slugOf, stalePlacesIn } from './plan-data.ts';
 
 const READ = sql('SELECT wallets');
@@ -33,4 +34,22 @@ it.each<[string, Sent[], string[]]>([
 ])('aims first at %s', (_, sent, expected) => {
   const profile = profileOf([], profileOfCall(recorded(...sent)));
   expect(likeliestFirst(stalePlacesIn(profile), profile).map(slugOf)).toEqual(expected);
+});
+
+const underLock = (...sent: Sent[]) =>
+  profileOf(
+    [],
+    profileOfCall(recorded(expiring('SET NX', 'lock', 2_000), ...sent, redis('DEL', 'lock'))),
+  );
+
+it('also aims at a check after the last guarded write', () => {
+  const profile = underLock(sql('INSERT approvals'), sql('SELECT users'), sql('SELECT approvals'));
+  expect(checkAfter(stalePlacesIn(profile), profile).map(slugOf)).toEqual(['select-approvals']);
+});
+
+it('aims at a key that expires, unless it caches what the database has', () => {
+  const get = redis('GET', 'cart');
+  const set = expiring('SET', 'cart', 86_400_000);
+  expect(stalePlacesIn(underLock(get, set)).map(slugOf)).toEqual(['set']);
+  expect(stalePlacesIn(underLock(get, READ, set))).toEqual([]);
 });

@@ -38,3 +38,16 @@ export const likeliestFirst = (
     ]),
   ];
 };
+
+/**
+ * The first read under the lock that follows all guarded writes, as a list of one. It may lead to a
+ * write that no usual call makes, as when a request counts the approvals, and the second one pays.
+ */
+export const checkAfter = (
+  guarded: readonly CallQuery[],
+  { requests: places }: CallProfile,
+): CallQuery[] => {
+  const last = guarded.at(-1);
+  const later = last ? places.slice(places.indexOf(last) + 1) : [];
+  return later.filter(({ role, isLocked }) => role === 'read' && isLocked).slice(0, 1);
+};

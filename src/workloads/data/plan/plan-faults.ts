@@ -26,7 +26,7 @@ import type { Millis } from '../../../model/time.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { DataService } from '../data-service.ts';
 import { type FaultTargets, faultFor } from './fault-specs.ts';
-import { likeliestFirst } from './guarded-writes.ts';
+import { checkAfter, likeliestFirst } from './guarded-writes.ts';
 import {
   caseOf,
   type DataCase,
@@ -59,6 +59,23 @@ const MOST_PLACES: Readonly<Record<DataFault, number>> = {
   failover: 2,
   deploy: 2,
 };
+
+/**
+ * The faults that can take a lock away. The first that can be tried is the *main* one, which looks
+ * for the unsafe writes. That is a pause, unless the lease is too long or `--only` leaves it out.
+ */
+export const LOCK_LOSING_FAULTS = [
+  'pause',
+  'failover',
+  'restart',
+  'cut',
+  'clock-jump',
+  'delay',
+] as const;
+const LEAST_PLACES_OF_MAIN_FAULT = 12;
+
+const mostPlacesOf = (fault: DataFault, isMain: boolean | undefined): number =>
+  Math.max(MOST_PLACES[fault], isMain ? LEAST_PLACES_OF_MAIN_FAULT : 0);
 
 const TAKEOVER_LIMIT: Millis = 35_000;
 
@@ -99,9 +116,16 @@ export interface FaultPlan {
   readonly skipped?: string;
   /** How many places do not get the fault, because there are too many. */
   readonly leftOut?: number;
+  /** See `LOCK_LOSING_FAULTS`. */
+  readonly isMain?: boolean;
 }
 
-export interface FaultPlanning extends FaultTargets {
+export const hasTrials = ({ cases, skipped }: FaultPlan): boolean =>
+  cases.length > 0 && skipped === undefined;
+
+export interface FaultPlanning extends FaultTargets, Pick<FaultPlan, 'isMain'> {
+  /** If set, only these places get the fault. */
+  readonly onlyAt?: readonly (CallQuery | undefined)[];
   readonly safePlaces: readonly SafePlace[];
   /** A race breaks the data, and the user has not ignored that bug. */
   readonly hasRace: boolean;
@@ -212,7 +236,11 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const guardedPlaces = stalePlaces.filter((at) =>
     safePlaces.some((place) => place.at === at && place.keptOut !== undefined),
   );
-  const guarded = likeliestFirst(guardedPlaces, profile).map((at) => ({
+  const inOrder = [
+    ...likeliestFirst(guardedPlaces, profile),
+    ...checkAfter(guardedPlaces, profile),
+  ];
+  const guarded = inOrder.map((at) => ({
     at,
     // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
     patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
@@ -248,11 +276,11 @@ export const planFault = (fault: DataFault, planning: FaultPlanning): FaultPlan 
   if (wouldOnlyRepeatRace) return skip(RACE_FIRST);
   const spec = faultFor(fault, planning);
   if (typeof spec === 'string') return skip(spec);
-  const aims = aimsOf(fault, planning);
+  const aims = aimsOf(fault, planning).filter(({ at }) => planning.onlyAt?.includes(at) ?? true);
   if (aims.length === 0) return skip(whyNoAim(fault, hasRace));
 
   const cases = aims
-    .slice(0, MOST_PLACES[fault])
+    .slice(0, mostPlacesOf(fault, planning.isMain))
     .map((aim) => caseOf({ fault, ...aim }, profile, spec));
   const plan = { cases, leftOut: aims.length - cases.length };
   // A fault of a server takes the lock away. A pause, a delay or a cut must wait for it to end.
@@ -271,12 +299,12 @@ export const sharedAmong = (
   fault: DataFault,
   plans: readonly (FaultPlan & { readonly isLeased: boolean })[],
 ): FaultPlan[] => {
-  const active = plans.filter(({ cases, skipped }) => cases.length > 0 && skipped === undefined);
-  const share = Math.ceil(MOST_PLACES[fault] / active.length);
+  const active = plans.filter(hasTrials);
   const isForLeases = !interruptsCall(fault) && fault !== 'delay';
   const firstWithoutLease = active.find((plan) => !plan.isLeased);
   return plans.map((plan) => {
     if (active.length === 1 || !active.includes(plan)) return plan;
+    const share = Math.ceil(mostPlacesOf(fault, plan.isMain) / active.length);
     const mostWithoutLease = plan === firstWithoutLease ? 1 : 0;
     const cases = plan.cases.slice(0, isForLeases && !plan.isLeased ? mostWithoutLease : share);
     return { cases, leftOut: (plan.leftOut ?? 0) + plan.cases.length - cases.length };

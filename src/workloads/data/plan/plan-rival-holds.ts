@@ -84,7 +84,9 @@ export const rivalPlacesIn = (overlap: PlayedOverlap): CallQuery[] => {
   // On a busy machine, a short lease may end before the rival is ever seen to be kept out.
   const mayHaveEntered =
     enteredAfter !== undefined || (overlap.at.isLocked && patience !== undefined);
-  return mayHaveEntered && !interruptsCall(fault) ? placesInLostLock(overlap) : [];
+  if (!mayHaveEntered || interruptsCall(fault)) return [];
+  // A fault takes seconds, so it gets only one further trial.
+  return overlap.at.writes ? placesInLostLock(overlap) : placesOfUnusualWrites(overlap).slice(0, 1);
 };
 
 /** The trials that a passed trial has shown to be needed. Each is the same, but holds both calls. */

@@ -11,16 +11,33 @@ import type { ObservedCall, ObservedWrite } from './observation.ts';
 
 const shapeOf = ({ shape }: ObservedWrite): string => shape;
 
-/** A further write to one of the usual tables may undo the work. One to an error log does not. */
-const hasWritesOf = (usual: ObservedCall, { writes }: ObservedCall): boolean => {
+/** A write to an unknown table may have hit any. */
+const mayShareTable = (write: ObservedWrite, others: readonly ObservedWrite[]): boolean =>
+  others.some(({ table }) => table === undefined || table === (write.table ?? table));
+
+/** A further write to one of the same tables may undo the work. One to an error log does not. */
+const hasMade = (expected: readonly ObservedWrite[], { writes }: ObservedCall): boolean => {
   const certain = writes.filter(({ isCertain }) => isCertain);
-  const mayUndo = ({ table }: ObservedWrite): boolean =>
-    table === undefined || usual.writes.some((write) => (write.table ?? table) === table);
   return (
-    usual.writes.length > 0 &&
-    without(usual.writes, certain, shapeOf).length === 0 &&
-    !without(writes, usual.writes, shapeOf).some(mayUndo)
+    expected.length > 0 &&
+    without(expected, certain, shapeOf).length === 0 &&
+    !without(writes, expected, shapeOf).some((further) => mayShareTable(further, expected))
   );
+};
+
+/**
+ * A call that throws at the release of its lock skips what follows, such as a line in a ledger. Its
+ * earlier writes stand for the whole if they have their tables to themselves, and no later write
+ * has refused the call.
+ */
+const writesUpToRelease = (
+  usual: ObservedCall,
+  { vainWrites = [] }: ObservedCall,
+): readonly ObservedWrite[] => {
+  const earlier = usual.writes.filter(({ isAfterLock }) => !isAfterLock);
+  const isNeeded = (write: ObservedWrite): boolean =>
+    !write.isAfterLock || mayShareTable(write, earlier) || vainWrites.includes(write.shape);
+  return usual.writes.filter(isNeeded);
 };
 
 /** Whether the call has made the writes that, one after the other, only a successful call makes. */
@@ -28,14 +45,18 @@ const hasCommitted = (call: ObservedCall, samples: readonly Result[]): boolean =
   const isOfSide = ({ side }: ObservedCall): boolean => side === call.side;
   const unsuccessful = samples
     .flatMap(({ calls }) => calls)
-    .filter((other) => isOfSide(other) && other.outcome !== 'accepted');
+    .filter(({ outcome }) => outcome !== 'accepted');
   // A call that comes second may rightly write less, as when it finds nothing left to change.
-  return samples
+  const usualCalls = samples
     .flatMap(({ calls }) => calls.slice(0, 1))
-    .filter((usual) => isOfSide(usual) && usual.outcome === 'accepted')
+    .filter((usual) => isOfSide(usual) && usual.outcome === 'accepted');
+  // If only one call can succeed, the skipped writes may be all that must not happen twice.
+  return usualCalls
+    .map((usual) => (unsuccessful.length > 0 ? usual.writes : writesUpToRelease(usual, call)))
     .some(
-      (usual) =>
-        hasWritesOf(usual, call) && !unsuccessful.some((other) => hasWritesOf(usual, other)),
+      (expected) =>
+        hasMade(expected, call) &&
+        !unsuccessful.filter(isOfSide).some((other) => hasMade(expected, other)),
     );
 };
 

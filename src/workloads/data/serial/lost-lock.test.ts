@@ -71,6 +71,28 @@ describe('a request that does not succeed', () => {
     expect(verdictOn(inTurn, leaving([first, SECOND], balance))).toBe(verdict);
   });
 
+  it.each([
+    [70, 'bug in wallets.balance,ledger'],
+    [40, 'half-done'],
+  ])(
+    'is judged by its guarded writes if it skips the later ones, and leaves %i',
+    (balance, verdict) => {
+      const ENTRY = { shape: 'INSERT ledger', table: 'ledger', isCertain: true, isAfterLock: true };
+      const withLedger = ({ calls, changes }: Observation): Observation => {
+        const accepted = calls.filter(({ outcome }) => outcome === 'accepted');
+        const added = accepted.map(() => ({ cents: '30' }));
+        return {
+          calls: calls.map((one) =>
+            accepted.includes(one) ? { ...one, writes: [...one.writes, ENTRY] } : one,
+          ),
+          changes: [...changes, { table: 'ledger', key: [], added, removed: [] }],
+        };
+      };
+      const observed = withLedger(leaving([call(1, 'unknown', WRITE), SECOND], balance));
+      expect(verdictOn((sides) => withLedger(inTurn(sides)), observed)).toBe(verdict);
+    },
+  );
+
   it('may take effect only once together with its retry', () => {
     const calls = [call(1, 'unknown', WRITE), call(1, 'accepted', WRITE)];
     expect(verdictOn(inTurn, leaving(calls, 70), 'lost-reply')).toBe('holds');

@@ -25,6 +25,8 @@ export interface ObservedWrite {
   readonly by?: string;
   /** It came after the reply, or from another instance. */
   readonly isOfJob?: boolean;
+  /** It came after the call had released its lock. */
+  readonly isAfterLock?: boolean;
   /** It is known to be this call's own, and to have done what it does in a successful call. */
   readonly isCertain?: boolean;
 }

@@ -85,12 +85,14 @@ export const unfinishedWriterOf = (
 ): ObservedCall | undefined => {
   const usualTables = tablesOf(samples.flatMap(({ changes }) => changes));
   const compared = [...tables, ...usualTables];
-  // A call that has committed its usual writes can excuse only its further ones, as to an error log.
-  const isInUsualTable = tables.some((table) => usualTables.includes(table));
+  // A call that has committed excuses only the tables that it has skipped, or an error log.
+  const hasFinishedAny = (call: ObservedCall): boolean =>
+    call.hasCommitted === true &&
+    tables.some((table) => usualTables.includes(table) && writesTo(call, table));
   return trial.calls.find(
     (call) =>
       isUnfinished(call, samples) &&
-      !(call.hasCommitted && isInUsualTable) &&
+      !hasFinishedAny(call) &&
       (call.outcome === 'accepted' || !hasOtherReplies) &&
       compared.some((name) => writesTo(call, name)) &&
       !haveFinishedCallsRaced(call, trial, samples, clientOf),

@@ -458,6 +458,20 @@ describe('a bug', () => {
     expect(facts.faults['restart']?.isBroken).toBe(true);
   });
 
+  it.each([[undefined], [['failover']]])(
+    'is not missed by a failover, which usually tries two places, with --only %j',
+    async (only) => {
+      const { facts } = await sweepWith(
+        ({ fault, at }) =>
+          at?.shape === 'second' && ['pause', 'failover'].includes(fault)
+            ? breaking('data:stale-holder')
+            : HOLDS,
+        { service: { ...SERVICE, on: 'sentinel' }, only },
+      );
+      expect(facts.faults['failover']?.isBroken).toBe(true);
+    },
+  );
+
   it('is proved by a failover, although a cut and a jump of the clock show it too', async () => {
     const { finds } = await sweepWith(
       ({ fault, at }) =>

@@ -28,6 +28,7 @@ import { pairNameOf, pairsOf } from '../plan/pairs.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
+  hasTrials,
   injectedFaultsOf,
   type SafePlace,
   sharedAmong,
@@ -277,17 +278,20 @@ export class DataSweep {
     return faults['kill']?.isBroken && 'a crash already breaks the data, so fix that first';
   }
 
+  /** A takeover is missing if another part of `--shard` measures it. The lease then stands in. */
+  readonly #takeoverOf = (index: number): Takeover =>
+    this.#takeovers.get(index) ?? {
+      kind: 'after',
+      delay: profilesIn(this.#options.profile)[index]?.lease ?? 0,
+    };
+
   /** @returns whether the fault has any trial */
   #planFault(aim: RoleFault): boolean {
     const { fault, worker } = aim;
     const skipped = fault === 'deploy' ? this.#whyNoDeploy(worker) : undefined;
     const pairs = this.#pairs.filter(({ tallies }) => tallies.has(worker));
-    const profiles = profilesIn(this.#options.profile);
-    // A takeover is missing if another part of `--shard` measures it. The lease then stands in.
-    const takeoverOf = (index: number): Takeover =>
-      this.#takeovers.get(index) ?? { kind: 'after', delay: profiles[index]?.lease ?? 0 };
     const planOf = (pair: PairSweep): FaultPlan =>
-      skipped === undefined ? pair.plan(aim, takeoverOf) : { cases: [], skipped };
+      skipped === undefined ? pair.plan(aim, this.#takeoverOf) : { cases: [], skipped };
     const plans = sharedAmong(
       fault,
       pairs.map((pair) => ({ ...planOf(pair), isLeased: pair.showsLease })),
@@ -295,7 +299,7 @@ export class DataSweep {
     for (const [index, plan] of plans.entries()) {
       pairs[index]?.tallies.get(worker)?.setPlan(fault, plan);
     }
-    return plans.some((plan) => plan.cases.length > 0 && plan.skipped === undefined);
+    return plans.some(hasTrials);
   }
 
   async #measureTakeovers(): Promise<void> {
@@ -353,7 +357,8 @@ export class DataSweep {
       for (const worker of workersAmong(this.#pairs)) this.#planFault({ fault: 'deploy', worker });
       this.#areDeploysPlanned = true;
     }
-    await this.#inject(remaining, { isLast: true });
+    for (const pair of this.#pairs) pair.aimAtUnsafePlaces(this.#takeoverOf);
+    await this.#inject(this.#faults, { isLast: true });
   }
 
   async #inject(faults: readonly DataFault[], { isLast }: { isLast: boolean }): Promise<void> {

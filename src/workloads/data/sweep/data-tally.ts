@@ -3,8 +3,9 @@
  * fault, and what the search decided about their failures.
  */
 
-import { type DataFault, RACE_FIRST } from '../../../model/data.ts';
+import { type DataFault, type DataTrial, RACE_FIRST } from '../../../model/data.ts';
 import { DATA_PREFIX, type DataFacts, type DataFaultFacts } from '../../../model/test-facts.ts';
+import { without } from '../../../model/without.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Decision } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -61,6 +62,23 @@ export class DataTally {
 
   setPlan(fault: DataFault, plan: FaultPlan): void {
     this.#plans.set(fault, plan);
+  }
+
+  /** Puts these trials first. It does nothing if the fault is no part of the test. */
+  addToPlan(fault: DataFault, added: readonly DataCase[]): void {
+    const plan = this.#plans.get(fault);
+    if (!plan || plan.skipped !== undefined || this.#faultsWithBug.has(fault)) return;
+    const cases = [...added, ...without(plan.cases, added, ({ name }) => name)];
+    const leftOut = Math.max(0, (plan.leftOut ?? 0) + plan.cases.length - cases.length);
+    this.setPlan(fault, { ...plan, cases, leftOut });
+  }
+
+  /** The trials whose latest outcome has shown this bug. */
+  trialsWith(bug: string): DataTrial[] {
+    return [...this.#plans]
+      .flatMap(([fault, plan]) => this.#countedCasesOf(fault, plan))
+      .filter(({ name }) => this.#bugShownBy(name) === bug)
+      .map(({ trial }) => trial.data);
   }
 
   /** How many trials were not planned, because a call has too many queries. */
@@ -168,6 +186,11 @@ export class DataTally {
     return unjudged.length + uncompared.length > 0;
   }
 
+  #bugShownBy(trial: string): string | undefined {
+    const outcome = this.#outcomes.get(trial);
+    return outcome?.result === 'broken' ? outcome.bug : undefined;
+  }
+
   #hasPassed(trial: string): boolean {
     return this.#outcomes.get(trial)?.result === 'holds';
   }
@@ -176,8 +199,7 @@ export class DataTally {
    * A trial that shows an ignored bug has its answer, even if another trial has confirmed the bug.
    */
   #showedIgnoredBug(trial: string): boolean {
-    const outcome = this.#outcomes.get(trial);
-    const bug = outcome?.result === 'broken' ? outcome.bug : undefined;
+    const bug = this.#bugShownBy(trial);
     return bug !== undefined && this.#raceTally.#ignoredBugs.has(bug);
   }
 

@@ -1,8 +1,7 @@
 /**
  * Plans the trials of one pair of `--request`s, and keeps their count. A request that is paired
- * with itself gets races and all faults. Two different requests get races in both directions, and a
- * pause wherever a lock with a lease keeps them apart. Their other faults need no second kind of
- * request. If the application has workers, each role has its own faults and its own count.
+ * with itself gets races and all faults. Two different requests get races in both directions, and
+ * one fault that takes their lock away, wherever that keeps them apart. If the application has workers, each role has its own faults and its own count.
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';
@@ -22,7 +21,10 @@ import { aimedAtPair, pairNameOf } from '../plan/pairs.ts';
 import { type DataCase, topologyOfCases } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
+  type FaultPlanning,
+  hasTrials,
   isLeased,
+  LOCK_LOSING_FAULTS,
   planFault,
   type SafePlace,
   type Takeover,
@@ -39,6 +41,9 @@ interface PairSweepOptions extends PairRacesOptions {
   readonly faults: readonly DataFault[];
   readonly shard: ShardPart | undefined;
 }
+
+/** Gets the position of a request. */
+type TakeoverOf = (index: number) => Takeover;
 
 /** A fault, and the role at which it aims. `worker` is undefined for web. */
 export interface RoleFault {
@@ -171,15 +176,26 @@ export class PairSweep {
     return outcome?.result === 'unfinished-job' ? outcome.job : outcome?.race?.job;
   }
 
+  /** For two different requests, only the places at which a lock keeps them apart. */
+  #placesForFaults(side: Side, worker: string | undefined): SafePlace[] {
+    const { locks } = this.#profilesOf(side).rival;
+    return this.safePlaces(side)
+      .filter(({ at }) => at.worker === worker)
+      .filter(({ at, keptOut }) => this.isSelf || (locks && at.isLocked && keptOut));
+  }
+
   #planFor(
     { fault, worker }: RoleFault,
     side: Side,
-    safePlaces: SafePlace[],
-    takeover: Takeover,
+    takeoverOf: TakeoverOf,
+    choice: Pick<FaultPlanning, 'isMain' | 'onlyAt'> = {},
   ): FaultPlan {
     const { service } = this.#options;
     const profile = this.#profilesOf(side).held;
+    const safePlaces = this.#placesForFaults(side, worker);
+    const takeover = takeoverOf(this.pair[side - 1] as number);
     const plan = planFault(fault, {
+      ...choice,
       service,
       profile,
       worker,
@@ -195,21 +211,39 @@ export class PairSweep {
     return { ...plan, cases: plan.cases.map((dataCase) => this.aimed(dataCase, side)) };
   }
 
-  /** @param takeoverOf gets the position of a request */
-  plan(aim: RoleFault, takeoverOf: (index: number) => Takeover): FaultPlan {
-    const { fault, worker } = aim;
+  #isMain({ fault, worker }: RoleFault, side: Side, takeoverOf: TakeoverOf): boolean {
+    const main = LOCK_LOSING_FAULTS.filter((one) => this.#options.faults.includes(one)).find(
+      (one) => hasTrials(this.#planFor({ fault: one, worker }, side, takeoverOf)),
+    );
+    return fault === main;
+  }
+
+  plan(aim: RoleFault, takeoverOf: TakeoverOf): FaultPlan {
     if (this.isSticky) return { cases: [], skipped: NEEDS_OTHER_INSTANCE };
-    const safePlacesOn = (side: Side): SafePlace[] =>
-      this.safePlaces(side).filter(({ at }) => at.worker === worker);
-    if (this.isSelf) return this.#planFor(aim, 1, safePlacesOn(1), takeoverOf(this.pair[0]));
-    const cases = this.races.sides.flatMap((side) => {
-      const locked = safePlacesOn(side).filter(({ at, keptOut }) => at.isLocked && keptOut);
-      const isUseful = fault === 'pause' && this.#profilesOf(side).rival.locks && locked.length > 0;
-      if (!isUseful) return [];
-      const plan = this.#planFor(aim, side, locked, takeoverOf(this.pair[side - 1] as number));
-      return plan.skipped === undefined ? plan.cases : [];
-    });
-    return { cases };
+    const mainSides = this.races.sides.filter((side) => this.#isMain(aim, side, takeoverOf));
+    const choice = { isMain: mainSides.length > 0 };
+    if (this.isSelf) return { ...this.#planFor(aim, 1, takeoverOf, choice), ...choice };
+    // The two directions take turns, since only the first few trials may be played.
+    const cases = mainSides
+      .flatMap((side) => [...this.#planFor(aim, side, takeoverOf, choice).cases.entries()])
+      .toSorted(([position], [other]) => position - other)
+      .map(([, dataCase]) => dataCase);
+    return { cases, ...choice };
+  }
+
+  /**
+   * Adds the places at which a lost lock has broken the data to the plans of the other faults that
+   * take a lock away. Those try few places, and would otherwise pass just by missing these.
+   */
+  aimAtUnsafePlaces(takeoverOf: TakeoverOf): void {
+    for (const [worker, tally] of this.tallies) {
+      for (const { at, heldSide = 1 } of tally.trialsWith('data:stale-holder')) {
+        for (const fault of LOCK_LOSING_FAULTS) {
+          const plan = this.#planFor({ fault, worker }, heldSide, takeoverOf, { onlyAt: [at] });
+          if (hasTrials(plan)) tally.addToPlan(fault, plan.cases);
+        }
+      }
+    }
   }
 }
 

@@ -113,10 +113,14 @@ export const observedCallsOf = (
     const reads = queries.flatMap((query) =>
       namesIn(query).slice(query.traits.verb === 'INSERT' && hasSucceeded(query) ? 1 : 0),
     );
+    const releases = locksIn(queries.filter(({ by }) => by === call.instance)).flatMap(
+      ({ release }) => release ?? [],
+    );
     const writes = lastingWrites(queries, unanswered)
       .filter((write) => changesData(write, bed) && !isOfLock(write))
       .map((write) => ({
         ...observedWriteOf(write, call),
+        isAfterLock: releases.length > 0 && releases.every(({ line }) => line < write.line),
         isCertain: isCertain(write, call, made, bed),
       }));
     return {
