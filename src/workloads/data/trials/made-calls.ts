@@ -141,7 +141,7 @@ export const observedCallsOf = (
   });
 };
 
-/** Whether the instances have written no more than these two calls do by themselves. */
+/** Whether the instances have written no more than these calls do by themselves. */
 export const hasOnlyUsualWrites = (
   bed: DataBed,
   made: readonly AppCall[],
@@ -150,7 +150,8 @@ export const hasOnlyUsualWrites = (
   const writes = lastingWrites(bed.queriesOf(bed.instances, made[0]?.from ?? 0)).filter((write) =>
     changesData(write, bed),
   );
-  return missingFrom([...held.first, ...rival.first], writes.map(signatureOf)).length === 0;
+  const usual = made.flatMap((_, index) => (index === 0 ? held : rival).first);
+  return missingFrom(usual, writes.map(signatureOf)).length === 0;
 };
 
 /**
