@@ -16,3 +16,7 @@ it('takes no command that may write for a read', () => {
   const shapes = ['ZRANGESTORE', 'SINTERSTORE', 'XREADGROUP', 'GETDEL', 'GETEX', 'SORT'];
   expect(shapes.filter((shape) => classifyCommand(shape).use === 'read')).toEqual([]);
 });
+
+it.each(['READONLY', 'READWRITE', 'ASKING'])('does not take %s for work', (shape) => {
+  expect(classifyCommand(shape).use).toBe('chatter');
+});

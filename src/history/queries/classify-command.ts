@@ -39,12 +39,16 @@ const MORE_READS = new Set(
     .split(/\s+/),
 );
 
+/** A client of Redis Cluster sends these whenever it connects to a node, or follows a redirect. */
+const MORE_CHATTER = ['READONLY', 'READWRITE', 'ASKING'];
+
 const verbOf = (shape: string): string => shape.split(' ', 1)[0] ?? shape;
 
 const useOfCommand = (shape: string): QueryUse => {
   // `USES` mistakes this command for a variant of ZRANGE, but it writes a key that the proxy does
   // not record.
   if (shape === 'ZRANGESTORE') return 'unknown';
+  if (MORE_CHATTER.includes(shape)) return 'chatter';
   return MORE_READS.has(verbOf(shape)) ? 'read' : olderUseOf(shape);
 };
 
