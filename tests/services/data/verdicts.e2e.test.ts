@@ -1,4 +1,3 @@
-// @module-tag quick
 /** The test of the data, from the command line: a racy, a stale and a correct service. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
@@ -7,7 +6,7 @@ import { answerOf, proofOf, stopAtProof, testOf } from './hotel.fixture.ts';
 // The commands run side by side, so the check for leftovers waits until all have ended.
 afterAll(async () => expect(await leftBehind()).toEqual([]));
 
-it.concurrent('proves a lost update, and its proof replays', async () => {
+it.concurrent('proves a lost update, and its proof replays', { tags: ['quick'] }, async () => {
   using command = new RunningCommand(testOf('lost-update'));
   const { code, bugs, said } = await answerOf(command);
   expect({ code, bugs }, said).toEqual({ code: 1, bugs: ['data:race'] });
