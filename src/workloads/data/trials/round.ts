@@ -30,7 +30,7 @@ import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
 import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
-import { rivalPlacesIn } from '../plan/plan-rival-holds.ts';
+import { rivalPlacesIn } from '../plan/rival-places.ts';
 import { causeIn, type RaceTrace } from '../races/trace.ts';
 import type { Observation, PlannedCall } from '../serial/observation.ts';
 import { tableOfEffects } from '../serial/work-effects.ts';

@@ -4,7 +4,7 @@ import type { CallQuery } from '../../../model/data.ts';
 import { profileOfCall } from '../learn/places.ts';
 import { profileOf } from '../service.fixture.ts';
 import { slugOf } from './plan-data.ts';
-import { type PlayedOverlap, rivalPlacesIn } from './plan-rival-holds.ts';
+import { type PlayedOverlap, rivalPlacesIn } from './rival-places.ts';
 
 const READ = sql('SELECT wallets');
 const WRITE = sql('UPDATE wallets');
