@@ -98,7 +98,7 @@ it('begins with what is wrong with this lock, and what to change', () => {
        --verbose explains each run and each skip.
 
      Where no lock of this kind is safe, use a fencing token that the resource checks, or a
-     lock on a consensus system.
+     lock on a consensus system. If a write depends on a read, store the token when you read.
      Which lock to use: node_modules/redlock-chaos/docs/which-lock.md
      To accept a failure that a fault causes, add --accept 'SCENARIO: YOUR REASON'.
      The full report of delayed-release:
@@ -178,7 +178,7 @@ it('lists a run with two bugs under both', () => {
 });
 
 it('recommends no consensus system to a lock on etcd', () => {
-  expect(card([{ ...OF_ITS_KIND, topology: 'etcd' }])).toMatch(/the resource checks\.\n/);
+  expect(card([{ ...OF_ITS_KIND, topology: 'etcd' }])).toMatch(/the resource checks\. If/);
 });
 
 it('what is accepted is no danger, and says why', () => {

@@ -145,7 +145,7 @@ describe('the report of a failover', () => {
          redis-7 became the primary without the key, and gave the lock to c3 at 3.40 s.
          The test data is wrong now: 1 update was lost.
          Where no lock of this kind is safe, use a fencing token that the resource checks, or a lock on a
-         consensus system.
+         consensus system. If a write depends on a read, store the token when you read.
          Which lock to use instead: docs/which-lock.md
 
          Verdict  KNOWN UNSAFE: a limit of locks on Sentinel (violated, as expected: exit 0)
@@ -200,7 +200,8 @@ describe('the report of a failover', () => {
          The test data is wrong now: 1 update was lost.
          Where no lock of this kind is safe, use a fencing token
          that the resource checks, or a lock on a consensus
-         system.
+         system. If a write depends on a read, store the token
+         when you read.
          Which lock to use instead: docs/which-lock.md
 
          Verdict  KNOWN UNSAFE:
