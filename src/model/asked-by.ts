@@ -232,7 +232,10 @@ export const askedBy = (story: Story, topology: TopologyKind): Asked | undefined
   return undefined;
 };
 
-/** The question of a story whose trials all ask the same, apart from those that provoke nothing. */
+/**
+ * The situation that all trials of a scenario test, or undefined if they differ. A trial without a
+ * fault, a probe or a long hold tests no situation, so it is left out.
+ */
 const askedByAllTrials = ({ steps }: Story): Asked | undefined => {
   if (steps.some((step) => 'inject' in step || ('trial' in step && step.trial.data)))
     return undefined;

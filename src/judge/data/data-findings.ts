@@ -22,7 +22,13 @@ import { changeLine } from '../duties/proof.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idOfBug } from './finding-id.ts';
-import { bothCalls, type Interleaving, interleavingOf, type Race } from './interleaving.ts';
+import {
+  bothCalls,
+  haveSameRequest,
+  type Interleaving,
+  interleavingOf,
+  type Race,
+} from './interleaving.ts';
 import { faultLines, QUERIES_SHOWN, queryLines } from './proof-lines.ts';
 import { hasRefusal, titleOfRace, titleUnderFault } from './race-title.ts';
 import { remedyAfterRefusal } from './remedies.ts';
@@ -146,8 +152,8 @@ export interface TrialEvidence {
 }
 
 /** With two different requests, the reader must know which instance has which. */
-const startLines = ({ names }: Race, starts: TrialEvidence['starts']): ProofLine[] =>
-  names?.[0] === names?.[1]
+const startLines = (race: Race, starts: TrialEvidence['starts']): ProofLine[] =>
+  haveSameRequest(race)
     ? []
     : starts.slice(0, 2).map(({ at, line, copy: instance, request: name }) => ({
         at,

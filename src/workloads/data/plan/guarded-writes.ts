@@ -1,6 +1,7 @@
 /** Orders the writes that a lock guards, for the faults that can be tried at only a few of them. */
 
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
+import { touchesAny } from './plan-data.ts';
 
 /** The place itself, and in a transaction also the writes just after it, for which it stands. */
 const writesFrom = (at: CallQuery, places: readonly CallQuery[]): CallQuery[] => {
@@ -12,15 +13,14 @@ const writesFrom = (at: CallQuery, places: readonly CallQuery[]): CallQuery[] =>
 /** Whether it writes a table or key that the call has used before, and so may have read. */
 const writesBack = (at: CallQuery, { requests: places }: CallProfile): boolean => {
   const used = places.slice(0, places.indexOf(at)).flatMap(({ touches = [] }) => touches);
-  return writesFrom(at, places).some(({ touches = [] }) =>
-    touches.some((name) => used.includes(name)),
-  );
+  return writesFrom(at, places).some((write) => touchesAny(write, used));
 };
 
 /**
  * The last write comes first, since all reads lie before it. But a call may end with writes that
- * depend on nothing, such as a line in an audit log. So those that write back come before the
- * others. Among the others, the first write comes second, since it follows the call's checks.
+ * depend on no read, such as a line in an audit log. So the writes to a table or key that the call
+ * has used before go to the front. The call's last write is next, and then its first write, which
+ * follows its checks.
  *
  * @param guarded in the order of the call
  */

@@ -160,6 +160,9 @@ export const inTurnOf = (
   ...(isCold && { isCold, isAlone: true }),
 });
 
+export const touchesAny = ({ touches = [] }: CallQuery, names: readonly string[] = []): boolean =>
+  touches.some((name) => names.includes(name));
+
 export const isSameTrap = (one: CallQuery, other: CallQuery): boolean =>
   (['node', 'shape', 'count', 'followedBy', 'worker'] as const).every(
     (field) => one[field] === other[field],

@@ -23,7 +23,7 @@ import { profileOfCall } from '../learn/places.ts';
 import { queryAt } from '../races/trace.ts';
 import { dataWritesIn } from '../trials/barrier.ts';
 import { compareWithUsual } from '../trials/call-progress.ts';
-import { isSameTrap } from './plan-data.ts';
+import { isSameTrap, touchesAny } from './plan-data.ts';
 
 export interface PlayedOverlap {
   readonly race: Pick<RaceLine, 'fault' | 'enteredAfter'> & Pick<DataTrial, 'patience'>;
@@ -35,9 +35,6 @@ export interface PlayedOverlap {
   readonly ofRival: readonly Exchange[];
   readonly roles: RoleNames;
 }
-
-const touchesAny = ({ touches = [] }: CallQuery, names: readonly string[] = []): boolean =>
-  touches.some((name) => names.includes(name));
 
 /** The rival's counterpart of the held write, if the first call has read data that both write. */
 const placesInLostLock = (overlap: PlayedOverlap): CallQuery[] => {

@@ -33,7 +33,7 @@ export interface Mismatch {
   readonly hasOtherReplies: boolean;
 }
 
-const effectOf = ({ outcome, hasCommitted }: ObservedCall): RequestOutcome =>
+const effectiveOutcomeOf = ({ outcome, hasCommitted }: ObservedCall): RequestOutcome =>
   hasCommitted ? 'accepted' : outcome;
 
 /** The sample may accept more calls than the trial, but only in place of unknown outcomes. */
@@ -41,7 +41,9 @@ const repliesFit = (trial: Result, sample: Result, clientOf: ClientOf): boolean 
   [...trial.calls, ...sample.calls].map(clientOf).every((client) => {
     const count = ({ calls }: Result, outcome?: RequestOutcome): number =>
       calls.filter(
-        (call) => clientOf(call) === client && effectOf(call) === (outcome ?? effectOf(call)),
+        (call) =>
+          clientOf(call) === client &&
+          effectiveOutcomeOf(call) === (outcome ?? effectiveOutcomeOf(call)),
       ).length;
     const extraAccepted = count(sample, 'accepted') - count(trial, 'accepted');
     return (

@@ -20,6 +20,10 @@ const numbersOf = (result: Result): Cell[] =>
 const valuesIn = (result: Result, column: string): number[] =>
   numbersOf(result).flatMap(({ name, value }) => (name === column ? Number(value) : []));
 
+/** A request may change more rows than a function can take as arguments. */
+const highestOf = (values: readonly number[]): number =>
+  values.reduce((highest, value) => Math.max(highest, value), Number.NEGATIVE_INFINITY);
+
 /** Whether each call in turn raises the column by one at most. */
 const countsCalls = (column: string, samples: readonly Result[]): boolean =>
   samples.every((sample) =>
@@ -38,7 +42,7 @@ const countersBehind = ({ name, row }: Cell, samples: readonly Result[]): string
   );
   const isCopied = (counter: string): boolean =>
     successes.every(
-      (sample) => valuesIn(sample, counter).join() === `${Math.max(...valuesIn(sample, name))}`,
+      (sample) => valuesIn(sample, counter).join() === `${highestOf(valuesIn(sample, name))}`,
     );
   return successes
     .slice(0, 1)
@@ -105,7 +109,7 @@ export const tokenGapsIn = (comparison: Comparison): TokenGap[] => {
   const { trial, sample, samples } = comparison;
   return [...grouped(numbersOf(trial), ({ name }) => name)].flatMap(([column, [cell]]) => {
     const inTurn = valuesIn(sample, column);
-    const gap = Math.max(...valuesIn(trial, column)) - Math.max(...inTurn);
+    const gap = highestOf(valuesIn(trial, column)) - highestOf(inTurn);
     if (inTurn.length === 0 || gap <= 0) return [];
     const counters = countersBehind(cell, samples);
     if (counters.length === 0 && !countsCalls(column, samples)) return [];

@@ -1,7 +1,8 @@
 /**
  * Plans the trials of one pair of `--request`s, and keeps their count. A request that is paired
  * with itself gets races and all faults. Two different requests get races in both directions, and
- * one fault that takes their lock away, wherever that keeps them apart. If the application has workers, each role has its own faults and its own count.
+ * one fault that takes their lock away, wherever that keeps them apart. If the application has
+ * workers, each role has its own faults and its own count.
  */
 
 import type { Pair, Side } from '../../../model/app-request.ts';

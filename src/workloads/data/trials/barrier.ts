@@ -30,7 +30,7 @@ const kindOf = (shape: string, names: readonly string[] = []): string => `${shap
 const kindOfQuery = (query: Exchange): string => kindOf(query.shape, namesIn(query));
 
 export class Barrier {
-  /** Whether the proxy can tell the queries of the lock from those that it guards. */
+  /** Whether the proxy sees the lock being taken, and so knows which queries run under it. */
   readonly isVisible: boolean;
   readonly #profile: CallProfile;
   /** How many queries of a usual call the first try had made. */

@@ -46,8 +46,8 @@ interface RivalOptions {
 export class Rival {
   facts: RivalFacts = {};
   /**
-   * It has kept trying, but has neither got in, nor been refused by a working server at the end. So
-   * nobody knows whether it could have got in.
+   * The rival has neither reached the data, nor been refused by a working server after the lease.
+   * The trial then cannot show whether the lock has held, so it must not count as a pass.
    */
   hasMissedItsChance = false;
   readonly #bed: DataBed;
