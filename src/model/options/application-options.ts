@@ -97,7 +97,7 @@ export const APPLICATION_OPTIONS = {
   recordPort: {
     flags: '--record-port <port>',
     description:
-      'Record on this port of 127.0.0.1, for a client or a front end that expects your application at a fixed address.',
+      'Record on this port of localhost, for a client or a front end that expects your application at a fixed address.',
     byDefault: 'a free port',
     parse: wholeNumber('--record-port'),
     groups: { test: 'requests' },

@@ -18,6 +18,7 @@ import { type Duplex, pipeline } from 'node:stream';
 import { json, text } from 'node:stream/consumers';
 import { connect as connectWithTls } from 'node:tls';
 import { BypassError, messageOf } from '../../model/errors.ts';
+import { headOf, passReplyHead, passUpgrade, type Upgrade } from '../../servers/http-passing.ts';
 import type { StackServices } from '../../servers/runtime/application.ts';
 import type { EngineEndpoint } from '../../servers/runtime/docker/endpoint.ts';
 import { remoteDocker, SshStream } from '../../servers/runtime/docker/ssh.ts';
@@ -61,11 +62,11 @@ export class EngineProxy implements Disposable {
     this.#forward(incoming, response).catch((error: unknown) => {
       const { status, body } = this.#reportFailure(error);
       if (response.headersSent) response.destroy();
-      else response.writeHead(status, { 'content-type': 'application/json' }).end(body);
+      else response.writeHead(status, 'Failed', { 'content-type': 'application/json' }).end(body);
     });
-  }).on('upgrade', (incoming, client: Duplex, head: Buffer) => {
+  }).on('upgrade', (incoming, client: Duplex, rest: Buffer) => {
     client.on('error', () => {});
-    this.#upgrade(incoming, client, head).catch((error: unknown) => {
+    this.#upgrade({ incoming, client, rest }).catch((error: unknown) => {
       const { status, body } = this.#reportFailure(error);
       client.end(`HTTP/1.1 ${status} Failed\r\nConnection: close\r\n\r\n${body}`);
     });
@@ -127,23 +128,24 @@ export class EngineProxy implements Disposable {
     const [answer] = (await once(outgoing, 'response')) as [IncomingMessage];
     // The headers go out at once, since `docker run` starts its container only when it has the
     // headers of the answer to its `wait` request.
-    response.writeHead(answer.statusCode ?? 502, answer.headers).flushHeaders();
+    passReplyHead(answer, response);
     pipeline(answer, response, () => incoming.unpipe().resume());
   }
 
   /** `attach`, `exec` and builds take the connection over for their own streams. */
-  async #upgrade(incoming: IncomingMessage, client: Duplex, head: Buffer): Promise<void> {
-    const { path } = await this.#rules.admit(requestOf(incoming));
-    const headers = Object.entries(incoming.headersDistinct).flatMap(([name, values = []]) =>
-      values.map((value) => `${name}: ${value}\r\n`),
-    );
+  async #upgrade(upgrade: Upgrade): Promise<void> {
+    const { incoming, client } = upgrade;
+    const { path } = await this.#rules.admit({
+      ...requestOf(incoming),
+      // This body passes unread, so a request whose body the rules must check cannot go this way.
+      readBody: () => Promise.reject(new Error('send this request without the header Upgrade')),
+    });
     const engine = this.#dial();
-    engine.write(`${incoming.method} ${path} HTTP/1.1\r\n${headers.join('')}\r\n`);
-    engine.write(head);
+    passUpgrade({ ...headOf(incoming), url: path }, upgrade, engine);
     // The engine may have ended while the client still sends input. Its output must not get lost.
     engine.on('error', () => client.end());
     client.once('close', () => engine.destroy());
-    client.pipe(engine).pipe(client);
+    engine.pipe(client);
   }
 
   #reportFailure(error: unknown): { status: number; body: string } {

@@ -60,3 +60,11 @@ it.each([
   const request = { method: 'POST', path: '/', ...parts };
   expect(filledRequest('pay', request, prepared, contextWith({}))).toMatchObject(expected);
 });
+
+it('names a header that a control character has got into, as from coloured output', () => {
+  const request = { method: 'GET', path: '/', headers: { token: '${TOKEN}' } };
+  const context = contextWith({ TOKEN: '\x1b[33m7' });
+  expect(() => filledRequest('pay', request, UNPREPARED, context)).toThrow(
+    'the header token of "pay" has a control character in its value',
+  );
+});

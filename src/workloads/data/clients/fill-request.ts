@@ -52,8 +52,10 @@ const escapeOfBody = (contentType: string): Escape => {
  * @throws PreparationError
  */
 const headerValue = (request: string, header: string, value: string): string => {
-  if (!/[\r\n\0]/.test(value.trim())) return Buffer.from(value.trim()).toString('latin1');
-  throw new PreparationError(`the header ${header} of "${request}" has a line break in its value`, {
+  const bytes = Buffer.from(value.trim()).toString('latin1');
+  if (/^[\t -~\x80-\xff]*$/.test(bytes)) return bytes;
+  const forbidden = /[\r\n]/.test(bytes) ? 'a line break' : 'a control character';
+  throw new PreparationError(`the header ${header} of "${request}" has ${forbidden} in its value`, {
     hint: 'Check the variable or the prepared value that it uses.',
   });
 };

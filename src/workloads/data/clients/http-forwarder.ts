@@ -1,19 +1,22 @@
 /**
- * A port of 127.0.0.1 that stands in for one instance. Its owner gets each HTTP request, and
+ * A port of `localhost` that stands in for one instance. Its owner gets each HTTP request, and
  * decides when to forward it. WebSockets, and other protocols such as gRPC or TLS, pass unread.
  */
 
-import { once } from 'node:events';
-import {
-  createServer as createHttpServer,
-  type IncomingMessage,
-  METHODS,
-  type ServerResponse,
-} from 'node:http';
-import { type AddressInfo, createServer, type Socket } from 'node:net';
-import type { Readable } from 'node:stream';
+import { createServer, type IncomingMessage, METHODS, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { type Duplex, finished, type Readable } from 'node:stream';
 import type { Millis } from '../../../model/time.ts';
-import { bytesOfHead, headOf, type RequestHead, replyOn, withoutFields } from './raw-request.ts';
+import {
+  bytesOfHead,
+  headOf,
+  passReplyHead,
+  passUpgrade,
+  type RequestHead,
+  type Upgrade,
+} from '../../../servers/http-passing.ts';
+import { type LocalhostPort, openFixedPort, openFreePort } from './localhost-port.ts';
+import { replyOn, withoutFields } from './raw-request.ts';
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
@@ -23,6 +26,24 @@ import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
  */
 const HTTP_1 = new RegExp(`^(?:${METHODS.join('|')}) /`);
 const OFFERS_HTTP_2 = /^(?:upgrade|http2-settings)$/i;
+
+/**
+ * Java's client offers to switch to HTTP/2 with every request. Such an offer, or one of TLS, is
+ * removed, so that the requests stay readable. Any other upgrade, such as a WebSocket, passes
+ * unread.
+ */
+const hasOffer = ({ headers }: IncomingMessage): boolean =>
+  /^(?:h2c|TLS)/i.test(headers.upgrade ?? '');
+
+const headWithoutOffer = (incoming: IncomingMessage): RequestHead =>
+  withoutFields(headOf(incoming), OFFERS_HTTP_2);
+
+const PARSER_OPTIONS = {
+  requireHostHeader: false,
+  maxHeaderSize: LONGEST_HEAD,
+  keepAliveTimeout: 0,
+  shouldUpgradeCallback: (incoming: IncomingMessage) => !hasOffer(incoming),
+};
 
 interface ForwarderOptions {
   readonly instancePort: number;
@@ -51,28 +72,33 @@ interface Forwarding {
 export class HttpForwarder implements Disposable {
   readonly #options: ForwarderOptions;
   readonly #sockets = new Set<Socket>();
-  readonly #listener = createServer({ allowHalfOpen: true, noDelay: true }, (client) =>
-    this.#accept(client),
-  );
   /** It listens on no port, and only parses the connections that it is handed. */
-  readonly #parser = createHttpServer({
-    requireHostHeader: false,
-    maxHeaderSize: LONGEST_HEAD,
-    keepAliveTimeout: 0,
-  });
-  port = 0;
+  readonly #parser = createServer(PARSER_OPTIONS);
+  #listener!: LocalhostPort;
+  #isClosed = false;
 
   private constructor(options: ForwarderOptions) {
     this.#options = options;
-    this.#parser.on('request', options.onRequest);
-    this.#parser.on('upgrade', (incoming, _, rest) => this.#upgrade(incoming, rest));
+    this.#parser.on('request', (incoming, response) => {
+      if (hasOffer(incoming)) incoming.rawHeaders = headWithoutOffer(incoming).fields.flat();
+      options.onRequest(incoming, response);
+    });
+    this.#parser.on('upgrade', (incoming, client, rest) =>
+      this.#upgrade({ incoming, client, rest }),
+    );
   }
 
+  /** @throws if another server has the port of the options */
   static async open(options: ForwarderOptions): Promise<HttpForwarder> {
+    const { port } = options;
     const forwarder = new HttpForwarder(options);
-    await once(forwarder.#listener.listen(options.port ?? 0, '127.0.0.1'), 'listening');
-    forwarder.port = (forwarder.#listener.address() as AddressInfo).port;
+    const accept = (client: Socket): void => forwarder.#accept(client);
+    forwarder.#listener = await (port ? openFixedPort(port, accept) : openFreePort(accept));
     return forwarder;
+  }
+
+  get port(): number {
+    return this.#listener.port;
   }
 
   #track(socket: Socket): Socket {
@@ -95,38 +121,39 @@ export class HttpForwarder implements Disposable {
       .on('close', () => clearTimeout(silenceTimer));
   }
 
-  #parse(client: Socket): void {
+  #parse(client: Duplex): void {
     this.#parser.emit('connection', client);
     client.resume();
   }
 
-  /**
-   * Java's client offers to switch to HTTP/2 with every request. Such an offer, or one of TLS, is
-   * removed, so that the requests stay readable. Any other upgrade, such as a WebSocket, passes
-   * unread.
-   */
-  #upgrade(incoming: IncomingMessage, rest: Buffer): void {
-    const client = incoming.socket.pause();
-    const isOffer = /^(?:h2c|TLS)/i.test(incoming.headers.upgrade ?? '');
-    const head = isOffer ? withoutFields(headOf(incoming), OFFERS_HTTP_2) : headOf(incoming);
-    client.unshift(Buffer.concat([bytesOfHead(head), rest]));
-    if (isOffer) this.#parse(client);
-    else void this.#passUnread(client, head);
+  #upgrade(upgrade: Upgrade): void {
+    const { incoming, client, rest } = upgrade;
+    if (hasOffer(incoming)) {
+      // This Node is too old for `shouldUpgradeCallback`, so it must parse the request again.
+      client.pause().unshift(Buffer.concat([bytesOfHead(headWithoutOffer(incoming)), rest]));
+      this.#parse(client);
+    } else {
+      client.pause().on('error', () => {});
+      void this.#passUnread(client, upgrade);
+    }
   }
 
   async #connect(): Promise<Socket | undefined> {
     const socket = await connectToInstance(this.#options.instancePort).catch(() => undefined);
-    if (socket && this.#listener.listening) return this.#track(socket);
+    if (socket && !this.#isClosed) return this.#track(socket);
     socket?.destroy();
     return undefined;
   }
 
-  async #passUnread(client: Socket, upgrade?: RequestHead): Promise<void> {
-    this.#options.onUnread?.(upgrade);
+  async #passUnread(client: Duplex, upgrade?: Upgrade): Promise<void> {
+    this.#options.onUnread?.(upgrade && headOf(upgrade.incoming));
     const instance = await this.#connect();
-    if (instance) client.pipe(instance).pipe(client);
-    else client.destroy();
-    instance?.on('error', () => client.destroy());
+    if (!instance) return void client.destroy();
+    if (upgrade) passUpgrade(headOf(upgrade.incoming), upgrade, instance);
+    else client.pipe(instance);
+    instance.on('error', () => client.destroy()).pipe(client);
+    // A client that breaks off within a body must not leave the instance waiting for the rest.
+    finished(client, (error) => error && instance.destroy());
   }
 
   async #exchange(socket: Socket, forwarding: Forwarding): Promise<HttpAnswer | undefined> {
@@ -139,20 +166,20 @@ export class HttpForwarder implements Disposable {
     response.on('close', onHangUp);
     const reply = await replied;
     if (!reply) return undefined;
-    response.writeHead(
-      reply.statusCode ?? 0,
-      reply.statusMessage,
-      headersFor?.(reply) ?? reply.rawHeaders,
-    );
-    // An event stream may send its first event much later than its headers.
-    if (reply.headers['content-length'] === undefined) response.flushHeaders();
+    const rawHeaders = headersFor?.(reply);
+    try {
+      passReplyHead(reply, response, rawHeaders);
+    } catch {
+      // Node reads some malformed replies that it refuses to write.
+      return undefined;
+    }
     reply.on('data', (chunk: Buffer) => response.write(chunk));
     return answerIn(reply);
   }
 
   /**
    * Sends a request to the instance, and its reply to the client.
-   * @returns undefined if a connection broke before the end of the reply
+   * @returns undefined if the reply is malformed, or if a connection broke before its end
    */
   async forward(forwarding: Forwarding): Promise<HttpAnswer | undefined> {
     const socket = await this.#connect();
@@ -166,7 +193,8 @@ export class HttpForwarder implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.#listener.close();
+    this.#isClosed = true;
+    this.#listener[Symbol.dispose]();
     for (const socket of this.#sockets) socket.destroy();
   }
 }

@@ -9,14 +9,14 @@ import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
 
 /** @returns its port */
-export const listening = async (server: Server): Promise<number> => {
+export const listening = async (server: Server, host = '127.0.0.1'): Promise<number> => {
   const sockets: Socket[] = [];
   server.on('connection', (socket) => sockets.push(socket.on('error', () => {})));
   onTestFinished(() => {
     server.close();
     for (const socket of sockets) socket.destroy();
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+  await once(server.listen(0, host), 'listening');
   return (server.address() as AddressInfo).port;
 };
 
@@ -47,4 +47,8 @@ export const BROKEN_ANSWERS: [string, Respond][] = [
       response.writeHead(200, { 'content-length': 9 }).write('par', () => response.destroy()),
   ],
   ['answers in another protocol', (response) => response.socket?.end('-ERR unknown command\r\n')],
+  [
+    'switches the protocol unasked',
+    (response) => response.writeHead(101, { connection: 'upgrade', upgrade: 'tcp' }).end(),
+  ],
 ];

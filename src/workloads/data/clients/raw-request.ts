@@ -6,18 +6,12 @@
 
 import { type IncomingMessage, request } from 'node:http';
 import type { Socket } from 'node:net';
-import { addAbortSignal, Duplex, type Readable, Transform, Writable } from 'node:stream';
+import { addAbortSignal, Duplex, Writable } from 'node:stream';
+import { bytesOfHead, type RequestHead } from '../../../servers/http-passing.ts';
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
-export type Field = readonly [name: string, value: string];
-
-export interface RequestHead {
-  readonly method: string;
-  readonly url: string;
-  readonly httpVersion: string;
-  readonly fields: readonly Field[];
-}
+export { fieldsOf, framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
 
 export interface RawRequest {
   readonly head: RequestHead;
@@ -29,26 +23,6 @@ export interface RawRequest {
 
 /** These headers have the port to which the client has connected. */
 const WITH_PORT = /^(?:host|origin|referer)$/i;
-/** In bytes. This much of a body is read ahead, while its request waits for its turn. */
-const READ_AHEAD = 1_000_000;
-
-export const fieldsOf = (raw: readonly string[]): Field[] =>
-  raw.flatMap((name, index) => (index % 2 === 0 ? [[name, raw[index + 1] ?? ''] as const] : []));
-
-const fieldLines = (fields: readonly Field[]): string =>
-  `${fields.map(([name, value]) => `${name}: ${value}\r\n`).join('')}\r\n`;
-
-export const headOf = ({
-  method = '',
-  url = '',
-  httpVersion,
-  rawHeaders,
-}: IncomingMessage): RequestHead => ({
-  method,
-  url,
-  httpVersion,
-  fields: fieldsOf(rawHeaders),
-});
 
 export const withoutFields = (head: RequestHead, names: RegExp): RequestHead => ({
   ...head,
@@ -63,37 +37,6 @@ export const withPort = (head: RequestHead, from: number, to: number): RequestHe
     WITH_PORT.test(name) ? value.replace(new RegExp(`:${from}\\b`), `:${to}`) : value,
   ]),
 });
-
-export const bytesOfHead = ({ method, url, httpVersion, fields }: RequestHead): Buffer =>
-  Buffer.from(`${method} ${url} HTTP/${httpVersion}\r\n${fieldLines(fields)}`, 'latin1');
-
-/** Node removes the framing of chunks, and this puts it back. */
-export const framedBodyOf = (
-  incoming: IncomingMessage,
-  onBytes?: (bytes: Buffer) => void,
-): Readable => {
-  const isChunked = incoming.headers['transfer-encoding'] !== undefined;
-  const push = (...parts: (string | Buffer)[]): void => {
-    const bytes = Buffer.concat(
-      parts.map((part) => (typeof part === 'string' ? Buffer.from(part, 'latin1') : part)),
-    );
-    onBytes?.(bytes);
-    framed.push(bytes);
-  };
-  const framed = new Transform({
-    highWaterMark: READ_AHEAD,
-    transform(chunk: Buffer, _, done) {
-      if (isChunked) push(`${chunk.length.toString(16)}\r\n`, chunk, '\r\n');
-      else push(chunk);
-      done();
-    },
-    flush(done) {
-      if (isChunked) push(`0\r\n${fieldLines(fieldsOf(incoming.rawTrailers))}`);
-      done();
-    },
-  });
-  return incoming.pipe(framed);
-};
 
 /**
  * Reads a reply from the socket. Node parses a reply only if it has sent the request itself, so it

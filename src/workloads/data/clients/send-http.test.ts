@@ -26,6 +26,19 @@ it('escapes the path once, and sends the whole body with the type that it seems 
   ]);
 });
 
+it.each([
+  ['no body', {}, {}],
+  ['a text', { body: 'Zoë' }, {}],
+  ['chunks', { body: 'Zoë' }, { 'transfer-encoding': 'chunked' }],
+  ['a copied Trailer header', { body: 'Zoë' }, { trailer: 'Sum' }],
+])('keeps the bytes of the headers of a request with %s', async (_, content, framing) => {
+  const { port, received } = await startInstance();
+  const name = Buffer.from('é日.pdf').toString('latin1');
+  const headers = { 'content-disposition': `attachment; filename="${name}"`, 'x-name': name };
+  await send(port, { ...content, headers: { ...framing, ...headers } });
+  expect(received).toMatchObject([{ ...content, headers }]);
+});
+
 it('joins a chunked body, also if a character is split', async () => {
   const bytes = Buffer.from('Zoë');
   const { port } = await startInstance((response) =>

@@ -6,6 +6,7 @@
 import { once } from 'node:events';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
 import { connect, type Socket } from 'node:net';
+import { finished } from 'node:stream';
 import type { HttpRequest } from '../../../model/app-request.ts';
 import type { HttpAnswer } from './reply.ts';
 import { KEPT_BODY, replyTextOf } from './reply-text.ts';
@@ -18,7 +19,7 @@ export const ASKS_FOR_UNREADABLE = /^(?:accept-encoding|upgrade|http2-settings)$
 /**
  * These headers are dropped, since a user may have copied them from a request with another body.
  */
-const ABOUT_SENT_BODY = /^(?:content-length|expect)$/i;
+const ABOUT_SENT_BODY = /^(?:content-length|expect|trailer)$/i;
 /**
  * A GET or a HEAD goes without these headers, since a 304 has no body for `--refused-if` to match.
  * Other methods keep them, because there they guard a write.
@@ -52,7 +53,8 @@ export const answerIn = (response: IncomingMessage): Promise<HttpAnswer | undefi
       if (length < KEPT_BODY) chunks.push(chunk);
       length += chunk.length;
     });
-    response.on('error', () => resolve(undefined));
+    // Unlike a listener, `finished` also reports a body that broke in the packet of its head.
+    finished(response, (error) => error && resolve(undefined));
     response.on('end', () => {
       const { statusCode: status = 0, headers } = response;
       const text = replyTextOf(Buffer.concat(chunks), headers);
@@ -87,10 +89,11 @@ const headersOf = (port: number, { method, headers, body }: HttpMessage): Outgoi
     accept: '*/*',
     'user-agent': 'redlock-chaos',
     ...(body !== undefined && { 'content-type': contentTypeOf(body) }),
-    ...(hasLength && { 'content-length': Buffer.byteLength(body) }),
     ...Object.fromEntries(
       Object.entries(headers ?? {}).filter(([name]) => !leftOut.some((names) => names.test(name))),
     ),
+    // Once Node knows the length, it changes a raw file name in Content-Disposition.
+    ...(hasLength && { 'content-length': Buffer.byteLength(body) }),
   };
 };
 
@@ -124,7 +127,12 @@ export const sendHttp = async (
     return await new Promise((resolve) => {
       outgoing.on('error', () => resolve(undefined));
       outgoing.on('response', (response) => resolve(answerIn(response)));
-      outgoing.end(message.body);
+      // A reply that switches the protocol closes the request without an error.
+      outgoing.on('close', () => resolve(undefined));
+      // With a string, Node would write the headers in UTF-8 too, and `end(body)` would tell it the
+      // length too early.
+      if (message.body !== undefined) outgoing.write(Buffer.from(message.body));
+      outgoing.end();
     });
   } finally {
     socket.destroy();
