@@ -16,6 +16,10 @@ exec setpriv --pdeathsig KILL unshare --mount --pid --fork --mount-proc --kill-c
   mount -t tmpfs redlock-chaos-check "$TMPDIR"
   # Also without an engine: the engine of the machine has the containers of other boxes.
   export DOCKER_HOST=unix://$TMPDIR/docker.sock
+  # dockerd would use the containerd of the machine, which cannot see our mounts, and a daemon.json that may contradict our options.
+  for folder in /run/containerd /etc/docker; do
+    if [ -d "$folder" ]; then mount -t tmpfs redlock-chaos-check "$folder"; fi
+  done
   if [ "$network" = own ]; then
     ip link set lo up
     # No other host can be reached, and each Node process would take up to 0.2 s to read the certificates.

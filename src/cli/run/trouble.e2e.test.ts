@@ -30,7 +30,9 @@ afterEach(async () => {
 it.each([40, 96])('a full disk, of %i kB: exit 4, and says so', async (size) => {
   const script = `mount -t tmpfs -o size=${size}k none "$PWD" && cd "$PWD" && exec "$@"`;
   const run = ['run', '-s', 'failover', '-l', 'redlock', '--infra', 'local'];
-  using command = new RunningCommand(run, {}, {}, ['unshare', '-rm', 'sh', '-c', script, 'sh']);
+  // In a user namespace, root could not read a clone in another user's home.
+  const unshare = ['unshare', process.getuid?.() === 0 ? '-m' : '-rm'];
+  using command = new RunningCommand(run, {}, {}, [...unshare, 'sh', '-c', script, 'sh']);
   const { code, stdout, stderr } = await command.finished;
   expect(stdout + stderr).toMatch(/disk is full/i);
   expect(stdout).not.toMatch(/Verdict +SAFE/);
