@@ -17,6 +17,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check
+      # The upload runs without root, and fails at a file that only root may read.
+      - if: always()
+        run: '[ ! -e .redlock-chaos ] || sudo chown -R "$USER" .redlock-chaos'
       # Durations, and the output and run folders of tests that failed or were repeated.
       - if: always()
         uses: actions/upload-artifact@v7
@@ -31,7 +34,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        node: [20, 22, 24]
+        node: [20, 22, 24, 26]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7

@@ -19,6 +19,9 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
       # sudo replaces the PATH, and `env` restores the one with this Node.
       - run: sudo --preserve-env=CI env "PATH=$PATH" ./bin/check --nightly --strict ${{ matrix.part }}
+      # The upload runs without root, and fails at a file that only root may read.
+      - if: always()
+        run: '[ ! -e .redlock-chaos ] || sudo chown -R "$USER" .redlock-chaos'
       - if: always()
         uses: actions/upload-artifact@v7
         with:
