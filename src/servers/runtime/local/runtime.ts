@@ -6,7 +6,7 @@
  * processes see in place of /etc/hosts.
  */
 
-import { existsSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { until } from '../../../model/deadline.ts';
@@ -92,9 +92,9 @@ export class LocalRuntime implements Runtime {
   async prepare(nodes: readonly NodePlan[]): Promise<void> {
     if (!nodes.some(({ processControls }) => processControls)) return;
     this.#preload = join(this.#folder, 'preload.so');
-    // LD_PRELOAD cannot take a path with spaces, which this package's path may have. So it gets a
-    // symbolic link.
-    symlinkSync(ownPreload(), this.#preload);
+    // The library is copied, since LD_PRELOAD cannot take a path with spaces. And a server runs in
+    // a user namespace, where even root cannot enter another user's home folder.
+    copyFileSync(ownPreload(), this.#preload);
   }
 
   program(name: string): Promise<Program> {
