@@ -54,7 +54,7 @@ try {
       folder,
       isAllowed: async () => isOwn,
       isUsersFile: () => false,
-      onTrespass: async () => {},
+      onTrespass: async () => true,
       onUnguardable: async () => {},
     });
     const plain: number[] = [];

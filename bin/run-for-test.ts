@@ -6,8 +6,8 @@ import { SCENARIOS } from '../chaos/catalogue.ts';
 import type { LockTestOrder } from '../src/cli/api/lock-test.ts';
 import { runForTest } from '../src/cli/test/run-for-test.ts';
 import { answerCalls } from '../src/servers/runtime/answer-calls.ts';
-import { withGuardFallback } from '../src/testbed/database-guard/guard-program.ts';
+import { withStartOver } from '../src/testbed/database-guard/start-over.ts';
 
-answerCalls((order: LockTestOrder) => withGuardFallback(() => runForTest(order, SCENARIOS)));
+answerCalls((order: LockTestOrder) => withStartOver(() => runForTest(order, SCENARIOS)));
 // The test is over, or its process has ended: the run removes what it started, as after Ctrl-C.
 process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));

@@ -49,6 +49,11 @@
 
 /* The exit code for a failure of this program, as with env(1). */
 #define FAILED 125
+/* A process can have only one such guard, and this one already runs under another. */
+#define OCCUPIED 124
+
+/* SECCOMP_FILTER_FLAG_RESTART_BEFORE_RECV of Linux 7.4, which the compiler's headers lack. */
+#define RESTART_BEFORE_RECV (1UL << 6)
 
 /* src/testbed/database-guard/messages.ts has the same layout, and explains each kind. */
 enum kind { HELLO, CONNECT, JOURNAL, DESTROY, PRIVILEGED, UNREADABLE, WITHDRAWN, ALLOW, TRUST, FAIL, REDIRECT };
@@ -61,13 +66,15 @@ struct message {
   char data[1000];
 };
 
-static int listener; /* reports the system calls that have been stopped */
-static int test;     /* the connection to SOCKET */
+static int listener = -1; /* reports the system calls that have been stopped */
+static int test = -1;     /* the connection to SOCKET */
+static int outcome = -1;  /* a pipe from the process that serves to the one that the test has started */
 static uint32_t on_file = SECCOMP_RET_ALLOW;
 
 static void die(const char *what) {
-  fprintf(stderr, "redlock-chaos: the database guard cannot %s: %s\n", what, strerror(errno));
-  _exit(FAILED);
+  int error = errno;
+  fprintf(stderr, "redlock-chaos: the database guard cannot %s: %s\n", what, strerror(error));
+  _exit(error == EBUSY ? OCCUPIED : FAILED);
 }
 
 #define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
@@ -101,8 +108,12 @@ static int install_filter(uint32_t on_exec) {
   };
   struct sock_fprog program = {sizeof filter / sizeof *filter, filter};
   /* Without SPEC_ALLOW, kernels before 5.16 would slow the program down. */
-  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER,
-                 SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW, &program);
+  unsigned flags = SECCOMP_FILTER_FLAG_NEW_LISTENER | SECCOMP_FILTER_FLAG_SPEC_ALLOW;
+  /* WAIT_KILLABLE_RECV would keep signals away for longer. But a pause freezes the guard too, and a
+     thread that waited for it in that way would never stop. */
+  int result = syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags | RESTART_BEFORE_RECV, &program);
+  if (result >= 0 || errno != EINVAL) return result;
+  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, flags, &program);
 }
 
 /* Only root may install a filter and still gain privileges. For any other user, a program such as
@@ -162,8 +173,9 @@ static const char *as_seen_by(pid_t pid, int folder, const char *path) {
   return found;
 }
 
-/* A signal may have interrupted the call meanwhile. It is then reported again, so no failure here
-   matters. */
+/* This fails if a signal has interrupted the call meanwhile. If the signal's handler has SA_RESTART,
+   the call is reported again. Otherwise the program gets EINTR, even from a call that never fails
+   that way without the guard. So the filter stops as few calls as it can. */
 static void respond(uint64_t id, int error, uint32_t flags) {
   struct seccomp_notif_resp response = {.id = id, .error = -error, .flags = flags};
   syscall(SYS_ioctl, listener, SECCOMP_IOCTL_NOTIF_SEND, &response);
@@ -356,14 +368,24 @@ static void end_as(int status) {
   _exit(FAILED);
 }
 
-static void on_signal(int signals, pid_t program) {
-  struct signalfd_siginfo signal;
-  if (read(signals, &signal, sizeof signal) < 0) return;
+static void end_with(pid_t child) {
   int status;
+  if (waitpid(child, &status, 0) != child) _exit(FAILED);
+  end_as(status);
+}
+
+/* Returns 1 if the program has ended, and has left processes in the background. */
+static int on_signal(int signals, pid_t program) {
+  struct signalfd_siginfo signal;
+  if (read(signals, &signal, sizeof signal) < 0) return 0;
+  int status;
+  int has_ended = 0;
   for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
-    /* A successor looks after the processes that the program has left in the background. */
-    if (ended == program && (!has_users() || fork() != 0)) end_as(status);
+    if (ended != program) continue;
+    if (!has_users() || write(outcome, &status, sizeof status) < 0) end_as(status);
+    has_ended = 1;
   }
+  return has_ended;
 }
 
 static void serve(pid_t program) {
@@ -372,7 +394,7 @@ static void serve(pid_t program) {
   sigaddset(&children, SIGCHLD);
   int signals = signalfd(-1, &children, SFD_NONBLOCK);
   struct pollfd sources[] = {{listener, POLLIN, 0}, {test, POLLIN, 0}, {signals, POLLIN, 0}};
-  for (pid_t parent = getpid();;) {
+  for (int has_ended = 0;;) {
     if (poll(sources, 3, -1) < 0) continue;
     if (sources[0].revents & POLLIN) on_call();
     else if (sources[0].revents) sources[0].fd = -1;
@@ -381,8 +403,8 @@ static void serve(pid_t program) {
       close(listener);
       listener = sources[0].fd = sources[1].fd = -1;
     }
-    if (sources[2].revents) on_signal(signals, program);
-    if (sources[0].fd < 0 && getpid() != parent) _exit(0);
+    if (sources[2].revents) has_ended |= on_signal(signals, program);
+    if (sources[0].fd < 0 && has_ended) _exit(0);
   }
 }
 
@@ -401,7 +423,7 @@ static pid_t fork_restricted(void) {
     if (write(pair[1], &number, sizeof number) < 0 || read(pair[1], &number, 1) != 1) _exit(FAILED);
     return 0;
   }
-  if (read(pair[0], &number, sizeof number) != sizeof number) _exit(FAILED);
+  if (read(pair[0], &number, sizeof number) != sizeof number) end_with(child);
   listener = borrow(child, number);
   if (listener < 0 || write(pair[0], "", 1) != 1) die("watch the program");
   close(pair[0]);
@@ -434,8 +456,28 @@ static void greet(const char *path, const char *name) {
 /* Only the program may keep the inherited pipes open, since their readers wait for their end. */
 static void close_inherited(void) {
   for (int descriptor = 0; descriptor < 64; descriptor++) {
-    if (descriptor != listener && descriptor != test) close(descriptor);
+    if (descriptor != listener && descriptor != test && descriptor != outcome) close(descriptor);
   }
+}
+
+/* The test waits for this process, so it must end with the program. But many systems (Yama) let a
+   process look only into its descendants, so the one that serves must remain the ancestor of what
+   the program leaves in the background. This forks that second process, and returns only there. */
+static void fork_server(void) {
+  int ends[2];
+  if (pipe2(ends, O_CLOEXEC) != 0) die("make a pipe");
+  pid_t server = fork();
+  if (server < 0) die("start a process");
+  outcome = ends[server == 0 ? 1 : 0];
+  close(ends[server == 0 ? 0 : 1]);
+  if (server == 0) {
+    prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
+    return;
+  }
+  close_inherited();
+  int status;
+  if (read(outcome, &status, sizeof status) == sizeof status) end_as(status);
+  end_with(server);
 }
 
 int main(int count, char **words) {
@@ -446,14 +488,13 @@ int main(int count, char **words) {
     count--;
   }
   if (count < 4) return FAILED;
-  greet(words[1], words[2]);
-  /* Many systems let a process look only into its descendants, so orphans must stay ours. */
-  prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0);
   /* A signal to the process group is meant for the program, and this process ends when that does. */
   sigset_t all;
   sigset_t inherited;
   sigfillset(&all);
   sigprocmask(SIG_SETMASK, &all, &inherited);
+  fork_server();
+  greet(words[1], words[2]);
   pid_t program = fork_restricted();
   if (program == 0) {
     sigprocmask(SIG_SETMASK, &inherited, NULL);

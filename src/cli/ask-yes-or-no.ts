@@ -21,12 +21,14 @@ export const readLine = async (signal: AbortSignal): Promise<string> => {
   }
 };
 
+export const canAsk = (): boolean => process.stdin.isTTY && process.stderr.isTTY;
+
 /** Resolves to false for any answer but yes, and to undefined if there is no terminal to ask in. */
 export const askYesOrNo = async (
   question: string,
   signal: AbortSignal,
 ): Promise<boolean | undefined> => {
-  if (!process.stdin.isTTY || !process.stderr.isTTY) return undefined;
+  if (!canAsk()) return undefined;
   process.stderr.write(`${question.split('\n').map(escapeText).join('\n')} [y/N] `);
   return /^y(es)?$/i.test((await readLine(signal)).trim());
 };

@@ -6,7 +6,7 @@ import { CommanderError } from 'commander';
 import { EXIT, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
-import { withGuardFallback } from '../testbed/database-guard/guard-program.ts';
+import { withStartOver } from '../testbed/database-guard/start-over.ts';
 import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';
 import { sayError, surviveClosedOutput } from './output/output.ts';
@@ -21,8 +21,8 @@ export const main = async (
   surviveClosedOutput();
   try {
     // The guard keeps the user's program away from databases that are not the test's. If it cannot
-    // be used with this program, the command runs again without it.
-    await withGuardFallback(() =>
+    // be used with this program, or if it must ask the user first, the command runs again.
+    await withStartOver(() =>
       addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]),
     );
   } catch (error) {

@@ -46,6 +46,8 @@ export interface SourceOptions {
   readonly data?: string;
   /** The addresses of databases that it may use, although the test has not started them. */
   readonly allowDatabase?: readonly string[];
+  /** The addresses of other web servers that its client may use. */
+  readonly allowServer?: readonly string[];
 }
 
 /** How long a setup may take. Without `--setup-timeout`, that is ten minutes. */

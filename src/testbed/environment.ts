@@ -11,7 +11,9 @@ import type {
   LockTraits,
   OpenServer,
 } from '../model/custom-lock.ts';
+import { hasAbility, type TopologyKind } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
+import { postgresVariables } from '../servers/kinds/postgresql/clients.ts';
 import { clientsOf } from '../servers/kinds.ts';
 
 /**
@@ -70,6 +72,29 @@ export const environmentOfPrograms = (
   DISABLE_SPRING: '1',
   ...userVariables,
 });
+
+/** The variables that lead to the servers of `--on`. They replace those of `--env`. */
+export const addressVariablesOf = (on: TopologyKind): string[] => {
+  if (on.startsWith('postgresql')) return Object.keys(postgresVariables('', ''));
+  if (!hasAbility(on, 'redis')) return on === 'other' ? [] : [clientsOf(on)?.variable ?? []].flat();
+  const ofSentinel = on === 'sentinel' ? ['REDIS_SENTINELS', 'REDIS_SENTINEL_NAME'] : [];
+  return ['REDIS_URL', 'REDIS_URLS', ...ofSentinel];
+};
+
+/** A value that only spells out the test's own address loses nothing when it is replaced. */
+const OWN_ADDRESS = /^(?:redis:\/\/)?(?:\{server\}|\{host\}|\{port\}|\{host\}:\{port\})(?:\/0?)?$/;
+
+/** The warnings do not quote the values, since those may have passwords. */
+export const replacedVariablesInWords = (
+  on: TopologyKind,
+  userVariables: Readonly<Record<string, string>>,
+): string[] =>
+  Object.entries(userVariables)
+    .filter(([name, value]) => addressVariablesOf(on).includes(name) && !OWN_ADDRESS.test(value))
+    .map(
+      ([name]) =>
+        `The test replaces your value of ${name} with that for its own server. To pass yours on, use a variable with another name.`,
+    );
 
 /** The lock's servers with their direct addresses, which no fault affects. */
 const directServersOf = (cluster: Cluster): OpenServer[] =>

@@ -39,6 +39,8 @@ export interface ShellResult {
 }
 
 interface ScriptOptions {
+  /** The option that the script comes from, such as `--client`. Default: the name of the shell. */
+  readonly name?: string;
   /** Gets the end of the output so far, whenever there is more. */
   readonly onOutput?: ((output: string) => void) | undefined;
   /**
@@ -182,7 +184,7 @@ export const openShell = (
           {
             variables: { ...variables, ...options?.variables },
             guard: instance.databaseGuard,
-            name,
+            name: options?.name ?? name,
           },
           signal,
           options,

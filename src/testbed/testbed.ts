@@ -13,6 +13,7 @@ import {
   setupLimitOf,
 } from '../model/custom-lock.ts';
 import type { BypassError, RedlockChaosError } from '../model/errors.ts';
+import { runsInContainers } from '../model/roles.ts';
 import { checksData } from '../model/service.ts';
 import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
@@ -32,6 +33,7 @@ import { OtherDatabases } from './database-guard/other-databases.ts';
 import { DockerGuard } from './docker-guard/docker-guard.ts';
 import { showStart } from './drivers/slow-start.ts';
 import { noteEmptyServers, shouldNoteEmptyServers } from './empty-servers.ts';
+import { replacedVariablesInWords } from './environment.ts';
 import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
@@ -215,6 +217,11 @@ export class Testbed implements AsyncDisposable {
       onWrite: () => watch.look(),
     });
     const others = options.otherDatabases ?? new OtherDatabases();
+    if (program && !runsInContainers(program.source)) {
+      for (const warning of replacedVariablesInWords(program.on, program.environment)) {
+        others.warn(warning);
+      }
+    }
     const onRefusal = (error: BypassError): void => {
       options.onFailure(error);
       others.endCommand(error);
@@ -376,7 +383,7 @@ export class Testbed implements AsyncDisposable {
       ...this.work.variablesOf(name),
       ...program.environment,
     };
-    const scripts = way === 'proxied' ? '--prepare or --load' : '--verify or --state';
+    const scripts = way === 'proxied' ? '--prepare' : '--verify or --state';
     return openShell({ ...program, environment }, instance, `a command of ${scripts}`, (open) =>
       way === 'proxied'
         ? this.proxy.proxied(name, servers)

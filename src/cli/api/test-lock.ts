@@ -51,6 +51,8 @@ interface LockOptions
    * Each is a host with its port, or the path of a Unix socket or a SQLite file.
    */
   readonly allowDatabase?: readonly string[];
+  /** Other web servers that your client may use, such as a login provider at `localhost:8080`. */
+  readonly allowServer?: readonly string[];
   /**
    * Where its servers run. Default: in Docker if an engine answers, else as processes of this
    * machine.

@@ -11,7 +11,7 @@ import type { Runs, SkippedRun } from '../../report/report.ts';
 import { Progress, type ProgressOptions } from '../../report/terminal/progress.ts';
 import { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
 import { TestbedPool } from '../../testbed/testbed-pool.ts';
-import { askYesOrNo } from '../ask-yes-or-no.ts';
+import { askYesOrNo, canAsk } from '../ask-yes-or-no.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { skippedRunOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import { listenForInterrupt } from './interrupt.ts';
@@ -23,19 +23,26 @@ export class CommandContext implements AsyncDisposable {
   readonly progress: Progress;
   readonly say = (line: string): void => this.progress.say(line);
   readonly #interrupt = listenForInterrupt(this.say, { catchesErrors: true });
-  readonly otherDatabases: OtherDatabases = new OtherDatabases({
-    say: this.say,
-    ask: (question) => this.progress.suspendedFor(() => askYesOrNo(question, this.signal)),
-  });
+  readonly otherDatabases: OtherDatabases;
   /** Aborts when the command must end. */
-  readonly signal = AbortSignal.any([this.#interrupt.signal, this.otherDatabases.signal]);
+  readonly signal: AbortSignal;
   readonly record: RunRecord;
-  readonly pool = new TestbedPool(availableParallelism(), this.otherDatabases);
+  readonly pool: TestbedPool;
 
   constructor(flags: RunFlags, display: ProgressOptions = {}) {
     this.progress = new Progress(this.clock, display);
     this.flags = flags;
     this.record = new RunRecord(flags.lastFailed !== undefined);
+    this.otherDatabases = new OtherDatabases({
+      say: this.say,
+      ask: (question) => this.progress.suspendedFor(() => askYesOrNo(question, this.signal)),
+      ...(canAsk() &&
+        !flags.yes && {
+          askAfterwards: (question) => askYesOrNo(question, this.#interrupt.signal),
+        }),
+    });
+    this.signal = AbortSignal.any([this.#interrupt.signal, this.otherDatabases.signal]);
+    this.pool = new TestbedPool(availableParallelism(), this.otherDatabases);
   }
 
   /** Prints an error in redlock-chaos itself, once. It spoils one run, and the command goes on. */

@@ -10,7 +10,7 @@ import { LONGEST_SETTLE } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
 import { type Millis, millisToNanos, type Nanos } from '../time.ts';
-import { isDatabaseAddress } from './rules.ts';
+import { isDatabaseAddress, isServerAddress } from './rules.ts';
 
 export const wholeNumber =
   (option: string) =>
@@ -226,6 +226,14 @@ export const databaseAddresses = (text: string, before?: readonly string[]): str
   if (isDatabaseAddress(text)) return repeated(text, before);
   throw new UsageError('--allow-database takes an address, without a scheme or a login', {
     hint: 'Give a host with its port, as in localhost:5432, or the path of a Unix socket or a SQLite file.',
+  });
+};
+
+/** Collects the values of `--allow-server`. */
+export const serverAddresses = (text: string, before?: readonly string[]): string[] => {
+  if (isServerAddress(text)) return repeated(text, before);
+  throw new UsageError('--allow-server takes an address, without a scheme or a path', {
+    hint: 'Give a host with its port, as in localhost:8080.',
   });
 };
 

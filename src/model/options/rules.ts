@@ -68,6 +68,15 @@ export const DATABASE_ADDRESSES: OptionRule = [
   (value) => Array.isArray(value) && value.every(isDatabaseAddress),
 ];
 
+/** A host, with or without a port. A bare number is neither. */
+export const isServerAddress = (value: unknown): boolean =>
+  isDatabaseAddress(value) && /^(?!\d+$)[\w.:[\]-]+$/.test(String(value));
+
+export const SERVER_ADDRESSES: OptionRule = [
+  "a list of addresses, such as ['localhost:8080']",
+  (value) => Array.isArray(value) && value.every(isServerAddress),
+];
+
 export const TIMEOUT: OptionRule = [
   'a number of milliseconds, from one second to 24 hours',
   (value) => typeof value === 'number' && value >= 1_000 && value <= LONGEST_TIMEOUT,

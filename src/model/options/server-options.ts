@@ -14,10 +14,19 @@ import {
   offering,
   oneOf,
   repeated,
+  serverAddresses,
   timeout,
   variable,
 } from './parsers.ts';
-import { COMMAND, DATABASE_ADDRESSES, INFRA_RULE, recordOf, TIMEOUT, text } from './rules.ts';
+import {
+  COMMAND,
+  DATABASE_ADDRESSES,
+  INFRA_RULE,
+  recordOf,
+  SERVER_ADDRESSES,
+  TIMEOUT,
+  text,
+} from './rules.ts';
 
 /** The value of `--on` for MariaDB. */
 export const MYSQL = 'mysql';
@@ -190,7 +199,7 @@ export const SERVERS_OPTIONS = {
   yes: {
     flags: '--yes',
     description:
-      'Go on without asking, even if a running server of yours has other data or is on another machine.',
+      'Go on without asking, even if a running server of yours has other data or is on another machine, or if your application uses your own Redis in a test that starts none.',
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     stored: 'never',
     changesVerdict: false,
@@ -198,10 +207,21 @@ export const SERVERS_OPTIONS = {
   allowDatabase: {
     flags: '--allow-database <address>',
     description:
-      'Let your application use this SQL database, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
+      'Let your application use this SQL database or Redis, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
     parse: databaseAddresses,
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     api: DATABASE_ADDRESSES,
+    isReplacedInReplay: true,
+    stored: 'source',
+    changesVerdict: false,
+  },
+  allowServer: {
+    flags: '--allow-server <address>',
+    description:
+      'Let your client use this web server, such as a login provider at `localhost:8080`, although the test has not started it. Requests to it are not tested. A host without a port allows all of its ports. You can repeat this option.',
+    parse: serverAddresses,
+    groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
+    api: SERVER_ADDRESSES,
     isReplacedInReplay: true,
     stored: 'source',
     changesVerdict: false,

@@ -3,9 +3,10 @@
 import { lookup } from 'node:dns/promises';
 import { realpathSync } from 'node:fs';
 import { isIP } from 'node:net';
+import { networkInterfaces } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 
-/** Without a port, it stands for the usual port of every product. */
+/** Without a port, it stands for the usual port of every SQL product. */
 export interface HostAddress {
   readonly host: string;
   readonly port?: number | undefined;
@@ -19,11 +20,21 @@ export type Destination =
   | { readonly host: string; readonly port: number }
   | { readonly path: string };
 
+export const REDIS_PORT = 6379;
 export const USUAL_PORTS = { postgresql: 5432, mysql: 3306, sqlserver: 1433, oracle: 1521 };
 
 const LOCAL_NAMES = ['localhost', '127.0.0.1', '::1', '0.0.0.0', '::'];
 
-export const isLocalhost = (host: string): boolean => LOCAL_NAMES.includes(host.toLowerCase());
+export const isLocalhost = (host: string): boolean =>
+  LOCAL_NAMES.includes(host.toLowerCase()) || /\.localhost$/i.test(host);
+
+/** @param host an IP address */
+export const isOfThisMachine = (host: string): boolean =>
+  host.startsWith('127.') ||
+  isLocalhost(host) ||
+  Object.values(networkInterfaces()).some((addresses) =>
+    addresses?.some(({ address }) => address === host),
+  );
 
 /** The form that `--allow-database` takes. */
 export const addressInWords = (address: DatabaseAddress): string => {
@@ -45,10 +56,12 @@ export const realPathOf = (path: string): string => {
 };
 
 /** Empty if the host name cannot be resolved. */
-const ipAddressesOf = async (host: string): Promise<string[]> =>
-  isIP(host)
-    ? [host]
-    : (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
+const ipAddressesOf = async (host: string): Promise<string[]> => {
+  if (isIP(host)) return [host];
+  // Browsers and curl resolve these names themselves, whatever the system says.
+  if (isLocalhost(host)) return ['127.0.0.1', '::1'];
+  return (await lookup(host, { all: true }).catch(() => [])).map(({ address }) => address);
+};
 
 /**
  * The TCP port of the server behind this Unix socket, or undefined if the socket's name is not that

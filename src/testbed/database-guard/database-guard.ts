@@ -1,38 +1,46 @@
 /**
- * Keeps the commands of one run away from SQL databases that the test did not start. An application
- * that ignores DATABASE_URL would otherwise have its developer's database migrated and filled.
+ * Keeps the commands of one run away from servers that the test did not start. An application that
+ * ignores DATABASE_URL or REDIS_URL would otherwise change its developer's own data.
  *
  * Each command runs under a *guard* (native/guard.c), which asks our `GuardServer` about each
  * connection. This class tells that server what is allowed.
  */
 
-import { rmSync, statSync } from 'node:fs';
-import { relative, sep } from 'node:path';
-import type { InstanceAssignment, Templates } from '../../model/custom-lock.ts';
+import { rmSync } from 'node:fs';
+import type { InstanceAssignment } from '../../model/custom-lock.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { LockServers } from '../../model/topology.ts';
 import type { Cluster } from '../../servers/cluster.ts';
-import { postgresVariables } from '../../servers/kinds/postgresql/clients.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import { makeShortPath, removeShortPath } from '../../servers/runtime/short-path.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
-import { isFreePort, scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
+import { isFreePort } from '../drivers/placeholders.ts';
+import { addressVariablesOf } from '../environment.ts';
 import type { UsersProgram } from '../instance-resources.ts';
+import { type Allowances, allowancesOf, commandsOf } from './allowances.ts';
 import {
   addressInWords,
   anyLeadsTo,
   type DatabaseAddress,
   type Destination,
   isLocalhost,
-  realPathOf,
 } from './database-address.ts';
-import { databaseUrlsIn, hostAddressIn } from './database-urls.ts';
+import { hostAddressIn } from './database-urls.ts';
 import { guardProgramIn, whyNoGuard } from './guard-program.ts';
-import { GuardServer } from './guard-server.ts';
-import type { OtherDatabases } from './other-databases.ts';
-import { adviceFor, type OwnSqlServer, ownSqlServerOf } from './own-sql-server.ts';
-import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
+import { GuardServer, type Trespass } from './guard-server.ts';
+import { ownerOf } from './listeners.ts';
+import type { OtherDatabases, UnguardedStart } from './other-databases.ts';
+import { isClient, OtherServers } from './other-servers.ts';
+import {
+  type OwnServer,
+  ownRedisOf,
+  ownSqlServerOf,
+  redisAdviceFor,
+  sqlAdviceFor,
+} from './own-servers.ts';
+import { isAddressOfRedis } from './project-databases.ts';
+import { isUsersFile, mayUseSqlite, namesSqlite } from './sqlite-files.ts';
 import { trespassError } from './trespass-error.ts';
 
 export interface DatabaseGuardOptions {
@@ -44,71 +52,34 @@ export interface DatabaseGuardOptions {
   readonly onRefusal: (error: BypassError) => void;
 }
 
-/** Tools keep caches of their own in such folders, and many of those are SQLite files. */
-const TOOL_FOLDER = /^(\.[^.].*|node_modules|vendor|venv|tmp|cache)$/;
-
-/**
- * Whether a SQLite file may hold the user's data: it is older than this process, and lies in no
- * tool's folder. The folders above the working folder do not count, since a whole project may lie
- * in `/tmp`.
- */
-const isUsersFile = (path: string): boolean => {
-  const folders = relative(realPathOf('.'), path).split(sep).slice(0, -1);
-  const { birthtimeMs = Number.POSITIVE_INFINITY } =
-    statSync(path, { throwIfNoEntry: false }) ?? {};
-  return birthtimeMs < performance.timeOrigin && !folders.some((name) => TOOL_FOLDER.test(name));
-};
-
-/** The variables of `--env` that reach the program. `--on postgresql` overrides some. */
-const variablesOf = ({ on, environment }: UsersProgram): Templates['variables'] => {
-  const overridden = on.startsWith('postgresql') ? postgresVariables('', '') : {};
-  return Object.fromEntries(Object.entries(environment).filter(([name]) => !(name in overridden)));
-};
-
-const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): string[] => [
-  ...(source.kind === 'program' ? [source.command.join(' ')] : []),
-  ...templateTextsOf(source, { variables: {}, files: {} }),
-  ...scriptsOf(source),
-  ...(setupCommand?.service.command ?? []),
-];
+/** All runs of this process share one search of the project. */
+let projectMayUseSqlite: boolean | undefined;
 
 export class DatabaseGuard implements Disposable {
+  readonly otherServers: OtherServers;
   readonly #options: DatabaseGuardOptions;
   readonly #folder: string;
-  readonly #ownSqlServer: OwnSqlServer | undefined;
-  readonly #allowed: readonly DatabaseAddress[];
-  /**
-   * The databases that the user has named, by an SQL URL or with `--allow-database`. They are a
-   * part of `#allowed`, which also has each plain `host:port` in a command, whatever kind of server
-   * that is.
-   */
-  readonly #declaredDatabases: readonly DatabaseAddress[];
+  readonly #ownSqlServer: OwnServer | undefined;
+  readonly #ownRedis: OwnServer | undefined;
+  readonly #allowances: Allowances;
   readonly #usedDatabases = new Set<string>();
   readonly #runAddresses: DatabaseAddress[] = [];
   /** This and `#server` are undefined if no guard runs. */
   #guardCommand: InstanceAssignment['databaseGuard'];
   #server: GuardServer | undefined;
-  #failure: Promise<BypassError> | undefined;
+  #failure: BypassError | undefined;
 
   private constructor(options: DatabaseGuardOptions) {
     const { program, plan, project } = options;
     this.#options = options;
     this.#ownSqlServer = ownSqlServerOf(program, plan);
-    const variables = variablesOf(program);
-    const { files } = templatesOf(variables, false);
-    const texts = [
-      ...commandsOf(program, plan),
-      ...Object.values(variables),
-      ...Object.values(files).map(({ text }) => text),
-    ];
-    this.#declaredDatabases = [
-      ...texts.flatMap(databaseUrlsIn),
-      ...(program.source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
-    ];
-    this.#allowed = [
-      ...passedDatabases({ texts, variables, hasSqlServer: Boolean(this.#ownSqlServer) }),
-      ...this.#declaredDatabases,
-    ];
+    this.#ownRedis = ownRedisOf(program, plan);
+    this.#allowances = allowancesOf(program, plan);
+    this.otherServers = new OtherServers({
+      allowed: program.source.allowServer ?? [],
+      passed: this.#allowances.forClients,
+      isOfTest: (destination) => this.#isOfTest(destination),
+    });
     this.#folder = makeTempFolder(project);
   }
 
@@ -139,52 +110,97 @@ export class DatabaseGuard implements Disposable {
         reason,
         commands,
         runsProject: !runsInContainers(program.source),
-        allowed: this.#allowed,
+        allowed: this.#allowances.passed,
         hasSqlServer: Boolean(this.#ownSqlServer),
+        hasRedis: Boolean(this.#ownRedis),
+        variables: [...Object.keys(program.environment), ...addressVariablesOf(program.on)],
         advice: this.advice,
       });
     }
     this.#server = await GuardServer.open({
       project,
       folder: makeShortPath(this.#folder),
-      isAllowed: (destination) => this.#isAllowed(destination),
+      isAllowed: (destination, by) => this.#isAllowed(destination, by),
       isUsersFile,
-      onTrespass: (trespass) => this.#fail(() => trespassError(trespass, this.advice)),
-      onUnguardable: (error) => this.#fail(async () => error),
+      onTrespass: async (trespass) => {
+        const refusal = this.#failure ?? (await this.#refusalOf(trespass));
+        if (refusal) this.#fail(refusal);
+        return !refusal;
+      },
+      onUnguardable: async (error) => this.#fail(error),
     });
-    // SQLite files are guarded only if the test has an SQL server. Without one, a SQLite file is
-    // how the application keeps its data.
-    const options = this.#ownSqlServer ? ['--sqlite'] : [];
+    const options = this.#guardsSqlite(commands) ? ['--sqlite'] : [];
     this.#guardCommand = [guardProgramIn(this.#folder), ...options, this.#server.socketPath];
   }
 
-  async #isAllowed(destination: Destination): Promise<boolean> {
+  #guardsSqlite(commands: readonly string[]): boolean {
+    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
+    if (!this.#ownSqlServer) return false;
+    projectMayUseSqlite ??= mayUseSqlite('.');
+    return projectMayUseSqlite || commands.some(namesSqlite);
+  }
+
+  async #isAllowed(destination: Destination, by: string): Promise<boolean> {
+    const { declared, passed } = this.#allowances;
     if (await anyLeadsTo(this.#runAddresses, destination)) return true;
-    if (await anyLeadsTo(this.#declaredDatabases, destination))
-      this.#usedDatabases.add(addressInWords(destination));
-    return await anyLeadsTo(this.#allowed, destination);
+    const address = addressInWords(destination);
+    if (await anyLeadsTo(declared, destination)) this.#usedDatabases.add(address);
+    if (this.#usedDatabases.has(address)) return true;
+    // What a client may do at a passed address depends on the protocol.
+    return !isClient(by) && (await anyLeadsTo(passed, destination));
+  }
+
+  async #isOfTest(destination: Destination): Promise<boolean> {
+    if (await anyLeadsTo(this.#runAddresses, destination)) return true;
+    return ownerOf(destination, this.#options.project) === 'test';
+  }
+
+  /** Undefined if the command may go on. */
+  async #refusalOf(trespass: Trespass): Promise<BypassError | undefined> {
+    const { protocol, destination } = trespass;
+    if (protocol === 'TLS' && (await isAddressOfRedis(destination))) {
+      return await this.#refusalOf({ ...trespass, protocol: 'Redis' });
+    }
+    if (protocol === 'TLS' || protocol === 'HTTP read' || protocol === 'HTTP write') {
+      return await this.otherServers.refusalOfRequest(trespass);
+    }
+    if (await anyLeadsTo(this.#allowances.passed, destination)) return undefined;
+    // A server of the test may have begun to listen since the guard's first look.
+    if (await this.#isOfTest(destination)) return undefined;
+    if (protocol !== 'Redis') return await trespassError(trespass, this.advice.sql);
+    if (this.#ownRedis) return await trespassError(trespass, this.advice.redis);
+    const refusal = await this.#options.others.refusalOfRedis(trespass, this.advice.redis);
+    if (!refusal) this.#usedDatabases.add(addressInWords(destination));
+    return refusal;
+  }
+
+  /** Ends the test, and resolves to false, if a client must not follow this redirect. */
+  async allowsRedirect(target: URL): Promise<boolean> {
+    const refusal = await this.otherServers.refusalOfRedirect(target);
+    if (refusal) this.#fail(refusal);
+    return !refusal;
   }
 
   /**
    * Ends the test with the first refusal. The guard gets its answer only afterwards, so the crash
    * of the refused process cannot hide the cause.
    */
-  async #fail(errorOf: () => Promise<BypassError>): Promise<void> {
-    this.#failure ??= errorOf();
-    this.#options.onRefusal(await this.#failure);
+  #fail(error: BypassError): void {
+    this.#failure ??= error;
+    this.#options.onRefusal(this.#failure);
   }
 
-  /** A hint that tells the user how to point the application at the test's database. */
-  get advice(): string {
-    return adviceFor(this.#ownSqlServer);
+  /** Hints that tell the user how to point the application at the test's servers. */
+  get advice(): UnguardedStart['advice'] {
+    return { sql: sqlAdviceFor(this.#ownSqlServer), redis: redisAdviceFor(this.#ownRedis) };
   }
 
   /** Whether the user has said that the application uses another database. */
   get hasAllowances(): boolean {
-    return this.#declaredDatabases.length > 0;
+    return this.#allowances.declared.length > 0;
   }
 
-  /** The addresses of the declared databases to which a command has connected so far. */
+  /** The addresses of the user's own databases that a command has been allowed to use so far. */
   get usedDatabases(): string[] {
     return [...this.#usedDatabases];
   }

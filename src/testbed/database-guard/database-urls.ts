@@ -1,7 +1,7 @@
-/** Finds the URLs of SQL databases in a text, in the forms that drivers and frameworks take. */
+/** Finds the URLs of databases in a text, in the forms that drivers and frameworks take. */
 
 import { unescape as unescapeText } from 'node:querystring';
-import { type DatabaseAddress, USUAL_PORTS } from './database-address.ts';
+import { type DatabaseAddress, REDIS_PORT, USUAL_PORTS } from './database-address.ts';
 
 const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
   [/^(postg|pgsql|psql|pg$|ecto$|cockroach|timescale)/, USUAL_PORTS.postgresql],
@@ -37,9 +37,9 @@ export const hostAddressIn = (text: string, usualPort?: number): DatabaseAddress
 };
 
 /** A URL with a placeholder or a variable for its host or its port is left out. */
-export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
+const urlsIn = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress[] =>
   [...text.matchAll(URL_PARTS)].flatMap(([, scheme = '', hosts = '', rest = '']) => {
-    const usualPort = usualPortOf(scheme);
+    const usualPort = portOfScheme(scheme);
     // A bare scheme is no address, as in `replace('postgres://', 'postgresql://')`.
     if (usualPort === undefined || `${hosts}${rest}` === '') return [];
     // Parameters override the host, as in `postgresql:///shop?host=/tmp`.
@@ -49,3 +49,8 @@ export const databaseUrlsIn = (text: string): DatabaseAddress[] =>
     if (host !== null) return /[{$]/.test(host) || !port ? [] : [addressAt(host, port)];
     return hosts.split(',').flatMap((hostAndPort) => hostAddressIn(hostAndPort, port) ?? []);
   });
+
+export const sqlUrlsIn = (text: string): DatabaseAddress[] => urlsIn(text, usualPortOf);
+
+export const redisUrlsIn = (text: string): DatabaseAddress[] =>
+  urlsIn(text, (scheme) => (/^(redis|valkey)s?$/i.test(scheme) ? REDIS_PORT : undefined));

@@ -3,18 +3,15 @@
  * on this machine.
  */
 
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { accessSync, chmodSync, constants, copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { BypassError } from '../../model/errors.ts';
 import { guardPath } from '../../servers/runtime/package-root.ts';
 import { OWN_ARCHITECTURE } from '../../servers/runtime/preload.ts';
+import { StartOverError } from './start-over.ts';
 
-/**
- * One of the user's commands cannot run under the guard, for example because it uses sudo. The
- * message is a clause that can follow "because".
- */
-export class UnguardableError extends BypassError {}
+/** The guard's exit code if its process already has a seccomp listener. Linux allows only one. */
+const OCCUPIED = 124;
 
 /** Resolves to the reason why no guard can be used, as a clause. */
 let reasonForNoGuard: Promise<string | undefined> | undefined;
@@ -40,12 +37,13 @@ const findObstacle = async (folder: string): Promise<string | undefined> => {
   if (process.env['REDLOCK_CHAOS_GUARD'] === 'off') return 'REDLOCK_CHAOS_GUARD is off';
   if (process.platform !== 'linux') return 'this is not Linux';
   if (!existsSync(guardPath(OWN_ARCHITECTURE))) return `the processor is ${OWN_ARCHITECTURE}`;
-  const hasFailed = await new Promise((resolve) => {
+  const failure = await new Promise<ExecFileException | null>((resolve) => {
     execFile(guardProgramIn(folder), ['--check'], resolve);
   });
-  return hasFailed
-    ? 'this system does not allow it (in a container, add --cap-add SYS_PTRACE)'
-    : undefined;
+  if (!failure) return undefined;
+  return failure.code === OCCUPIED
+    ? 'another program already intercepts the system calls here, as WSL 2 does with mirrored networking'
+    : 'this system does not allow it (in a container, add --cap-add SYS_PTRACE)';
 };
 
 /** Undefined if the guard works here. All runs of this process share one check. */
@@ -55,31 +53,11 @@ export const whyNoGuard = (folder: string): Promise<string | undefined> => {
 };
 
 /**
- * If `await using` meets a second error while it cleans up, it throws one SuppressedError that
- * wraps both.
+ * One of the user's commands cannot run under the guard, for example because it uses sudo. The
+ * guard cannot be lifted from a running process, so the test starts over without it.
+ * @param reason a clause that can follow "because"
  */
-const errorsIn = (thrown: unknown): unknown[] =>
-  thrown instanceof Error && 'suppressed' in thrown && 'error' in thrown
-    ? [thrown.suppressed, thrown.error].flatMap(errorsIn)
-    : [thrown];
-
-/**
- * Rethrows the refusal of a guard if there is one among the errors, since it has caused the others.
- */
-const throwCause = (thrown: unknown): never => {
-  throw errorsIn(thrown).find((error) => error instanceof BypassError) ?? thrown;
-};
-
-/**
- * Runs a command of redlock-chaos, such as `test`. After an UnguardableError, the command starts
- * over without the guard, since the guard cannot be lifted from a running process.
- */
-export const withGuardFallback = async <T>(command: () => Promise<T>): Promise<T> => {
-  try {
-    return await command().catch(throwCause);
-  } catch (error) {
-    if (!(error instanceof UnguardableError)) throw error;
-    reasonForNoGuard = Promise.resolve(error.message);
-    return await command().catch(throwCause);
-  }
-};
+export const unguardableError = (reason: string): StartOverError =>
+  new StartOverError(reason, async () => {
+    reasonForNoGuard = Promise.resolve(reason);
+  });

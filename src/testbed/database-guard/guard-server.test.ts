@@ -36,7 +36,10 @@ describe.skipIf(await whyNoGuard(tmpdir()))('a command under the guard', () => {
       folder,
       isAllowed: async () => false,
       isUsersFile: (path) => path.endsWith('own.db'),
-      onTrespass: async (trespass) => void trespasses.push(trespass),
+      onTrespass: async (trespass) => {
+        trespasses.push(trespass);
+        return trespass.protocol === 'HTTP read';
+      },
       onUnguardable: async () => {},
     });
   });
@@ -113,9 +116,29 @@ s = socket.create_connection(('127.0.0.1', ${database.port}))
 s.sendall(${ASKS_FOR_TLS}); s.recv(1)`;
     await run('env', '-i', `PATH=${process.env['PATH']}`, 'python3', '-c', script);
     const destination = { host: '127.0.0.1', port: database.port };
-    expect(trespasses).toEqual([{ by: '--setup', product: 'PostgreSQL', destination }]);
+    expect(trespasses).toEqual([{ by: '--setup', protocol: 'PostgreSQL', destination }]);
     expect(await database.received()).toEqual([0]);
   });
+
+  it.each(['*1\r\n$7\r\nFLUSHDB\r\n', 'flushall\n'])(
+    'gets no byte of %j to a Redis',
+    async (command) => {
+      await using redis = await Outsider.start({ host: '127.0.0.1' });
+      await python(`
+s = socket.create_connection(('127.0.0.1', ${redis.port}))
+s.sendall(b${JSON.stringify(command)}); s.shutdown(socket.SHUT_WR); s.recv(1)`);
+      expect(trespasses).toMatchObject([{ protocol: 'Redis' }]);
+      expect(await redis.received()).toEqual([0]);
+    },
+  );
+
+  it('cannot have a second guard, and learns the true reason', async () => {
+    const module = new URL('guard-program.ts', import.meta.url);
+    const script = `import('${module}').then(async ({ whyNoGuard }) => console.log(await whyNoGuard('.')))`;
+    const node = [process.execPath, '--import', 'tsx', '-e', script];
+    const { output } = await run('env', '-C', process.cwd(), 'TSX_DISABLE_CACHE=1', ...node);
+    expect(output).toContain('another program already intercepts the system calls');
+  }, 30_000);
 
   it('is stopped at a Unix socket that it names by a relative path', async () => {
     await using database = await Outsider.start({ path: join(folder, 'any-name') });
@@ -133,9 +156,16 @@ s = socket.socket(socket.AF_UNIX); s.connect('./any-name'); s.sendall(${ASKS_FOR
 import os, select, socket, sys
 try: select.select([os.pidfd_open(int(sys.argv[1]))], [], [])
 except ProcessLookupError: pass
+print(os.readlink(f'/proc/{os.getppid()}/exe'))
 s = socket.create_connection(('127.0.0.1', ${database.port})); s.sendall(${ASKS_FOR_TLS}); s.recv(1)`,
     );
-    expect(await run('sh', '-c', 'python3 late.py $PPID &')).toMatchObject({ end: 0 });
+    // The process that the test has started is the guard whose parent is this process.
+    const first = `$(pgrep -P ${process.pid} guard)`;
+    // Under Yama, a guard may look only into its descendants.
+    expect(await run('sh', '-c', `first=${first}; python3 late.py $first &`)).toEqual({
+      end: 0,
+      output: guardProgramIn(folder),
+    });
     expect(trespasses).toHaveLength(1);
   });
 

@@ -4,7 +4,7 @@
  * before a SQLite file is changed.
  *
  * A connection to a server of the test, or to an allowed one, goes ahead. Any other is redirected
- * to a watched connection, whose first bytes show whether the server is an SQL database.
+ * to a watched connection, whose first bytes show what kind of server that is.
  */
 
 import { once } from 'node:events';
@@ -13,10 +13,12 @@ import { createServer, type Socket } from 'node:net';
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { addressInWords, type Destination, realPathOf } from './database-address.ts';
-import { UnguardableError } from './guard-program.ts';
+import { unguardableError } from './guard-program.ts';
 import { ownerOf } from './listeners.ts';
 import { destinationIn, encodedLike, type Message, onMessages, send } from './messages.ts';
+import type { Protocol } from './protocol-reader.ts';
 import type { SqlProduct } from './sql-greeting.ts';
+import type { StartOverError } from './start-over.ts';
 import { WatchedConnection } from './watched-connection.ts';
 
 /**
@@ -25,11 +27,11 @@ import { WatchedConnection } from './watched-connection.ts';
  */
 type FileAction = 'change' | 'remove or replace' | 'open';
 
-/** An attempt to use a database that is not the test's. */
+/** An attempt to use a server or a SQLite file that is not the test's. */
 export interface Trespass {
   /** The command, such as `--setup`. */
   readonly by: string;
-  readonly product: SqlProduct | 'SQLite';
+  readonly protocol: Protocol | 'SQLite';
   readonly destination: Destination;
   /** Only for SQLite. */
   readonly action?: FileAction;
@@ -40,16 +42,16 @@ export interface GuardServerOptions {
   readonly project: string;
   /** The folder for the sockets. Only this user may enter it, and its path is short. */
   readonly folder: string;
-  /** Whether it is known to be a server of the test, or one that the user has allowed. */
-  readonly isAllowed: (destination: Destination) => Promise<boolean>;
+  /** Whether the command `by` may use it for anything, as it may use a server of the test. */
+  readonly isAllowed: (destination: Destination, by: string) => Promise<boolean>;
   /** Whether this SQLite file may hold data of the user. */
   readonly isUsersFile: (path: string) => boolean;
   /**
-   * The refused process learns of its failure only when this has resolved. The same holds for
-   * `onUnguardable`.
+   * Resolves to whether the process may go on. A refused process learns of its failure only then.
+   * The same holds for `onUnguardable`, which always refuses.
    */
-  readonly onTrespass: (trespass: Trespass) => Promise<void>;
-  readonly onUnguardable: (error: UnguardableError) => Promise<void>;
+  readonly onTrespass: (trespass: Trespass) => Promise<boolean>;
+  readonly onUnguardable: (error: StartOverError) => Promise<void>;
 }
 
 type Answer = Pick<Message, 'kind'> & Partial<Pick<Message, 'number' | 'data'>>;
@@ -165,16 +167,16 @@ export class GuardServer implements Disposable {
   }
 
   async #giveUp(reason: string): Promise<Answer> {
-    await this.#options.onUnguardable(new UnguardableError(reason));
+    await this.#options.onUnguardable(unguardableError(reason));
     return DENY;
   }
 
   async #onFile(path: string, action: FileAction, { name }: Guard): Promise<Answer> {
     const { isUsersFile, isAllowed, onTrespass } = this.#options;
     const destination = { path: realPathOf(path) };
-    if (!isUsersFile(destination.path) || (await isAllowed(destination))) return ALLOW_ONCE;
-    await onTrespass({ by: name, product: 'SQLite', destination, action });
-    return DENY;
+    if (!isUsersFile(destination.path) || (await isAllowed(destination, name))) return ALLOW_ONCE;
+    const mayGoOn = await onTrespass({ by: name, protocol: 'SQLite', destination, action });
+    return mayGoOn ? ALLOW_ONCE : DENY;
   }
 
   async #onConnect(question: Message, guard: Guard): Promise<Answer> {
@@ -182,27 +184,27 @@ export class GuardServer implements Disposable {
     const requested = destinationIn(data);
     if (!requested) return ALLOW_ONCE;
     if (!('path' in requested)) {
-      if (await this.#mayReachDirectly(requested)) return ALLOW_ALWAYS;
+      if (await this.#mayReachDirectly(requested, guard)) return ALLOW_ALWAYS;
       return sharesNetwork(pid) ? await this.#watch(requested, question, guard) : ALLOW_ONCE;
     }
     if (requested.path.startsWith('@')) return await this.#onAbstractSocket(requested, guard);
     const destination = { path: pathAsSeenBy(pid, requested.path) };
     // A relative path may mean another socket the next time.
     const permission = requested.path.startsWith('/') ? ALLOW_ALWAYS : ALLOW_ONCE;
-    if (await this.#mayReachDirectly(destination)) return permission;
+    if (await this.#mayReachDirectly(destination, guard)) return permission;
     return await this.#watch(destination, question, guard);
   }
 
   async #onAbstractSocket(destination: { path: string }, { name }: Guard): Promise<Answer> {
-    const product = productOfAbstract(destination.path);
-    if (!product || (await this.#options.isAllowed(destination))) return ALLOW_ALWAYS;
-    await this.#options.onTrespass({ by: name, product, destination });
-    return DENY;
+    const { isAllowed, onTrespass } = this.#options;
+    const protocol = productOfAbstract(destination.path);
+    if (!protocol || (await isAllowed(destination, name))) return ALLOW_ALWAYS;
+    return (await onTrespass({ by: name, protocol, destination })) ? ALLOW_ONCE : DENY;
   }
 
-  async #mayReachDirectly(destination: Destination): Promise<boolean> {
+  async #mayReachDirectly(destination: Destination, { name }: Guard): Promise<boolean> {
     const { isAllowed, project } = this.#options;
-    if (await isAllowed(destination)) return true;
+    if (await isAllowed(destination, name)) return true;
     const address = addressInWords(destination);
     const owner = this.#owners.get(address) ?? ownerOf(destination, project);
     // `nobody` is not kept, since a server may begin to listen there later.
@@ -211,15 +213,13 @@ export class GuardServer implements Disposable {
   }
 
   async #watch(destination: Destination, { id, data }: Message, guard: Guard): Promise<Answer> {
-    const { folder, project, onTrespass } = this.#options;
+    const { folder, onTrespass } = this.#options;
     let redirect = '';
     this.#connectionCount += 1;
     const connection = new WatchedConnection({
       destination,
       socketPath: join(folder, String(this.#connectionCount)),
-      // A server of the test may have begun to listen since the first look.
-      mayLogIn: () => ownerOf(destination, project) === 'test',
-      onStopped: (product) => onTrespass({ by: guard.name, product, destination }),
+      mayGoOn: (protocol) => onTrespass({ by: guard.name, protocol, destination }),
       onClose: () => {
         this.#connections.delete(connection);
         this.#redirects.delete(redirect);

@@ -1,14 +1,18 @@
 /**
- * Finds out from /proc whether a server on this machine belongs to the test. It does if any of the
- * test's processes has started it, such as a connection pooler that an instance brings along.
+ * Finds out whether a server listens at an address, and from /proc whether it belongs to the test.
+ * It does if any of the test's processes has started it, such as a connection pooler that an
+ * instance brings along.
  */
 
-import { readdirSync, readlinkSync } from 'node:fs';
-import { networkInterfaces } from 'node:os';
+import { once } from 'node:events';
+import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { connect } from 'node:net';
 import { basename } from 'node:path';
+import { abortedAfter } from '../../model/deadline.ts';
+import type { Millis } from '../../model/time.ts';
 import { linesOf, orEmpty } from '../../servers/runtime/connections.ts';
 import { processTable } from '../../servers/runtime/process-table.ts';
-import { type Destination, ipAddressIn, realPathOf } from './database-address.ts';
+import { type Destination, ipAddressIn, isOfThisMachine, realPathOf } from './database-address.ts';
 
 /**
  * Captures the address, the port and the inode of a listening socket (state 0A) in /proc/net/tcp.
@@ -17,13 +21,19 @@ const TCP_LISTENER = /^ *\d+: (\w+):(\w+) \S+ 0A(?: +\S+){5} +(\d+)/gm;
 /** Captures the inode and the path of a listening socket (flags 00010000) in /proc/net/unix. */
 const UNIX_LISTENER = /^\S+ \S+ \S+ 00010000 \S+ \S+ +(\d+) (.+)/gm;
 const WILDCARD_ADDRESSES = ['0.0.0.0', '::'];
+const CONNECT_LIMIT: Millis = 2_000;
 
-const isOfThisMachine = (host: string): boolean =>
-  host.startsWith('127.') ||
-  WILDCARD_ADDRESSES.includes(host) ||
-  Object.values(networkInterfaces()).some((addresses) =>
-    addresses?.some(({ address }) => address === host),
-  );
+/**
+ * Only a server on this machine is probed, and it gets no byte. One on another machine is assumed
+ * to exist.
+ */
+export const mayExist = async (destination: Destination): Promise<boolean> => {
+  if ('path' in destination) return existsSync(destination.path);
+  if (!isOfThisMachine(destination.host)) return true;
+  const socket = connect(destination);
+  const connected = once(socket, 'connect', { signal: abortedAfter(CONNECT_LIMIT) });
+  return await connected.then(Boolean, () => false).finally(() => socket.destroy());
+};
 
 /** The inodes of the sockets that would accept a connection to the destination. */
 const listenersAt = (destination: Destination): string[] => {

@@ -4,38 +4,46 @@
  * once whether the application leaves the databases in the project's settings alone.
  */
 
-import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs';
-import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
-import { abortedAfter } from '../../model/deadline.ts';
 import { BypassError } from '../../model/errors.ts';
 import { list } from '../../model/phrases.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { shellWords } from '../../model/shell-words.ts';
-import type { Millis } from '../../model/time.ts';
 import {
   addressInWords,
   anyLeadsTo,
   type DatabaseAddress,
   type Destination,
   destinationsOf,
-  isLocalhost,
 } from './database-address.ts';
+import type { Trespass } from './guard-server.ts';
+import { mayExist } from './listeners.ts';
 import {
+  firstMentionsOf,
+  mentionsOfRedis,
   type ProjectDatabase,
   projectDatabaseInWords,
   projectDatabases,
 } from './project-databases.ts';
 import { databasesInSettings } from './settings-patterns.ts';
+import { StartOverError } from './start-over.ts';
+import { trespassError } from './trespass-error.ts';
 
 /** The file with the databases that the user has confirmed as unused, one address on each line. */
 const UNUSED_DATABASES_FILE = join(RUNS, 'unused-databases.txt');
-const CONNECT_LIMIT: Millis = 2_000;
+
+/** The user has let the application use these Redis servers. The list outlasts a new start. */
+const agreedRedis: Destination[] = [];
 
 export interface OtherDatabasesOptions {
   /** Resolves to undefined if there is no terminal to ask in. */
   readonly ask?: (question: string) => Promise<boolean | undefined>;
+  /**
+   * Asks when the command has ended, and can start over. Absent if there is no terminal, or if the
+   * user wants no such question.
+   */
+  readonly askAfterwards?: ((question: string) => Promise<boolean | undefined>) | undefined;
   readonly say?: (line: string) => void;
 }
 
@@ -52,18 +60,12 @@ export interface UnguardedStart {
   /** The databases that the user has allowed, or has passed to the test. */
   readonly allowed: readonly DatabaseAddress[];
   readonly hasSqlServer: boolean;
-  /** How to lead the application to the test's database, as a sentence. */
-  readonly advice: string;
+  readonly hasRedis: boolean;
+  /** The names of the variables that the application gets from the test. */
+  readonly variables: readonly string[];
+  /** How to lead the application to each server of the test, as sentences. */
+  readonly advice: { readonly sql: string; readonly redis: string };
 }
-
-/** Only a server on this machine is probed. One on another machine is assumed to exist. */
-const mayExist = async (destination: Destination): Promise<boolean> => {
-  if ('path' in destination) return existsSync(destination.path);
-  if (!isLocalhost(destination.host)) return true;
-  const socket = connect(destination);
-  const connected = once(socket, 'connect', { signal: abortedAfter(CONNECT_LIMIT) });
-  return await connected.then(Boolean, () => false).finally(() => socket.destroy());
-};
 
 const isAtRisk = async (
   address: DatabaseAddress,
@@ -81,11 +83,33 @@ const databasesConfirmedUnused = (): string[] =>
     ? readFileSync(UNUSED_DATABASES_FILE, 'utf8').split(/\r?\n/)
     : [];
 
+/** The named databases that exist, unless the user has allowed them, or said that they are unused. */
+const databasesAtRisk = async (
+  named: readonly ProjectDatabase[],
+  allowed: readonly DatabaseAddress[],
+): Promise<ProjectDatabase[]> => {
+  const answered = databasesConfirmedUnused();
+  const open = named.filter(({ address }) => !answered.includes(addressInWords(address)));
+  const risks = await Promise.all(open.map(({ address }) => isAtRisk(address, allowed)));
+  return open.filter((_, index) => risks[index]);
+};
+
+const sqlNamedFor = ({ runsProject, commands, hasSqlServer }: UnguardedStart): ProjectDatabase[] =>
+  [
+    ...(runsProject ? projectDatabases() : []),
+    ...commands.flatMap(databasesInSettings).map((address) => ({ address, file: 'your command' })),
+    // Without an SQL server in the test, a SQLite file is how the application keeps its data.
+  ].filter(({ isSqlite }: ProjectDatabase) => hasSqlServer || !isSqlite);
+
+const redisNamedFor = ({ runsProject, variables }: UnguardedStart): ProjectDatabase[] =>
+  runsProject ? firstMentionsOf(mentionsOfRedis(variables)) : [];
+
 export class OtherDatabases {
   readonly #options: OtherDatabasesOptions;
   readonly #stop = new AbortController();
   /** Aborts when a connection or a Docker command has been refused. No run may go on then. */
   readonly signal = this.#stop.signal;
+  readonly #warnings = new Set<string>();
   #agreement: Promise<void> | undefined;
 
   constructor(options: OtherDatabasesOptions = {}) {
@@ -94,6 +118,37 @@ export class OtherDatabases {
 
   endCommand(error: BypassError): void {
     this.#stop.abort(error);
+  }
+
+  /** Prints each warning once, although every run may have it. */
+  warn(warning: string): void {
+    if (!this.#warnings.has(warning)) this.#options.say?.(warning);
+    this.#warnings.add(warning);
+  }
+
+  /**
+   * Decides on a Redis of the user in a test that has none of its own, and so may rely on that one.
+   * The question waits until all runs have ended, since the application's timeouts would otherwise
+   * expire while the user reads it.
+   * @returns undefined if the application may go on
+   */
+  async refusalOfRedis(trespass: Trespass, advice: string): Promise<BypassError | undefined> {
+    const { by, destination } = trespass;
+    const { askAfterwards } = this.#options;
+    if (await anyLeadsTo(agreedRedis, destination)) return undefined;
+    const address = addressInWords(destination);
+    const server = `the Redis at ${address}, which the test did not start`;
+    const risk = `The test will change its data, and never restores it. ${advice} If that is intended, add --allow-database ${shellWords([address])}.`;
+    if (!askAfterwards) {
+      this.warn(`Take care: your application or a command uses ${server}. ${risk}`);
+      return undefined;
+    }
+    const attempt = `${by} is about to use ${server}`;
+    return new StartOverError(attempt, async () => {
+      const agreed = await askAfterwards(`Take care: ${attempt}.\n${risk}\nMay it use that Redis?`);
+      if (!agreed) throw await trespassError(trespass, advice);
+      agreedRedis.push(destination);
+    });
   }
 
   /**
@@ -106,25 +161,12 @@ export class OtherDatabases {
     return this.#agreement;
   }
 
-  async #databasesAtRisk(start: UnguardedStart): Promise<ProjectDatabase[]> {
-    const answered = databasesConfirmedUnused();
-    const named = [
-      ...(start.runsProject ? projectDatabases() : []),
-      ...start.commands
-        .flatMap(databasesInSettings)
-        .map((address) => ({ address, file: 'your command' })),
-    ]
-      // Without an SQL server in the test, a SQLite file is how the application keeps its data.
-      .filter(({ isSqlite }: ProjectDatabase) => start.hasSqlServer || !isSqlite)
-      .filter(({ address }) => !answered.includes(addressInWords(address)));
-    const risks = await Promise.all(named.map(({ address }) => isAtRisk(address, start.allowed)));
-    return named.filter((_, index) => risks[index]);
-  }
-
   async #ask(start: UnguardedStart): Promise<void> {
-    const { ask, say } = this.#options;
+    const { ask, askAfterwards, say } = this.#options;
     const cannotStop = `the test cannot stop a connection to another database, because ${start.reason}`;
-    const found = await this.#databasesAtRisk(start);
+    const sql = await databasesAtRisk(sqlNamedFor(start), start.allowed);
+    const redis = await databasesAtRisk(redisNamedFor(start), start.allowed);
+    const found = [...sql, ...redis];
     if (found.length === 0) {
       // Only Linux gets this warning. Other systems never have a guard, as the manual says.
       if (process.platform === 'linux') say?.(`Take care: ${cannotStop}.`);
@@ -132,13 +174,20 @@ export class OtherDatabases {
     }
     const addresses = found.map(({ address }) => addressInWords(address));
     const warning = `your project names ${list(found.map(projectDatabaseInWords))}, and ${cannotStop}`;
+    const advice = [sql.length > 0 && start.advice.sql, redis.length > 0 && start.advice.redis]
+      .filter(Boolean)
+      .join(' ');
+    // A test without a Redis of its own may rely on the user's, so a script only gets a warning.
+    if (sql.length === 0 && !start.hasRedis && !askAfterwards) {
+      return say?.(`Take care: ${warning}. ${advice}`);
+    }
     const agreed = await ask?.(
-      `Take care: ${warning}.\nIf your application uses such a database, the test will migrate and fill it. ${start.advice}\nAre you sure that it uses none of them? If you answer yes, the test notes that in ${UNUSED_DATABASES_FILE}, and does not ask again.`,
+      `Take care: ${warning}.\nIf your application uses such a database, the test will change its data. ${advice}\nAre you sure that it uses none of them? If you answer yes, the test notes that in ${UNUSED_DATABASES_FILE}, and does not ask again.`,
     );
     if (!agreed) {
       const options = shellWords(addresses.flatMap((address) => ['--allow-database', address]));
       throw new BypassError(warning, {
-        hint: `${start.advice} If you have checked that, or if the test may change that database, add ${options}.`,
+        hint: `${advice} If you have checked that, or if the test may change that database, add ${options}.`,
       });
     }
     mkdirSync(dirname(UNUSED_DATABASES_FILE), { recursive: true });

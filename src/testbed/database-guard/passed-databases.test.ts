@@ -15,7 +15,10 @@ const allows = (
 ): Promise<boolean> => {
   const variables = typeof passed === 'string' ? {} : passed;
   const texts = typeof passed === 'string' ? [passed] : Object.values(passed);
-  return anyLeadsTo(passedDatabases({ texts, variables, hasSqlServer }), destination);
+  return anyLeadsTo(
+    passedDatabases({ texts, variables, hasSqlServer, hasRedis: true }),
+    destination,
+  );
 };
 
 describe('a database that the user passes to the test', () => {
@@ -87,4 +90,16 @@ it.each([
   ['10.0.0.7:5432', local(5432), false],
 ])('--allow-database %s and %j: %s', async (text, destination, isAllowed) => {
   expect(await anyLeadsTo(allowedDatabasesIn(text), destination)).toBe(isAllowed);
+});
+
+it.each([
+  [{ CACHE_URL: 'redis://localhost/1' }, local(6379), true],
+  [{ REDIS_HOST: '10.0.0.7' }, { host: '10.0.0.7', port: 6379 }, true],
+  ['redis-cli -p 6390 flushdb', local(6390), true],
+  [{ REDIS_HOST: 'localhost' }, local(6379), false],
+  [{ REDIS_HOST: '{host}' }, local(6379), false],
+  [{ DB_HOST: '10.0.0.7' }, { host: '10.0.0.7', port: 6379 }, false],
+  ['redis-cli flushdb', local(6379), false],
+])('%j allows the Redis at %j: %s', async (passed, destination, isAllowed) => {
+  expect(await allows(passed, destination)).toBe(isAllowed);
 });

@@ -4,8 +4,8 @@
  */
 
 import { existsSync } from 'node:fs';
-import { type DatabaseAddress, isLocalhost } from './database-address.ts';
-import { addressAt, databaseUrlsIn, hostAddressIn } from './database-urls.ts';
+import { type DatabaseAddress, isLocalhost, REDIS_PORT } from './database-address.ts';
+import { addressAt, hostAddressIn, redisUrlsIn, sqlUrlsIn } from './database-urls.ts';
 
 export interface PassedSettings {
   /** Commands, the values of variables, and the files that variables name. */
@@ -16,16 +16,22 @@ export interface PassedSettings {
    * meant for that one.
    */
   readonly hasSqlServer: boolean;
+  /** The same for Redis and `REDIS_HOST=localhost`. */
+  readonly hasRedis: boolean;
 }
 
 /** Both are as the user wrote them, so either may be a placeholder. */
 interface HostAndPort {
   readonly host: string | undefined;
   readonly port: string | undefined;
+  /** Whether the name of its variable or its client says that the server is a Redis. */
+  readonly isRedis?: boolean;
 }
 
 const HOST_WITH_PORT = /(?<![\w.{}$-])(\[[\da-f:]+\]|[\w.-]+):(\d{2,5})\b/gi;
-const DATABASE_CLIENT = /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*)\s/;
+const DATABASE_CLIENT =
+  /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*|(redis|valkey)-cli)\s/;
+const REDIS_NAME = /redis|valkey/i;
 const DATABASE_VARIABLE = /(^|_)(db|pg)|db(_|$)|database|postgres|mysql|maria|sql/i;
 
 /** As in `psql -h db -p 5433`. MySQL's clients take `-P` for the port, and `-p` for a password. */
@@ -37,6 +43,7 @@ const inOptions = (command: string): HostAndPort | undefined => {
   return {
     host: settingOf('h', 'host'),
     port: settingOf(client.startsWith('m') ? 'P' : 'p', 'port'),
+    isRedis: REDIS_NAME.test(client),
   };
 };
 
@@ -72,8 +79,12 @@ const inVariables = (variables: PassedSettings['variables']): HostAndPort[] => {
       prefix,
       host: settingOf(prefix, /^HOST$/i),
       port: settingOf(prefix, /^(TCP_)?PORT$/i),
+      isRedis: REDIS_NAME.test(prefix),
     }))
-    .filter(({ prefix, port }) => port !== undefined || DATABASE_VARIABLE.test(prefix));
+    .filter(
+      ({ prefix, port, isRedis }) =>
+        port !== undefined || isRedis || DATABASE_VARIABLE.test(prefix),
+    );
 };
 
 /** The variables that a command sets, as in `PGPORT=5433 psql`, or that the lines of a file set. */
@@ -85,11 +96,15 @@ const assignmentsIn = (text: string): PassedSettings['variables'] =>
     ]),
   );
 
-const addressOf = ({ host, port }: HostAndPort, hasSqlServer: boolean): DatabaseAddress[] => {
+const addressOf = (
+  { host, port, isRedis }: HostAndPort,
+  { hasSqlServer, hasRedis }: PassedSettings,
+): DatabaseAddress[] => {
   const hasPlaceholderOrVariable = /[{$]/.test(`${host}${port}`);
   if (hasPlaceholderOrVariable || (host === undefined && port === undefined)) return [];
   if (port !== undefined) return [addressAt(host ?? 'localhost', Number(port))];
   const isLocal = host === undefined || isLocalhost(host);
+  if (isRedis) return isLocal && hasRedis ? [] : [addressAt(host ?? '', REDIS_PORT)];
   return isLocal && hasSqlServer ? [] : [addressAt(host ?? '', undefined)];
 };
 
@@ -100,18 +115,15 @@ const addressOf = ({ host, port }: HostAndPort, hasSqlServer: boolean): Database
 const filesIn = (text: string): DatabaseAddress[] =>
   text
     .split(/[\s"'=()?;]+/)
-    .map((word) => word.replace(/^(jdbc:)?(sqlite[\w+]*|file):(\/\/)?/, ''))
+    .map((word) => word.replace(/^(jdbc:)?(sqlite[\w+]*|file|unix|redis\+\w+):(\/\/)?/, ''))
     // Each path is also tried without its first slash, since SQLAlchemy's `sqlite:///shop.db` is a
     // relative path.
     .flatMap((path) => [path, path.replace(/^\//, '')])
     .filter((path) => /\.(\w+|s\.PGSQL\.\d+)$/.test(path) && existsSync(path))
     .map((path) => ({ path }));
 
-export const passedDatabases = ({
-  texts,
-  variables,
-  hasSqlServer,
-}: PassedSettings): DatabaseAddress[] => {
+export const passedDatabases = (settings: PassedSettings): DatabaseAddress[] => {
+  const { texts, variables } = settings;
   const commands = texts.flatMap((text) => text.split(/\n|&&|\|\|?|;\s/));
   const pairs = [
     ...[variables, ...texts.map(assignmentsIn)].flatMap(inVariables),
@@ -119,9 +131,10 @@ export const passedDatabases = ({
     ...commands.flatMap((command) => [inOptions(command) ?? [], inKeywords(command) ?? []].flat()),
   ];
   return [
-    ...pairs.flatMap((pair) => addressOf(pair, hasSqlServer)),
+    ...pairs.flatMap((pair) => addressOf(pair, settings)),
     ...texts.flatMap((text) => [
-      ...databaseUrlsIn(text),
+      ...sqlUrlsIn(text),
+      ...redisUrlsIn(text),
       ...[...text.matchAll(HOST_WITH_PORT)].flatMap(([address]) => hostAddressIn(address) ?? []),
       ...filesIn(text),
     ]),
@@ -134,5 +147,8 @@ export const passedDatabases = ({
  */
 export const allowedDatabasesIn = (text: string): DatabaseAddress[] => [
   { path: text },
-  ...[hostAddressIn(/^\d+$/.test(text) ? `:${text}` : text) ?? []].flat(),
+  // A host without a port stands for the usual SQL ports, and for that of Redis.
+  ...[undefined, REDIS_PORT].flatMap(
+    (port) => hostAddressIn(/^\d+$/.test(text) ? `:${text}` : text, port) ?? [],
+  ),
 ];

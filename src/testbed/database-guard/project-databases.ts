@@ -1,14 +1,20 @@
 /**
- * Looks for the addresses of SQL databases in the settings of the user's project. That is a guess,
+ * Looks for the addresses of databases in the settings of the user's project. That is a guess,
  * since it cannot know which settings the application loads. It serves to warn in `init`, to ask
  * where no guard can run, and to name the file behind a connection that the guard has stopped.
  */
 
-import { closeSync, openSync, readSync } from 'node:fs';
+import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { filesInFolder } from '../project-files.ts';
-import { addressInWords, type DatabaseAddress } from './database-address.ts';
-import { databasesInSettings } from './settings-patterns.ts';
+import {
+  addressInWords,
+  anyLeadsTo,
+  type DatabaseAddress,
+  type Destination,
+  REDIS_PORT,
+} from './database-address.ts';
+import { databasesInSettings, redisInSettings } from './settings-patterns.ts';
 
 export interface ProjectDatabase {
   readonly address: DatabaseAddress;
@@ -19,7 +25,7 @@ export interface ProjectDatabase {
 
 const FOLDER_DEPTH = 5;
 const MOST_FILES = 3_000;
-const SETTINGS_FILE =
+export const SETTINGS_FILE =
   /^(\.env.*|Makefile|Procfile.*|Rakefile)$|\.(env|py|[cm]?[jt]s|rb|go|java|kt|cs|php|exs?|rs|sh|prisma|ya?ml|toml|json|ini|cfg|conf|xml|properties)$/;
 /**
  * Templates, tests and lock files, our own settings, and the files of Compose and CI, whose
@@ -29,9 +35,11 @@ const IGNORED_FILE =
   /example|sample|template|\.dist$|[._-](test|spec)\.|^test_|compose|-lock\.|^redlock-chaos\.|^\.gitlab-ci/i;
 const SQLITE_FILE = /\.(sqlite3?|db3?)$/i;
 
-const hasSqliteHeader = (path: string): boolean => {
+export const hasSqliteHeader = (path: string): boolean => {
   const head = Buffer.alloc(15);
   try {
+    // Opening a named pipe would wait for its writer.
+    if (!statSync(path).isFile()) return false;
     const file = openSync(path, 'r');
     readSync(file, head);
     closeSync(file);
@@ -39,29 +47,70 @@ const hasSqliteHeader = (path: string): boolean => {
   return head.toString('latin1') === 'SQLite format 3';
 };
 
-/** An address comes once for each place that names it. */
-export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => {
-  const files = filesInFolder(folder);
-  const paths = files.list(FOLDER_DEPTH).filter((path) => !IGNORED_FILE.test(basename(path)));
-  return [
-    ...paths
-      .filter((path) => SETTINGS_FILE.test(basename(path)))
-      .slice(0, MOST_FILES)
-      .flatMap((file) =>
-        databasesInSettings(files.read(file)).map((address) => ({ address, file })),
-      ),
-    ...paths
-      .filter((path) => SQLITE_FILE.test(path) && hasSqliteHeader(join(folder, path)))
-      .map((path) => ({ address: { path }, file: path, isSqlite: true })),
-  ];
+const pathsIn = (folder: string): string[] =>
+  filesInFolder(folder)
+    .list(FOLDER_DEPTH)
+    .filter((path) => !IGNORED_FILE.test(basename(path)));
+
+const mentionsIn = (
+  folder: string,
+  addressesIn: (text: string) => DatabaseAddress[],
+): ProjectDatabase[] =>
+  pathsIn(folder)
+    .filter((path) => SETTINGS_FILE.test(basename(path)))
+    .slice(0, MOST_FILES)
+    .flatMap((file) =>
+      addressesIn(filesInFolder(folder).read(file)).map((address) => ({ address, file })),
+    );
+
+/** The SQL databases. An address comes once for each place that names it. */
+export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => [
+  ...mentionsIn(folder, databasesInSettings),
+  ...pathsIn(folder)
+    .filter((path) => SQLITE_FILE.test(path) && hasSqliteHeader(join(folder, path)))
+    .map((path) => ({ address: { path }, file: path, isSqlite: true })),
+];
+
+/**
+ * Captures the name in a line of `.env`, in `${NAME:default}`, and in code such as
+ * `process.env.NAME` or `os.environ.get('NAME')`.
+ */
+const VARIABLE = /^(?:export )?(\w+)=|(?:\$\{|(?:[eE]nv|ENV|config)[a-z_.]*[([.]["']?)([A-Z]\w+)/g;
+
+/**
+ * @param setVariables The variables that the test sets. A line that only gives one of them its
+ *   default is left out, as is `process.env.REDIS_URL ?? 'redis://localhost'`.
+ */
+export const mentionsOfRedis = (
+  setVariables: readonly string[] = [],
+  folder = '.',
+): ProjectDatabase[] => {
+  const applies = (line: string): boolean =>
+    ![...line.matchAll(VARIABLE)].some(([, set, read = '']) => setVariables.includes(set ?? read));
+  return mentionsIn(folder, (text) => redisInSettings(text.split('\n').filter(applies).join('\n')));
+};
+
+/** Hosted services offer Redis with TLS on these ports. */
+const REDIS_TLS_PORTS = [6378, REDIS_PORT, 6380, 26379];
+const HTTPS_PORT = 443;
+let redisOfProject: DatabaseAddress[] | undefined;
+
+/** Redis does not name itself in a TLS hello, so only its port or the project's settings tell. */
+export const isAddressOfRedis = async (destination: Destination): Promise<boolean> => {
+  if ('path' in destination || destination.port === HTTPS_PORT) return false;
+  if (REDIS_TLS_PORTS.includes(destination.port)) return true;
+  redisOfProject ??= mentionsOfRedis().map(({ address }) => address);
+  return await anyLeadsTo(redisOfProject, destination);
 };
 
 /** Each address once, with the first file that names it. */
-export const projectDatabases = (folder = '.'): ProjectDatabase[] => {
-  const mentions = mentionsOfDatabases(folder);
+export const firstMentionsOf = (mentions: readonly ProjectDatabase[]): ProjectDatabase[] => {
   const addresses = mentions.map(({ address }) => addressInWords(address));
   return mentions.filter((_, index) => addresses.indexOf(addresses[index] ?? '') === index);
 };
+
+export const projectDatabases = (folder = '.'): ProjectDatabase[] =>
+  firstMentionsOf(mentionsOfDatabases(folder));
 
 /** Such as `localhost:5432 (knexfile.js)`. */
 export const projectDatabaseInWords = ({ address, file, isSqlite }: ProjectDatabase): string =>

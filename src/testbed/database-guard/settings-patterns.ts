@@ -1,11 +1,11 @@
 /**
- * Finds the addresses of SQL databases in the text of a settings file or a command. The text may be
+ * Finds the addresses of databases in the text of a settings file or a command. The text may be
  * in any language, so it is not parsed. Each function `in…` matches one common way to write an
  * address.
  */
 
-import type { DatabaseAddress } from './database-address.ts';
-import { addressAt, databaseUrlsIn, usualPortOf } from './database-urls.ts';
+import { type DatabaseAddress, REDIS_PORT } from './database-address.ts';
+import { addressAt, redisUrlsIn, sqlUrlsIn, usualPortOf } from './database-urls.ts';
 
 /** As in `adapter: postgresql`, `'ENGINE': 'django.db.backends.mysql'` or `DB_CONNECTION=pgsql`. */
 const ENGINE =
@@ -160,9 +160,36 @@ export const databasesInSettings = (settings: string): DatabaseAddress[] => {
     addressAt('localhost', usualPortOf(client.startsWith('m') ? 'mysql' : 'postgresql')),
   );
   return [
-    ...databaseUrlsIn(text),
+    ...sqlUrlsIn(text),
     ...(blocks.length > 0 ? blocks : [...inVariables(text), ...inArguments(text)]),
     ...inConnectionStrings(text),
     ...underSudo,
+  ];
+};
+
+/** As in `Redis(host=…)`, `redis: { host: … }`, or `redis:` above an indented block of YAML. */
+const REDIS_ARGUMENTS =
+  /(?:redis|valkey)(?:\.new)?["']?(?: *\(([^)]{0,300})\)| *[:=] *\{([^}]{0,300})\}|:\n(( +).*(?:\n\4.*){0,9}))/gi;
+/** As in `QUEUE_REDIS_HOST` or `spring.data.redis.host`. */
+const REDIS_KEY = '[\\w.]*(?:redis|valkey)[._]?';
+
+const redisAt = (host: string | undefined, port: string | undefined): DatabaseAddress[] =>
+  host === undefined && port === undefined
+    ? []
+    : [{ host: host ?? 'localhost', port: Number(port) || REDIS_PORT }];
+
+export const redisInSettings = (settings: string): DatabaseAddress[] => {
+  if (!/redis|valkey/i.test(settings)) return [];
+  const text = withDefaults(searchableTextOf(settings));
+  const lines = text.split('\n');
+  const inClients = [...text.matchAll(REDIS_ARGUMENTS)].flatMap(([, call, object, block]) => {
+    const parts = (call ?? object ?? block ?? '').split(ARGUMENT_SEPARATOR);
+    const host = valueIn(parts, 'host', block === undefined ? literalInCode : literalIn);
+    return redisAt(host, valueIn(parts, 'port', literalIn)?.match(/^\d+$/)?.[0]);
+  });
+  return [
+    ...redisUrlsIn(text),
+    ...redisAt(valueIn(lines, `${REDIS_KEY}host`), valueIn(lines, `${REDIS_KEY}port`)),
+    ...inClients,
   ];
 };

@@ -5,11 +5,12 @@
 
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { Transform } from 'node:stream';
 import { within } from '../../model/deadline.ts';
 import { InfrastructureError } from '../../model/errors.ts';
 import type { Millis } from '../../model/time.ts';
 import type { Destination } from './database-address.ts';
-import { OPENING_SIZE, type SqlProduct, sqlProductOf } from './sql-greeting.ts';
+import { type Protocol, ProtocolReader } from './protocol-reader.ts';
 
 /**
  * The guard keeps the process waiting until we know whether the server accepts it, even in a
@@ -23,20 +24,12 @@ export interface WatchOptions {
   /** Where to listen if the destination is a Unix socket. */
   readonly socketPath: string;
   /**
-   * Decides whether a connection that has turned out to be SQL may go on. It is called before the
-   * server gets the bytes that have shown that.
+   * Decides whether the connection may go on. The bytes that have shown its protocol are held back
+   * meanwhile, and the server never gets them if the answer is no.
    */
-  readonly mayLogIn: () => boolean;
-  /**
-   * Is called when `mayLogIn` has returned false. The server's side is closed by then, and the
-   * client's side closes when this has resolved.
-   */
-  readonly onStopped: (product: SqlProduct) => Promise<void>;
+  readonly mayGoOn: (protocol: Protocol) => Promise<boolean>;
   readonly onClose: () => void;
 }
-
-const openingWith = (opening: Buffer, chunk: Buffer): Buffer =>
-  opening.length < OPENING_SIZE ? Buffer.concat([opening, chunk]) : opening;
 
 /** Resets the connection, so that its peer can tell this failure from an orderly end. */
 const abort = (socket: Socket | undefined): void => {
@@ -85,22 +78,16 @@ export class WatchedConnection implements Disposable {
     const server = this.#serverSocket;
     this.#clientSocket = client;
     client.on('error', () => abort(server));
-    const opening = { client: Buffer.alloc(0) as Buffer, server: Buffer.alloc(0) as Buffer };
-    const inspect = (chunk: Buffer): void => {
-      opening.client = openingWith(opening.client, chunk);
-      const product = sqlProductOf(opening);
-      if (product && !this.#options.mayLogIn()) {
-        server.destroy();
-        void this.#options.onStopped(product).finally(() => client.destroy());
-      }
-      if (product || opening.client.length >= OPENING_SIZE) client.off('data', inspect);
-    };
-    // These listeners come before those of `pipe`, so a refused chunk finds the server closed.
-    client.on('data', inspect);
-    server.on('data', (chunk: Buffer) => {
-      opening.server = openingWith(opening.server, chunk);
+    const reader = new ProtocolReader();
+    const gate = new Transform({
+      transform: async (chunk: Buffer, _, pass) => {
+        const protocol = reader.readClient(chunk);
+        if (!protocol || (await this.#options.mayGoOn(protocol))) pass(null, chunk);
+        else this[Symbol.dispose]();
+      },
     });
-    client.pipe(server).pipe(client);
+    server.on('data', (chunk: Buffer) => reader.readServer(chunk));
+    client.pipe(gate).pipe(server).pipe(client);
     const closed = [client, server].map(
       (socket) => socket.destroyed || new Promise((resolve) => socket.once('close', resolve)),
     );

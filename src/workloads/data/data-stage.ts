@@ -8,6 +8,7 @@
 import { type CallProfile, type CallQuery, profilesIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { openTogether } from '../../model/open-together.ts';
+import { appRequestsOf } from '../../model/service.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TrialRunner, TrialsOptions } from '../../run/nemesis/trial-runner.ts';
 import type { Stage } from '../../run/stage.ts';
@@ -114,7 +115,9 @@ class Instances implements AsyncDisposable {
     const { learned, deaf: deafRoleTraits } = await learning.catch((error) =>
       withUnusedDatabase(bed, error),
     );
-    warnOfOtherDatabases(bed);
+    const requests = appRequestsOf(bed.options);
+    const hasLearnedOne = learned && profilesIn(learned.profile).length < requests.length;
+    warnOfOtherDatabases(bed, hasLearnedOne ? requests[index ?? 0]?.name : undefined);
     if (!learned) return undefined;
     for (const warning of tlsWarningsOf(bed.testbed.proxy.tlsSigns)) bed.warn(warning);
     const workTraits = workTraitsOf(bed.workCalls.all, learned.profile);

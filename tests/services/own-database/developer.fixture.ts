@@ -78,6 +78,29 @@ export const ownPostgres = async (): Promise<OwnDatabase> => {
   };
 };
 
+export const ownRedis = async (): Promise<OwnDatabase> => {
+  const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  const port = await freePort();
+  const socket = join(folder, 'any-name');
+  const send = async (...words: string[]) =>
+    execFileSync(findProgram('redis-cli'), ['-s', socket, ...words], {
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
+  const options = ['--port', `${port}`, '--bind', '127.0.0.1', '--unixsocket', socket];
+  const end = await serve(folder, [findProgram('redis-server'), ...options, '--dir', folder], () =>
+    send('SET', 'order', 'mine'),
+  );
+  return {
+    port,
+    socket,
+    url: `redis://127.0.0.1:${port}`,
+    socketUrl: socket,
+    dump: () => send('KEYS', '*'),
+    [Symbol.asyncDispose]: end,
+  };
+};
+
 export const ownMariadb = async (): Promise<OwnDatabase> => {
   const { createConnection } = await import('mysql2/promise');
   const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));

@@ -1,8 +1,7 @@
 /** A test must leave the developer's own database as it was, whatever the project's settings say. */
 // @module-tag prepared
 import { execFileSync } from 'node:child_process';
-import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { BIN, leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
@@ -11,13 +10,16 @@ import { shellWords } from '../../../src/model/shell-words.ts';
 import { lookForProgram } from '../../../src/servers/runtime/programs.ts';
 import { isPrepared, pathOf } from '../service.fixture.ts';
 import { type OwnDatabase, ownMariadb, ownPostgres } from './developer.fixture.ts';
-
-const SHOP = pathOf('own-database/shop.mjs');
-const MIGRATE = `node ${SHOP} migrate`;
-const SERVERS = ['--on', 'single', '--data', 'postgresql'];
-const PRODUCTION = ['--env', 'NODE_ENV=production'];
-const ORDER = ['--request', 'POST /orders'];
-const NO_GUARD = { REDLOCK_CHAOS_GUARD: 'off' };
+import {
+  MIGRATE,
+  NO_GUARD,
+  ORDER,
+  PRODUCTION,
+  SERVERS,
+  temporaryFolder,
+  testShop,
+  wordsOf,
+} from './shop.fixture.ts';
 
 let own: OwnDatabase;
 let before = '';
@@ -34,38 +36,12 @@ afterEach(async () => {
 
 afterAll(() => own[Symbol.asyncDispose]());
 
-const wordsOf = (options: string[]): string[] => [
-  'test',
-  '--infra',
-  'local',
-  '--yes',
-  ...options,
-  '--',
-  'node',
-  SHOP,
-];
-
-const testShop = async (settings: object, options: string[], variables = {}, files = {}) => {
-  using command = new RunningCommand(
-    wordsOf(options),
-    { REDLOCK_CHAOS_PROGRESS: '', ...variables },
-    { 'settings.json': JSON.stringify(settings), ...files },
-  );
-  const { code, stdout, stderr } = await command.finished;
-  return { code, said: `${stdout}${stderr}`.replace(/\s+/g, ' ') };
-};
-
 const stopped = (by: string, address: string, product = 'PostgreSQL') => ({
   code: 64,
   said: expect.stringContaining(
     `${by} tried to log in to ${product} at ${address}, which the test did not start`,
   ),
 });
-
-const temporaryFolder = () => {
-  const path = mkdtempSync(join(tmpdir(), 'rlc-test-'));
-  return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true }) };
-};
 
 describe('a connection to the database in the settings', () => {
   it('ends the test in its setup, and says what to change', { tags: ['quick'] }, async () => {

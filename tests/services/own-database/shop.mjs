@@ -23,10 +23,13 @@ if (process.argv[2] === 'migrate') {
 
 const reportsUrl = process.env.REPORTS_URL ?? settings.reports;
 const reports = reportsUrl && (await open(reportsUrl));
-const redis = process.env.REDIS_URL && new Redis(process.env.REDIS_URL).on('error', () => {});
+const redisUrl = settings.redis ?? process.env.REDIS_URL;
+const redis = redisUrl && new Redis(redisUrl).on('error', () => {});
 let requests = 0;
 
 createServer(async (request, response) => {
+  if (!request.headers.host.startsWith(settings.onlyHost ?? '')) return response.writeHead(400).end();
+  if (request.url === '/login') return response.writeHead(307, { location: settings.appUrl }).end();
   try {
     if (request.method === 'POST') {
       requests += 1;

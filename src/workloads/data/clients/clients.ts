@@ -169,11 +169,12 @@ export class Clients {
     const { signal, startsWhen, takeTurn, variables, refusedIf } = sending;
     const port = portOf(shell);
     if (!options.verifySerial || !port) {
-      const result = await shell.run(command, signal, { startsWhen, variables });
+      const result = await shell.run(command, signal, { name: '--load', startsWhen, variables });
       return replyOfCommand(result, [], refusedIf);
     }
     using witness = await openWitness({ port, now, takeTurn });
     const result = await shell.run(withPlaceholder(command, LISTEN, String(witness.port)), signal, {
+      name: '--load',
       startsWhen,
       variables: { ...redirected(shell, witness.port), ...variables },
     });

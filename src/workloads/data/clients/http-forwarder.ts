@@ -65,8 +65,11 @@ interface Forwarding {
   readonly response: ServerResponse;
   /** Whether a request goes on after its client has hung up. By default it is cut off too. */
   readonly outlivesClient?: () => boolean;
-  /** Is called when the reply begins, and returns its raw headers for the client. */
-  readonly headersFor?: (reply: IncomingMessage) => string[];
+  /**
+   * Is called when the reply begins, and resolves to its raw headers for the client. With
+   * undefined, the client gets no reply.
+   */
+  readonly headersFor?: (reply: IncomingMessage) => Promise<string[] | undefined>;
 }
 
 export class HttpForwarder implements Disposable {
@@ -166,15 +169,19 @@ export class HttpForwarder implements Disposable {
     response.on('close', onHangUp);
     const reply = await replied;
     if (!reply) return undefined;
-    const rawHeaders = headersFor?.(reply);
+    // The connection may break while the headers are checked, so the reading begins at once.
+    const answer = answerIn(reply);
+    reply.pause();
+    const rawHeaders = headersFor ? await headersFor(reply) : reply.rawHeaders;
+    if (!rawHeaders) return undefined;
     try {
       passReplyHead(reply, response, rawHeaders);
     } catch {
       // Node reads some malformed replies that it refuses to write.
       return undefined;
     }
-    reply.on('data', (chunk: Buffer) => response.write(chunk));
-    return answerIn(reply);
+    reply.on('data', (chunk: Buffer) => response.write(chunk)).resume();
+    return answer;
   }
 
   /**

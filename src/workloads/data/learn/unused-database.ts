@@ -1,7 +1,7 @@
 /**
- * Notices that the application does not use the test's SQL server, and so may be using another. The
- * database guard stops most such applications earlier, but it does not run everywhere, and it
- * cannot know every SQLite file.
+ * Notices that the application does not use the test's SQL server or Redis, and so may be using
+ * another. The database guard stops most such applications earlier, but it does not run everywhere,
+ * and it cannot know every SQLite file.
  */
 
 import { BypassError, CrashError, UsageError } from '../../../model/errors.ts';
@@ -11,11 +11,32 @@ import type { DataBed } from '../calls/data-bed.ts';
 const OTHER_DATABASE =
   'The application may have used another database, such as your own or a SQLite file, so check that one for changes.';
 
+const hasReached = (bed: DataBed, isServer: (node: string) => boolean): boolean =>
+  bed.instances.some((instance) => bed.sentBy(instance, 0).some(({ node }) => isServer(node)));
+
 const hasHadNoQuery = (bed: DataBed): boolean =>
-  bed.stores.sql !== undefined &&
-  !bed.instances.some((instance) =>
-    bed.sentBy(instance, 0).some(({ node }) => bed.stores.isSqlServer(node)),
-  );
+  bed.stores.sql !== undefined && !hasReached(bed, (node) => bed.stores.isSqlServer(node));
+
+/**
+ * Many requests need no Redis, so this is only a remark.
+ * @param request the name of the only request that this run has sent, if the test has more
+ */
+const remarksOnRedis = (bed: DataBed, request?: string): string[] => {
+  const { redisServers } = bed.stores;
+  const { containers, databaseGuard } = bed.testbed;
+  if (redisServers.length === 0 || hasReached(bed, (node) => redisServers.includes(node)))
+    return [];
+  const scope = request === undefined ? '' : ` for "${request}"`;
+  const fact = `The test's Redis got no command from your application${scope}, so nothing in Redis was tested.`;
+  // A container can reach no other Redis.
+  if (containers || !databaseGuard) return [fact];
+  return [
+    `${fact} If the application uses another Redis, check that one for changes. ${databaseGuard.advice.redis}`,
+  ];
+};
+
+const remarksOnClient = ({ testbed }: DataBed): string[] =>
+  testbed.databaseGuard?.otherServers.warnings ?? [];
 
 /**
  * A setup may bypass the proxy, as with `docker compose exec`. So the database counts as untouched
@@ -37,7 +58,7 @@ const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
 const adviceIn = ({ testbed }: DataBed): string =>
   testbed.containers
     ? 'Let its service in the compose file use the SQL server of that file.'
-    : (testbed.databaseGuard?.advice ?? '');
+    : (testbed.databaseGuard?.advice.sql ?? '');
 
 /**
  * Call this after the first request, so that no second one goes to the wrong database.
@@ -56,8 +77,10 @@ export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
 /**
  * Call this when every request has been sent. By then an instance must have queried the SQL server,
  * even if the setup has made tables there.
+ * @param request see `remarksOnRedis`
  */
-export const warnOfOtherDatabases = (bed: DataBed): void => {
+export const warnOfOtherDatabases = (bed: DataBed, request?: string): void => {
+  for (const remark of [...remarksOnRedis(bed, request), ...remarksOnClient(bed)]) bed.warn(remark);
   const used = bed.testbed.databaseGuard?.usedDatabases ?? [];
   if (used.length > 0) {
     bed.warn(
@@ -69,7 +92,7 @@ export const warnOfOtherDatabases = (bed: DataBed): void => {
 };
 
 /**
- * For `catch`: throws the error on, with a hint if nothing has reached the test's SQL server. That
+ * For `catch`: throws the error on, with a hint if nothing has reached a server of the test. That
  * often explains a missing table, or a request without an effect.
  */
 export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<never> => {
@@ -78,7 +101,13 @@ export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<
   const mayNeedHint =
     (error instanceof UsageError && !(error instanceof BypassError)) ||
     (error instanceof CrashError && bed.hasSetup);
-  if (!mayNeedHint || !(await isUntouched(bed))) throw error;
-  const note = `Neither the setup nor an instance has reached the test's SQL database. ${OTHER_DATABASE} ${adviceIn(bed)}`;
-  throw error.withHint(error.hint === undefined ? note : `${error.hint} ${note}`);
+  if (!mayNeedHint) throw error;
+  const onSql = `Neither the setup nor an instance has reached the test's SQL database. ${OTHER_DATABASE} ${adviceIn(bed)}`;
+  const notes = [
+    ...((await isUntouched(bed)) ? [onSql] : []),
+    // Beside an SQL database, an unused Redis is an unlikely cause.
+    ...(error instanceof UsageError && !bed.stores.sql ? remarksOnRedis(bed) : []),
+    ...remarksOnClient(bed),
+  ];
+  throw notes.length === 0 ? error : error.withHint([error.hint ?? [], notes].flat().join(' '));
 };

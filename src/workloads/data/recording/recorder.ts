@@ -19,10 +19,12 @@ import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
 import * as words from './recording-words.ts';
 import { RequestList } from './request-list.ts';
 import { idsOf, RouteNamer } from './routes.ts';
-import { runClient, urlOf } from './run-client.ts';
+import { BY_NUMBER, hostForClient, runClient, urlOf } from './run-client.ts';
 import { writtenIn } from './written-names.ts';
 
 const LINES_OF_FAILED_CLIENT = 15;
+/** An application answers with one of these if it does not know the host or the origin. */
+const UNKNOWN_HOST_STATUSES = [400, 403, 404, 421];
 
 /** The user's terminal. What is printed here is stored nowhere. */
 export interface RecordingTerminal {
@@ -52,13 +54,22 @@ class Recorder {
   readonly #list: RequestList;
   readonly #routes = new RouteNamer();
   readonly #counts = { requests: 0, writing: 0 };
+  readonly #host: string;
+  readonly #statuses = new Set<number | undefined>();
   #hasOtherProtocol = false;
 
-  constructor(bed: DataBed, terminal: RecordingTerminal, jobs: JobFollower) {
+  constructor(bed: DataBed, terminal: RecordingTerminal, jobs: JobFollower, host: string) {
+    this.#host = host;
     this.#bed = bed;
     this.#terminal = terminal;
     this.#jobs = jobs;
     this.#list = new RequestList(bed.options);
+  }
+
+  /** Whether the application has turned requests away, and has let none change its data. */
+  get #mayHaveRefusedHost(): boolean {
+    const hasRefused = UNKNOWN_HOST_STATUSES.some((status) => this.#statuses.has(status));
+    return hasRefused && this.#counts.writing === 0;
   }
 
   #noteUnread(head: RequestHead | undefined): void {
@@ -81,6 +92,7 @@ class Recorder {
     const hasWritten = writtenIn({ sent, tables }, background).length > 0;
     const why = this.#list.whySkipped(route, head) ?? unfit;
     this.#counts.requests += 1;
+    this.#statuses.add(answer?.status);
     if (hasWritten && !(hasWaited && unfit)) {
       this.#counts.writing += 1;
       if (this.#bed.options.record) this.#terminal.say(`  ${route} changed data`);
@@ -113,8 +125,9 @@ class Recorder {
   /** @returns how the client has failed, if it has */
   async #runClient(port: number, signal: AbortSignal): Promise<string | undefined> {
     const { client } = this.#bed.options;
-    if (client === undefined) return void (await this.#terminal.awaitUser(urlOf(port), signal));
-    const { end, output } = await runClient(this.#bed, client, port, signal);
+    const address = { host: this.#host, port };
+    if (client === undefined) return void (await this.#terminal.awaitUser(urlOf(address), signal));
+    const { end, output } = await runClient(this.#bed, client, address, signal);
     if (end === 0) return undefined;
     const lines = stripVTControlCharacters(output)
       .split(/[\r\n]+/)
@@ -158,8 +171,14 @@ class Recorder {
     const bed = this.#bed;
     const { failure, end, strays } = await this.#watchClient(saved);
     const { requests, leftOut, unusedPatterns } = this.#list;
-    if (this.#counts.requests === 0)
+    if (this.#counts.requests === 0) {
       throw words.noRequestError(bed.options, failure, this.#hasOtherProtocol);
+    }
+    if (this.#mayHaveRefusedHost && this.#host !== BY_NUMBER && bed.options.client !== undefined) {
+      this.#terminal.say(words.TRIES_BY_NUMBER);
+      await bed.stores.restore(saved);
+      return await new Recorder(bed, this.#terminal, this.#jobs, BY_NUMBER).record(saved);
+    }
     if (failure !== undefined) bed.warn(words.clientFailed(failure));
     if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);
     for (const pattern of unusedPatterns)
@@ -187,5 +206,5 @@ export const recordClient = async (
 ): Promise<Recording> => {
   const saved = await bed.stores.save().catch(asStoreError);
   if (saved instanceof StoreError) throw words.noRestoreError(saved);
-  return new Recorder(bed, terminal, jobs).record(saved);
+  return new Recorder(bed, terminal, jobs, hostForClient(bed)).record(saved);
 };

@@ -12,10 +12,11 @@ import type { SavedData } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { isIdle } from '../calls/readiness.ts';
 import { HttpForwarder } from '../clients/http-forwarder.ts';
-import { fieldsOf, framedBodyOf, headOf, type RequestHead } from '../clients/raw-request.ts';
+import { framedBodyOf, headOf, type RequestHead } from '../clients/raw-request.ts';
 import type { HttpAnswer } from '../clients/reply.ts';
 import type { JobFollower } from './job-follower.ts';
 import { isSafeMethod, type RecordedRequest } from './recording.ts';
+import { headersForClient } from './redirects.ts';
 import { LARGEST_BODY } from './request-list.ts';
 import { TurnQueue } from './turn-queue.ts';
 
@@ -100,20 +101,6 @@ export class RecordingProxy implements AsyncDisposable {
   }
 
   /**
-   * Points redirects at the proxy. An application that knows its own port would send the client
-   * past it.
-   */
-  #headersFor({ rawHeaders }: IncomingMessage): string[] {
-    const instance = new RegExp(
-      `^http://(?:localhost|127\\.0\\.0\\.1):${this.#options.instancePort}\\b`,
-    );
-    return fieldsOf(rawHeaders).flatMap(([name, value]) => [
-      name,
-      /^location$/i.test(name) ? value.replace(instance, `http://127.0.0.1:${this.port}`) : value,
-    ]);
-  }
-
-  /**
    * Resolves when the request is over, or must give way to the requests behind it. It must if it
    * takes too long, or if its instance is idle, since it may then be waiting for one of them.
    */
@@ -127,7 +114,7 @@ export class RecordingProxy implements AsyncDisposable {
   }
 
   async #handle(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { bed, jobs, onHandled } = this.#options;
+    const { bed, jobs, instancePort, onHandled } = this.#options;
     const head = headOf(incoming);
     const isSafe = isSafeMethod(head.method);
     const chunks: Buffer[] = [];
@@ -154,7 +141,13 @@ export class RecordingProxy implements AsyncDisposable {
         outlivesClient: () => !isSafe && !isStream && incoming.complete,
         headersFor: (reply) => {
           isStream = /^text\/event-stream/i.test(reply.headers['content-type'] ?? '');
-          return this.#headersFor(reply);
+          return headersForClient(reply, {
+            host: incoming.headers.host ?? '',
+            port: this.port,
+            instancePort,
+            allowsRedirect: async (target) =>
+              (await bed.testbed.databaseGuard?.allowsRedirect(target)) ?? true,
+          });
         },
       })
       .finally(() => {

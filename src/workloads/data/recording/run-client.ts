@@ -3,9 +3,10 @@
 import { join } from 'node:path';
 import { withPlaceholder } from '../../../model/placeholder.ts';
 import { LISTEN } from '../../../model/service.ts';
+import type { Address } from '../../../model/topology.ts';
 import type { ShellResult } from '../../../testbed/shell.ts';
 import type { DataBed } from '../calls/data-bed.ts';
-import { redirected } from '../clients/clients.ts';
+import { portOf, redirected } from '../clients/clients.ts';
 import { runPreparation, UNPREPARED } from '../clients/preparation.ts';
 
 /**
@@ -13,18 +14,35 @@ import { runPreparation, UNPREPARED } from '../clients/preparation.ts';
  * of production. These only tell a test runner where its browser and its screen are.
  */
 const FOR_BROWSERS =
-  /^(?:CI|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|CHROME_(?:BIN|PATH)|PLAYWRIGHT_\w+_PATH|PUPPETEER_(?:EXECUTABLE_PATH|CACHE_DIR)|CYPRESS_(?:CACHE_FOLDER|RUN_BINARY))$/;
+  /^(?:CI|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|XDG_(?:CACHE_HOME|RUNTIME_DIR)|CHROME_(?:BIN|PATH)|PLAYWRIGHT_\w+_PATH|PUPPETEER_(?:EXECUTABLE_PATH|CACHE_DIR)|CYPRESS_(?:CACHE_FOLDER|RUN_BINARY))$/;
 
-export const urlOf = (port: number): string => `http://127.0.0.1:${port}`;
+export const BY_NUMBER = '127.0.0.1';
+
+/**
+ * The host in the address that a client gets. Development servers such as that of Next.js accept
+ * only `localhost` as an origin. But cookies do not pass from one name to the other, so a user who
+ * has written `127.0.0.1` for the application keeps that.
+ */
+export const hostForClient = ({ shell, options }: DataBed): string => {
+  const texts = [shell.fill(options.client ?? ''), ...Object.values(shell.variables)];
+  const ports = [portOf(shell), '$PORT', options.recordPort ?? []].flat();
+  const isWritten = ports.some((port) =>
+    texts.some((text) => text.includes(`${BY_NUMBER}:${port}`)),
+  );
+  return isWritten ? BY_NUMBER : 'localhost';
+};
+
+export const urlOf = ({ host, port }: Address): string => `http://${host}:${port}`;
 
 export const runClient = async (
   bed: DataBed,
   command: string,
-  port: number,
+  address: Address,
   signal: AbortSignal,
 ): Promise<ShellResult> => {
   const { shell } = bed;
-  const url = urlOf(port);
+  const { port } = address;
+  const url = urlOf(address);
   const inherited = Object.entries(process.env).flatMap(([name, value = '']) =>
     FOR_BROWSERS.test(name) && !(name in shell.variables) ? [[name, value] as const] : [],
   );
@@ -41,6 +59,7 @@ export const runClient = async (
   using _ = bed.showWait('your client to end', () => output);
   const filled = withPlaceholder(withPlaceholder(command, '{url}', url), LISTEN, String(port));
   return await shell.run(filled, signal, {
+    name: '--client',
     variables,
     onOutput: (text) => {
       output = text;

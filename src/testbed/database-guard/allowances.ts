@@ -1,0 +1,67 @@
+/** Works out which servers the user has allowed, with an option or by passing their addresses. */
+
+import { serviceOptionsOf } from '../../model/custom-lock.ts';
+import { appRequestsOf } from '../../model/service.ts';
+import type { ClusterPlan } from '../../servers/runtime/plan.ts';
+import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders.ts';
+import { addressVariablesOf } from '../environment.ts';
+import type { UsersProgram } from '../instance-resources.ts';
+import type { DatabaseAddress } from './database-address.ts';
+import { redisUrlsIn, sqlUrlsIn } from './database-urls.ts';
+import { ownRedisOf, ownSqlServerOf } from './own-servers.ts';
+import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
+
+export interface Allowances {
+  /** The databases that the user has named as such, by a URL or with `--allow-database`. */
+  readonly declared: readonly DatabaseAddress[];
+  /** Those, and each address in a command or a variable, whatever kind of server that is. */
+  readonly passed: readonly DatabaseAddress[];
+  /**
+   * The passed addresses to which a client may write. An address in the client's own command counts
+   * only beside that of the test. Alone, as in `curl localhost:3000/buy`, it is the user's own
+   * server, which stands where the test's should.
+   */
+  readonly forClients: readonly DatabaseAddress[];
+}
+
+const ADDRESS_OF_TEST = /\{(?:url|listen\d*)\}|\$\{?(?:\w*URL|PORT)\b/;
+
+export const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): string[] => [
+  ...(source.kind === 'program' ? [source.command.join(' ')] : []),
+  ...templateTextsOf(source, { variables: {}, files: {} }),
+  ...scriptsOf(source),
+  ...(setupCommand?.service.command ?? []),
+];
+
+export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowances => {
+  const { source, on, environment } = program;
+  const replaced = addressVariablesOf(on);
+  const variables = Object.fromEntries(
+    Object.entries(environment).filter(([name]) => !replaced.includes(name)),
+  );
+  const texts = [
+    ...commandsOf(program, plan),
+    ...Object.values(variables),
+    ...Object.values(templatesOf(variables, false).files).map(({ text }) => text),
+  ];
+  const settings = {
+    variables,
+    hasSqlServer: Boolean(ownSqlServerOf(program, plan)),
+    hasRedis: Boolean(ownRedisOf(program, plan)),
+  };
+  const declared = [
+    ...texts.flatMap((text) => [...sqlUrlsIn(text), ...redisUrlsIn(text)]),
+    ...(source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
+  ];
+  const service = serviceOptionsOf(source);
+  const clients = [
+    service.client,
+    ...appRequestsOf(service).flatMap((request) => ('command' in request ? request.command : [])),
+  ];
+  const besideTest = texts.filter((text) => !clients.includes(text) || ADDRESS_OF_TEST.test(text));
+  return {
+    declared,
+    passed: [...passedDatabases({ ...settings, texts }), ...declared],
+    forClients: passedDatabases({ ...settings, texts: besideTest }),
+  };
+};

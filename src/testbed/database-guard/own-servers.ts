@@ -1,0 +1,76 @@
+/** Knows the SQL server and the Redis of a run, and tells how an application reaches them. */
+
+import { DATA_NODE, DATABASES } from '../../model/data.ts';
+import { hasAbility } from '../../model/topology.ts';
+import type { ClusterPlan } from '../../servers/runtime/plan.ts';
+import { knownServersOf } from '../../servers/stack-addresses.ts';
+import type { UsersProgram } from '../instance-resources.ts';
+
+export interface OwnServer {
+  /** What its placeholders begin with, such as `data.` for `{data.port}`. */
+  readonly prefix: string;
+  /** Whether the test sets DATABASE_URL or REDIS_URL to it. */
+  readonly setsUrl: boolean;
+}
+
+/**
+ * The server is that of `--data`, or else that of `--on`, or else one in the user's compose file.
+ * Undefined if the run has none, or only one that a command of the user starts.
+ */
+export const ownSqlServerOf = (
+  { source, on }: UsersProgram,
+  plan: ClusterPlan,
+): OwnServer | undefined => {
+  if (DATABASES.some((name) => name === source.data)) {
+    return { prefix: `${DATA_NODE}.`, setsUrl: true };
+  }
+  if (on.startsWith('postgresql') || plan.nodes.some(({ program }) => program === 'mariadbd')) {
+    return { prefix: '', setsUrl: true };
+  }
+  const [name] =
+    Object.entries(knownServersOf(plan)).find(([, { product }]) => product !== 'redis') ?? [];
+  return name === undefined ? undefined : { prefix: `${name}.`, setsUrl: false };
+};
+
+/** How to point the application at the test's database, as sentences for a hint. */
+export const sqlAdviceFor = (server: OwnServer | undefined): string => {
+  if (!server) {
+    return 'Give the application a database of the test, with --data postgresql or --data mysql, and let it read the address from DATABASE_URL.';
+  }
+  const { prefix, setsUrl } = server;
+  const example = `The test replaces the names in braces with the address of its own database, as in --env 'DB_HOST={${prefix}host}' --env 'DB_PORT={${prefix}port}'.`;
+  return setsUrl
+    ? `Let the application read its database from DATABASE_URL in the settings that it uses here, or set the variables that it does read. ${example}`
+    : `Give the application the address of the test's copy in the variables that it reads. ${example}`;
+};
+
+const REDIS_PROGRAM = /\b(?:redis|redis-stack|valkey|keydb)-server\b|\bdragonfly\b/;
+
+/**
+ * The Redis of `--on`, of the user's compose file, or of a command in `--server` or `--data`. The
+ * ledger does not count, since the application cannot use it.
+ */
+export const ownRedisOf = ({ on }: UsersProgram, plan: ClusterPlan): OwnServer | undefined => {
+  if (hasAbility(on, 'redis')) return { prefix: '', setsUrl: true };
+  const known = knownServersOf(plan);
+  const node = [...plan.nodes, plan.dataNode ?? []]
+    .flat()
+    .find(({ name, service }) =>
+      service.userCommand
+        ? REDIS_PROGRAM.test([...(service.entrypoint ?? []), ...service.command].join(' '))
+        : known[name]?.product === 'redis',
+    );
+  return node && { prefix: `${node.name}.`, setsUrl: false };
+};
+
+/** How to point the application at a Redis of the test, as sentences for a hint. */
+export const redisAdviceFor = (server: OwnServer | undefined): string => {
+  if (!server) {
+    return 'Give the application a Redis of the test, as with --on single --data postgresql, and let it read the address from REDIS_URL.';
+  }
+  const { prefix, setsUrl } = server;
+  const example = `as in --env 'REDIS_HOST={${prefix}host}' --env 'REDIS_PORT={${prefix}port}'`;
+  return setsUrl
+    ? `Let the application read its Redis from REDIS_URL, or set the variables that it does read, ${example}.`
+    : `Give the application the address of the test's Redis in the variables that it reads, ${example}.`;
+};

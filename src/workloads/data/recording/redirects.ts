@@ -1,0 +1,64 @@
+/** Keeps a recorded client from following a redirect past the recording. */
+
+import type { IncomingMessage } from 'node:http';
+import { fieldsOf } from '../../../servers/http-passing.ts';
+import { isLocalhost } from '../../../testbed/database-guard/database-address.ts';
+
+/** htmx and Inertia have headers of their own, which their scripts follow whatever the status. */
+const SCRIPT_REDIRECT = /^(?:hx-redirect|x-inertia-location)$/i;
+const ORIGIN = /^(?:https?:)?\/\/[^/?#]*/i;
+
+interface Recording {
+  /** The host and the port that the client has asked for, as in its `Host` header. */
+  readonly host: string;
+  readonly port: number;
+  readonly instancePort: number;
+  readonly allowsRedirect: (target: URL) => Promise<boolean>;
+}
+
+/** Undefined for a relative address, and for a scheme such as that of a mobile app. */
+const originIn = (location: string): URL | undefined => {
+  const [origin] = ORIGIN.exec(location) ?? [];
+  const base = 'http://localhost';
+  return origin && URL.canParse(origin, base) ? new URL(origin, base) : undefined;
+};
+
+const isInstance = ({ protocol, hostname, port }: URL, { instancePort }: Recording): boolean =>
+  protocol === 'http:' &&
+  isLocalhost(hostname.replace(/[[\]]/g, '')) &&
+  Number(port) === instancePort;
+
+/** The client keeps its cookies only if it comes back under the name that it has used. */
+const hostnameFor = (target: URL, { host, port }: Recording): string => {
+  // A name such as `acme.localhost` chooses a tenant, so it stays.
+  if (target.hostname.endsWith('.localhost')) return target.hostname;
+  const asked = originIn(`//${host}`);
+  return asked && Number(asked.port) === port ? asked.hostname : '127.0.0.1';
+};
+
+/**
+ * The raw headers of a reply, for the client. An application that knows its own port would send the
+ * client past the recording, so that port is replaced.
+ * @returns undefined if the reply leads to a server that the client must not use
+ */
+export const headersForClient = async (
+  { rawHeaders, statusCode = 0 }: Pick<IncomingMessage, 'rawHeaders' | 'statusCode'>,
+  recording: Recording,
+): Promise<string[] | undefined> => {
+  const { port, allowsRedirect } = recording;
+  // Beside a status such as 201, a location only names the new resource.
+  const isRedirect = statusCode >= 300 && statusCode < 400;
+  const headers: string[] = [];
+  for (const [name, value] of fieldsOf(rawHeaders)) {
+    const isForScript = SCRIPT_REDIRECT.test(name);
+    const target = isForScript || /^location$/i.test(name) ? originIn(value) : undefined;
+    if (target && isInstance(target, recording)) {
+      headers.push(name, value.replace(ORIGIN, `http://${hostnameFor(target, recording)}:${port}`));
+      continue;
+    }
+    const leadsAway = (isRedirect || isForScript) && target && Number(target.port) !== port;
+    if (leadsAway && !(await allowsRedirect(target))) return undefined;
+    headers.push(name, value);
+  }
+  return headers;
+};

@@ -1,0 +1,156 @@
+/** A test must leave the developer's own Redis and web server alone. */
+// @module-tag prepared
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { BIN, leftBehind } from '../../../src/cli/command.fixture.ts';
+import { HAS_TERMINALS, Terminal } from '../../../src/cli/terminal.fixture.ts';
+import { shellWords } from '../../../src/model/shell-words.ts';
+import { ownRedis } from './developer.fixture.ts';
+import {
+  MIGRATE,
+  NO_GUARD,
+  ORDER,
+  PRODUCTION,
+  SERVERS,
+  temporaryFolder,
+  testShop,
+  wordsOf,
+} from './shop.fixture.ts';
+
+const RACES = [...PRODUCTION, '--setup', MIGRATE, '--races-only'];
+const WITH_REDIS = [...SERVERS, ...RACES, ...ORDER];
+const WITHOUT_REDIS = ['--on', 'postgresql-single', ...RACES];
+const UNTOUCHED = 'order\n';
+
+const answer = (code: number, text: string) => ({ code, said: expect.stringContaining(text) });
+
+afterAll(async () => {
+  expect(await leftBehind()).toEqual([]);
+});
+
+describe("the developer's Redis", () => {
+  it('gets no command if the test has a Redis, even if REDIS_URL has named it', async () => {
+    await using own = await ownRedis();
+    const result = await testShop({ redis: own.url }, [
+      ...WITH_REDIS,
+      '--env',
+      `REDIS_URL=${own.url}`,
+    ]);
+    expect(result).toEqual(
+      answer(64, `your application tried to use Redis at 127.0.0.1:${own.port}`),
+    );
+    expect(result.said).toMatch(/That address is in settings\.json\. .*REDIS_PORT=\{port\}/);
+    expect(result.said).toContain('The test replaces your value of REDIS_URL');
+    expect(await own.dump()).toBe(UNTOUCHED);
+  });
+
+  it('is recognised behind TLS by its URL in the settings', async () => {
+    await using own = await ownRedis();
+    const result = await testShop({ redis: own.url.replace('redis', 'rediss') }, WITH_REDIS);
+    expect(result).toEqual(answer(64, `tried to use Redis at 127.0.0.1:${own.port}`));
+  });
+
+  it('keeps the test from starting where no guard can run', async () => {
+    await using own = await ownRedis();
+    const result = await testShop({ redis: own.url }, WITH_REDIS, NO_GUARD);
+    expect(result).toEqual(answer(64, `your project names 127.0.0.1:${own.port} (settings.json)`));
+    expect(await own.dump()).toBe(UNTOUCHED);
+  });
+
+  it("may be allowed, and the answer then says that the test's Redis was unused", async () => {
+    await using own = await ownRedis();
+    const allow = ['--allow-database', `localhost:${own.port}`];
+    const result = await testShop({ redis: own.url }, [...WITH_REDIS, ...allow]);
+    expect(result).toEqual(answer(0, "Warning: The test's Redis got no command"));
+  });
+
+  it('is used with a warning if the test has none', async () => {
+    await using own = await ownRedis();
+    const result = await testShop({ redis: own.url }, [...WITHOUT_REDIS, ...ORDER]);
+    expect(result).toEqual(answer(0, `uses the Redis at 127.0.0.1:${own.port}`));
+    expect(await own.dump()).toContain('last-order');
+  });
+
+  it.skipIf(!HAS_TERMINALS).each([
+    ['n', 64],
+    ['y', 0],
+  ])('is asked about first at a terminal, where %s leads to exit code %i', async (key, code) => {
+    await using own = await ownRedis();
+    using project = temporaryFolder();
+    writeFileSync(join(project.path, 'settings.json'), JSON.stringify({ redis: own.url }));
+    const words = wordsOf([...WITHOUT_REDIS, ...ORDER]).filter((word) => word !== '--yes');
+    const line = shellWords([
+      'env',
+      `HOME=${process.env['HOME']}`,
+      process.execPath,
+      BIN,
+      ...words,
+    ]);
+    using terminal = new Terminal(line, project.path);
+    await terminal.shows(/May it use that Redis\? \[y\/N\]/);
+    expect(await own.dump()).toBe(UNTOUCHED);
+    terminal.type(`${key}\n`);
+    expect(await terminal.ended).toBe(code);
+    expect((await own.dump()).includes('last-order')).toBe(key === 'y');
+  });
+});
+
+describe("the developer's web server", () => {
+  const ownServer = async () => {
+    const methods: unknown[] = [];
+    const server = createServer(({ method }, response) => {
+      methods.push(method);
+      response.end();
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    return { address, methods, [Symbol.dispose]: () => void server.close() };
+  };
+  const BUY = 'curl -s -d x $BASE_URL/orders';
+  const LOG_IN = [...WITHOUT_REDIS, '--client', `curl -sL -d x $BASE_URL/login; ${BUY}`];
+  const testScript = (script: string, settings = {}, variables = {}) =>
+    testShop(settings, [...WITHOUT_REDIS, '--client', 'sh client'], variables, { client: script });
+
+  it('is not reached through a redirect, even without a guard, unless it is allowed', async () => {
+    using own = await ownServer();
+    const settings = { appUrl: `http://${own.address}/home` };
+    expect(await testShop(settings, LOG_IN, NO_GUARD)).toEqual(
+      answer(64, `redirects its client to ${own.address}`),
+    );
+    expect(own.methods).toEqual([]);
+    expect(await testShop(settings, [...LOG_IN, '--allow-server', own.address])).toEqual(
+      answer(0, 'No bugs found'),
+    );
+    expect(own.methods).toContain('POST');
+  });
+
+  it('gets no write from a client with a fixed address', async () => {
+    using own = await ownServer();
+    const result = await testScript(`${BUY}; curl -s ${own.address} --next -d x ${own.address}`);
+    expect(result).toEqual(answer(64, `may change data to ${own.address}`));
+    expect(own.methods).toEqual(['GET']);
+  });
+
+  it('is named if a client has only read from it', async () => {
+    using own = await ownServer();
+    expect(await testScript(`curl -s ${own.address}`)).toEqual(
+      answer(64, `Your client sent requests to ${own.address}`),
+    );
+  });
+
+  it.each(['localhost', '127.0.0.1'])(
+    'is not needed by an application that accepts only the host %s',
+    async (onlyHost) => {
+      // Playwright finds its browsers by this variable.
+      const cache = {
+        XDG_CACHE_HOME: process.env['XDG_CACHE_HOME'] ?? `${process.env['HOME']}/.cache`,
+      };
+      const result = await testScript(`test -n "$XDG_CACHE_HOME" && ${BUY}`, { onlyHost }, cache);
+      expect(result).toEqual(answer(0, 'No bugs found'));
+    },
+  );
+});
