@@ -105,15 +105,25 @@ install_toxiproxy() {
       await fetchToxiproxy(say).catch((error) => { say(error.sentence ?? error); process.exit(4); })"
 }
 
-# Debian has had no package of it since release 11, and that one runs on later releases too. Its lists stay apart from those of the machine.
+# Debian's build is linked dynamically, which a jump of its clock needs, so Ubuntu takes that one too.
 consul_from_debian() {
   has apt-get && has dpkg-deb || return
-  local main apt
+  local main keyring=/usr/share/keyrings/debian-archive-keyring.gpg
   # shellcheck disable=SC2016
   main=$(apt-get indextargets --format '$(REPO_URI)' 'Created-By: Packages' 'Label: Debian' 'Component: main' | sed -n 1p)
-  [ -n "$main" ] || return
+  if [ ! -e "$keyring" ]; then
+    apt-get download debian-archive-keyring && dpkg-deb --extract debian-archive-keyring_*.deb . || return
+    keyring=$PWD$keyring
+  fi
+  consul_from_mirror "${main:-http://deb.debian.org/debian}" "$keyring" || consul_from_mirror http://archive.debian.org/debian "$keyring"
+}
+
+# consul_from_mirror URL KEYRING: Debian has had no package of it since release 11, and that one runs on later releases too.
+# Its lists stay apart from those of the machine.
+consul_from_mirror() {
+  local apt
   mkdir -p lists/partial
-  echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $main bullseye main" >sources.list
+  echo "deb [signed-by=$2] $1 bullseye main" >sources.list
   apt=(apt-get -o Dir::Etc::SourceList="$PWD/sources.list" -o Dir::Etc::SourceParts=/dev/null -o Dir::State::Lists="$PWD/lists"
     -o Dir::Cache="$PWD" -o Acquire::Languages=none -o APT::Sandbox::User=root)
   "${apt[@]}" update && "${apt[@]}" download consul && dpkg-deb --fsys-tarfile consul_*.deb | tar --extract --strip-components=3 ./usr/bin/consul
