@@ -279,7 +279,15 @@ export interface OpenServer {
 export interface Templates {
   readonly variables: Readonly<Record<string, string>>;
   readonly files: Readonly<
-    Record<string, { readonly name: string; readonly text: string; readonly mode: number }>
+    Record<
+      string,
+      {
+        readonly name: string;
+        readonly text: string;
+        readonly mode: number;
+        readonly encoding?: 'latin1';
+      }
+    >
   >;
 }
 

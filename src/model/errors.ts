@@ -159,6 +159,39 @@ export const messageOf = (thrown: unknown): string =>
 export const firstLineOf = (thrown: unknown): string =>
   (messageOf(thrown).split('\n')[0] ?? '').replace(/:$/, '');
 
-/** The error for a file that cannot be parsed. */
+const FORBIDDEN = {
+  problem: 'you have no permission for it',
+  hint: 'Check its owner and its mode.',
+};
+const THROUGH_FILE = { problem: 'a part of its path is a file', hint: 'Check the path.' };
+
+/** The system's errors that come from a wrong path, unlike a full or broken disk. */
+const PATH_PROBLEMS: Readonly<
+  Record<string, { readonly problem: string; readonly hint?: string }>
+> = {
+  ENOENT: { problem: 'there is no such file' },
+  EISDIR: { problem: 'it is a folder', hint: 'Use a file in its place.' },
+  EACCES: FORBIDDEN,
+  EPERM: FORBIDDEN,
+  ENOTDIR: THROUGH_FILE,
+  EEXIST: THROUGH_FILE,
+  ELOOP: { problem: 'its symbolic links form a loop', hint: 'Check the path.' },
+  EROFS: { problem: 'its file system is read-only', hint: 'Use another folder.' },
+};
+
+const pathError = (subject: string, cause: unknown): UsageError | undefined => {
+  const known = PATH_PROBLEMS[(cause as NodeJS.ErrnoException | undefined)?.code ?? ''];
+  return known && new UsageError(`${subject}: ${known.problem}`, { ...known, cause });
+};
+
+/** The error for a file that cannot be parsed or loaded. */
 export const unreadable = (file: string, cause: unknown): UsageError =>
   new UsageError(`${file}: ${firstLineOf(cause)}`, { cause });
+
+/** The error for a file that the system does not let us read. */
+export const unopenable = (file: string, cause: unknown): UsageError =>
+  pathError(file, cause) ?? unreadable(file, cause);
+
+export const unwritable = (file: string, cause: unknown): RedlockChaosError =>
+  pathError(`${file}: cannot be written`, cause) ??
+  new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });

@@ -3,6 +3,8 @@
  * UTF-8: for example, `>` in Windows PowerShell writes UTF-16.
  */
 
+import { isUtf8 } from 'node:buffer';
+
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
 
 /**
@@ -34,4 +36,24 @@ export const encodingOf = (
 export const decodeText = (bytes: Uint8Array): string => {
   const { encoding, mark } = encodingOf(bytes);
   return new TextDecoder(encoding).decode(bytes.subarray(mark));
+};
+
+/** The numbers of the lines that lose characters in `decodeText`, as those in Windows-1252 do. */
+export const undecodableLines = (bytes: Buffer): number[] =>
+  encodingOf(bytes).encoding === 'utf-8'
+    ? bytes
+        .toString('latin1')
+        .split(/\r\n?|\n/)
+        .flatMap((line, index) => (isUtf8(Buffer.from(line, 'latin1')) ? [] : [index + 1]))
+    : [];
+
+/** Encodes a text with the encoding, the byte order mark and the line ends of an existing file. */
+export const encodeLike = (original: Uint8Array, text: string): Buffer => {
+  const { encoding, mark } = encodingOf(original);
+  const [lineEnd = '\n'] = /\r\n?|\n/.exec(decodeText(original)) ?? [];
+  // Without a mark, UTF-16 is recognised only by a `{`, with which the new text may not begin.
+  const hasMark = mark > 0 || encoding !== 'utf-8';
+  const content = (hasMark ? '\ufeff' : '') + text.replaceAll('\n', lineEnd);
+  const bytes = Buffer.from(content, encoding === 'utf-8' ? 'utf8' : 'utf16le');
+  return encoding === 'utf-16be' ? bytes.swap16() : bytes;
 };

@@ -53,7 +53,7 @@ const MESSAGES: Record<MessageKind, string> = {
 export const CONFIGURATION = [
   '## The configuration file',
   'You can keep your options in `redlock-chaos.yaml` (or `.yml`) in the working folder, or under the key `redlock-chaos` in `package.json`. Then `npx redlock-chaos test` needs no arguments.',
-  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file.`,
+  `An option on the command line replaces the same option in the file. The exceptions are ${codes(optionsWhere(({ mergesByName }) => mergesByName).map(flagOf))}, which are merged by name, so \`--env DEBUG=1\` keeps the other variables of the file. \`--process\` and \`--service\` say what to test, and so they replace all those of the file. A typed option can also make other keys obsolete, as \`--on\` does with \`server\`. The command then names each key that it has left out.`,
   fenced(
     'yaml',
     `command: python app.py

@@ -7,17 +7,16 @@
  * YAML comments.
  */
 
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { existsSync } from 'node:fs';
 import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
 import { z } from 'zod';
 import { type Accepted, type BaselineChange, checkAccepts } from '../../judge/baseline/baseline.ts';
-import { UsageError, unreadable } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { type AcceptedFinding, FINDING_ID } from '../../model/occurrence.ts';
 import { readYaml } from '../../model/read-yaml.ts';
-import { readSaved } from '../stored-runs/read-saved.ts';
+import { readUserText, readYamlFile, rewriteUserFile } from '../../model/user-file.ts';
 import { writtenDate } from './written-date.ts';
 
 const RUN_ENTRY_EXAMPLE =
@@ -135,42 +134,38 @@ const scenariosIn = (scenarioList: unknown, file: string): string[] => {
   return data[SCENARIOS_KEY];
 };
 
-const itemsIn = (file: string): unknown[] => {
-  const written = readSaved(file);
-  try {
-    return [readYaml(written) ?? []].flat();
-  } catch (cause) {
-    throw unreadable(file, cause);
-  }
-};
+const readItems = <Content>(file: string, read: (items: unknown[]) => Content): Content =>
+  readYamlFile(file, (text) => read([readYaml(text) ?? []].flat()));
 
 /** @throws UsageError that names the file, the entry and its mistake */
 export const readFindings = (file: string): AcceptedFinding[] =>
-  itemsIn(file).flatMap((item, index) => {
-    const entry = withLowerCaseKeys(item);
-    const isForRunCommand = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
-    // An item that fits neither command is parsed as a finding, so that its mistake is reported.
-    return isForRunCommand && !isFinding(item)
-      ? []
-      : parseFinding(item, `${file}, entry ${index + 1}`);
-  });
+  readItems(file, (items) =>
+    items.flatMap((item, index) => {
+      const entry = withLowerCaseKeys(item);
+      const isForRunCommand = isScenarioList(item) || (isRecord(entry) && 'scenario' in entry);
+      // An item that fits neither command is parsed as a finding, so that its mistake is reported.
+      return isForRunCommand && !isFinding(item)
+        ? []
+        : parseFinding(item, `${file}, entry ${index + 1}`);
+    }),
+  );
 
 /** @throws UsageError that names the file, the entry and its mistake */
-export const readBaseline = (file: string): BaselineFile => {
-  const items = itemsIn(file);
-  const entries = items.flatMap((item, index) =>
-    isScenarioList(item) || isFinding(item)
-      ? []
-      : parseRunEntry(item, `${file}, entry ${index + 1}`),
-  );
-  const scenarioLists = items.filter(isScenarioList);
-  return {
-    entries,
-    ...(scenarioLists.length > 0 && {
-      knownScenarios: scenarioLists.flatMap((scenarioList) => scenariosIn(scenarioList, file)),
-    }),
-  };
-};
+export const readBaseline = (file: string): BaselineFile =>
+  readItems(file, (items) => {
+    const entries = items.flatMap((item, index) =>
+      isScenarioList(item) || isFinding(item)
+        ? []
+        : parseRunEntry(item, `${file}, entry ${index + 1}`),
+    );
+    const scenarioLists = items.filter(isScenarioList);
+    return {
+      entries,
+      ...(scenarioLists.length > 0 && {
+        knownScenarios: scenarioLists.flatMap((scenarioList) => scenariosIn(scenarioList, file)),
+      }),
+    };
+  });
 
 const RUNS_COMMENT = ` Accepted failures of these locks.
  \`redlock-chaos run --baseline\` reads this file, and --update-baseline writes it. Add your own reasons.`;
@@ -223,7 +218,7 @@ const rewrite = (
   headerOfNewFile: string,
   change: (items: unknown[], document: Document) => unknown[],
 ): void => {
-  const document: Document = parseDocument(existsSync(file) ? readSaved(file) : '');
+  const document: Document = parseDocument(existsSync(file) ? readUserText(file) : '');
   if (document.contents === null) document.commentBefore ??= headerOfNewFile;
   if (!isSeq(document.contents)) {
     document.contents = document.createNode(isMap(document.contents) ? [document.contents] : []);
@@ -232,8 +227,7 @@ const rewrite = (
   if (list.items.length === 0) list.flow = false;
   list.items = change(list.items, document);
   const isJson = /\.json$/i.test(file);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(
+  rewriteUserFile(
     file,
     isJson ? `${JSON.stringify(document.toJS(), null, 2)}\n` : document.toString({ lineWidth: 0 }),
   );

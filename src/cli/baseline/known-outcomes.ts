@@ -31,6 +31,7 @@ import type { Expectation } from '../../model/expectation.ts';
 import { list, plural } from '../../model/phrases.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
+import { checkRewritable } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { titleOf, titlesOf } from '../../report/outcome/run-in-words.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
@@ -82,6 +83,7 @@ export const checkBaselineFlags = ({
       hint: '--update-baseline writes it.',
     });
   }
+  if (file !== undefined && updateBaseline) checkRewritable(file);
 };
 
 /**

@@ -8,6 +8,7 @@ import { flagOf, optionsWhere } from '../../model/options/table.ts';
 import { FAILOVER_SITUATIONS } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { Configuration } from '../configuration/read-configuration.ts';
+import { say } from '../output/output.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { runTestCommand } from './test-command.ts';
 
@@ -32,7 +33,7 @@ export const isFailoverOfWebService = (typed: Typed, configuration: Configuratio
 export const testFailoverOfWebService = (
   { flags: { scenario: _, ...typed }, command }: Typed,
   {
-    ofTest: { racesOnly: __, require: required = [], ...ofTest } = {},
+    ofTest: { racesOnly, require: required = [], ...ofTest } = {},
     ...configuration
   }: Configuration,
   scenarios: readonly Scenario[],
@@ -43,6 +44,7 @@ export const testFailoverOfWebService = (
       hint: 'Leave it out. Here this command does what `test --only failover,recovery` does.',
     });
   }
+  if (racesOnly) say('Left out `races-only` of the configuration, since a failover is a fault.');
   const require = required.filter((id) => FAILOVER_SITUATIONS.includes(id));
   return runTestCommand(
     { ...typed, only: FAILOVER_SITUATIONS },

@@ -27,6 +27,7 @@ import { type HuntTally, NOTHING_TRIED } from '../../workloads/lock/hunt/tally.t
 import { contractOf } from '../../workloads/lock/planning/for-contract.ts';
 import { lockOn } from '../../workloads/lock/planning/plan-lock-run.ts';
 import { Sweep, type SweepProgress } from '../../workloads/lock/sweep/sweep.ts';
+import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { contractIn } from '../contract-options.ts';
@@ -48,6 +49,7 @@ import {
   type WrittenFind,
 } from '../hunt/hunt-report.ts';
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
+import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
@@ -238,6 +240,7 @@ export const addHuntCommand = (
       }
       const configuration = readConfiguration(scenarios);
       const configured = withConfiguration({ flags: typed, command }, configuration);
+      for (const notice of configurationNotices('hunt', configuration, configured)) say(notice);
       const flags: RunFlags = withStoredOptions(
         withDefaults(configured.flags),
         configuration.flags,

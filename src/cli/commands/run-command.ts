@@ -11,11 +11,13 @@ import type { names } from '../../model/options/parsers.ts';
 import { OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
+import { say } from '../output/output.ts';
 import { withUnsentRequests } from '../requests/unused-requests.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
@@ -101,11 +103,6 @@ export const addRunCommand = (
       isRepeat ? neededServerOption : undefined,
     );
     if (watch) {
-      if (lastFailed) {
-        throw new UsageError('--watch runs first what failed, also without --last-failed', {
-          hint: 'Leave out --last-failed.',
-        });
-      }
       process.exitCode = await watchRuns({
         ...configured,
         typed: wordsWithout('--watch'),
@@ -113,6 +110,7 @@ export const addRunCommand = (
       });
       return;
     }
+    if (!isRepeat) configurationNotices('run', configuration, configured).forEach(say);
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
     await runAll(completeFlags, scenarios, effective.command).catch((error) => {
@@ -136,6 +134,11 @@ type TypedFlags = Partial<Omit<RunFlags, 'lastFailed'>> & { readonly lastFailed?
 /** The options that the user typed, with the scenarios that were named without `--scenario`. */
 const typedFlags = (run: Command, positionalScenarios: readonly string[]): TypedFlags => {
   const flags = run.opts<TypedFlags>();
+  if (flags.watch && flags.lastFailed) {
+    throw new UsageError('--watch runs first what failed, also without --last-failed', {
+      hint: 'Leave out --last-failed.',
+    });
+  }
   const scenario = [...(flags.scenario ?? []), ...positionalScenarios];
   return { ...flags, ...(scenario.length > 0 && { scenario }) };
 };

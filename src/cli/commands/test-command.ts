@@ -8,10 +8,12 @@ import { UsageError } from '../../model/errors.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { type Configuration, readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
+import { say } from '../output/output.ts';
 import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
@@ -41,10 +43,11 @@ export const addTestCommand = (
 /** Sets the exit code. */
 export const runTestCommand = async (
   typed: Partial<RunFlags>,
-  { flags, ofTest, ...configuration }: Configuration,
+  configuration: Configuration,
   scenarios: readonly Scenario[],
   command: readonly string[],
 ): Promise<void> => {
+  const { flags, ofTest } = configuration;
   // The file may have options that only `run` knows, such as `trials`. They are ignored here.
   const {
     baseline,
@@ -61,11 +64,16 @@ export const runTestCommand = async (
   const usableFlags = { ...sharedFlags, ...(hasBaseline && { baseline }) };
   const configured = withConfiguration(
     { flags: typed, command },
-    { ...configuration, flags: { ...usableFlags, ...ofTest } },
+    { command: configuration.command, flags: { ...usableFlags, ...ofTest } },
   );
   // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
   // files.
   const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
+  const used = {
+    ...configured,
+    flags: { ...configured.flags, ...(scenario.length > 1 && { scenario }) },
+  };
+  for (const notice of configurationNotices('test', configuration, used)) say(notice);
   process.exitCode = await testAll(
     withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags),
     scenarios,

@@ -219,3 +219,9 @@ it.each([
   writeFileSync('redlock-chaos.yaml', text);
   expect(read().flags).toEqual({ servers: ['a.yml'], nodes: ['redis://h'], composeFile: 'b.yml' });
 });
+
+it.each(['local', 'auto'] as const)('keeps the command of a server with --infra %s', (infra) => {
+  const flags = { server: ['mongod --port {port}'], setup: './seed' };
+  const merged = withConfiguration({ flags: { infra }, command: [] }, { flags, command: ['./a'] });
+  expect(merged.flags).toEqual({ ...flags, infra });
+});

@@ -17,6 +17,7 @@ import { ONLY_OF_TEST, OPTIONS, type OptionName } from '../../model/options/tabl
 import { parseExpect } from '../../model/parse-expect.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { parseThreshold } from '../../model/threshold.ts';
+import { readJson, readUserText, readYamlFile } from '../../model/user-file.ts';
 import { findByName, similarName } from '../../run/planning/find-by-name.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
 import { optionsOf } from '../help/with-help-page.ts';
@@ -24,8 +25,6 @@ import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
-import { readJson } from '../stored-runs/read-document.ts';
-import { readSaved } from '../stored-runs/read-saved.ts';
 import {
   COMMAND,
   COMMAND_LINE_ONLY,
@@ -77,8 +76,7 @@ const quotingHintFor = (lines: readonly string[], { code }: YAMLError): string |
     : undefined;
 };
 
-const entriesOfFile = (file: string): Entry[] => {
-  const source = readSaved(file);
+const entriesOfFile = (file: string, source: string): Entry[] => {
   const lines = new LineCounter();
   // The failsafe schema reads every scalar as a string, as a command line would give it.
   const document = parseDocument(source, {
@@ -123,7 +121,7 @@ const entriesOfPackage = (): Entry[] => {
       hint: 'Such as { "on": "sentinel" }.',
     });
   }
-  return Object.entries(optionsInPackage(readSaved(PACKAGE), PACKAGE_KEY, PACKAGE)).map(
+  return Object.entries(optionsInPackage(readUserText(PACKAGE), PACKAGE_KEY, PACKAGE)).map(
     ([name, value]) => ({
       name,
       value,
@@ -132,10 +130,10 @@ const entriesOfPackage = (): Entry[] => {
   );
 };
 
-const readEntries = (): Entry[] => {
+const readEntries = <Content>(read: (entries: readonly Entry[]) => Content): Content => {
   const packageEntries = existsSync(PACKAGE) ? entriesOfPackage() : [];
   const [file, secondFile] = CONFIGURATION_FILES.filter(existsSync);
-  if (file === undefined) return packageEntries;
+  if (file === undefined) return read(packageEntries);
   if (secondFile !== undefined) {
     throw new UsageError(`${file} and ${secondFile} both exist`, { hint: 'Remove one of them.' });
   }
@@ -144,7 +142,7 @@ const readEntries = (): Entry[] => {
       hint: 'Remove one of them.',
     });
   }
-  return entriesOfFile(file);
+  return readYamlFile(file, (source) => read(entriesOfFile(file, source)));
 };
 
 const textOf = (name: string, value: unknown): string => {
@@ -279,13 +277,12 @@ const optionOf = ({ name }: Entry, entries: readonly Entry[]): OptionName => {
   return option;
 };
 
-/**
- * Reads the configuration of the working folder, which is empty if there is no file.
- * @throws UsageError naming the file, the place in it, and what is wrong there
- */
-export const readConfiguration = (scenarios: readonly Scenario[]): Configuration => {
+const configurationOf = (
+  allEntries: readonly Entry[],
+  scenarios: readonly Scenario[],
+): Configuration => {
   let configuration: Configuration = { flags: {}, command: [] };
-  const entries = readEntries().filter(({ name }) => name !== SOURCES);
+  const entries = allEntries.filter(({ name }) => name !== SOURCES);
   const hasScenarioFile = entries.some(
     ({ name, value }) => name === 'scenario' && textsOf(name, value).some(isScenarioFile),
   );
@@ -311,16 +308,24 @@ export const readConfiguration = (scenarios: readonly Scenario[]): Configuration
   return configuration;
 };
 
+/**
+ * Reads the configuration of the working folder, which is empty if there is no file.
+ * @throws UsageError naming the file, the place in it, and what is wrong there
+ */
+export const readConfiguration = (scenarios: readonly Scenario[]): Configuration =>
+  readEntries((entries) => configurationOf(entries, scenarios));
+
 /** @throws UsageError naming the file, the place in it, and what is wrong there */
-export const readLogSources = (): LogSource[] => {
-  const entry = readEntries().find(({ name }) => name === SOURCES);
-  if (!entry) return [];
-  try {
-    return logSourcesIn(entry.value);
-  } catch (cause) {
-    throw withPlace(entry, cause);
-  }
-};
+export const readLogSources = (): LogSource[] =>
+  readEntries((entries) => {
+    const entry = entries.find(({ name }) => name === SOURCES);
+    if (!entry) return [];
+    try {
+      return logSourcesIn(entry.value);
+    } catch (cause) {
+      throw withPlace(entry, cause);
+    }
+  });
 
 const withPlace = ({ place }: Entry, cause: unknown): unknown =>
   cause instanceof UsageError

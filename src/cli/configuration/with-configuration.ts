@@ -8,6 +8,7 @@ import { isModule } from '../../model/options/parsers.ts';
 import { namesData } from '../../model/options/run-options.ts';
 import { optionsWhere, SERVICE_FLAGS } from '../../model/options/table.ts';
 import { hasInvariant, recordsClient } from '../../model/service.ts';
+import { isServerCommand } from '../../servers/kinds/other/server-command.ts';
 import { readHeaders } from '../requests/read-headers.ts';
 import {
   asksForSerialCheck,
@@ -102,6 +103,9 @@ const dropReplacedServers = (remaining: MutableFlags, typed: Flags): void => {
   // Any `--infra` but `external` asks us to start the servers, instead of using running ones.
   if (typed.infra !== undefined && typed.infra !== 'external') {
     delete remaining.nodes;
+    // We do start the server of a command, but only on this machine.
+    const isStartedHere = typed.infra !== 'docker' && remaining.server?.some(isServerCommand);
+    if (isStartedHere) return;
     delete remaining.server;
     delete remaining.yes;
   }

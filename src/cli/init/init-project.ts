@@ -4,14 +4,14 @@
  * Procfile, then the usual files of a framework. Nothing of the project is run or changed.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
+import { UsageError, unwritable } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import { readJson } from '../../model/user-file.ts';
 import { filesToMerge } from '../../servers/runtime/stack/compose-files.ts';
 import { MissingServiceError, NoApplicationError } from '../../servers/runtime/stack/roles.ts';
 import { filesInFolder, type ProjectFiles } from '../../testbed/project-files.ts';
 import { CONFIGURATION_FILES } from '../configuration/read-configuration.ts';
-import { readJson } from '../stored-runs/read-document.ts';
 import { withClient } from './clients/choose-client.ts';
 import { findComposeFile } from './find-compose-file.ts';
 import { configurationText, type Proposal, proposalInWords } from './proposal.ts';
@@ -94,7 +94,7 @@ export const initProject = (): string => {
   try {
     writeFileSync(FILE, configurationText(proposal), { flag: 'wx' });
   } catch (cause) {
-    throw new InfrastructureError(`cannot write ${FILE}: ${messageOf(cause)}`, { cause });
+    throw unwritable(FILE, cause);
   }
   return proposalInWords(proposal, FILE);
 };

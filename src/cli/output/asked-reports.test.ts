@@ -76,8 +76,8 @@ describe('reports that are asked for', () => {
     [['json', 'terminal'], /a JSON document is printed alone/],
     [['./nothing.mjs=x'], /there is no such file/],
     [[`${moduleWith('seven.mjs', 'export default 7;')}=x`], /its default export is not a function/],
-    [[`json=${folder}`], /cannot be written: EISDIR/],
-    [['json=/dev/null/x'], /cannot be written: (ENOTDIR|EEXIST)/],
+    [[`json=${folder}`], /cannot be written: it is a folder/],
+    [['json=/dev/null/x'], /cannot be written: a part of its path is a file/],
   ])('%s: refused in one line', async (requests, message) => {
     await expect(requestedReports(requests).then(clearReportFiles)).rejects.toMatchObject({
       exitCode: 64,

@@ -12,7 +12,7 @@ import {
 } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
-import { EXIT, messageOf, UsageError } from '../../model/errors.ts';
+import { EXIT, messageOf, UsageError, unwritable } from '../../model/errors.ts';
 import { isModule } from '../../model/options/parsers.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { REPORTS } from '../../report/catalogue.ts';
@@ -96,16 +96,10 @@ export const clearReportFiles = (reports: readonly RequestedReport[]): void => {
       appendFileSync(file, '');
       if (lstatSync(file).isFile()) rmSync(file);
     } catch (cause) {
-      throw new UsageError(`--report ${name}=${file}: cannot be written: ${codeOf(cause)}`, {
-        hint: 'Name a file in a folder that you may write to.',
-        cause,
-      });
+      throw unwritable(`--report ${name}=${file}`, cause);
     }
   }
 };
-
-const codeOf = (error: unknown): string =>
-  (error as NodeJS.ErrnoException).code ?? messageOf(error);
 
 /** The stream is empty if the history is gone. */
 async function* historyIn({ folder }: RunResult): AsyncGenerator<Uint8Array> {

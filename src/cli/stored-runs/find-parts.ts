@@ -6,8 +6,9 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { RedlockChaosError } from '../../model/errors.ts';
+import { readJson } from '../../model/user-file.ts';
 import type { ShardReport } from '../../report/outcome/merge-parts.ts';
-import { asDocument, readJson } from './read-document.ts';
+import { asDocument } from './read-document.ts';
 
 interface FoundParts {
   readonly parts: readonly ShardReport[];

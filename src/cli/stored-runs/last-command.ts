@@ -12,6 +12,7 @@ import { firstIssue } from '../../model/first-issue.ts';
 import type { Occurrence } from '../../model/occurrence.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import { RUNS } from '../../model/runs-folder.ts';
+import { readJson } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { testFactsSchema } from '../../report/formats/document-schema.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
@@ -19,7 +20,6 @@ import type { Runs, SkippedRun } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { findingIdIn, folderOfFinding } from './finding-folder.ts';
-import { readJson } from './read-document.ts';
 
 const FILE = 'last.json';
 

@@ -5,8 +5,9 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { UsageError } from '../../model/errors.ts';
+import { readJson } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { asDocument, readJson } from './read-document.ts';
+import { asDocument } from './read-document.ts';
 import { storedRun } from './stored-run.ts';
 
 const isRun = (folder: string): boolean => existsSync(join(folder, 'history.jsonl'));

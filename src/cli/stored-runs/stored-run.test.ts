@@ -38,7 +38,7 @@ describe('a run that is over', () => {
       '{"scenario":"x"}',
       /result\.json: lock: .* Judge its history again with `npx redlock-chaos check/,
     ],
-    ['{"scenario":', /result\.json: Unexpected end of JSON/],
+    ['{"scenario":', /result\.json: it is cut off/],
   ])('is named where its result is %s', async (text, message) => {
     const damaged = copyOf('damaged');
     writeFileSync(join(damaged, 'result.json'), text);

@@ -1,10 +1,11 @@
 /** Reads the result of a finished run from its folder in `.redlock-chaos/`. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkHistory } from '../../judge/check-history.ts';
-import { UsageError, unreadable } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
 import { shellWords } from '../../model/shell-words.ts';
+import { readJson } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { judgedRun } from './judged-run.ts';
 
@@ -23,12 +24,7 @@ export const storedRun = async (folder: string): Promise<RunResult> => {
     });
   }
   const { runSchema } = await import('../../report/formats/document-schema.ts');
-  let content: unknown;
-  try {
-    content = JSON.parse(readFileSync(file, 'utf8'));
-  } catch (cause) {
-    throw unreadable(file, cause);
-  }
+  const content = readJson(file);
   const { error } = runSchema.safeParse(content);
   if (error) {
     throw new UsageError(`${file}: ${firstIssue(error, 'the file')}`, {

@@ -22,6 +22,7 @@ import {
   messageOf,
   RedlockChaosError,
   UsageError,
+  unopenable,
 } from '../../model/errors.ts';
 
 export interface LogFile {
@@ -147,7 +148,7 @@ async function* unpacked(
       ? pipeline(Readable.from(allChunks()), createGunzip({ chunkSize: CHUNK_BYTES }), () => {})
       : allChunks();
   } catch (cause) {
-    throw cause instanceof RedlockChaosError ? cause : unreadable(name, cause);
+    throw cause instanceof RedlockChaosError ? cause : unopenable(name, cause);
   } finally {
     await chunks.return?.();
   }

@@ -7,14 +7,13 @@
  * places: `brought` is the user's own lock or service, and `manners` are its traits.
  */
 
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { contractSchema } from '../../model/contract-schema.ts';
 import type { CustomLock } from '../../model/custom-lock.ts';
 import { callProfileSchema } from '../../model/data-schema.ts';
 import { DELIVERIES } from '../../model/delivery.ts';
-import { UsageError, unreadable } from '../../model/errors.ts';
+import { UsageError } from '../../model/errors.ts';
 import type { Reference } from '../../model/expectation.ts';
 import { referenceSchema } from '../../model/expectation-schema.ts';
 import { firstIssue } from '../../model/first-issue.ts';
@@ -25,6 +24,7 @@ import type { Scenario } from '../../model/scenario.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import { TOPOLOGY_KINDS } from '../../model/topology.ts';
+import { readJson } from '../../model/user-file.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { composePath } from '../../servers/runtime/package-root.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
@@ -291,12 +291,7 @@ export const writeRecipe = (
 /** @throws UsageError naming the folder and the error in it */
 export const readRecipe = (folder: string): Recipe => {
   const file = join(folder, 'run.json');
-  let content: unknown;
-  try {
-    content = JSON.parse(readFileSync(file, 'utf8'));
-  } catch (cause) {
-    throw unreadable(file, cause);
-  }
+  const content = readJson(file);
   const parsed = schema.safeParse(content);
   if (!parsed.success) {
     throw new UsageError(`${file}: ${firstIssue(parsed.error, 'the file')}`, {

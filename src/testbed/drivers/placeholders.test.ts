@@ -123,3 +123,10 @@ it('does not change a variable that is passed by its name, unless it has {listen
     PORT: '20001',
   });
 });
+
+it('keeps the bytes of a file that is not in UTF-8', () => {
+  const file = join(folder, 'shop.properties');
+  writeFileSync(file, 'größe={server}\r\n', 'latin1');
+  const { CONFIG = '' } = filledIn({ CONFIG: `@${file}` }, { url: 'h:1' }).environment;
+  expect(readFileSync(CONFIG, 'latin1')).toBe('größe=h:1\r\n');
+});

@@ -8,6 +8,7 @@
  * is filled in.
  */
 
+import { isUtf8 } from 'node:buffer';
 import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import {
@@ -44,9 +45,12 @@ export const serverPlaceholders = (servers: readonly string[], hasDefault: boole
 const fileOf = (path: string): Templates['files'][string] | undefined => {
   try {
     const stat = statSync(path);
-    return stat.isFile()
-      ? { name: basename(path), text: readFileSync(path, 'utf8'), mode: stat.mode & 0o777 }
-      : undefined;
+    if (!stat.isFile()) return undefined;
+    const bytes = readFileSync(path);
+    // Latin-1 has a character for each byte, so the copy keeps the bytes of any other encoding.
+    const encoding = isUtf8(bytes) ? undefined : 'latin1';
+    const text = bytes.toString(encoding);
+    return { name: basename(path), text, mode: stat.mode & 0o777, ...(encoding && { encoding }) };
   } catch {
     return undefined;
   }
@@ -188,11 +192,14 @@ export const fillPlaceholders = (
   const values = new Map([...Object.entries(instance.values), ['work', environment['WORK_URL']]]);
   const fill = (text: string): string =>
     withPlaceholders(text, (name) => serverValueOf(name) ?? values.get(name));
-  const write = (variable: string, { name, text, mode }: Templates['files'][string]): string => {
+  const write = (
+    variable: string,
+    { name, text, mode, encoding }: Templates['files'][string],
+  ): string => {
     const path = join(instance.fileFolder, variable, name);
     mkdirSync(dirname(path), { recursive: true });
     rmSync(path, { force: true }); // it may be read-only
-    writeFileSync(path, fill(text), { mode });
+    writeFileSync(path, fill(text), { mode, encoding: encoding ?? 'utf8' });
     return path;
   };
   const filled = [

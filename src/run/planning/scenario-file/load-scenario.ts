@@ -4,13 +4,13 @@
  * one error, each with its line and column where those are known.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { extname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { UsageError, unreadable } from '../../../model/errors.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Scenario } from '../../../model/scenario.ts';
-import { decodeText } from '../../../model/text-encoding.ts';
+import { readYamlFile } from '../../../model/user-file.ts';
 import { docsFrom } from '../../../servers/runtime/package-root.ts';
 import { completeScenario, mistakesIn } from './check-scenario.ts';
 import { withInferredNeeds } from './inferred-needs.ts';
@@ -77,8 +77,8 @@ const withLastKey = ({ path, message }: FileMistake): string => {
   return key === undefined ? message : `${key}: ${message}`;
 };
 
-const readYaml = (path: string): LoadedFile => {
-  const { value, errors, positionOf } = readYamlSource(decodeText(readFileSync(path)));
+const readYaml = (path: string, text: string): LoadedFile => {
+  const { value, errors, positionOf } = readYamlSource(text);
   const withPosition = ({ line, col }: Position, message: string): string =>
     `${path}:${line}:${col}: ${message}`;
   if (errors.length > 0) {
@@ -98,20 +98,13 @@ const readYaml = (path: string): LoadedFile => {
 };
 
 const readModule = async (path: string): Promise<LoadedFile> => ({
-  value: await defaultExportOf(path),
+  value: await defaultExportOf(path).catch((cause: unknown) => {
+    throw cause instanceof UsageError ? cause : unreadable(path, cause);
+  }),
   describe: ({ path: keys, message }) =>
     `${path}: ${keys.length === 0 ? '' : `${keys.join('.')}: `}${message}`,
   order: () => 0,
 });
-
-const read = async (path: string): Promise<LoadedFile> => {
-  try {
-    return YAML.includes(extensionOf(path)) ? readYaml(path) : await readModule(path);
-  } catch (cause) {
-    if (cause instanceof UsageError) throw cause;
-    throw unreadable(path, cause);
-  }
-};
 
 export interface ScenarioFile {
   readonly scenarios: readonly Scenario[];
@@ -122,18 +115,11 @@ export interface ScenarioFile {
   readonly wrongNames: UsageError | undefined;
 }
 
-/** @throws UsageError naming the file, and every mistake in it with its position */
-export const loadScenarios = async (
+const scenariosIn = (
   path: string,
-  known: KnownNames = {},
-): Promise<ScenarioFile> => {
-  if (!existsSync(path)) throw new UsageError(`${path}: there is no such file`);
-  if (![...YAML, ...MODULES].includes(extensionOf(path))) {
-    throw new UsageError(`${path}: not a scenario`, {
-      hint: `A scenario is a file that ends in one of ${[...YAML, ...MODULES].join(', ')}.`,
-    });
-  }
-  const { value, describe, order } = await read(path);
+  { value, describe, order }: LoadedFile,
+  known: KnownNames,
+): ScenarioFile => {
   if (value === undefined || value === null) {
     const hint = YAML.includes(extensionOf(path))
       ? 'It begins with a line such as `name: mine`.'
@@ -154,4 +140,20 @@ export const loadScenarios = async (
     scenarios: [value].flat().map(completeScenario).map(withInferredNeeds),
     wrongNames: nameMistakes.length > 0 ? errorListing(nameMistakes) : undefined,
   };
+};
+
+/** @throws UsageError naming the file, and every mistake in it with its position */
+export const loadScenarios = async (
+  path: string,
+  known: KnownNames = {},
+): Promise<ScenarioFile> => {
+  if (!existsSync(path)) throw new UsageError(`${path}: there is no such file`);
+  if (![...YAML, ...MODULES].includes(extensionOf(path))) {
+    throw new UsageError(`${path}: not a scenario`, {
+      hint: `A scenario is a file that ends in one of ${[...YAML, ...MODULES].join(', ')}.`,
+    });
+  }
+  return YAML.includes(extensionOf(path))
+    ? readYamlFile(path, (text) => scenariosIn(path, readYaml(path, text), known))
+    : scenariosIn(path, await readModule(path), known);
 };

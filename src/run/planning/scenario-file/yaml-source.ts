@@ -60,19 +60,6 @@ const offsetAt = (document: Document, path: Path): number => {
   return offset;
 };
 
-const NO_BREAK_SPACE = 'a no-break space, which YAML takes for a letter. Write a plain space';
-
-/**
- * Finds the first no-break space on the line of an error, outside a comment. It looks like a plain
- * space, and the parser's message would not reveal it.
- */
-const noBreakSpaceNear = (text: string, offset: number): number | undefined => {
-  const start = text.lastIndexOf('\n', offset - 1) + 1;
-  const [line = ''] = text.slice(start).split('\n', 1);
-  const at = line.replace(/(^|\s)#.*/, '').indexOf('\u00a0');
-  return at < 0 ? undefined : start + at;
-};
-
 const SEVERAL_DOCUMENTS =
   'a second document. Write several scenarios as one list, each beginning with `- name:`';
 
@@ -114,21 +101,17 @@ const problemsIn = (document: Document): Problem[] => [
 /**
  * @throws ReferenceError from the parser, if expanding the aliases would make the value too large
  */
-export const readYamlSource = (written: string): YamlSource => {
-  // In YAML a carriage return alone ends a line too. The parser does not know that.
-  const text = written.replaceAll(/\r(?!\n)/g, '\n');
+export const readYamlSource = (text: string): YamlSource => {
   const lines = new LineCounter();
   const document = parseDocument(text, {
     lineCounter: lines,
     prettyErrors: false,
     logLevel: 'error',
   });
-  const errors = problemsIn(document).map(({ offset, message }) => {
-    const wrongSpace = noBreakSpaceNear(text, offset);
-    return wrongSpace === undefined
-      ? { position: lines.linePos(offset), message }
-      : { position: lines.linePos(wrongSpace), message: NO_BREAK_SPACE };
-  });
+  const errors = problemsIn(document).map(({ offset, message }) => ({
+    position: lines.linePos(offset),
+    message,
+  }));
   return {
     value: errors.length > 0 ? undefined : document.toJS(),
     errors,

@@ -8,11 +8,11 @@
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { z } from 'zod';
-import { firstLineOf, UsageError } from '../../../model/errors.ts';
+import { UsageError } from '../../../model/errors.ts';
 import { firstIssue } from '../../../model/first-issue.ts';
 import { readYaml } from '../../../model/read-yaml.ts';
-import { decodeText } from '../../../model/text-encoding.ts';
 import { NODE_ROLES } from '../../../model/topology.ts';
+import { readYamlFile } from '../../../model/user-file.ts';
 import { builtComposePath } from '../package-root.ts';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
@@ -103,23 +103,14 @@ const parsedByBuild = (text: string): unknown => {
   return built.text === text ? built.tree : undefined;
 };
 
-/** @throws UsageError naming the first setting that is not supported */
-export const readComposeFile = (path: string): ComposeFile => {
+const parseComposeFile = (path: string, text: string): ComposeFile => {
   const refuse = (what: string, cause?: unknown): never => {
     throw new UsageError(`${path}: ${what}`, {
       hint: 'redlock-chaos follows every line of this file. Remove what it does not know.',
       cause,
     });
   };
-  let text = '';
-  let tree: unknown;
-  try {
-    text = decodeText(readFileSync(path));
-    tree = parsedByBuild(text) ?? readComposeText(text);
-  } catch (cause) {
-    return refuse(firstLineOf(cause), cause);
-  }
-  const parsed = file.safeParse(tree);
+  const parsed = file.safeParse(parsedByBuild(text) ?? readComposeText(text));
   if (!parsed.success) return refuse(firstIssue(parsed.error, 'top level'), parsed.error);
   for (const key of Object.keys(parsed.data)) {
     if (!KNOWN_TOP_LEVEL.has(key) && !key.startsWith('x-')) refuse(`${key}: not supported`);
@@ -144,3 +135,7 @@ export const readComposeFile = (path: string): ComposeFile => {
     },
   };
 };
+
+/** @throws UsageError naming the first setting that is not supported */
+export const readComposeFile = (path: string): ComposeFile =>
+  readYamlFile(path, (text) => parseComposeFile(path, text));

@@ -6,6 +6,8 @@ import { readdirSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { UsageError } from '../../../model/errors.ts';
 import { shellWords } from '../../../model/shell-words.ts';
+import { damageInYaml } from '../../../model/text-damage.ts';
+import { readUserText } from '../../../model/user-file.ts';
 import { statOf } from './host-paths.ts';
 
 const EXAMPLE_WORD = /[-_.]?(example|sample|template|dist|tmpl|tpl|defaults?)/i;
@@ -29,7 +31,10 @@ export const commandToCopyExample = (file: string): string | undefined => {
 
 const MISSING_FILE = /env file (.+?) not found|[Ff]ailed to load (.+?): .*no such file/;
 
-/** The error for a compose file that Compose has refused with this line. */
+/**
+ * The error for a compose file that Compose has refused with this line.
+ * @throws UsageError if one of the files cannot be opened
+ */
 export const composeComplaint = (files: readonly string[], line: string): UsageError => {
   const option = `--stack ${files.join(', ')}`;
   const [, path, pathInOlderMessage] = MISSING_FILE.exec(line) ?? [];
@@ -40,6 +45,10 @@ export const composeComplaint = (files: readonly string[], line: string): UsageE
     return new UsageError(`${option}: its env_file ${file} does not exist`, {
       hint: copyCommand ? `Make it with ${copyCommand}.` : 'Create it, as for `docker compose up`.',
     });
+  }
+  for (const file of files.filter(statOf)) {
+    const damage = damageInYaml(file, readUserText(file), line);
+    if (damage) return damage;
   }
   const copyCommand = commandToCopyExample(join(dirname(files[0] ?? ''), '.env'));
   return new UsageError(`${option}: ${line}`, {

@@ -4,7 +4,8 @@ import { isUtf8 } from 'node:buffer';
 import { readFileSync, statSync } from 'node:fs';
 import { extname } from 'node:path';
 import type { HttpRequest } from '../../../model/app-request.ts';
-import { messageOf, UsageError } from '../../../model/errors.ts';
+import { UsageError, unopenable } from '../../../model/errors.ts';
+import { damageInJsonSyntax } from '../../../model/text-damage.ts';
 import { decodeText, encodingOf } from '../../../model/text-encoding.ts';
 import { contentTypeOf, type HttpMessage, headerIn } from './send-http.ts';
 
@@ -28,7 +29,7 @@ const bytesOf = (request: string, file: string): Buffer => {
     if (statSync(file).isFile()) return readFileSync(file);
   } catch (cause) {
     const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
-    throw problem(isMissing ? 'does not exist' : `cannot be read (${messageOf(cause)})`, cause);
+    throw isMissing ? problem('does not exist', cause) : unopenable(file, cause);
   }
   throw problem('is not a regular file');
 };
@@ -58,9 +59,13 @@ export const withBodyRead = (name: string, { bodyFile, ...request }: HttpRequest
     headerIn(request.headers, 'content-type') ??
     TYPES.get(extname(bodyFile).toLowerCase()) ??
     contentTypeOf(bodyOf(bytes, ''));
+  const body = bodyOf(bytes, contentType);
+  const isJson = /json/i.test(contentType) && typeof body === 'string';
+  const damage = isJson && damageInJsonSyntax(bodyFile, body);
+  if (damage) throw damage;
   return {
     ...request,
     headers: { 'content-type': contentType, ...request.headers },
-    body: bodyOf(bytes, contentType),
+    body,
   };
 };
