@@ -16,6 +16,8 @@ export interface Proposal {
   readonly settings: readonly Setting[];
   /** What the user must do before the first test, besides supplying the requests. */
   readonly todo: readonly string[];
+  /** What the user must change so that the application's pages keep a browser within the test. */
+  readonly pageChanges?: readonly string[];
 }
 
 const CLIENT: Setting = {

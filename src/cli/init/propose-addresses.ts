@@ -32,7 +32,7 @@ const variablesAdvice = ({ sql, hasRedis }: Servers, framework: Framework | unde
   return [
     `Your application must take its servers from ${list(names.length > 0 ? names : usualVariables)}, in the settings that it uses on this machine.`,
     ...(sql && framework?.addressCaveat ? [framework.addressCaveat] : []),
-    `If it reads other variables, set those under \`env\`, as in DB_PORT: "{${port}}".`,
+    `If it reads other variables, they must be under \`env\`, as in DB_PORT: "{${port}}".`,
   ].join(' ');
 };
 
@@ -45,12 +45,8 @@ const otherDatabasesAdvice = (): string[] => {
   ];
 };
 
-export const proposeAddresses = (servers: Servers, framework: Framework | undefined): Proposal => {
-  const env = framework?.env ?? {};
-  const comment = 'Further variables. The test fills in the placeholders in braces.';
-  return {
-    findings: [],
-    settings: Object.keys(env).length > 0 ? [{ key: 'env', value: env, comment }] : [],
-    todo: [variablesAdvice(servers, framework), ...otherDatabasesAdvice()],
-  };
-};
+export const proposeAddresses = (servers: Servers, framework: Framework | undefined): Proposal => ({
+  findings: [],
+  settings: [],
+  todo: [variablesAdvice(servers, framework), ...otherDatabasesAdvice()],
+});

@@ -20,6 +20,7 @@ import {
   springMigrates,
 } from './migrations.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
+import { proposeContainerVariables } from './propose-variables.ts';
 
 /** The official images of PostgreSQL and MySQL run the scripts in this folder on a new database. */
 const INIT_FOLDER = '/docker-entrypoint-initdb.d';
@@ -161,7 +162,9 @@ export const proposeContainers = (project: Project): Proposal => {
   const fullStack = chooseApplicationStack(project, { services: [], servers: [] });
   const services = fullStack.application.slice(0, MOST_ROLES).map(({ name }) => name);
   const leftOut = fullStack.application.slice(MOST_ROLES).map(({ name }) => name);
-  const stack = chooseApplicationStack(project, { services, servers: [] });
+  const choice = { services, servers: [] };
+  const variables = proposeContainerVariables(chooseApplicationStack(project, choice));
+  const stack = chooseApplicationStack(project, { ...choice, variables: variables.env });
   const setup = proposeSetup(stack);
   return {
     findings: [
@@ -169,6 +172,7 @@ export const proposeContainers = (project: Project): Proposal => {
       ...(leftOut.length > 0
         ? [`A test has at most ${MOST_ROLES} services, so \`services\` lacks ${list(leftOut)}.`]
         : []),
+      ...variables.findings,
       ...setup.findings,
       'Your application must reach its servers by their names in the compose file, since the copy that the test starts can reach nothing else.',
     ],
@@ -183,8 +187,10 @@ export const proposeContainers = (project: Project): Proposal => {
         value: services,
         comment: 'The services to test, with two instances each. The first gets the requests.',
       },
+      ...variables.settings,
       ...setup.settings,
     ],
-    todo: sqlServersOf(stack).length > 0 ? [] : [NO_SQL],
+    todo: [...variables.todo, ...(sqlServersOf(stack).length > 0 ? [] : [NO_SQL])],
+    pageChanges: variables.pageChanges,
   };
 };

@@ -12,6 +12,7 @@ import { migrates, migrationIn, springMigrates } from './migrations.ts';
 import { parseProcfile } from './procfile.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
+import { proposeProcessVariables } from './propose-variables.ts';
 
 const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };
 
@@ -133,6 +134,7 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
     proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
     proposeServers(servers),
     proposeAddresses(servers, framework),
+    proposeProcessVariables(project, servers, framework?.env),
     ...(servers.sql || releaseCommand
       ? [proposeSetup(application, migratesInCommand, releaseCommand)]
       : []),
@@ -142,5 +144,6 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
     findings: proposals.flatMap(({ findings }) => findings),
     settings: proposals.flatMap(({ settings }) => settings),
     todo: proposals.flatMap(({ todo }) => todo),
+    pageChanges: proposals.flatMap(({ pageChanges = [] }) => pageChanges),
   };
 };

@@ -9,20 +9,20 @@ import { playwrightClients } from './playwright.ts';
 import { postmanClients } from './postman.ts';
 import { pytestPlaywrightClients } from './pytest-playwright.ts';
 
-/** Test suites come first, since a collection is often only a list of examples. */
-const FINDERS = [
-  playwrightClients,
-  pytestPlaywrightClients,
-  cypressClients,
-  hurlClients,
-  postmanClients,
-  brunoClients,
-];
+const SUITE_FINDERS = [playwrightClients, pytestPlaywrightClients, cypressClients];
+const COLLECTION_FINDERS = [hurlClients, postmanClients, brunoClients];
 
-/** Clients that need no change come first. */
-export const findClients = (): Client[] => {
+/**
+ * Clients that need no change come first. Then suites come before collections, which are often only
+ * lists of examples.
+ */
+export const findClients = (pageChanges: readonly string[] = []): Client[] => {
   const paths = projectPaths();
-  return FINDERS.flatMap((find) => find(paths)).sort(
+  const suites = SUITE_FINDERS.flatMap((find) => find(paths)).map((suite) => ({
+    ...suite,
+    changes: [...suite.changes, ...pageChanges],
+  }));
+  return [...suites, ...COLLECTION_FINDERS.flatMap((find) => find(paths))].sort(
     (one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length),
   );
 };
@@ -45,9 +45,14 @@ const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
   ];
 };
 
-export const withClient = (proposal: Proposal): Proposal => {
-  const [client, ...otherClients] = findClients();
-  if (client === undefined) return proposal;
+export const withClient = ({ pageChanges = [], ...proposal }: Proposal): Proposal => {
+  const [client, ...otherClients] = findClients(pageChanges);
+  // Without a suite, they still matter to a user who records their clicks.
+  const todo = [
+    ...proposal.todo,
+    ...pageChanges.filter((change) => !client?.changes.includes(change)),
+  ].map(printable);
+  if (client === undefined) return { ...proposal, todo };
   const { name, command, changes, advice } = client;
   const isReady = changes.length === 0;
   const findings = [
@@ -64,6 +69,6 @@ export const withClient = (proposal: Proposal): Proposal => {
   return {
     findings: [...proposal.findings, ...findings.map(printable)],
     settings: [...proposal.settings, ...settingsOf(client)],
-    todo: [...proposal.todo, ...(isReady ? advice.map(printable) : [])],
+    todo: [...todo, ...(isReady ? advice.map(printable) : [])],
   };
 };

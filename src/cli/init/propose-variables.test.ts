@@ -1,0 +1,134 @@
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
+import { readConfiguration } from '../configuration/read-configuration.ts';
+import { useWorkingFolder } from '../working-folder.fixture.ts';
+import { type Files, packageJson, writeProject } from './folder.fixture.ts';
+import { initProject } from './init-project.ts';
+import { proposeContainers } from './propose-containers.ts';
+
+useWorkingFolder();
+
+const initIn = (files: Files) => {
+  const manifest = packageJson({}, 'pg', 'ioredis');
+  writeProject({ Procfile: 'web: ./web', 'package.json': manifest, ...files });
+  const text = initProject();
+  expect(text + readFileSync('redlock-chaos.yaml', 'utf8')).not.toContain('s3cret');
+  const { flags, ofTest } = readConfiguration([]);
+  return { text, ...flags, ...ofTest };
+};
+
+const HOST_AND_PORT = { REDIS_HOST: '{host}', REDIS_PORT: '{port}' };
+
+it.each<[Files, object | undefined]>([
+  [
+    {
+      '.env':
+        '\ufeffexport REDIS_HOST="a" # b\r\nREDIS_PORT=1\r\nREDIS_PASSWORD=s3cret\r\nREDIS_TLS=true\r\nREDIS_DB=2',
+    },
+    { ...HOST_AND_PORT, REDIS_PASSWORD: '', REDIS_TLS: 'false' },
+  ],
+  [
+    {
+      '.env': 'JOBS=rediss://u:s3cret@a:1/3?password=s3cret',
+      '.env.example': 'JOBS=redis://a/4\nREDIS_URI=',
+    },
+    { JOBS: 'redis://{server}/3', REDIS_URI: 'redis://{server}' },
+  ],
+  [{ '.env': 'REDIS_URL=redis://a\nCACHE_URL=$REDIS_URL/2' }, { CACHE_URL: 'redis://{server}/2' }],
+  [
+    { 'env.sample': 'QUEUE_HOST=a\nQUEUE_PORT=6379\nDB_HOST=a' },
+    { QUEUE_HOST: '{host}', QUEUE_PORT: '{port}' },
+  ],
+  [{ 'a.py': 'env(\n  "BROKER",\n  default="redis://a/1")' }, { BROKER: 'redis://{server}/1' }],
+  [{ 'a.py': 'os.environ["CELERY_BROKER_URL"]' }, { CELERY_BROKER_URL: 'redis://{server}' }],
+  [{ 'a.py': 'class S(BaseSettings):\n  redis_host: str = "a"\n  redis_port: int' }, HOST_AND_PORT],
+  [{ 'a.rb': 'ENV.fetch("CABLE") { "redis://a/1" }' }, { CABLE: 'redis://{server}/1' }],
+  [
+    {
+      '.env': 'REDIS_HOST=a\nREDIS_PORT=1',
+      'a.py': 'env("REDIS_URI", f"redis://{REDIS_HOST}:{REDIS_PORT}/{DB}")',
+    },
+    HOST_AND_PORT,
+  ],
+  [{ '.env': 'DOMAIN=localhost:3000\nDB=localhost:5432' }, { DOMAIN: 'localhost:{listen}' }],
+  [{ 'a.go': 'os.Getenv("REDIS_ADDR")' }, { REDIS_ADDR: '{server}' }],
+  [{ 'a.ts': 'const { REDIS_HOST, REDIS_PORT } = process.env' }, HOST_AND_PORT],
+  [{ 'application.yml': `host: \${REDIS_HOST:a}\nport: \${REDIS_PORT:6379}` }, HOST_AND_PORT],
+  [
+    {
+      '.env': 'CELERY_BROKER_URL=amqp://a\nUPSTASH_REDIS_REST_URL=https://a\nREDIS_SENTINEL_PORT=1',
+    },
+    undefined,
+  ],
+])('sets the variables of %j', (files, env) => {
+  expect(initIn(files).env).toEqual(env);
+});
+
+it('says that a host needs its port', () => {
+  expect(initIn({ '.env': 'REDIS_HOST=a' }).text).toContain(
+    'no variable for the port of REDIS_HOST',
+  );
+});
+
+it('only names the variables if the test starts no Redis', () => {
+  const { env, text } = initIn({ '.env': 'REDIS_HOST=a', 'package.json': packageJson({}, 'pg') });
+  expect(env).toBeUndefined();
+  expect(text).toContain('REDIS_HOST (.env)');
+});
+
+it("points the application's own address at the instance, and names other local servers", () => {
+  const { env, client, text } = initIn({
+    '.env':
+      'NEXTAUTH_URL=http://localhost:3000/api/auth\nHOOK=http://localhost:3000/s3cret\nS3=http://localhost:9000',
+    'playwright.config.js': '',
+  });
+  expect(env).toEqual({ NEXTAUTH_URL: 'http://localhost:{listen}/api/auth' });
+  expect(client).toBeDefined();
+  expect(text).toContain('S3 (http://localhost:9000 in .env)');
+});
+
+it('does not call a suite ready whose pages have a local address built in', () => {
+  const { client, text } = initIn({
+    'web/.env.local': 'NEXT_PUBLIC_API_URL=http://localhost:3000/api',
+    'playwright.config.js': '',
+  });
+  expect(client).toBeUndefined();
+  expect(text).toContain('NEXT_PUBLIC_API_URL (http://localhost:3000 in web/.env.local)');
+});
+
+describe('in containers', () => {
+  const proposalFor = (environment: object, command?: string) => {
+    const web = { ...built('FROM node'), ...after('cache'), environment };
+    const proposal = proposeContainers(projectOf({ web, cache: { image: 'redis', command } }));
+    const text = JSON.stringify(proposal);
+    expect(text).not.toContain('s3cret');
+    return { text, env: proposal.settings.find(({ key }) => key === 'env')?.value };
+  };
+
+  it('changes only what misses the Redis of the stack', () => {
+    const { env, text } = proposalFor({
+      CACHE_URL: 'redis://cache/1',
+      REDIS_URL: 'redis://:s3cret@host.docker.internal/2',
+      QUEUE_REDIS_HOST: 'localhost',
+      QUEUE_REDIS_PORT: '6380',
+      APP_URL: 'http://localhost:3000',
+    });
+    expect(env).toEqual({
+      REDIS_URL: 'redis://{cache}/2',
+      QUEUE_REDIS_HOST: '{cache.host}',
+      QUEUE_REDIS_PORT: '{cache.port}',
+    });
+    expect(text).toContain('APP_URL');
+    expect(text).not.toContain('outside the stack');
+  });
+
+  it('leaves an address to the user if it needs a password', () => {
+    const { env, text } = proposalFor(
+      { JOBS: 'redis://localhost' },
+      'redis-server --requirepass s3cret',
+    );
+    expect(env).toBeUndefined();
+    expect(text).toContain('JOBS');
+  });
+});

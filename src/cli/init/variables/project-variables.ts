@@ -1,0 +1,104 @@
+/**
+ * Finds the environment variables of a project, in its .env files, in their examples, and where its
+ * source reads them. A value may be a secret, so none may be printed or written as it is.
+ */
+import { posix } from 'node:path';
+import { grouped } from '../../../model/grouped.ts';
+import type { ProjectFiles } from '../../../testbed/project-files.ts';
+
+export interface ProjectVariable {
+  readonly name: string;
+  /** Empty if the project gives it none. */
+  readonly value: string;
+  readonly file: string;
+}
+
+const FOLDER_DEPTH = 5;
+const MOST_FILES = 3_000;
+const ENV_FILE = /^\.env|\.env($|\.)|^env[._-](example|sample|template|dist)/;
+const EXAMPLE = /example|sample|template|dist|default/i;
+const SOURCE_FILE = /\.(py|[cm]?[jt]sx?|e?rb|go|java|kt|cs|php|exs?|rs|ya?ml|properties)$/;
+/** Files that the application does not load on a developer's machine. */
+const UNUSED_FILE =
+  /(^|[._-])(test(ing)?|spec|cy|ci|prod(uction)?|staging|compose|lock|playwright|cypress)([._-]|$)/i;
+const UNUSED_FOLDER = /(^|\/)(e2e|cypress|spec|__tests__|examples?)\//;
+
+const ASSIGNMENT =
+  /^[ \t]*(?:export +)?([A-Za-z_]\w*)[ \t]*=[ \t]*(?:(["'])(.*?)\2|([^\s#]\S*))?/gm;
+const REFERENCE = /\$\{(\w+)(?::?-([^}]*))?\}|\$(\w+)/g;
+
+const NAME = '(?<name>[A-Z][A-Z\\d_]+)\\b';
+const LITERAL = '(?:f?["\'`](?<text>[^"\'`\\n]*)|(?<word>\\d+|[Tt]rue))';
+const FALLBACK = '\\)*\\s*(?:\\?\\?|\\|\\||or\\b)';
+const READS = [
+  // process.env.NAME ?? 'default'
+  `\\benv\\.${NAME}(?:${FALLBACK}\\s*${LITERAL})?`,
+  // os.getenv('NAME', 'default'), ENV.fetch('NAME') { 'default' }, config.get<string>('NAME')
+  `(?:[Ee]nv|ENV|[Cc]onfig)[\\w.:!<>]{0,40}[([]\\s*["']${NAME}["'](?:(?:\\]?${FALLBACK}|\\) \\{|,\\s*(?:default\\s*=)?)\\s*${LITERAL})?`,
+].map((source) => new RegExp(source, 'g'));
+/** Forms that name a variable only in a file whose path or text shows that. */
+const READS_IN_CONTEXT = [
+  { context: /^.*\.(ya?ml|properties)\n/, source: `\\$\\{${NAME}(?::-?(?<text>[^}]*))?\\}` },
+  {
+    context: /\bBaseSettings\b/,
+    source: `^[ \\t]+(?<name>\\w+): [^=\\n]+(?:= (?:Field\\((?:default=)?)?${LITERAL})?`,
+  },
+  {
+    context: /\bprocess\.env\b/,
+    source: `[{,]\\s*${NAME}(?: = ${LITERAL})?(?=[^{}]{0,2000}\\} = process\\.env)`,
+  },
+  // The schemas of Zod, Joi and envalid
+  {
+    context: /\bprocess\.env\b|\bJoi\b/,
+    source: `^[ \\t]+${NAME}: [\\w.]+\\((?:.*default[(:] ?${LITERAL})?`,
+  },
+];
+
+const assignedIn = (file: string, text: string): ProjectVariable[] => {
+  const values = new Map<string, string>();
+  for (const [, name = '', , quoted, bare = ''] of text.matchAll(ASSIGNMENT)) {
+    const value = (quoted ?? bare).replace(
+      REFERENCE,
+      (whole, braced, fallback, plain) => values.get(braced ?? plain) ?? fallback ?? whole,
+    );
+    values.set(name, value);
+  }
+  return [...values].map(([name, value]) => ({ name, value, file }));
+};
+
+const readIn = (file: string, text: string): ProjectVariable[] => {
+  const code = text.replace(/^[ \t]*(#|\/\/).*/gm, '');
+  const forms = READS_IN_CONTEXT.filter(({ context }) => context.test(`${file}\n${code}`));
+  return [...READS, ...forms.map(({ source }) => new RegExp(source, 'gm'))]
+    .flatMap((form) => [...code.matchAll(form)])
+    .map(({ groups = {} }) => groups)
+    .map(({ name = '', text: quoted, word = '' }) => ({
+      name: name.toUpperCase(),
+      value: quoted ?? word,
+      file,
+    }));
+};
+
+/** `.env.local` overrides `.env`, and an example counts only where both are silent. */
+const rankOf = (path: string): number =>
+  EXAMPLE.test(path) ? 2 : Number(!path.endsWith('.local'));
+
+/** Each variable once, with the value that the application most likely gets. */
+export const variablesOfProject = (files: ProjectFiles): ProjectVariable[] => {
+  const paths = files
+    .list(FOLDER_DEPTH)
+    .filter((path) => !UNUSED_FILE.test(posix.basename(path)) && !UNUSED_FOLDER.test(path));
+  const mentions = [
+    ...paths
+      .filter((path) => ENV_FILE.test(posix.basename(path)) && !SOURCE_FILE.test(path))
+      .sort((one, other) => rankOf(one) - rankOf(other))
+      .flatMap((path) => assignedIn(path, files.read(path))),
+    ...paths
+      .filter((path) => SOURCE_FILE.test(path))
+      .slice(0, MOST_FILES)
+      .flatMap((path) => readIn(path, files.read(path))),
+  ];
+  return [...grouped(mentions, ({ name }) => name).values()].flatMap(
+    (ofName) => ofName.find(({ value }) => value !== '') ?? ofName.slice(0, 1),
+  );
+};

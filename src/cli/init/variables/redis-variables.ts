@@ -1,0 +1,103 @@
+/**
+ * Recognises the variables that lead an application to Redis, and gives them placeholders for the
+ * test's Redis. Of an old value, only the number of its database is kept.
+ */
+import type { ProjectVariable } from './project-variables.ts';
+
+/** A variable that has a whole URL, a `host:port`, or only a host. */
+export interface RedisAddress extends ProjectVariable {
+  readonly form: 'url' | 'address' | 'host';
+}
+
+const REDIS_URL = /^(redis|valkey)(s|cache|\+socket)?:\/\//;
+const REDIS_NAME = /(^|_)(REDIS(CLOUD|TOGO)?|VALKEY)(_|HOST)/i;
+/** These have Redis in their names, and need more than the address of one plain Redis. */
+const OTHER_SERVICE = /(^|_)(SENTINELS?|CLUSTER|REST|COMMANDER|INSIGHT|EXPORTER)(_|$)/i;
+/** Without a value that says otherwise, these mean Redis in a project that uses it. */
+const USUALLY_REDIS = /^((CELERY_)?BROKER_URL|CELERY_BROKER|CACHE_URL)$/;
+const ADDRESS_WORD =
+  /(HOST(NAME)?|URL|URI|DSN|ADDR(ESS)?|SERVER|ENDPOINT|CONNECTION_STRING)(?=_|$)/i;
+const LOGIN_WORDS = ['PASSWORD', 'PASS', 'PASSWD', 'PWD', 'AUTH', 'USER', 'USERNAME'];
+const TLS_WORDS = ['TLS', 'SSL'].flatMap((word) => [
+  word,
+  `USE_${word}`,
+  `ENABLE_${word}`,
+  `${word}_ENABLED`,
+]);
+
+/** The name for another part of the same connection, such as QUEUE_PORT for QUEUE_HOST. */
+const siblingName = (name: string, word: string): string => name.replace(ADDRESS_WORD, word);
+
+export const siblingsOf = (
+  { name }: ProjectVariable,
+  words: readonly string[],
+  variables: readonly ProjectVariable[],
+): ProjectVariable[] =>
+  variables.filter(
+    (other) => other.name !== name && words.some((word) => other.name === siblingName(name, word)),
+  );
+
+const formOf = (
+  variable: ProjectVariable,
+  variables: readonly ProjectVariable[],
+): RedisAddress['form'] | undefined => {
+  const { name, value } = variable;
+  // A default such as f"redis://{REDIS_HOST}:{REDIS_PORT}/{DB}" follows its parts by itself.
+  const parts = siblingsOf(variable, ['HOST', 'PORT'], variables).filter((part) =>
+    value.includes(`${part.name}}`),
+  );
+  if (OTHER_SERVICE.test(name) || parts.length >= 2) return undefined;
+  if (REDIS_URL.test(value) || (value === '' && USUALLY_REDIS.test(name))) return 'url';
+  const [word] = ADDRESS_WORD.exec(name.toUpperCase()) ?? [];
+  const [port] = siblingsOf(variable, ['PORT'], variables);
+  const isRedis = REDIS_NAME.test(name) || port?.value === '6379' || /^redis$|:6379$/.test(value);
+  const isOtherValue = /^(?!unix)\w+:\/\/|^(\d+|true|false)$/i.test(value);
+  if (word === undefined || !isRedis || isOtherValue) return undefined;
+  if (/^[\w.-]+:\d+$/.test(value)) return 'address';
+  if (/^(UR|DSN|CONNECTION)/.test(word)) return 'url';
+  return word.startsWith('HOST') || port ? 'host' : 'address';
+};
+
+export const redisAddressesIn = (variables: readonly ProjectVariable[]): RedisAddress[] =>
+  variables.flatMap((variable) => {
+    const form = formOf(variable, variables);
+    return form ? [{ ...variable, form }] : [];
+  });
+
+interface TestRedis {
+  /** Its name in the compose file, if it is from there. */
+  readonly service?: string;
+  readonly hasPassword?: boolean;
+}
+
+const addressEntries = ({ name, value, form }: RedisAddress, { service }: TestRedis) => {
+  const server = `{${service ?? 'server'}}`;
+  if (form === 'address') return [[name, server]];
+  if (form === 'url') {
+    const [, database] = /(?:\/|[?&]db=)(\d{1,3})\/?(?:$|[?&][^@]*$)/.exec(value) ?? [];
+    return [[name, `redis://${server}${database ? `/${database}` : ''}`]];
+  }
+  const prefix = service ? `${service}.` : '';
+  return [
+    [name, `{${prefix}host}`],
+    [siblingName(name, 'PORT'), `{${prefix}port}`],
+  ];
+};
+
+/** The values that lead these addresses to the test's Redis, which has no TLS. */
+export const redisValues = (
+  addresses: readonly RedisAddress[],
+  variables: readonly ProjectVariable[],
+  redis: TestRedis = {},
+): Record<string, string> =>
+  Object.fromEntries(
+    addresses.flatMap((address) => [
+      ...addressEntries(address, redis),
+      ...siblingsOf(address, redis.hasPassword ? [] : LOGIN_WORDS, variables)
+        .filter(({ value }) => value !== '' && value !== 'null')
+        .map(({ name }) => [name, '']),
+      ...siblingsOf(address, TLS_WORDS, variables)
+        .filter(({ value }) => /^(true|1|yes|on)$/i.test(value))
+        .map(({ name, value }) => [name, value === '1' ? '0' : 'false']),
+    ]),
+  );
