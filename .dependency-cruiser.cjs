@@ -59,8 +59,9 @@ const LEVELS = {
     ['selection', 'custom-lock', 'output'],
     ['baseline', 'logs'],
     ['run', 'watch'],
-    ['hunt'],
-    ['test', 'init'],
+    ['hunt', 'init'],
+    ['client-check'],
+    ['test'],
     ['commands'],
   ],
 };

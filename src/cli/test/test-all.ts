@@ -16,6 +16,7 @@ import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
+import { checkClient } from '../client-check/check-client.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
 import { outputOf, type RunOutput } from '../output/run-output.ts';
@@ -91,8 +92,10 @@ export const testAll = async (
   checkRacesOnly(flags);
   checkOnly(flags);
   const baseline = baselineFor(source, flags);
+  const clientWarnings = checkClient(flags, []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
+  for (const warning of clientWarnings) context.say(warning);
   const output = await options.outputOf(flags, {
     trials: 1,
     isCustomLock: true,

@@ -80,7 +80,7 @@ export const suitesIn = (paths: readonly string[], file: RegExp, library: string
  * The origins that are written into the code, and to which it may send requests. The default in
  * `process.env.BASE_URL ?? 'http://localhost'` does not count if `variables` has that name.
  */
-const fixedOriginsIn = (code: string, variables: readonly string[]): string[] =>
+export const fixedOriginsIn = (code: string, variables: readonly string[]): string[] =>
   [...code.matchAll(URL_STRING)].flatMap(({ 1: url = '', index }) => {
     const before = code.slice(Math.max(0, index - LOOK_BEHIND), index);
     const isUnusedDefault = variables.includes(BEFORE_DEFAULT_ADDRESS.exec(before)?.[1] ?? '');

@@ -11,7 +11,12 @@ import {
   type TextFile,
   unreadableAmong,
 } from './client-files.ts';
-import { assignedByScripts, collectionClient, scriptChanges } from './collection.ts';
+import {
+  assignedByScripts,
+  type Collection,
+  collectionClient,
+  scriptChanges,
+} from './collection.ts';
 
 interface BrunoFile extends TextFile {
   readonly urls: readonly string[];
@@ -55,7 +60,10 @@ const parseYaml = (file: TextFile): BrunoFile => {
   }
 };
 
-const brunoClient = (manifest: string, paths: readonly string[]): Client[] => {
+export const brunoVariablesIn = (path: string): Variables =>
+  (path.endsWith('.bru') ? parseBru : parseYaml)(readFile(path)).variables;
+
+export const brunoCollections = (manifest: string): Collection[] => {
   const folder = posix.dirname(manifest);
   const isYaml = manifest.endsWith('.yml');
   const files = collectionPaths(folder)
@@ -73,7 +81,7 @@ const brunoClient = (manifest: string, paths: readonly string[]): Client[] => {
   );
   if (requests.length === 0) return [];
   const text = collectionFiles.map((file) => file.text).join('\n');
-  const client = collectionClient(
+  return [
     {
       name: nameIn(folder, 'the Bruno collection'),
       folder,
@@ -98,10 +106,11 @@ const brunoClient = (manifest: string, paths: readonly string[]): Client[] => {
       // Without a local installation, `npx bru` would fetch an unrelated package.
       command: (options) => runIn(folder, ['npx @usebruno/cli run', ...options]),
     },
-    paths,
-  );
-  return [client];
+  ];
 };
 
 export const brunoClients = (paths: readonly string[]): Client[] =>
-  paths.filter((path) => MANIFEST.test(path)).flatMap((path) => brunoClient(path, paths));
+  paths
+    .filter((path) => MANIFEST.test(path))
+    .flatMap(brunoCollections)
+    .map((collection) => collectionClient(collection, paths));

@@ -16,7 +16,7 @@ import { pathOf } from './url-parts.ts';
 
 const CONFIGURATION = /^cypress\.(config\.[cm]?[jt]s|json)$/;
 
-const isSuiteFile = (folder: string, path: string): boolean => {
+export const isSuiteFile = (folder: string, path: string): boolean => {
   const isTest =
     isBelow(posix.join(folder, 'cypress'), path) ||
     (isBelow(folder, path) && path.includes('.cy.'));

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { variablesIn } from './address-variables.ts';
 import { type Client, captures, nameIn, pathWord } from './client.ts';
 import { isBelow, readFile, readText, unreadableAmong } from './client-files.ts';
-import { collectionClient, type Environment } from './collection.ts';
+import { type Collection, collectionClient, type Environment } from './collection.ts';
 import { originOf } from './url-parts.ts';
 
 const REQUEST = /^[ \t]*(?!HTTP\b)[A-Z]+[ \t]+((?:\{\{[^{}\n]*\}\}|\S)+)/gm;
@@ -11,7 +11,7 @@ const CAPTURES_SECTION = /^[ \t]*\[Captures\].*((?:\n(?![ \t]*(?:\[|[A-Z]+ )).*)
 const VARIABLES_FILE = /(\.(env|properties|vars)|(^|\/)(vars|variables)(\.txt)?)$/;
 const BUILT_IN_FUNCTIONS = ['newUuid', 'newDate'];
 
-const environmentOf = (path: string): Environment => ({
+export const hurlEnvironmentOf = (path: string): Environment => ({
   option: `--variables-file ${pathWord(path)}`,
   values: new Map(
     [...(readText(path) ?? '').matchAll(/^([\w-]+)="?([^"\n]*)/gm)].map(
@@ -39,7 +39,7 @@ const urlsIn = (text: string): string[] => {
     });
 };
 
-const hurlClient = (folder: string, paths: readonly string[]): Client[] => {
+export const hurlCollections = (folder: string, paths: readonly string[]): Collection[] => {
   const ownPaths = paths.filter((path) => isBelow(folder, path));
   const files = ownPaths.filter((path) => path.endsWith('.hurl')).map(readFile);
   const requests = files.flatMap(({ path, text = '' }) =>
@@ -49,14 +49,14 @@ const hurlClient = (folder: string, paths: readonly string[]): Client[] => {
   const text = files.map((file) => file.text).join('\n');
   // Given a folder, Hurl would also run the files in node_modules, which we have not checked.
   const patterns = new Set(files.map(({ path }) => `${pathWord(posix.dirname(path))}/*.hurl`));
-  const client = collectionClient(
+  return [
     {
       name: nameIn(folder, 'the Hurl files'),
       folder,
       requests,
       text,
       defaults: new Map(),
-      environments: ownPaths.filter((path) => VARIABLES_FILE.test(path)).map(environmentOf),
+      environments: ownPaths.filter((path) => VARIABLES_FILE.test(path)).map(hurlEnvironmentOf),
       assigned: [
         ...BUILT_IN_FUNCTIONS,
         ...capturedIn(text),
@@ -67,14 +67,13 @@ const hurlClient = (folder: string, paths: readonly string[]): Client[] => {
       // With --test, Hurl would run the files in parallel, so each recording would differ.
       command: (options) => ['hurl --no-output', ...options, ...patterns].join(' '),
     },
-    paths,
-  );
-  return [client];
+  ];
 };
 
 export const hurlClients = (paths: readonly string[]): Client[] => {
   const folders = [...new Set(paths.filter((path) => path.endsWith('.hurl')).map(posix.dirname))];
   return folders
     .filter((folder) => !folders.some((outer) => outer !== folder && isBelow(outer, folder)))
-    .flatMap((folder) => hurlClient(folder, paths));
+    .flatMap((folder) => hurlCollections(folder, paths))
+    .map((collection) => collectionClient(collection, paths));
 };

@@ -19,7 +19,7 @@ import { isBelow, type TextFile, unreadableAmong } from './client-files.ts';
 import { originOf, pathOf, recordPortFor } from './url-parts.ts';
 
 const CONFIGURATION = /^playwright(\.(?!ct\.)[\w-]+)?\.config\.[cm]?[jt]s$/;
-const FROM_VARIABLE = /^process\.env(\.\w+|\[["']\w+["']\])!?\s*($|\?\?|\|\||as\b)/;
+export const FROM_VARIABLE = /^process\.env(\.\w+|\[["']\w+["']\])!?\s*($|\?\?|\|\||as\b)/;
 /** Other ways in which a configuration can lead elsewhere: dotenv, or an option like `apiUrl`. */
 const OTHER_ADDRESS = /dotenv[^;]{0,20}\.config\([^}]*|\b(?!baseURL)\w+url:[^,}]*|\.baseURL *=.*/gi;
 const USUAL_TEST_FOLDERS = ['e2e', 'tests', 'playwright'];
@@ -28,16 +28,18 @@ const USUAL_IMPORT =
   /^(@playwright\/test|playwright\/test|dotenv.*|node:.*|path|url|fs|os|process)$/;
 
 /** The files that the configuration names, such as a shared configuration or a global setup. */
-const namedFiles = (folder: string, code: string, paths: readonly string[]): TextFile[] => {
+export const namedFiles = (folder: string, code: string, paths: readonly string[]): TextFile[] => {
   const names = captures(code, /["'](\.\.?\/[^"'\n]+)/g).map((name) =>
     posix.join(folder, name).replace(SCRIPT, ''),
   );
+  const isNamed = (stem: string): boolean =>
+    names.includes(stem) || names.includes(stem.replace(/\/index$/, ''));
   return paths
-    .filter((path) => SCRIPT.test(path) && names.includes(path.replace(SCRIPT, '')))
+    .filter((path) => SCRIPT.test(path) && isNamed(path.replace(SCRIPT, '')))
     .map(readCode);
 };
 
-const testFiles = (folder: string, code: string, paths: readonly string[]): TextFile[] => {
+export const testFiles = (folder: string, code: string, paths: readonly string[]): TextFile[] => {
   const named = captures(code, /\btestDir:\s*["']([^"'\n]+)/g);
   const testFolders = (named.length > 0 ? named : USUAL_TEST_FOLDERS).map((name) =>
     posix.join(folder, name, '.'),
@@ -95,15 +97,16 @@ const addressingOf = (code: string): Addressing => {
   return { variables, recordPort, origins: recordPort ? literals.map(originOf) : [], isFixed };
 };
 
+export const mayImportOptions = (code: string): boolean =>
+  captures(code, IMPORT).some((name) => !USUAL_IMPORT.test(name));
+
 const baseUrlChanges = ({ path, text = '' }: TextFile, { isFixed }: Addressing): string[] => {
   if (isFixed) {
     return [
       `In ${path}, change each \`baseURL\` to \`process.env.BASE_URL ?? (its present value)\`.`,
     ];
   }
-  const mayInherit =
-    valuesOf('baseURL', text).length === 0 &&
-    captures(text, IMPORT).some((name) => !USUAL_IMPORT.test(name));
+  const mayInherit = valuesOf('baseURL', text).length === 0 && mayImportOptions(text);
   const change = `${path} may import its address. Add \`baseURL: process.env.BASE_URL\` at the end of its \`use\`.`;
   return mayInherit ? [change] : [];
 };

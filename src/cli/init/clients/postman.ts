@@ -6,6 +6,7 @@ import { type Client, pathWord } from './client.ts';
 import { readText, unreadable } from './client-files.ts';
 import {
   assignedByScripts,
+  type Collection,
   collectionClient,
   type Environment,
   scriptChanges,
@@ -53,7 +54,11 @@ const itemsOf = (collection: Json | undefined): Json[] => {
   return items;
 };
 
-export const postmanClients = (paths: readonly string[]): Client[] => {
+/** The values in an exported environment, or in a file of global variables. */
+export const postmanVariablesIn = (path: string): Variables =>
+  variablesOf(readJson(path)?.['values']);
+
+export const postmanCollections = (paths: readonly string[]): Collection[] => {
   const files = paths
     .filter((path) => /\.(json|postman_(collection|environment))$/i.test(path))
     .flatMap((path) => {
@@ -83,21 +88,21 @@ export const postmanClients = (paths: readonly string[]): Client[] => {
       .flatMap(({ script }) => (isRecord(script) ? script['exec'] : script))
       .join('\n');
     const folder = posix.dirname(path);
-    return collectionClient(
-      {
-        name: `the Postman collection ${path}`,
-        folder,
-        requests: urls.map((url) => ({ url, path })),
-        text: JSON.stringify(items.map(({ request, auth }) => [request, auth])),
-        defaults: variablesOf(json?.['variable']),
-        environments: environmentsNear(folder),
-        assigned: assignedByScripts(scripts),
-        changes: json ? scriptChanges(path, scripts) : [unreadable(path)],
-        // newman also has --global-var, but a variable of the collection would override that.
-        variableOption: '--env-var',
-        command: (options) => ['npx newman run', pathWord(path), ...options].join(' '),
-      },
-      paths,
-    );
+    return {
+      name: `the Postman collection ${path}`,
+      folder,
+      requests: urls.map((url) => ({ url, path })),
+      text: JSON.stringify(items.map(({ request, auth }) => [request, auth])),
+      defaults: variablesOf(json?.['variable']),
+      environments: environmentsNear(folder),
+      assigned: assignedByScripts(scripts),
+      changes: json ? scriptChanges(path, scripts) : [unreadable(path)],
+      // newman also has --global-var, but a variable of the collection would override that.
+      variableOption: '--env-var',
+      command: (options) => ['npx newman run', pathWord(path), ...options].join(' '),
+    };
   });
 };
+
+export const postmanClients = (paths: readonly string[]): Client[] =>
+  postmanCollections(paths).map((collection) => collectionClient(collection, paths));

@@ -11,7 +11,13 @@ const MANIFEST =
   /(^|\/)([\w-]*requirements[\w.-]*(\/[\w-]+)?\.(txt|in)|pyproject\.toml|Pipfile|setup\.(cfg|py))$/;
 const SETTINGS = ['pytest.ini', 'pyproject.toml', 'tox.ini', 'setup.cfg'];
 const TEST_FILE = /(^|\/)(test_[^/]*|[^/]*_test)\.py$/;
-const USES_BROWSER = /\b(from|import) playwright\b|\bpage\.goto\(/;
+export const USES_BROWSER = /\b(from|import) playwright\b|\bpage\.goto\(/;
+
+export const configuredBaseUrl = (folder: string): { url: string; path: string } | undefined =>
+  SETTINGS.map((name) => posix.join(folder, name)).flatMap((path) => {
+    const [, url] = /^[^#;\n]*base[-_]url[ ="']+(http[^\s"']+)/m.exec(readText(path) ?? '') ?? [];
+    return url ? [{ url, path }] : [];
+  })[0];
 
 const pytestClient = (folder: string, paths: readonly string[]): Client[] => {
   const sources = paths.filter((path) => isBelow(folder, path) && path.endsWith('.py'));
@@ -38,8 +44,7 @@ const pytestClient = (folder: string, paths: readonly string[]): Client[] => {
         ]
       : [];
   });
-  const settings = SETTINGS.map((name) => readText(posix.join(folder, name))).join('\n');
-  const [, baseUrl = ''] = /base[-_]url[ ="']+(http[^\s"']+)/.exec(settings) ?? [];
+  const baseUrl = configuredBaseUrl(folder)?.url ?? '';
   const { prefix, program } = localPython(filesInFolder('.').within(folder));
   const command = runIn(folder, [
     `${prefix}${program} -m pytest --base-url`,
