@@ -10,6 +10,7 @@ const CAUSES = {
     'the marker of a merge conflict',
     'Keep one of the two versions, and remove the markers.',
   ],
+  fence: ['the fence of a Markdown block', 'Remove the lines with ```.'],
   space: ['a no-break space, which does not count as a space here', 'Write a plain space.'],
   indentation: ['a tab, which YAML does not allow as indentation', 'Indent with spaces.'],
   tabInString: ['a tab, which JSON does not allow in a string', 'Write \\t or a space.'],
@@ -67,6 +68,7 @@ export const damageInYaml = (
   const isIndented = !/^\s*[[{]/.test(syntax);
   return (
     errorAt(file, text, 'conflict', text.search(CONFLICT_MARKER)) ??
+    errorAt(file, text, 'fence', text.search(/^```/m)) ??
     errorAt(file, text, 'space', space?.index) ??
     (isIndented ? errorAt(file, text, 'indentation', tab?.index) : undefined)
   );

@@ -16,6 +16,11 @@ export const readUserBytes = (file: string): Buffer => {
   }
 };
 
+/** For a file that Node loads, whose own error would not name the cause. It may be missing. */
+export const checkReadable = (file: string): void => {
+  if (existsSync(file)) readUserBytes(file);
+};
+
 /** Every line ends with `\n`, since the YAML parser does not take a lone `\r` for a line's end. */
 export const readUserText = (file: string): string =>
   decodeText(readUserBytes(file)).replace(/\r\n?/g, '\n');

@@ -24,6 +24,7 @@ describe.each<[string, () => Promise<unknown>]>([
 ])('%s', (_, read) => {
   it.each([
     [`env:\n${CONFLICT}`, 'merge conflict'],
+    ['\n```yaml\non: single\n```\n', 'Markdown'],
     ['env:\r\n\tA: b\r\n', 'a tab'],
     ['env:\n\u00a0\u00a0A: b\n', 'a no-break space'],
     ['# a\u00a0b\non:\u00a0single\nseed: 1\n', 'a no-break space'],

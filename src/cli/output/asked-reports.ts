@@ -14,6 +14,7 @@ import { writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { EXIT, messageOf, UsageError, unwritable } from '../../model/errors.ts';
 import { isModule } from '../../model/options/parsers.ts';
+import { checkReadable } from '../../model/user-file.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { REPORTS } from '../../report/catalogue.ts';
 import type { Report, Reported, Runs } from '../../report/report.ts';
@@ -43,6 +44,7 @@ export const reportNamed = async (name: string): Promise<Report> => {
   }
   const file = resolve(name);
   if (!existsSync(file)) throw new UsageError(`--report ${name}: there is no such file`);
+  checkReadable(name);
   const { default: render } = await importFile(file);
   if (typeof render !== 'function') {
     throw new UsageError(`${file}: its default export is not a function`, {

@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url';
 import { UsageError, unreadable } from '../../../model/errors.ts';
 import { plural } from '../../../model/phrases.ts';
 import type { Scenario } from '../../../model/scenario.ts';
-import { readYamlFile } from '../../../model/user-file.ts';
+import { checkReadable, readYamlFile } from '../../../model/user-file.ts';
 import { docsFrom } from '../../../servers/runtime/package-root.ts';
 import { completeScenario, mistakesIn } from './check-scenario.ts';
 import { withInferredNeeds } from './inferred-needs.ts';
@@ -35,6 +35,7 @@ interface Exports {
 }
 
 const defaultExportOf = async (path: string): Promise<unknown> => {
+  checkReadable(path);
   const { tsImport } = await import('tsx/esm/api'); // loaded only now, since YAML needs no compiler
   const exported = (await tsImport(pathToFileURL(resolve(path)).href, import.meta.url)) as Exports;
   // Without `"type": "module"` in package.json, the file is loaded as CommonJS, and its exports are
