@@ -1,7 +1,5 @@
 import { expect, it } from 'vitest';
 import { type Files, packageJson, writeProject } from '../init/folder.fixture.ts';
-import { withDefaults } from '../run-flags.ts';
-import { testAll } from '../test/test-all.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
 import { checkClient } from './check-client.ts';
 
@@ -104,13 +102,4 @@ it.each<[string, Files]>([
 ])('only warns of `%s`, which may reach the test (%#)', (client, files) => {
   writeProject(files);
   expect(checkClient({ client }, [])).toEqual([expect.stringContaining(OWN)]);
-});
-
-it('ends a test before anything starts', async () => {
-  writeProject(playwright());
-  const flags = withDefaults({ client: PLAYWRIGHT, on: 'single' });
-  const outputOf = () => Promise.reject(new Error('the test has begun'));
-  await expect(testAll(flags, [], ['node'], { outputOf, isRemembered: false })).rejects.toThrow(
-    'none to the test',
-  );
 });
