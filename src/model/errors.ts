@@ -192,6 +192,6 @@ export const unreadable = (file: string, cause: unknown): UsageError =>
 export const unopenable = (file: string, cause: unknown): UsageError =>
   pathError(file, cause) ?? unreadable(file, cause);
 
-export const unwritable = (file: string, cause: unknown): RedlockChaosError =>
-  pathError(`${file}: cannot be written`, cause) ??
-  new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });
+/** The error for a file that the user has named, and that the system does not let us write. */
+export const unwritable = (file: string, cause: unknown): UsageError =>
+  unopenable(`${file}: cannot be written`, cause);

@@ -45,7 +45,7 @@ const isHarmless = ({ program, words }: Invocation): boolean =>
   );
 
 /**
- * @param allowedServers the servers that the client may use besides the test, each as `host:port`
+ * @param allowedServers the servers that the client may use besides the test, as `--allow-server` names them
  * @returns the warnings
  * @throws UsageError if all requests would go past the test
  */
@@ -58,14 +58,18 @@ export const checkClient = (
   const invocations = invocationsOf(client, { folder: '.', variables }).filter(
     (one) => !isHarmless(one),
   );
-  const allowed = [...allowedServers, ...(recordPort ? [`localhost:${recordPort}`] : [])].map(
-    serverOf,
-  );
+  const allowed = [...allowedServers, ...(recordPort ? [`localhost:${recordPort}`] : [])];
+  const isAllowed = (url: string): boolean => {
+    const server = serverOf(url);
+    const port = server.slice(server.lastIndexOf(':'));
+    // A host without a port stands for all its ports.
+    return allowed.some((one) => serverOf(/:\d+$/.test(one) ? one : one + port) === server);
+  };
   return invocations.flatMap((invocation) => {
     const destinations = READERS.get(invocation.program)?.(invocation);
     if (!destinations) return [];
     const { name, fixed, mayReachTest, remedy } = destinations;
-    const elsewhere = fixed.filter(({ url }) => !allowed.includes(serverOf(url)));
+    const elsewhere = fixed.filter(({ url }) => !isAllowed(url));
     if (elsewhere.length === 0) return [];
     const places = firstFew(elsewhere.map(({ url, path }) => `${originOf(url)} (in ${path})`));
     // With a record port, the other server may be a front end that passes requests on to that port.
@@ -74,7 +78,7 @@ export const checkClient = (
       Object.keys(invocation.variables).some((key) => /^(http|all)_proxy$/i.test(key));
     const isAlone = invocations.length === 1 && elsewhere.length === fixed.length;
     if (mayReachTest || mayBeForwarded || !isAlone) {
-      return `--client: ${name} may send requests to ${places}, which is not the test. If that is your application, they can change your own data. ${remedy}`;
+      return `--client: ${name} may send requests to ${places}, which is not the test. If that is your application, they can change your own data. ${remedy} If it is another service, allow it with --allow-server.`;
     }
     const [, port] =
       /^http:\/\/(?:localhost|127\.0\.0\.1):(\d{4,5})$/.exec(originOf(elsewhere[0]?.url ?? '')) ??

@@ -6,7 +6,7 @@
 import { copyFileSync, existsSync, mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { Command } from 'commander';
-import { UsageError, unwritable } from '../../model/errors.ts';
+import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import { oneOf } from '../../model/options/parsers.ts';
 import { list } from '../../model/phrases.ts';
 import { starterFile } from '../../servers/runtime/package-root.ts';
@@ -20,7 +20,7 @@ const copyStarterFile = (folder: string, file: string): void => {
     mkdirSync(dirname(file), { recursive: true });
     copyFileSync(starterFile(folder, file), file);
   } catch (cause) {
-    throw unwritable(file, cause);
+    throw new InfrastructureError(`cannot write ${file}: ${messageOf(cause)}`, { cause });
   }
 };
 

@@ -4,7 +4,7 @@
  * Procfile, then the usual files of a framework. Nothing of the project is run or changed.
  */
 import { existsSync, writeFileSync } from 'node:fs';
-import { UsageError, unwritable } from '../../model/errors.ts';
+import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
 import { isRecord } from '../../model/is-record.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import { readJson } from '../../model/user-file.ts';
@@ -94,7 +94,7 @@ export const initProject = (): string => {
   try {
     writeFileSync(FILE, configurationText(proposal), { flag: 'wx' });
   } catch (cause) {
-    throw unwritable(FILE, cause);
+    throw new InfrastructureError(`cannot write ${FILE}: ${messageOf(cause)}`, { cause });
   }
   return proposalInWords(proposal, FILE);
 };

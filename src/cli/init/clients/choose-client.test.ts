@@ -94,7 +94,6 @@ describe('Postman', () => {
     ['go to https://{{host}}.', postman(['https://{{host}}/a'])],
     ['go to {{host}}:3000.', postman(['{{host}}:3000/a'])],
     ['go to http://{{team}}.shop.test.', postman(['http://{{team}}.shop.test/a'])],
-    ['go to http://localhost:3000.', postman(['http://localhost:3000/a'])],
     ['go to shop.test.', postman([{ raw: '{{base}}/a', host: ['shop', 'test'] }])],
     ['set base themselves', postman(['{{base}}/a'], {}, 'pm.environment.set("base", live)')],
     ['uses sendRequest', postman(['{{base}}/a'], {}, 'pm.sendRequest(live)')],
@@ -200,7 +199,7 @@ describe('Playwright', () => {
   });
 
   it.each([
-    ['to `process.env.BASE_URL ?? (', suite("use: { baseURL: 'http://localhost:3000' }")],
+    ['to `process.env.BASE_URL ?? (', suite("use: { baseURL: 'http://shop.test' }")],
     ['each `baseURL`', suite('use: { baseURL: process.env.CI ? live : local }')],
     ['`webServer` starts', suite("webServer: { command: 'npm start' }")],
     ['`webServer` starts', suite('webServer: process.env.CI ? undefined : {}')],
@@ -212,8 +211,8 @@ describe('Playwright', () => {
     ['API_URL (e2e/tests/a.ts)', suite('', 'fetch(process.env.API_URL)')],
   ])('comments the client out: %s', (change, files) => expectCommentedOut(files, change));
 
-  it('records on the port of a fixed address on 127.0.0.1', () => {
-    expect(initIn(suite("use: { baseURL: 'http://127.0.0.1:4000' }")).recordPort).toBe(4000);
+  it('records on the port of a fixed address on localhost', () => {
+    expect(initIn(suite("use: { baseURL: 'http://localhost:4000' }")).recordPort).toBe(4000);
   });
 
   const python = { 'requirements-dev.txt': 'pytest-playwright==1', 'tests/test_unit.py': '' };

@@ -15,12 +15,9 @@ export const pathOf = (url: string): string => PARTS.exec(url)?.[3] ?? '';
 export const isLocal = (url: string): boolean =>
   /^(\w+:\/\/)?(localhost|127\.0\.0\.1|0\.0\.0\.0|\[::1\])(:|$)/.test(originOf(url));
 
-/**
- * The port on which the test can stand in for all these addresses. `localhost` does not qualify,
- * because it may mean ::1, where the user's development server can listen on the same port.
- */
+/** The port on which the test can stand in for all these addresses. */
 export const recordPortFor = (urls: readonly string[]): number | undefined => {
   const [origin = '', ...otherOrigins] = new Set(urls.map(originOf));
-  const port = Number(/^http:\/\/127\.0\.0\.1:(\d+)$/.exec(origin)?.[1]);
+  const port = Number(/^http:\/\/(?:localhost|127\.0\.0\.1):(\d+)$/.exec(origin)?.[1]);
   return otherOrigins.length === 0 && port >= 1024 && port <= 65_535 ? port : undefined;
 };

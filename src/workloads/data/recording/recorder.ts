@@ -66,10 +66,14 @@ class Recorder {
     this.#list = new RequestList(bed.options);
   }
 
-  /** Whether the application has turned requests away, and has let none change its data. */
-  get #mayHaveRefusedHost(): boolean {
+  /**
+   * Whether a client that has achieved nothing at `localhost` may work at 127.0.0.1. The application
+   * may accept only that host, or its pages may have it built in.
+   */
+  #mayNeedOtherHost(hasClientFailed: boolean): boolean {
+    if (this.#host === BY_NUMBER || this.#bed.options.client === undefined) return false;
     const hasRefused = UNKNOWN_HOST_STATUSES.some((status) => this.#statuses.has(status));
-    return hasRefused && this.#counts.writing === 0;
+    return this.#counts.writing === 0 && (hasRefused || hasClientFailed);
   }
 
   #noteUnread(head: RequestHead | undefined): void {
@@ -174,7 +178,7 @@ class Recorder {
     if (this.#counts.requests === 0) {
       throw words.noRequestError(bed.options, failure, this.#hasOtherProtocol);
     }
-    if (this.#mayHaveRefusedHost && this.#host !== BY_NUMBER && bed.options.client !== undefined) {
+    if (this.#mayNeedOtherHost(failure !== undefined)) {
       this.#terminal.say(words.TRIES_BY_NUMBER);
       await bed.stores.restore(saved);
       return await new Recorder(bed, this.#terminal, this.#jobs, BY_NUMBER).record(saved);

@@ -15,7 +15,7 @@ export const TOO_MANY_KINDS = 'only the first ten sets of queries of a route are
 export const OTHER_PROTOCOL =
   'Your client also used TLS, HTTP/2 or another protocol, which passed unread. Only requests in plain HTTP/1 are recorded.';
 export const TRIES_BY_NUMBER =
-  'No request to localhost changed any data, and some were refused. The test runs your client again with 127.0.0.1, in case your application accepts only that host.';
+  'No request to localhost has changed any data. The test runs your client again with 127.0.0.1, in case your application accepts only that host.';
 
 export const failedWhenRecorded = (status: number | undefined): string =>
   `your client got ${status === undefined ? 'no reply' : `status ${status}`}`;
