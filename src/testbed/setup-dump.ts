@@ -23,6 +23,13 @@ const fallsDueSoon = (statements: readonly string[], now: Millis): boolean =>
     .map((text) => Date.parse(`${text}Z`))
     .some((time) => time > now && time < now + SOON);
 
+/** A text that changes with whatever a dump of the SQL database lacks, or the error of reading it. */
+const stateOutsideDump = (stores: Stores): Promise<string | StoreError> =>
+  Promise.all([stores.fingerprint(stores.sql), stores.stateCommands()]).then(
+    (texts) => texts.join(),
+    asStoreError,
+  );
+
 export class SetupDump {
   readonly #clock: Clock;
   /** The dump, once one has been made. */
@@ -44,18 +51,17 @@ export class SetupDump {
     if (!sql || !this.#isFirstRun) return await setup();
     this.#isFirstRun = false;
     const wasEmpty = await sql.isEmpty().catch(() => false);
-    // A checksum of the data on all servers except the SQL database, or the error of reading it.
-    const otherStoresBefore = await stores.fingerprint(sql).catch(asStoreError);
+    const otherStoresBefore = await stateOutsideDump(stores);
     const began = this.#clock.now();
     await setup();
     if (nanosToMillis(this.#clock.now() - began) < SLOW_SETUP) return;
     // If the database had data before the setup, it will in later runs too, and a dump can only be
     // loaded into an empty one.
     if (!wasEmpty) return;
-    // The dump would miss what the setup has written to another server, such as a Redis. So the
-    // data there must be readable, and unchanged.
+    // The dump would miss what the setup has done to another server, such as a Redis. So the
+    // state there must be readable, and unchanged.
     if (otherStoresBefore instanceof StoreError) return;
-    if (otherStoresBefore !== (await stores.fingerprint(sql).catch(asStoreError))) return;
+    if (otherStoresBefore !== (await stateOutsideDump(stores))) return;
     const now = this.#clock.wall();
     const statements = await sql.dump().catch(() => undefined);
     if (statements && !fallsDueSoon(statements, now)) this.#statements = statements;

@@ -160,6 +160,17 @@ export class Stores implements AsyncDisposable {
     return JSON.stringify(fingerprints.map((ofServer) => [...ofServer].sort()));
   }
 
+  /**
+   * A text that changes whenever a Redis runs a command that may change more than its keys.
+   * @throws StoreError
+   */
+  async stateCommands(): Promise<string> {
+    const counts = this.#servers
+      .filter(isRedis)
+      .map((server) => withStore(server, 'reading', () => server.store.stateCommands()));
+    return JSON.stringify(await Promise.all(counts));
+  }
+
   async parts(): Promise<StoredParts> {
     const checksums = new Map<string, string>();
     const unreadServers: string[] = [];

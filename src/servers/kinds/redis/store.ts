@@ -11,6 +11,7 @@ import type { Endpoint } from '../../../model/topology.ts';
 import { checkSize, STATEMENT_LIMIT, type Store, UnrestorableData } from '../../store.ts';
 import type { PrimaryKeys } from './key-changes.ts';
 import { readKey, textOfBytes } from './key-text.ts';
+import { stateCommandsOf } from './state-commands.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 export interface RedisStore extends Store<ReadonlyMap<string, Dump>> {
@@ -19,6 +20,8 @@ export interface RedisStore extends Store<ReadonlyMap<string, Dump>> {
    * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
    */
   readKeys(limit: Millis): Promise<PrimaryKeys | undefined>;
+  /** A text that changes with each command that may change more than keys. */
+  stateCommands(): Promise<string>;
 }
 
 interface Dump {
@@ -153,6 +156,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
       withClient((client) => readPrimary(client, limit)).catch((error: Error) =>
         isOutage(error) ? undefined : Promise.reject(error),
       ),
+    stateCommands: () => withClient(stateCommandsOf),
     async fingerprints() {
       const dumps = await withClient(dumpAll);
       return new Map(

@@ -1,0 +1,35 @@
+/**
+ * Tells whether anything but the keys of a Redis may have changed: its functions, scripts, search
+ * indexes, users or settings. Each module adds more such state, so this does not read the state. It
+ * reads how often the server has run each command.
+ */
+
+import type { Redis } from 'ioredis';
+
+/** The server's categories of the commands that change only keys, or only their connection. */
+const HARMLESS_CATEGORY =
+  /^@(?:keyspace|string|list|set|sortedset|hash|stream|bitmap|hyperloglog|geo|pubsub|transaction|connection)$/;
+
+/** Questions about the server, and what replicas and sentinels send by themselves. */
+const HARMLESS_COMMAND =
+  /^(?:info|time|role|monitor|replconf|psync|config\|get|script\|exists|(?:function|module)\|list|cluster\|(?:info|nodes|slots|shards))$/;
+
+/** The place of the categories in a reply to COMMAND INFO. */
+const CATEGORIES = 6;
+
+const isHarmless = async (client: Redis, command: string): Promise<boolean> => {
+  if (HARMLESS_COMMAND.test(command)) return true;
+  // A module may put any command into those categories. Its commands have a dot in their names.
+  if (command.includes('.')) return false;
+  const [description] = (await client.call('COMMAND', 'INFO', command)) as (string[][] | null)[];
+  return description?.[CATEGORIES]?.some((category) => HARMLESS_CATEGORY.test(category)) ?? false;
+};
+
+/** The numbers of calls of all commands that are not known to be harmless, as a text. */
+export const stateCommandsOf = async (client: Redis): Promise<string> => {
+  const statistics = await client.info('commandstats');
+  const counts = [...statistics.matchAll(/^cmdstat_([^:]+):calls=\d+/gm)].map(
+    async ([count, command = '']) => ((await isHarmless(client, command)) ? [] : count),
+  );
+  return (await Promise.all(counts)).flat().sort().join();
+};
