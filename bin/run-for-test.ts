@@ -4,10 +4,17 @@
  */
 import { SCENARIOS } from '../chaos/catalogue.ts';
 import type { LockTestOrder } from '../src/cli/api/lock-test.ts';
+import { maskOutput, say } from '../src/cli/output/output.ts';
 import { runForTest } from '../src/cli/test/run-for-test.ts';
 import { answerCalls } from '../src/servers/runtime/answer-calls.ts';
 import { withStartOver } from '../src/testbed/database-guard/start-over.ts';
+import { commandMask, withMaskedFolders } from '../src/testbed/privacy/command-mask.ts';
 
-answerCalls((order: LockTestOrder) => withStartOver(() => runForTest(order, SCENARIOS)));
+maskOutput();
+answerCalls(
+  (order: LockTestOrder) =>
+    withMaskedFolders(() => withStartOver(() => runForTest(order, SCENARIOS)), say),
+  (message) => commandMask.text(message),
+);
 // The test is over, or its process has ended: the run removes what it started, as after Ctrl-C.
 process.once('disconnect', () => process.kill(process.pid, 'SIGTERM'));

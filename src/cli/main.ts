@@ -7,9 +7,10 @@ import { EXIT, RedlockChaosError } from '../model/errors.ts';
 import type { Scenario } from '../model/scenario.ts';
 import { escapeText } from '../report/text/escape.ts';
 import { withStartOver } from '../testbed/database-guard/start-over.ts';
+import { withMaskedFolders } from '../testbed/privacy/command-mask.ts';
 import { addConfiguredCommand } from './commands/configured-command.ts';
 import { splitProgram } from './commands/run-command.ts';
-import { sayError, surviveClosedOutput } from './output/output.ts';
+import { maskOutput, say, sayError, surviveClosedOutput } from './output/output.ts';
 import { createProgram } from './program.ts';
 
 /** Runs one command, and sets `process.exitCode`. */
@@ -19,12 +20,13 @@ export const main = async (
 ): Promise<void> => {
   const { argv, command } = splitProgram(processArguments, scenarios);
   surviveClosedOutput();
+  maskOutput();
+  const runCommand = () =>
+    addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]);
   try {
     // The guard keeps the user's program away from databases that are not the test's. If it cannot
     // be used with this program, or if it must ask the user first, the command runs again.
-    await withStartOver(() =>
-      addConfiguredCommand(createProgram(scenarios, command), scenarios).parseAsync([...argv]),
-    );
+    await withMaskedFolders(() => withStartOver(runCommand), say);
   } catch (error) {
     if (error instanceof CommanderError) {
       // commander has already printed the help or its error message.

@@ -11,6 +11,7 @@ import { WorkLog } from '../history/work-log.ts';
 import { HistoryWriter } from '../history/writer.ts';
 import type { Begin } from '../model/event.ts';
 import type { Clock, Millis } from '../model/time.ts';
+import { commandMask } from './privacy/command-mask.ts';
 import { unlessLate } from './unless-late.ts';
 import { Watch } from './watch.ts';
 
@@ -37,6 +38,7 @@ export class LiveHistory implements Disposable {
     this.writer = this.writerOf('conductor');
     this.#tail = new Tail(file);
     this.watch = new Watch(() => this.#tail.read(), begin);
+    this.watch.onEvent((event) => commandMask.observe(event));
     if (workLog === undefined) return;
     // The witness `events` is the work log. With any other witness, holds arrive through
     // `workLog.record`, and the file is not polled.

@@ -51,6 +51,7 @@ import {
 import { readHunt, writeHunt } from '../hunt/hunt-state.ts';
 import { say } from '../output/output.ts';
 import { terminalOptions } from '../output/terminal.ts';
+import { withSecretsKnown } from '../private-flags.ts';
 import type { CommandContext } from '../run/run-context.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
@@ -242,7 +243,7 @@ export const addHuntCommand = (
       const configured = withConfiguration({ flags: typed, command }, configuration);
       for (const notice of configurationNotices('hunt', configuration, configured)) say(notice);
       const flags: RunFlags = withStoredOptions(
-        withDefaults(configured.flags),
+        withSecretsKnown(withDefaults(configured.flags), configured.command),
         configuration.flags,
       );
       return onHuntBed(

@@ -11,6 +11,7 @@ import type { names } from '../../model/options/parsers.ts';
 import { OPTIONS } from '../../model/options/table.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { isScenarioFile } from '../../run/planning/scenario-file/load-scenario.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { configurationNotices } from '../configuration/configuration-notices.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { withConfiguration } from '../configuration/with-configuration.ts';
@@ -18,6 +19,7 @@ import { withChoices } from '../help/options-of-table.ts';
 import { runHelp } from '../help/run-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
+import { withSecretsKnown } from '../private-flags.ts';
 import { withUnsentRequests } from '../requests/unused-requests.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
@@ -113,7 +115,8 @@ export const addRunCommand = (
     if (!isRepeat) configurationNotices('run', configuration, configured).forEach(say);
     const effective = lastFailed ? repeatFailed(configured.flags, configured.command) : configured;
     const completeFlags = withStoredOptions(withDefaults(effective.flags), configuration.flags);
-    await runAll(completeFlags, scenarios, effective.command).catch((error) => {
+    const knownFlags = withSecretsKnown(completeFlags, effective.command);
+    await runAll(knownFlags, scenarios, commandMask.revealed(effective.command)).catch((error) => {
       const hasRequestsButNoLoad = configuration.ofTest?.request && !effective.flags.load;
       throw hasRequestsButNoLoad && !isRepeat ? withUnsentRequests(error) : error;
     });

@@ -21,6 +21,7 @@ import { withHelpPage } from '../help/with-help-page.ts';
 import { handBack } from '../hunt/hand-back.ts';
 import { BED_GROUPS, type HuntBed, onHuntBed } from '../hunt/hunt-bed.ts';
 import { exitCodeOf, findAsData, frequencyInWords } from '../hunt/hunt-report.ts';
+import { withSecretsKnown } from '../private-flags.ts';
 import { type RunFlags, withDefaults } from '../run-flags.ts';
 import { selectReplay, serverOptionOf } from '../selection/replay.ts';
 import { storedRunFolder } from '../stored-runs/last-command.ts';
@@ -104,7 +105,10 @@ export const addShrinkCommand = (program: Command, scenarios: readonly Scenario[
         configuration,
         () => serverOptionOf(folder, typed.infra),
       );
-      const flags = withStoredOptions(withDefaults(configured.flags), configuration.flags);
+      const flags = withStoredOptions(
+        withSecretsKnown(withDefaults(configured.flags), configured.command),
+        configuration.flags,
+      );
       await onHuntBed(
         flags,
         () => selectReplay(folder, flags),

@@ -14,6 +14,7 @@ import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
+import { withSecretsKnown } from '../private-flags.ts';
 import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
@@ -74,8 +75,9 @@ export const runTestCommand = async (
     flags: { ...configured.flags, ...(scenario.length > 1 && { scenario }) },
   };
   for (const notice of configurationNotices('test', configuration, used)) say(notice);
+  const completeFlags = withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags);
   process.exitCode = await testAll(
-    withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags),
+    withSecretsKnown(completeFlags, configured.command),
     scenarios,
     configured.command,
   );

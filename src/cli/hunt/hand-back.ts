@@ -8,6 +8,7 @@ import { join, relative } from 'node:path';
 import { nanosToMillis } from '../../model/time.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { idOf } from '../../workloads/lock/hunt/cause.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import { writeScenario } from '../../workloads/lock/hunt/write-scenario.ts';
@@ -38,9 +39,9 @@ export const handBack = async (
   writeIn(
     '.',
     file,
-    writeScenario(scenario, [
+    writeScenario(commandMask.data(scenario), [
       `Found by redlock-chaos. ${frequencyInWords(find)}`,
-      escapeText(command),
+      escapeText(commandMask.text(command)),
     ]),
   );
   const written = {
@@ -56,7 +57,9 @@ export const handBack = async (
   const report = cause.breach
     ? ''
     : `${await reportOf(result, createReadStream(join(result.folder, 'history.jsonl')), {})}\n\n`;
-  progress.aside(() => process.stdout.write(`${report}${findInWords(written, terminalOptions())}`));
+  progress.aside(() =>
+    process.stdout.write(`${report}${findInWords(commandMask.data(written), terminalOptions())}`),
+  );
   return written;
 };
 

@@ -10,6 +10,7 @@ import { UsageError } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { topologyInWords } from '../../model/topology.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { tallySchema } from '../../workloads/lock/hunt/tally.ts';
 
 const schema = z.object({
@@ -26,7 +27,7 @@ const START_ANEW_HINT = 'Begin a new one without --resume.';
 /** Replaces the file in one step, so that a hunt that is killed leaves a whole one. */
 export const writeHunt = (hunt: StoredHunt): void => {
   const draft = `hunt.${process.pid}.json`;
-  writeIn(RUNS, draft, `${JSON.stringify(hunt, null, 2)}\n`);
+  writeIn(RUNS, draft, `${JSON.stringify(commandMask.data(hunt, 'secrets'), null, 2)}\n`);
   renameSync(join(RUNS, draft), FILE);
 };
 
@@ -46,7 +47,7 @@ export const readHunt = (lock: string, topology: string, seed: string | undefine
   if (!existsSync(FILE)) {
     throw new UsageError('--resume: this folder has no hunt to resume', { hint: START_ANEW_HINT });
   }
-  const { data: stored } = schema.safeParse(contentOf(FILE));
+  const { data: stored } = schema.safeParse(commandMask.revealed(contentOf(FILE)));
   if (!stored) throw new UsageError(`${FILE}: not the state of a hunt`, { hint: START_ANEW_HINT });
   if (stored.lock !== lock || stored.topology !== topology) {
     throw new UsageError(

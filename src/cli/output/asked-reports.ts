@@ -21,6 +21,7 @@ import type { Report, Reported, Runs } from '../../report/report.ts';
 import { escapeText } from '../../report/text/escape.ts';
 import { packageVersion } from '../../servers/runtime/package-root.ts';
 import { importFile } from '../../testbed/drivers/module-driver.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { terminalOptions } from './terminal.ts';
 
 const NAMES = Object.keys(REPORTS).join(', ');
@@ -149,7 +150,12 @@ export const writeReports = async (
       ...(file === undefined ? { ...terminalOptions(), verbose } : FILE_DISPLAY),
       cwd: process.cwd(),
     };
-    const reported: Reported = { ...runs, version: packageVersion(), historyOf, display };
+    const reported: Reported = {
+      ...commandMask.data(runs),
+      version: packageVersion(),
+      historyOf: (run) => commandMask.history(historyOf(run)),
+      display,
+    };
     try {
       const chunks = chunksOf(await render(reported));
       if (file !== undefined) {

@@ -5,6 +5,7 @@
  */
 import { EXIT, type RedlockChaosError } from '../../model/errors.ts';
 import { escapeText } from '../../report/text/escape.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 
 const READER_GONE: readonly (string | undefined)[] = ['EPIPE', 'EIO'];
 
@@ -26,6 +27,20 @@ export const surviveClosedOutput = (): void => {
       process.exitCode = EXIT.infrastructure;
     });
   });
+};
+
+const isJsonDocument = (text: string): boolean => /^\{\s*"/.test(text) && text.endsWith('}\n');
+
+/** Any message may quote the user's program, so the streams themselves hide what is private. */
+export const maskOutput = (): void => {
+  for (const stream of [process.stdout, process.stderr]) {
+    const { write } = stream;
+    stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
+      if (typeof chunk !== 'string') return Reflect.apply(write, stream, [chunk, ...rest]);
+      const text = isJsonDocument(chunk) ? commandMask.json(chunk) : commandMask.text(chunk);
+      return Reflect.apply(write, stream, [text, ...rest]);
+    };
+  }
 };
 
 export const sayError = ({ sentence, choices }: RedlockChaosError): void => {

@@ -13,6 +13,7 @@ import { teachingRuns } from '../../report/outcome/teaching-runs.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs } from '../../report/report.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
 import {
   clearReportFiles,
@@ -100,7 +101,7 @@ const liveReport = (
         isPartial,
         occasional: occasionallyFailing,
       };
-      print(renderConclusion(commandRuns, options, terminalOptions()));
+      print(renderConclusion(commandMask.data(commandRuns), options, terminalOptions()));
       if (unprinted(commandRuns.runs).length > 0 && folders !== 'failed') {
         print(' All reports: npx redlock-chaos report --verbose\n');
       }

@@ -8,6 +8,7 @@ import { renderTerminal } from '../../report/terminal/terminal.ts';
 import type { TerminalOptions } from '../../report/text/style.ts';
 import { timelineOf } from '../../report/timeline/read-timeline.ts';
 import { docsFrom } from '../../servers/runtime/package-root.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 
 /** Honours NO_COLOR (https://no-color.org), and falls back to ASCII if the locale is not UTF-8. */
 export const terminalOptions = (stream: NodeJS.WriteStream = process.stdout): TerminalOptions => {
@@ -30,10 +31,12 @@ export const reportOf = async (
   result: RunResult,
   historyBytes: AsyncIterable<Uint8Array>,
   { history, verbose = false }: ReportOptions = {},
-): Promise<string> =>
-  renderTerminal(result, await timelineOf(result, historyBytes), {
+): Promise<string> => {
+  const masked = commandMask.data(result);
+  return renderTerminal(masked, await timelineOf(masked, commandMask.history(historyBytes)), {
     ...terminalOptions(),
     cwd: process.cwd(),
     verbose,
     ...(history !== undefined && { history }),
   });
+};

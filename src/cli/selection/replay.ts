@@ -11,6 +11,7 @@ import { runsInContainers } from '../../model/roles.ts';
 import type { ExecuteOptions } from '../../run/conductor/execute.ts';
 import { type Recipe, readRecipe } from '../../run/conductor/recipe.ts';
 import { planRun } from '../../run/planning/plan-run.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { workloadOfRecipe } from '../../workloads/catalogue.ts';
 import type { RecordingTerminal } from '../../workloads/data/recording/recorder.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
@@ -104,6 +105,12 @@ const withReplacedOptions = (source: Source, flags: RunFlags): Source => {
   };
 };
 
+/** A replay takes its requests and `--show-values` from the run, and not from the options. */
+const maskAsBefore = (source: Source | undefined): void => {
+  if (source?.kind === 'program' && source.service?.showValues) commandMask.showTokens();
+  else commandMask.hideTokens(JSON.stringify(source ?? {}));
+};
+
 type ExecutionOf = (selection: Selection) => Promise<Omit<ExecuteOptions, 'signal'>>;
 
 const refuseFurtherRuns: ExecutionOf = () => {
@@ -126,7 +133,8 @@ export const selectReplay = (
   terminal?: RecordingTerminal,
 ): Selection => {
   const folder = storedRunFolder(run);
-  const recipe = readRecipe(folder);
+  const recipe = commandMask.revealed(readRecipe(folder));
+  maskAsBefore(recipe.customLock?.source);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
   // `reference` is what the run expected of the built-in lock of the same kind. Older recipes lack

@@ -18,6 +18,7 @@ import { testFactsSchema } from '../../report/formats/document-schema.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import type { Runs, SkippedRun } from '../../report/report.ts';
 import { writeIn } from '../../run/conductor/folder.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { findingIdIn, folderOfFinding } from './finding-folder.ts';
 
@@ -99,7 +100,7 @@ export const writeLastCommand = (
     ...(flags.lastFailed && { isRepeat: true }),
   };
   try {
-    writeIn(RUNS, FILE, `${JSON.stringify(content, null, 2)}\n`);
+    writeIn(RUNS, FILE, `${JSON.stringify(commandMask.data(content), null, 2)}\n`);
   } catch (error) {
     say(messageOf(error));
   }

@@ -23,7 +23,7 @@ const PLAIN_WORD =
 const MOST_WORDS = 3;
 
 /** Such as `lib:vendor`, or `@config.yml` for a file with placeholders. */
-const namesFiles = (value: string): boolean =>
+export const namesFiles = (value: string): boolean =>
   value.replace(/^@/, '').split(delimiter).every(existsSync);
 
 /**

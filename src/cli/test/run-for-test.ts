@@ -13,8 +13,10 @@ import { openFindingOf } from '../../report/outcome/open-finding.ts';
 import { narrativeOf, titleOf } from '../../report/outcome/run-in-words.ts';
 import { testStatusOf } from '../../report/outcome/test-status.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { LockTestAnswer, LockTestOrder } from '../api/lock-test.ts';
 import type { CommandRuns } from '../output/run-output.ts';
+import { withSecretsKnown } from '../private-flags.ts';
 import { runAll } from '../run/run-all.ts';
 import { ALL, type RunFlags, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
@@ -38,7 +40,7 @@ export const runForTest = async (
   const output = {
     async ran() {},
     async finish(all: CommandRuns) {
-      report = all;
+      report = commandMask.data(all);
       return [];
     },
     async failed() {},
@@ -51,7 +53,7 @@ export const runForTest = async (
   // `withDefaults` may rewrite or remove `on` and `data`. They are left out of `rest`, so that a
   // removed option does not come back.
   const { on: _, data, ...rest } = options;
-  const flags = {
+  const orderedFlags = {
     ...rest,
     ...withStoredOptions(
       withDefaults({
@@ -63,6 +65,7 @@ export const runForTest = async (
     accept: reasons,
     ...(module && { lock: module }),
   };
+  const flags = withSecretsKnown(orderedFlags, command);
   const quietOptions = { outputOf: async () => output, isRemembered: false };
   if (!order.scenarios) {
     // Validates the names, as `--require` and `--ignore` do.

@@ -236,7 +236,7 @@ export const APPLICATION_OPTIONS = {
   showValues: {
     flags: '--show-values',
     description:
-      'Show the values of rows in reports. They are left out otherwise, because your data may be private.',
+      'Show the values of rows, and the session ids in the names of keys, in reports. They are hidden otherwise, because your data may be private.',
     groups: { test: 'data' },
     api: BOOLEAN,
     needs: ['data check'],

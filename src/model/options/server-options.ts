@@ -239,7 +239,7 @@ export const SERVERS_OPTIONS = {
   env: {
     flags: '--env <name[=value]>',
     description:
-      'Give your program an environment variable, since it inherits only basic ones such as `PATH`. A name alone passes on the value from your shell, and is the way to give a secret, because such a value is never stored. The test fills in placeholders such as `{host}`, `{port}` and `{listen}`, also inside a file that you name as `NAME=@file`. You can repeat this option.',
+      'Give your program an environment variable, since it inherits only basic ones such as `PATH`. A name alone passes on the value from your shell, and is the way to give a secret, because reports and stored files hide such a value. The test fills in placeholders such as `{host}`, `{port}` and `{listen}`, also inside a file that you name as `NAME=@file`. You can repeat this option.',
     parse: variable,
     groups: { test: 'program', run: 'common', hunt: 'common' },
     api: recordOf('an object with the values of variables', ['string', 'number', 'boolean']),

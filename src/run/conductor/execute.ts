@@ -24,6 +24,7 @@ import type { Runtime } from '../../servers/runtime/runtime.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
 import { type Deployment, infraOf, keyPrefixOf, redisServersOf } from '../../testbed/deployment.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import type { TestbedPool } from '../../testbed/testbed-pool.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
@@ -135,7 +136,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     const { scenario, workload } = folderPlan;
     const created = createRunFolder(base, clock, [
       scenario.name,
-      safeForFileName(workload.name),
+      safeForFileName(commandMask.text(workload.name)),
       seed,
     ]);
     writeRecipe(created, folderPlan, recipe);

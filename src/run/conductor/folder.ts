@@ -8,6 +8,7 @@ import { join, resolve } from 'node:path';
 import { InfrastructureError } from '../../model/errors.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import type { Clock } from '../../model/time.ts';
+import { maskAtEnd } from '../../testbed/privacy/command-mask.ts';
 
 export interface RunFolder {
   readonly path: string;
@@ -50,6 +51,7 @@ export const createRunFolder = (
       if ((cause as NodeJS.ErrnoException).code === 'EEXIST') continue;
       throw writeFailed(path, cause);
     }
+    maskAtEnd(path);
     return {
       path,
       history: join(path, 'history.jsonl'),

@@ -22,15 +22,21 @@ const completeMessage = (error: unknown): string =>
     ? [error.sentence, ...error.choices.map((choice) => `  ${choice}`)].join('\n')
     : messageOf(error);
 
-/** The parameter of `answerTo` is typed `never`, so that a handler for any type of order fits. */
-export const answerCalls = (answerTo: (order: never) => Promise<unknown>): void => {
+/**
+ * The parameter of `answerTo` is typed `never`, so that a handler for any type of order fits.
+ * @param masked hides what is private in the message of an error
+ */
+export const answerCalls = (
+  answerTo: (order: never) => Promise<unknown>,
+  masked = (message: string): string => message,
+): void => {
   process.on('message', async ({ id, order }: ChildCall) => {
     try {
       send({ id, answer: await answerTo(order as never) });
     } catch (error) {
       send({
         id,
-        error: { isUsage: error instanceof UsageError, message: completeMessage(error) },
+        error: { isUsage: error instanceof UsageError, message: masked(completeMessage(error)) },
       });
     }
   });

@@ -3,7 +3,7 @@
  * its own programs. The paths are right both in the built package (dist/) and when tests run from
  * the source.
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -37,6 +37,7 @@ type ProgramName =
   | 'src/testbed/contender/supervisor'
   | 'src/testbed/contender/clock-steps'
   | 'src/testbed/docker-guard/stand-in'
+  | 'src/testbed/privacy/mask-after-kill'
   | 'src/cli/server-host/main'
   | 'src/servers/proxy-thread'
   | 'src/logs/log-thread';
@@ -46,6 +47,14 @@ export const programOf = (name: ProgramName): NodeProgram =>
   import.meta.url.endsWith('.ts')
     ? { file: join(packageRoot(), `${name}.ts`), options: ['--import', 'tsx'] }
     : { file: join(packageRoot(), 'dist', `${name}.js`), options: [] };
+
+/** The files of the code that is running, without its tests. */
+export const codeFiles = (): string[] =>
+  (import.meta.url.endsWith('.ts') ? ['src', 'chaos'] : ['dist']).flatMap((folder) =>
+    readdirSync(join(packageRoot(), folder), { recursive: true, encoding: 'utf8' })
+      .filter((name) => /(?<!\.test|\.fixture|\.d)\.[jt]s$/.test(name))
+      .map((name) => join(packageRoot(), folder, name)),
+  );
 
 export const packageVersion = (): string =>
   (JSON.parse(readFileSync(join(packageRoot(), 'package.json'), 'utf8')) as { version: string })

@@ -2,6 +2,7 @@
 
 import { joinedCookies } from '../../../model/cookie-header.ts';
 import { list } from '../../../model/phrases.ts';
+import { commandMask } from '../../../testbed/privacy/command-mask.ts';
 import { cookiesIn, PreparationError, type Prepared } from './preparation.ts';
 import { contentTypeOf, type HttpMessage, headerIn } from './send-http.ts';
 
@@ -87,6 +88,7 @@ export const filledRequest = (
   const valueOfName = (key: string): string => {
     const value =
       preparedValues.get(key) ?? (Object.hasOwn(variables, key) ? variables[key] : undefined);
+    if (value !== undefined && value === process.env[key]) commandMask.addSecret(key, value);
     if (value !== undefined) return value;
     const knownNames =
       preparedValues.size > 0 ? ` It has ${list([...preparedValues.keys()])}.` : '';

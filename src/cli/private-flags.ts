@@ -1,0 +1,31 @@
+/** Tells the command's mask what the options make private. */
+
+import { join } from 'node:path';
+import { RUNS } from '../model/runs-folder.ts';
+import { commandMask, maskAtEnd } from '../testbed/privacy/command-mask.ts';
+import type { RunFlags } from './run-flags.ts';
+import { isPlainVariable, namesFiles } from './stored-runs/secrets.ts';
+
+/**
+ * A value that is passed by its name is secret even if it looks plain, unless the user has also
+ * written it out, as `shop` is in `python shop.py`.
+ */
+const isSecret = (name: string, value: string, written: string): boolean =>
+  !isPlainVariable(name, value) ||
+  (process.env[name] === value && !namesFiles(value) && !written.includes(value));
+
+/** @returns the flags with a secret in place of each label, as in an `--ignore` from a report */
+export const withSecretsKnown = <Flags extends RunFlags>(
+  flags: Flags,
+  command: readonly string[],
+): Flags => {
+  const { env = {}, ...otherFlags } = flags;
+  const written = JSON.stringify([process.cwd(), command, Object.values(otherFlags)]);
+  for (const [name, value] of Object.entries(env)) {
+    // `testLock` also takes numbers and booleans.
+    if (isSecret(name, String(value), written)) commandMask.addSecret(name, String(value));
+  }
+  if (!flags.showValues) commandMask.hideTokens(written);
+  maskAtEnd(join(RUNS, 'preflight'));
+  return commandMask.revealed(flags);
+};
