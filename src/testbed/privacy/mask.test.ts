@@ -31,6 +31,7 @@ it.each([
   [ODD, `/a?key=${encodeURIComponent(ODD)}`, '/a?key=#'],
   [ODD, String(new URLSearchParams({ key: ODD })), 'key=#'],
   ['hunter22', `Basic ${btoa('ann:hunter22')}`, 'Basic YW5uOm#'],
+  ['QZonlyLetters', 'key:qzonlyletters', 'key:#'],
   ['swordfish', 'AUTH swordfish', 'AUTH #'],
   ['correct-horse-battery-9', 'key:correct-horse-*', 'key:#*'],
   [

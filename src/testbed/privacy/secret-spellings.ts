@@ -48,6 +48,8 @@ const inBase64 = (text: string, before: number): string => {
 
 const ESCAPES: readonly ((text: string) => string)[] = [
   (text) => text,
+  (text) => text.toLowerCase(), // as the names of ignored data are
+  (text) => text.toUpperCase(),
   asBytes,
   inJson,
   (text) => asBytes(inJson(text)),

@@ -105,7 +105,8 @@ export class SecretValues {
     if (this.#values.get(name) === value) return false;
     this.#values.set(name, value);
     for (const [index, { part, text }] of spellingsOf(value).entries()) {
-      if (part.length < SHORTEST || this.#texts.has(text) || this.#isOwn(part)) continue;
+      if (part.length < SHORTEST || this.#texts.has(text)) continue;
+      if (this.#isOwn(part) || this.#isOwn(text)) continue;
       this.#texts.add(text);
       const secret = {
         name,
