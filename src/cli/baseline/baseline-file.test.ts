@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Accepted } from '../../judge/baseline/baseline.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { readBaseline, readFindings, writeBaseline, writeFindings } from './baseline-file.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
@@ -153,4 +154,13 @@ describe('the entries of test', () => {
   ])('are refused in the form %s', (entry, words) => {
     expect(() => readFindings(saved(`- ${entry}`))).toThrow(new RegExp(`entry 1: .*${words}`));
   });
+});
+
+it('stores a label in place of a secret, and reads the secret back', () => {
+  commandMask.addSecret('API_KEY', 'zebraQuiltMango');
+  const entry = { ...ENTRY, reason: 'only for quota:zebraQuiltMango' };
+  const file = saved(JSON.stringify([entry]));
+  writeFindings(file, []);
+  expect(readFileSync(file, 'utf8')).toContain('quota:[secret-API_KEY-1]');
+  expect(JSON.stringify(readBaseline(file))).toContain(entry.reason);
 });

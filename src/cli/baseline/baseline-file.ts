@@ -8,7 +8,15 @@
  */
 
 import { existsSync } from 'node:fs';
-import { type Document, isMap, isSeq, parseDocument, type YAMLMap, type YAMLSeq } from 'yaml';
+import {
+  type Document,
+  isMap,
+  isSeq,
+  parseDocument,
+  visit,
+  type YAMLMap,
+  type YAMLSeq,
+} from 'yaml';
 import { z } from 'zod';
 import { type Accepted, type BaselineChange, checkAccepts } from '../../judge/baseline/baseline.ts';
 import { UsageError } from '../../model/errors.ts';
@@ -17,6 +25,7 @@ import { isRecord } from '../../model/is-record.ts';
 import { type AcceptedFinding, FINDING_ID } from '../../model/occurrence.ts';
 import { readYaml } from '../../model/read-yaml.ts';
 import { readUserText, readYamlFile, rewriteUserFile } from '../../model/user-file.ts';
+import { commandMask } from '../../testbed/privacy/command-mask.ts';
 import { writtenDate } from './written-date.ts';
 
 const RUN_ENTRY_EXAMPLE =
@@ -135,7 +144,7 @@ const scenariosIn = (scenarioList: unknown, file: string): string[] => {
 };
 
 const readItems = <Content>(file: string, read: (items: unknown[]) => Content): Content =>
-  readYamlFile(file, (text) => read([readYaml(text) ?? []].flat()));
+  readYamlFile(file, (text) => read(commandMask.revealed([readYaml(text) ?? []].flat())));
 
 /** @throws UsageError that names the file, the entry and its mistake */
 export const readFindings = (file: string): AcceptedFinding[] =>
@@ -226,6 +235,11 @@ const rewrite = (
   const list = document.contents as YAMLSeq;
   if (list.items.length === 0) list.flow = false;
   list.items = change(list.items, document);
+  visit(document, {
+    Scalar(_, node) {
+      node.value = commandMask.data(node.value, 'secrets');
+    },
+  });
   const isJson = /\.json$/i.test(file);
   rewriteUserFile(
     file,
