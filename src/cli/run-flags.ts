@@ -14,6 +14,7 @@ import type { Keep } from '../run/conductor/execute.ts';
 import { isServerCommand } from '../servers/kinds/other/server-command.ts';
 import type { Deployment } from '../testbed/deployment.ts';
 import { withImpliedServers } from './data-options.ts';
+import { checkRedisVersionApplies } from './redis-version-option.ts';
 import { asksForDataCheck, type ServiceFlags } from './requests/service-flags.ts';
 
 /** Where the servers run. `external` means servers that the user already runs. */
@@ -87,8 +88,11 @@ const withInfra = (flags: Partial<RunFlags>): RunFlags => ({
 });
 
 /** Completes the options. `--on` and `--data` are first rewritten to name the servers to start. */
-export const withDefaults = (flags: Partial<RunFlags>): RunFlags =>
-  withInfra(withImpliedServers(flags));
+export const withDefaults = (flags: Partial<RunFlags>): RunFlags => {
+  const complete = withInfra(withImpliedServers(flags));
+  checkRedisVersionApplies(complete);
+  return complete;
+};
 
 /**
  * Whether `--setup` runs with the environment of the user's program. Otherwise it runs as part of

@@ -6,6 +6,8 @@
 export interface StoredOptions {
   /** `--server`. */
   readonly server?: readonly string[] | undefined;
+  /** `--redis-version`, even if the configuration file has set it. */
+  readonly redisVersion?: string | undefined;
   /** `--stack`. */
   readonly stack?: readonly string[] | undefined;
   /** `--setup`, if it prepares the servers of `--server`. Any other is stored with the program. */

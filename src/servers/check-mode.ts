@@ -10,7 +10,7 @@ import type { ComposeFile } from './runtime/compose/file.ts';
 import { connectEngine } from './runtime/docker/engine.ts';
 import { checkThrottleCounters } from './runtime/docker/engine-kind.ts';
 import { chooseImage } from './runtime/docker/images.ts';
-import { ownProgram } from './runtime/programs.ts';
+import { localProgram } from './runtime/local/redis-program.ts';
 import type { Runtime } from './runtime/runtime.ts';
 
 export interface ModeRequirements {
@@ -34,7 +34,9 @@ export const checkMode = async (
   const { roles } = ARRANGEMENTS[topology];
   const kinds = kindsOf(roles);
   if (mode === 'local') {
-    await Promise.all(kinds.map((kind) => kind.check?.(roles, ownProgram)));
+    await Promise.all(
+      kinds.map((kind) => kind.check?.(roles, (name) => localProgram(name, compose.redisVersion))),
+    );
     return;
   }
   if (counters) await checkThrottleCounters(await connectEngine());

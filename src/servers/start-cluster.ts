@@ -14,6 +14,7 @@ import type { Cluster, Node, Shard } from './cluster.ts';
 import type { ReadyServers, StartContext, StartedKind } from './kind.ts';
 import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
+import { checkStartedVersion } from './kinds/redis/version.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
 import { type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
@@ -127,6 +128,9 @@ export const startCluster = async ({
           startDataNode(withSetupWait(dataNode), runtime, signal),
         ),
     ]);
+    for (const [{ name }, { version }] of ready) {
+      if (name === 'redis' && plan.redisVersion) checkStartedVersion(version, plan.redisVersion);
+    }
     const linksTo = (node: string): Link[] => links.filter(({ to }) => to === node);
     await progress.waitFor('the servers to answer a probe', () =>
       Promise.all(

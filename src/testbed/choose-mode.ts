@@ -6,7 +6,8 @@
 import { randomBytes } from 'node:crypto';
 import { InfrastructureError, messageOf, type RedlockChaosError } from '../model/errors.ts';
 import type { INFRA_CHOICES } from '../model/options/server-options.ts';
-import { readComposeFile } from '../servers/runtime/compose/file.ts';
+import { type RedisVersion, redisVersionIn } from '../model/redis-version.ts';
+import { readBuiltInServers } from '../servers/runtime/compose/built-in-servers.ts';
 import { interpolate, userValue } from '../servers/runtime/compose/interpolate.ts';
 import { findEndpoint } from '../servers/runtime/docker/endpoint.ts';
 import { connectEngine } from '../servers/runtime/docker/engine.ts';
@@ -14,8 +15,8 @@ import { openPortsWarning } from '../servers/runtime/docker/engine-kind.ts';
 import { chooseImage } from '../servers/runtime/docker/images.ts';
 import { portAccessTo } from '../servers/runtime/docker/port-access.ts';
 import { DockerRuntime } from '../servers/runtime/docker/runtime.ts';
+import { findRedis, REDIS_SERVER } from '../servers/runtime/local/redis-program.ts';
 import { LocalRuntime } from '../servers/runtime/local/runtime.ts';
-import { composePath } from '../servers/runtime/package-root.ts';
 import { checkLocalMode } from '../servers/runtime/programs.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
 
@@ -35,6 +36,8 @@ export interface ModeContext {
    * back to local processes.
    */
   readonly composeFile?: string | undefined;
+  /** The value of `--redis-version`. */
+  readonly redisVersion?: string | undefined;
 }
 
 /** Every run needs the images of these two servers. */
@@ -52,24 +55,22 @@ let pullFailure: Promise<string | undefined> | undefined;
  */
 const pullBasicImages = async (
   docker: Docker,
-  { say, signal }: ModeContext,
+  { say, signal, redisVersion }: ModeContext,
 ): Promise<string | undefined> => {
-  const services = Object.values(readComposeFile(composePath()).services);
-  const images = [
-    ...new Set(
-      services.flatMap(({ image, labels }) =>
-        BASIC_SERVERS.includes(labels['redlock-chaos.role']) ? image : [],
-      ),
-    ),
-  ];
+  const services = Object.values(readBuiltInServers({ redisVersion }).services);
+  const basicServices = BASIC_SERVERS.flatMap(
+    (role) => services.find(({ labels }) => labels['redlock-chaos.role'] === role) ?? [],
+  );
   // An image is a template such as `${NAME:-default}`. If the user's environment changes its value,
   // the user has chosen that image for the test, so we stay with Docker without trying a pull.
-  const hasUsersImage = images.some(
-    (image) => interpolate(image, userValue) !== interpolate(image, () => undefined),
+  const hasUsersImage = basicServices.some(
+    ({ image }) => interpolate(image, userValue) !== interpolate(image, () => undefined),
   );
   if (hasUsersImage) return undefined;
   try {
-    for (const image of images) await chooseImage(docker, image, say, signal);
+    for (const service of basicServices) {
+      await chooseImage(docker, service.image, say, signal, service);
+    }
     return undefined;
   } catch (cause) {
     signal.throwIfAborted();
@@ -97,7 +98,9 @@ export const chooseMode = async (
 ): Promise<Runtime['mode']> => {
   const { say, publishAddress, composeFile } = context;
   const useLocalMode = async (reason?: string): Promise<'local'> => {
-    await checkLocalMode();
+    const redisVersion = redisVersionIn(context.redisVersion);
+    await checkLocalMode(redisVersion && REDIS_SERVER);
+    if (redisVersion) await findRedis(redisVersion);
     if (reason !== undefined) {
       say(`Servers run as local processes (--infra local): ${reason}.`);
     }
@@ -144,6 +147,8 @@ export interface OpenOptions {
   readonly outlivesUs: boolean;
   /** The compose file. */
   readonly file: string;
+  /** Chooses the program of local processes. In Docker, the plan's images have the version. */
+  readonly redisVersion?: RedisVersion | undefined;
   readonly say: (line: string) => void;
   /** The address on which containers publish their ports. Default: loopback. */
   readonly publishAddress?: string | undefined;
@@ -151,9 +156,9 @@ export interface OpenOptions {
 
 export const openRuntime = async (
   mode: Runtime['mode'],
-  { project, outlivesUs, file, say, publishAddress }: OpenOptions,
+  { project, outlivesUs, file, say, publishAddress, redisVersion }: OpenOptions,
 ): Promise<Runtime> => {
-  if (mode === 'local') return LocalRuntime.open(project, { kept: outlivesUs });
+  if (mode === 'local') return LocalRuntime.open(project, { kept: outlivesUs, redisVersion });
   const portAccess = portAccessTo(findEndpoint(), publishAddress);
   return new DockerRuntime({
     docker: await connectEngine(),

@@ -5,7 +5,7 @@
  * order.
  */
 /// <reference lib="esnext.disposable" preserve="true" />
-import { INFRA_RULE } from '../../model/options/rules.ts';
+import { INFRA_RULE, REDIS_VERSION } from '../../model/options/rules.ts';
 import type { FaultSpec } from '../../model/scenario.ts';
 import type { Address, TopologyKind } from '../../model/topology.ts';
 import type { FaultOrder, ServersDescription, StartOrder } from '../server-host/protocol.ts';
@@ -131,6 +131,8 @@ export type StartedServers<On extends TopologyKind = TopologyKind> = AnyServers 
 export interface StartServersOptions {
   /** Where they run. Default: in Docker if an engine answers, else as processes of this machine. */
   readonly infra?: 'auto' | 'docker' | 'local';
+  /** The version of Redis, such as `'8.4'`, or of Valkey, such as `'valkey:9'`. */
+  readonly redisVersion?: string;
   /**
    * Removes the servers when it is aborted. Pass the test's own signal, so that nothing is left
    * after a timeout.
@@ -149,9 +151,10 @@ export const startServers = async <On extends TopologyKind>(
 ): Promise<StartedServers<On>> => {
   checkOptions<StartServersOptions>('startServers', startOptions, {
     infra: INFRA_RULE,
+    redisVersion: REDIS_VERSION,
     signal: SIGNAL,
   });
-  const { infra = 'auto', signal } = startOptions;
+  const { infra = 'auto', redisVersion, signal } = startOptions;
   signal?.throwIfAborted();
   const { ChildProgram } = await import('../../servers/runtime/child-program.ts');
   const host = new ChildProgram('src/cli/server-host/main');
@@ -186,7 +189,7 @@ export const startServers = async <On extends TopologyKind>(
   } satisfies Partial<StartedServers<'sentinel'>>;
   try {
     const { url, urls, env, options, nodes } = await call<ServersDescription>({
-      start: { on, infra, stays: false },
+      start: { on, infra, redisVersion, stays: false },
     });
     // The object has all methods, and only its type hides the methods that these servers do not
     // support.

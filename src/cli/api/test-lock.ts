@@ -58,6 +58,8 @@ interface LockOptions
    * machine.
    */
   readonly infra?: 'auto' | 'docker' | 'local';
+  /** The version of Redis, such as `'8.4'`, or of Valkey, such as `'valkey:9'`. */
+  readonly redisVersion?: string;
 }
 
 /** A module with a lock (see `defineLock`), or a program in any language. */

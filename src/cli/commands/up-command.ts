@@ -16,9 +16,8 @@ import type { Address, LockServers, TopologyKind } from '../../model/topology.ts
 import { Progress } from '../../report/terminal/progress.ts';
 import type { Cluster } from '../../servers/cluster.ts';
 import { ChildProgram } from '../../servers/runtime/child-program.ts';
-import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
 import { type ClusterPlan, CONTROL_PORT } from '../../servers/runtime/plan.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
 import {
@@ -116,10 +115,11 @@ interface UpFlags {
   readonly infra: InfraChoice;
   readonly publishAddress?: string;
   readonly composeFile?: string;
+  readonly redisVersion?: string;
 }
 
 const upRedis = async (flags: UpFlags): Promise<void> => {
-  const compose = readComposeFile(flags.composeFile ?? composePath());
+  const compose = readBuiltInServers(flags);
   // `apart` is empty, because no server needs a network namespace of its own.
   const plan = planCluster(compose, { topologies: ['independent', 'sentinel'], apart: [] });
   using progress = new Progress(clockFrom(newOrigin()));
@@ -133,6 +133,7 @@ const upRedis = async (flags: UpFlags): Promise<void> => {
     project,
     outlivesUs: true,
     file: compose.path,
+    redisVersion: compose.redisVersion,
     say,
     publishAddress: flags.publishAddress,
   });
@@ -233,7 +234,7 @@ const HELP: HelpPage = {
           description: 'Print the addresses and variables as JSON. This needs `--on`.',
         },
         { ...OPTIONS.infra, ...OPTIONS.infra.variants?.hunt },
-        ...optionsNamed('publishAddress', 'composeFile'),
+        ...optionsNamed('redisVersion', 'publishAddress', 'composeFile'),
       ],
     },
   ],

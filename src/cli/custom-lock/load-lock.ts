@@ -23,9 +23,8 @@ import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
 import { ARRANGEMENTS, KEY_STORING_ROLES, type TopologyKind } from '../../model/topology.ts';
 import { soleRedisOf } from '../../servers/kinds/redis/use-stack-redis.ts';
-import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
 import { lookForProgram } from '../../servers/runtime/programs.ts';
 import { startWatchdog } from '../../servers/runtime/watchdog.ts';
 import type { OtherDatabases } from '../../testbed/database-guard/other-databases.ts';
@@ -47,6 +46,7 @@ import { preflightOnKnownServers, preflightOnOpaqueServers } from '../../workloa
 import { contractIn } from '../contract-options.ts';
 import { describeStack, withImages } from '../external-servers/compose-servers.ts';
 import { checkAnswers, usersServersIn } from '../external-servers/external-servers.ts';
+import { checkRedisVersionApplies } from '../redis-version-option.ts';
 import { unusedLoadsNotice } from '../requests/unused-requests.ts';
 import { type RunFlags, serverOrStackOption, setsUpAsProgram } from '../run-flags.ts';
 import { rolesIn } from './role-options.ts';
@@ -203,7 +203,8 @@ export const observeCustomLock = async (
   const externalCount = externalServersOf(usersServers).length;
   const possibleKinds = externalCount > 0 ? [externalTopology(externalCount)] : CUSTOM_LOCK_SERVERS;
   const on = await serversFor(source, environment, possibleKinds, flags.on);
-  const compose = readComposeFile(flags.composeFile ?? composePath());
+  checkRedisVersionApplies({ ...flags, on });
+  const compose = readBuiltInServers(flags);
   // The servers are planned here only for their names, which are valid placeholders in `--env`.
   // Text that merely looks like a placeholder gets a warning.
   const { nodes } = planCluster(compose, { topologies: [on], apart: [] });
@@ -213,12 +214,7 @@ export const observeCustomLock = async (
   for (const warning of nearMisses({ source, on, environment }, serverNames)) say(warning);
   doing(`preflight without faults on ${ARRANGEMENTS[on].words}`);
   // The preflight never uses external servers: the lock might change other keys on them.
-  const mode = await modeFor(infra, {
-    say,
-    signal,
-    publishAddress,
-    composeFile: flags.composeFile,
-  });
+  const mode = await modeFor(infra, { ...flags, say, signal });
   const deployment = { mode, publishAddress, storedOptions: flags.storedOptions };
   return await preflightOnKnownServers(source, on, {
     ...(externalCount === 0 && { onForecast }),
@@ -272,13 +268,13 @@ const preflightOnUsersServers = async (
   usersServers: UsersServers | undefined,
   { scenarios, pool, otherDatabases, onForecast, say, doing, signal }: LoadContext,
 ): Promise<CustomLock> => {
-  const { composeFile, env: environment = {}, publishAddress, ttl, infra } = flags;
+  const { env: environment = {}, publishAddress, ttl, infra } = flags;
   // Warn about text that looks like a placeholder, but will not be filled in.
   const warnings = nearMisses({ source, on: 'other', environment }, serverNamesOf(usersServers));
   for (const warning of warnings) say(warning);
   await checkAnswers(externalServersOf(usersServers), signal);
   doing('preflight, preparing its servers');
-  const mode = await modeFor(infra, { say, signal, publishAddress, composeFile });
+  const mode = await modeFor(infra, { ...flags, say, signal });
   const deployment = {
     mode,
     usersServers: await withImages(usersServers, say, signal),
@@ -288,7 +284,7 @@ const preflightOnUsersServers = async (
   if (deployment.usersServers?.kind === 'compose') {
     await describeStack(deployment.usersServers, source, say);
   }
-  const compose = readComposeFile(composeFile ?? composePath());
+  const compose = readBuiltInServers(flags);
   const storiesOn = (on: TopologyKind) => scenarios?.flatMap(({ stories }) => stories[on] ?? []);
   const options = {
     compose,

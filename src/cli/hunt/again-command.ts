@@ -80,8 +80,11 @@ const optionsFor = (
   { workload: { name, program, lock }, topology }: Subject,
   flags: RunFlags,
 ): string[] | undefined => {
-  const { composeFile, storedOptions } = flags;
-  const compose = composeFile === undefined ? [] : ['--topology-file', composeFile];
+  const { composeFile, redisVersion, storedOptions } = flags;
+  const compose = [
+    ...(composeFile === undefined ? [] : ['--topology-file', composeFile]),
+    ...(redisVersion === undefined ? [] : ['--redis-version', redisVersion]),
+  ];
   // A built-in lock needs only its name.
   if (!program) return [...compose, '--lock', name];
   const { source } = program;

@@ -17,8 +17,7 @@ import type { RunResult } from '../../model/verdict.ts';
 import { recordingInWords } from '../../report/scorecard/recording-in-words.ts';
 import { type ExecuteOptions, writeResult } from '../../run/conductor/execute.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
-import { readComposeFile } from '../../servers/runtime/compose/file.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
@@ -75,7 +74,7 @@ export const executionOf = async (
 ): Promise<Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment }> => {
   const { flags, pool, onInternalError } = context;
   return {
-    compose: readComposeFile(servers.composeFile ?? composePath()),
+    compose: readBuiltInServers({ ...flags, composeFile: servers.composeFile }),
     deployment: await deploymentOf(servers, context),
     environment: flags.env ?? {},
     pool,

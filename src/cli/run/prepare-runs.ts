@@ -5,12 +5,13 @@
  */
 
 import { messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { hasAbility } from '../../model/topology.ts';
 import { checkNodes } from '../../run/planning/cluster-requirements.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { checkMode } from '../../servers/check-mode.ts';
-import { type ComposeFile, readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
+import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { cleanUp } from '../../servers/runtime/leftovers.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
 import { type Deployment, modeFor } from '../../testbed/deployment.ts';
 import {
   comparedLeaseInWords,
@@ -19,6 +20,7 @@ import {
 } from '../../workloads/lock/planning/lease-time.ts';
 import { withImages } from '../external-servers/compose-servers.ts';
 import { agreeOnServers } from '../external-servers/external-servers.ts';
+import { checkRedisVersionApplies } from '../redis-version-option.ts';
 import type { Cell, Selection } from '../selection/selection.ts';
 import { fatalError, pairOf, type UnfitPair } from '../selection/unfit-pairs.ts';
 import type { CommandContext } from './run-context.ts';
@@ -40,7 +42,13 @@ export const prepareRuns = async (
 ): Promise<PreparedRuns> => {
   const { say, signal, record } = context;
   sayLeases(selection.cells, context);
-  const compose = readComposeFile(selection.composeFile ?? composePath());
+  const { redisVersion } = context.flags;
+  const topologies = selection.cells.map(({ plan }) => plan.topology);
+  checkRedisVersionApplies({
+    redisVersion,
+    on: topologies.find((on) => hasAbility(on, 'redis')) ?? topologies[0],
+  });
+  const compose = readBuiltInServers({ composeFile: selection.composeFile, redisVersion });
   const unfit = new Map<Cell, UnfitPair>();
   const remaining = (): Cell[] => selection.cells.filter((cell) => !unfit.has(cell));
   /**
@@ -99,7 +107,11 @@ const sayLeases = (cells: readonly Cell[], { flags: { ttl, work }, say }: Contex
 /** Chooses Docker or local processes. It may ask the user before their own servers are used. */
 export const deploymentOf = async (
   { infra, usersServers, composeFile }: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
-  { flags: { yes, publishAddress, storedOptions }, say, signal }: Omit<Context, 'record'>,
+  {
+    flags: { yes, publishAddress, storedOptions, redisVersion },
+    say,
+    signal,
+  }: Omit<Context, 'record'>,
 ): Promise<Deployment> => ({
   usersServers:
     usersServers?.kind === 'external'
@@ -108,7 +120,7 @@ export const deploymentOf = async (
           servers: await agreeOnServers(usersServers.servers, { yes: yes === true, say, signal }),
         }
       : await withImages(usersServers, say, signal),
-  mode: await modeFor(infra, { say, signal, publishAddress, composeFile }),
+  mode: await modeFor(infra, { say, signal, publishAddress, composeFile, redisVersion }),
   publishAddress,
   storedOptions,
 });

@@ -12,13 +12,13 @@ import { ARRANGEMENTS } from '../../model/topology.ts';
 import { checkMode } from '../../servers/check-mode.ts';
 import { writeClientFiles } from '../../servers/client-files.ts';
 import { clientsOf } from '../../servers/kinds.ts';
-import { readComposeFile } from '../../servers/runtime/compose/file.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import { cleanUp } from '../../servers/runtime/leftovers.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
 import { makeTempFolder } from '../../servers/runtime/temp-folder.ts';
 import { startCluster } from '../../servers/start-cluster.ts';
 import { chooseMode, newProject, openRuntime } from '../../testbed/choose-mode.ts';
+import { checkRedisVersionApplies } from '../redis-version-option.ts';
 import { describeServers } from './describe-servers.ts';
 import type { FaultOrder, ServersDescription, StartOrder } from './protocol.ts';
 import { RequestedFaults } from './requested-faults.ts';
@@ -45,14 +45,21 @@ const folderFor = (project: string, kept: boolean): AsyncDisposable & { readonly
 
 /** @throws UsageError or InfrastructureError, after removing whatever was already started */
 export const startHostedServers = (
-  { on, infra, stays, composeFile, publishAddress }: StartOrder['start'],
+  { on, infra, stays, composeFile, redisVersion, publishAddress }: StartOrder['start'],
   { say, signal }: HostContext,
 ): Promise<HostedServers> =>
   openTogether(async (open, close) => {
     const clients = clientsOf(on);
     if (!clients) throw new UsageError(`there are no clients for ${ARRANGEMENTS[on]?.words ?? on}`);
-    const compose = readComposeFile(composeFile ?? composePath());
-    const mode = await chooseMode(infra, { say, signal, publishAddress, composeFile });
+    checkRedisVersionApplies({ on, redisVersion });
+    const compose = readBuiltInServers({ composeFile, redisVersion });
+    const mode = await chooseMode(infra, {
+      say,
+      signal,
+      publishAddress,
+      composeFile,
+      redisVersion,
+    });
     // Remove the leftovers of killed tests in the background.
     void cleanUp(mode).catch(() => {});
     await checkMode(mode, { topology: on, counters: false, compose, say, signal });
@@ -63,6 +70,7 @@ export const startHostedServers = (
         project: newProject(),
         outlivesUs: stays,
         file: compose.path,
+        redisVersion: compose.redisVersion,
         say,
         publishAddress,
       }),

@@ -13,6 +13,7 @@ export interface StartOrder {
     /** Whether the servers outlive the parent process, until `redlock-chaos down`. */
     readonly stays: boolean;
     readonly composeFile?: string;
+    readonly redisVersion?: string | undefined;
     readonly publishAddress?: string;
   };
 }

@@ -56,10 +56,11 @@ export const withStoredOptions = <Complete extends RunFlags>(
   flags: Complete,
   configured: Flags = {},
 ): Complete => {
-  const { server, servers, setup } = flags;
+  const { server, servers, setup, redisVersion } = flags;
   const variables = typedVariables(flags, configured);
   const hasTypedServer = server !== undefined && !isDeepStrictEqual(server, configured.server);
   const storedOptions: StoredOptions = {
+    ...(redisVersion !== undefined && { redisVersion }),
     // A setup that runs with the program's variables is stored with the source instead.
     ...(hasTypedServer && { server, ...(!setsUpAsProgram(flags) && { setup }) }),
     ...(!isDeepStrictEqual(servers, configured.servers) && { stack: servers }),
@@ -121,6 +122,7 @@ export const withOptionsOfRun = <Typed extends Flags>(
   const { options = {} } = readRecipe(storedRunFolder(run));
   return {
     ...restoredServers(options, typed),
+    ...(options.redisVersion !== undefined && { redisVersion: options.redisVersion }),
     ...typed,
     ...(options.env && { env: restoredVariables(options, typed.env, configured.env) }),
   };

@@ -17,8 +17,7 @@ import { withDeadline } from '../../run/conductor/run-deadline.ts';
 import { findByName } from '../../run/planning/find-by-name.ts';
 import type { RunPlan } from '../../run/planning/plan-run.ts';
 import { StoryRunner } from '../../search/story-runner.ts';
-import { readComposeFile } from '../../servers/runtime/compose/file.ts';
-import { composePath } from '../../servers/runtime/package-root.ts';
+import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { modeFor } from '../../testbed/deployment.ts';
 import { slowInstanceScenarios } from '../../workloads/application/stories/slow-instance.ts';
 import { unansweredWorkScenarios } from '../../workloads/application/stories/unanswered-work.ts';
@@ -59,14 +58,14 @@ const withOneRedis = async (
   if (traits?.waitsForReplicas) return lock;
   const isApplication = applicationOf(traits) !== undefined;
   if (isApplication) return lock;
-  const { infra, publishAddress, composeFile, env: environment = {} } = flags;
+  const { infra, publishAddress, env: environment = {} } = flags;
   const widened: LockDefinition = { ...lock, topologies: [...lock.topologies, 'single'] };
   const deployment = {
-    mode: await modeFor(infra, { say, signal, publishAddress, composeFile }),
+    mode: await modeFor(infra, { ...flags, say, signal }),
     publishAddress,
     storedOptions: flags.storedOptions,
   };
-  const compose = readComposeFile(composeFile ?? composePath());
+  const compose = readBuiltInServers(flags);
   using runner = new StoryRunner(
     { workload: workloadOf(widened), topology: 'single' },
     { compose, deployment, environment, pool },

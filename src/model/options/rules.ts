@@ -1,5 +1,6 @@
 /** Checks for the values of options that no parser has seen: those of the API, and stored ones. */
 import { LONGEST_TIMEOUT } from '../long-wait.ts';
+import { redisVersionIn } from '../redis-version.ts';
 
 /** What an option accepts: a description for the error message, and the check itself. */
 export type OptionRule = readonly [expected: string, isValid: (value: unknown) => boolean];
@@ -75,6 +76,11 @@ export const isServerAddress = (value: unknown): boolean =>
 export const SERVER_ADDRESSES: OptionRule = [
   "a list of addresses, such as ['localhost:8080']",
   (value) => Array.isArray(value) && value.every(isServerAddress),
+];
+
+export const REDIS_VERSION: OptionRule = [
+  "a version as a string, such as '8.4' or 'valkey:9'",
+  (value) => typeof value === 'string' && redisVersionIn(value) !== undefined,
 ];
 
 export const TIMEOUT: OptionRule = [

@@ -5,6 +5,7 @@
 import { DATABASES, type Database } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { hasPlaceholder } from '../placeholder.ts';
+import { redisVersionIn, versionAsOption } from '../redis-version.ts';
 import { isSameKindOfServer, TOPOLOGY_KINDS, type TopologyKind } from '../topology.ts';
 import type { OptionTable } from './option.ts';
 import {
@@ -22,6 +23,7 @@ import {
   COMMAND,
   DATABASE_ADDRESSES,
   INFRA_RULE,
+  REDIS_VERSION,
   recordOf,
   SERVER_ADDRESSES,
   TIMEOUT,
@@ -104,6 +106,14 @@ export const dataServerIn = (text: string, earlier?: string): string => {
   if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
     hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",
+  });
+};
+
+const parseRedisVersion = (text: string): string => {
+  const version = redisVersionIn(text);
+  if (version) return versionAsOption(version);
+  throw new UsageError(`--redis-version ${text}: not a version of Redis or Valkey`, {
+    hint: 'Write it as 8, 8.4 or valkey:9. To name a whole image, set REDIS_IMAGE instead.',
   });
 };
 
@@ -267,6 +277,18 @@ export const SERVERS_OPTIONS = {
     variants: { hunt: { description: WHERE_SERVERS_RUN, parse: oneOf('--infra', INFRA_CHOICES) } },
     groups: { test: 'servers', run: 'infra', hunt: 'servers' },
     api: INFRA_RULE,
+    stored: 'recipe',
+    changesVerdict: true,
+  },
+  redisVersion: {
+    flags: '--redis-version <version>',
+    description:
+      'Start this version of Redis, such as `8.4`, or of Valkey, such as `valkey:9`. In Docker it chooses the image. Local processes need that version somewhere on your `PATH`.',
+    byDefault: 'Redis 7.4 in Docker, and otherwise the first `redis-server` on your `PATH`',
+    parse: parseRedisVersion,
+    groups: { test: 'servers', run: 'infra', hunt: 'servers' },
+    api: REDIS_VERSION,
+    inFile: 'text',
     stored: 'recipe',
     changesVerdict: true,
   },

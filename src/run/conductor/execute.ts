@@ -177,6 +177,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     project,
     outlivesUs: keep !== 'never',
     file: compose.path,
+    redisVersion: compose.redisVersion,
     say: progress.say,
     publishAddress,
   }).catch(collectIn(runErrors));

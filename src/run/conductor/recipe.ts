@@ -20,6 +20,7 @@ import { firstIssue } from '../../model/first-issue.ts';
 import { foundLockSchema } from '../../model/found-lock-schema.ts';
 import type { OptionRule } from '../../model/options/rules.ts';
 import { OPTIONS, optionsStoredIn } from '../../model/options/table.ts';
+import { redisVersionIn } from '../../model/redis-version.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -177,6 +178,7 @@ const storedOptions = z
   .object({
     server: texts,
     stack: texts,
+    redisVersion: z.string().refine(redisVersionIn, 'not a version of Redis or Valkey'),
     setup: z.string(),
     env: z.record(z.string(), z.string()),
     passedEnv: texts,

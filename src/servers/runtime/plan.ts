@@ -1,5 +1,6 @@
 /** The types of the plan that a runtime starts for one run. */
 
+import type { RedisVersion } from '../../model/redis-version.ts';
 import type { Servers } from '../../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
 import type { SetupWait, Stack } from './stack/stack.ts';
@@ -59,6 +60,8 @@ export interface LinkPlan {
 export interface ServicePlan {
   readonly name: string;
   readonly image: string;
+  /** The user has chosen its version, so no image of `images build` may stand in for it. */
+  readonly needsExactImage?: true;
   readonly entrypoint?: readonly string[];
   readonly command: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -130,6 +133,8 @@ export interface ClusterPlan {
   readonly settings: Servers;
   /** The process of `--setup`, which ends when it has prepared the servers. */
   readonly setupCommand?: NodePlan;
+  /** The version that `--redis-version` asks for. */
+  readonly redisVersion?: RedisVersion;
   /** The path of the compose file, for compose's labels and for messages. */
   readonly file: string;
 }

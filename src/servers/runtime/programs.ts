@@ -128,9 +128,10 @@ let hasVerifiedUserNamespaces = false;
 
 /**
  * Checks that local mode works on this machine.
+ * @param foundElsewhere a program that the caller looks for itself
  * @throws UsageError on another system than Linux, InfrastructureError if something is missing
  */
-export const checkLocalMode = async (): Promise<void> => {
+export const checkLocalMode = async (foundElsewhere?: string): Promise<void> => {
   if (process.platform !== 'linux') {
     throw new UsageError(
       `local mode needs Linux (mount namespaces and 127.0.0.0/8), and this is ${process.platform}`,
@@ -139,7 +140,9 @@ export const checkLocalMode = async (): Promise<void> => {
       },
     );
   }
-  for (const name of LOCAL_MODE_PROGRAMS) findProgram(name);
+  for (const name of LOCAL_MODE_PROGRAMS) {
+    if (name !== foundElsewhere) findProgram(name);
+  }
   try {
     if (!hasVerifiedUserNamespaces)
       await promisify(execFile)(findProgram('unshare'), ['-rm', 'true']);

@@ -11,9 +11,11 @@ import { z } from 'zod';
 import { UsageError } from '../../../model/errors.ts';
 import { firstIssue } from '../../../model/first-issue.ts';
 import { readYaml } from '../../../model/read-yaml.ts';
+import type { RedisVersion } from '../../../model/redis-version.ts';
 import { NODE_ROLES } from '../../../model/topology.ts';
 import { readYamlFile } from '../../../model/user-file.ts';
 import { builtComposePath } from '../package-root.ts';
+import type { ServicePlan } from '../plan.ts';
 
 const scalar = z.union([z.string(), z.number(), z.boolean()]).transform(String);
 const words = z.array(scalar);
@@ -68,13 +70,15 @@ const file = z.looseObject({
   networks: z.strictObject({ default: z.strictObject({ driver: z.literal('bridge') }) }).optional(),
 });
 
-export type ComposeService = z.infer<typeof service>;
+export type ComposeService = z.infer<typeof service> & Pick<ServicePlan, 'needsExactImage'>;
 export type ComposeProxy = z.infer<typeof proxies>[number];
 
 export interface ComposeFile {
   readonly path: string;
   readonly text: string;
   readonly services: Readonly<Record<string, ComposeService>>;
+  /** The version that `--redis-version` asks for. */
+  readonly redisVersion?: RedisVersion;
   /** The content of an entry under `configs`. */
   config(name: string): string;
   /** The content of a Toxiproxy configuration that the file holds inline. */

@@ -59,6 +59,7 @@ export const servicePlan = (
 ): ServicePlan => ({
   name,
   image: service.image,
+  ...(service.needsExactImage && { needsExactImage: true }),
   ...(service.entrypoint && { entrypoint: service.entrypoint }),
   command,
   environment: service.environment,
@@ -338,6 +339,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
     externalNodes: [],
     outages: requirements.outages ?? true,
     settings: requirements.servers ?? {},
+    ...(file.redisVersion && { redisVersion: file.redisVersion }),
     file: file.path,
   };
 };

@@ -1,14 +1,15 @@
 /**
  * Chooses the Docker image for a service of our compose file, where it is written as a template
  * such as `${REDIS_IMAGE:-redis:7.4}`. An image of that name is used if the engine has it.
- * Otherwise, unless the user has set the variable, an image that `redlock-chaos images build` made
- * here stands in. As a last resort the image is pulled.
+ * Otherwise, unless the user has set the variable or chosen a version, an image that
+ * `redlock-chaos images build` made here stands in. As a last resort the image is pulled.
  */
 import type { Readable } from 'node:stream';
 import type Docker from 'dockerode';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
 import type { Millis } from '../../../model/time.ts';
 import { interpolate, userValue } from '../compose/interpolate.ts';
+import type { ServicePlan } from '../plan.ts';
 import type { Program } from '../programs.ts';
 import { call, statusOf } from './call.ts';
 import { followToEnd } from './progress-lines.ts';
@@ -138,13 +139,15 @@ export const chooseImage = async (
   template: string,
   say: (line: string) => void,
   signal: AbortSignal = new AbortController().signal,
+  { needsExactImage }: Pick<ServicePlan, 'needsExactImage'> = {},
 ): Promise<ChosenImage> => {
   const name = interpolate(template, userValue);
   const id = await imageId(docker, name);
   if (id !== undefined) return { name, id };
-  const builtImage = hasVariableSetByUser(template)
-    ? undefined
-    : await findBuiltImage(docker, name);
+  const builtImage =
+    needsExactImage || hasVariableSetByUser(template)
+      ? undefined
+      : await findBuiltImage(docker, name);
   if (builtImage) {
     say(
       `The image ${name} is not here: using ${builtImage.name}, built from programs of this machine.`,
@@ -157,7 +160,9 @@ export const chooseImage = async (
   } catch (cause) {
     signal.throwIfAborted();
     throw new InfrastructureError(messageOf(cause), {
-      hint: adviceOn(messageOf(cause), name),
+      hint: needsExactImage
+        ? 'Check that the version of --redis-version exists, or name its image in your registry with REDIS_IMAGE.'
+        : adviceOn(messageOf(cause), name),
       cause,
     });
   }

@@ -44,10 +44,13 @@ export class RunResources {
   }
 
   /** The name of a service's image. It is chosen, and pulled if need be, only once. */
-  async image(service: Pick<ServicePlan, 'image'>, signal: AbortSignal): Promise<string> {
+  async image(
+    service: Pick<ServicePlan, 'image' | 'needsExactImage'>,
+    signal: AbortSignal,
+  ): Promise<string> {
     const chosen =
       this.#images.get(service.image) ??
-      chooseImage(this.#docker, service.image, this.#say, signal);
+      chooseImage(this.#docker, service.image, this.#say, signal, service);
     this.#images.set(service.image, chosen);
     return (await chosen).name;
   }

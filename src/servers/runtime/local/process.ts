@@ -6,7 +6,15 @@
  * The server is killed when this process ends, unless the run is kept.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { chmodSync, closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
+import {
+  chmodSync,
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  symlinkSync,
+} from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
@@ -20,6 +28,8 @@ import { endServersIn, LOG_DESCRIPTOR, serversIn } from './leftovers.ts';
 import type { FileMount } from './name-files.ts';
 
 export interface LocalProcessOptions {
+  /** The paths of programs, by the names under which they replace those of the PATH. */
+  readonly programs?: Readonly<Record<string, string>>;
   readonly name: string;
   readonly argv: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
@@ -66,6 +76,12 @@ export class LocalProcess {
     this.name = options.name;
     this.#options = options;
     mkdirSync(this.#workingFolder, { recursive: true });
+    // A server may be started by a shell script, which finds its program through the PATH.
+    for (const [name, path] of Object.entries(options.programs ?? {})) {
+      const link = join(this.#programsFolder, name);
+      mkdirSync(this.#programsFolder, { recursive: true });
+      if (!existsSync(link)) symlinkSync(path, link);
+    }
     // A server that root starts may drop its privileges, and must still reach its data.
     if (options.userCommand === 'server' && process.getuid?.() === 0) {
       for (const folder of [options.folder, this.#workingFolder]) chmodSync(folder, 0o711);
@@ -90,6 +106,10 @@ export class LocalProcess {
     return join(this.#options.folder, this.name);
   }
 
+  get #programsFolder(): string {
+    return join(this.#options.folder, '.programs');
+  }
+
   get #logFile(): string {
     return join(this.#options.folder, `${this.name}.log`);
   }
@@ -103,7 +123,8 @@ export class LocalProcess {
     if (['running', 'stopped'].includes(this.state())) {
       throw new InfrastructureError(`${this.name} runs already`);
     }
-    const { argv, environment, userCommand, kept } = this.#options;
+    const { argv, environment, userCommand, kept, programs } = this.#options;
+    const folders = [...(programs ? [this.#programsFolder] : []), ...programFolders()];
     const mounts = userCommand ? [] : this.#options.mounts;
     const cwd = this.#workingFolder;
     const [program = '', ...rest] = argv;
@@ -122,7 +143,7 @@ export class LocalProcess {
       ...namespaces,
       ...endWithParent,
       ...shell,
-      findProgram(PROGRAM_NAMES_BY_IMAGE_PATH[program] ?? program),
+      programs?.[program] ?? findProgram(PROGRAM_NAMES_BY_IMAGE_PATH[program] ?? program),
       ...rest,
     ];
     const log = openSync(this.#logFile, 'a', 0o600);
@@ -131,7 +152,7 @@ export class LocalProcess {
       // The server gets its own process group, so that Ctrl-C reaches only us.
       this.#child = spawn(first, words, {
         cwd,
-        env: { PATH: programFolders().join(delimiter), ...environment },
+        env: { PATH: folders.join(delimiter), ...environment },
         detached: true,
         stdio: Array.from({ length: LOG_DESCRIPTOR + 1 }, (_, descriptor) =>
           isLog(descriptor) ? log : 'ignore',

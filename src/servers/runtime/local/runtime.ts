@@ -11,6 +11,7 @@ import { basename, join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { until } from '../../../model/deadline.ts';
 import { InfrastructureError, messageOf } from '../../../model/errors.ts';
+import type { RedisVersion } from '../../../model/redis-version.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
 import { interpolate, valueWith } from '../compose/interpolate.ts';
@@ -30,6 +31,7 @@ import { removeFolder } from './leftovers.ts';
 import { LoopbackNetwork } from './loopback.ts';
 import { type FileMount, hostsMount, makeNameMounts } from './name-files.ts';
 import { LocalProcess } from './process.ts';
+import { findRedis, REDIS_SERVER } from './redis-program.ts';
 import { Throttle } from './throttle.ts';
 
 /** On a very busy machine a process may stop late. */
@@ -68,6 +70,8 @@ export class LocalRuntime implements Runtime {
   readonly #paused = new Set<string>();
   /** The path of the preload library, if any server needs it. */
   #preload: string | undefined;
+  /** The program that `--redis-version` has chosen. */
+  #redis: Program | undefined;
   #disposed = false;
 
   private constructor(project: string, folder: string, network: LoopbackNetwork, kept: boolean) {
@@ -83,10 +87,21 @@ export class LocalRuntime implements Runtime {
    * @throws UsageError or InfrastructureError if this machine does not support local mode; nothing
    *   has started then
    */
-  static async open(project: string, options: { readonly kept: boolean }): Promise<LocalRuntime> {
-    await checkLocalMode();
+  static async open(
+    project: string,
+    options: { readonly kept: boolean; readonly redisVersion?: RedisVersion | undefined },
+  ): Promise<LocalRuntime> {
+    await checkLocalMode(options.redisVersion && REDIS_SERVER);
+    const redis = options.redisVersion && (await findRedis(options.redisVersion));
     const network = await LoopbackNetwork.reserve();
-    return new LocalRuntime(project, makeTempFolder(project, options), network, options.kept);
+    const runtime = new LocalRuntime(
+      project,
+      makeTempFolder(project, options),
+      network,
+      options.kept,
+    );
+    runtime.#redis = redis;
+    return runtime;
   }
 
   async prepare(nodes: readonly NodePlan[]): Promise<void> {
@@ -97,8 +112,8 @@ export class LocalRuntime implements Runtime {
     copyFileSync(ownPreload(), this.#preload);
   }
 
-  program(name: string): Promise<Program> {
-    return ownProgram(name);
+  async program(name: string): Promise<Program> {
+    return name === REDIS_SERVER && this.#redis ? this.#redis : ownProgram(name);
   }
 
   async startNamespaces(namespaces: readonly NamespacePlan[]): Promise<void> {
@@ -160,6 +175,8 @@ export class LocalRuntime implements Runtime {
       ),
       folder: this.#folder,
       mounts: namespace.mounts,
+      ...(this.#redis &&
+        !service.userCommand && { programs: { [REDIS_SERVER]: this.#redis.where } }),
       userCommand: service.userCommand,
       ...(service.stopSignal && { stopSignal: service.stopSignal as NodeJS.Signals }),
       kept: this.#kept,

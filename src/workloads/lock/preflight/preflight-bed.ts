@@ -145,6 +145,7 @@ export class PreflightBed implements AsyncDisposable {
       project: newProject(),
       outlivesUs: false,
       file: compose.path,
+      redisVersion: compose.redisVersion,
       say,
       publishAddress,
     });

@@ -1,0 +1,29 @@
+/** Refuses `--redis-version` where the test starts no Redis for the user's program. */
+
+import { UsageError } from '../model/errors.ts';
+import { MYSQL } from '../model/options/server-options.ts';
+import type { ParsedOptions } from '../model/options/table.ts';
+import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../model/topology.ts';
+
+interface ServerChoice extends Pick<ParsedOptions, 'server' | 'servers' | 'infra'> {
+  readonly redisVersion?: string | undefined;
+  readonly on?: TopologyKind | undefined;
+}
+
+const whyNoEffect = ({ server, servers, infra, on }: ServerChoice): string | undefined => {
+  if (servers) return 'the compose file of --stack names its own images';
+  if (server?.join() === MYSQL) return 'this command uses MariaDB, and no Redis';
+  if (server) return '--server names a server of your own';
+  if (infra === 'external') return 'your own Redis is already running';
+  if (on === undefined || hasAbility(on, 'redis')) return undefined;
+  return `this command uses ${ARRANGEMENTS[on].words}, and no Redis`;
+};
+
+/** @throws UsageError */
+export const checkRedisVersionApplies = (choice: ServerChoice): void => {
+  const reason = choice.redisVersion && whyNoEffect(choice);
+  if (!reason) return;
+  throw new UsageError(`--redis-version ${choice.redisVersion} cannot apply, because ${reason}`, {
+    hint: 'Remove it from the command or from redlock-chaos.yaml, or let the test start Redis, as with --on single.',
+  });
+};
