@@ -138,6 +138,9 @@ x-consul-three: &consul-three |
 
 # Each server of a cluster starts with a list of all others, so that CLUSTER MEET is not needed. The cluster bus bypasses all links. Replication,
 # and the addresses that clients are given, go through one.
+#
+# The entrypoint of Redis 8's image loads its modules only if the command is redis-server itself, so this script loads them. In
+# local mode the address before their path makes it match nothing, because the machine's modules may be of another version.
 x-cluster: &cluster
   <<: *redis
   network_mode: service:nodes
@@ -155,6 +158,9 @@ x-cluster: &cluster
         case $$id in $$0*) flags="myself,$$flags" ;; esac
         echo "$$id $$at $$flags $$rest"
       done >nodes.conf
+      for module in ${REDLOCK_CHAOS_ADDRESS:-}/usr/local/lib/redis/modules/*.so; do
+        if [ -x "$$module" ]; then set -- "$$@" --loadmodule "$$module"; fi
+      done
       exec redis-server --bind ${REDLOCK_CHAOS_ADDRESS:-0.0.0.0} --protected-mode no --save "" --appendonly no --repl-diskless-sync-delay 0 --cluster-enabled yes --cluster-announce-ip ${REDLOCK_CHAOS_ADDRESS:-127.0.0.1} --cluster-node-timeout 1000 --cluster-replica-validity-factor 0 "$$@"
 
 x-toxiproxy: &toxiproxy
