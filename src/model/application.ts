@@ -92,6 +92,8 @@ export interface Application extends ApplicationTraits {
   readonly longestHold: Millis;
   /** The preflight has found no lock, and no job of a killed worker was handed out again. */
   readonly isQueueWithoutLock?: boolean;
+  /** It sends WAITAOF, so its servers restart with their keys. */
+  readonly waitsForDisk?: true;
   /** It keeps its lock between its pieces of work. */
   readonly isLeader: boolean;
   /** After successful work, another instance gets the same key. */

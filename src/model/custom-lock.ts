@@ -251,6 +251,7 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
       !traits.contract?.leader &&
       mayReleaseAfterWork,
     renews: traits.renews === true,
+    ...(traits.waitsForDisk && { waitsForDisk: true }),
     longestHold: canStayInside ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
     isQueueWithoutLock:
       application.jobs !== undefined && application.takeover === null && !traits.foundLock,

@@ -74,6 +74,8 @@ export interface LockProfile {
   /** Its waiters have entries in a queue on the servers. */
   readonly queues: boolean;
   readonly waitsForReplicas: boolean;
+  /** It sends WAITAOF, and so its servers keep an append-only file. */
+  readonly waitsForDisk: boolean;
   /** It enters only when its key would survive a crash. */
   readonly waitsUntilDurable: boolean;
   /** Its key stays on the servers when the lock is free. */
@@ -124,6 +126,7 @@ export const profileOf = (customLock: CustomLock): LockProfile => {
     // queue.
     queues: traits.queues === true || traits.contract?.permits !== undefined,
     waitsForReplicas: traits.waitsForReplicas === true,
+    waitsForDisk: traits.waitsForDisk === true,
     // Waiting for replicas (Redis's WAIT) protects nothing if the servers have none.
     waitsUntilDurable:
       traits.waitsForDisk === true ||

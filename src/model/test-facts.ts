@@ -45,6 +45,8 @@ export interface TestFacts {
    * may name any scenario here.
    */
   readonly endedBy?: string;
+  /** Says which commands of the program Redis has kept refusing, and how to get them. */
+  readonly refusedCommands?: string;
   /** Present if the command has an invariant or the serial check. */
   readonly data?: DataFacts;
   readonly sweep: {

@@ -15,7 +15,7 @@ interface Requirement {
 }
 
 /** Compares dotted versions part by part. It returns false at a part that is not a number. */
-const isOlder = (version: string, least: string): boolean => {
+export const isOlder = (version: string, least: string): boolean => {
   const parts = version.split('.').map(Number);
   for (const [index, wanted] of least.split('.').map(Number).entries()) {
     const part = parts[index] ?? 0;

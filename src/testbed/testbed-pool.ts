@@ -4,6 +4,7 @@
  * servers. Programs and modules of the user never outlive their run.
  */
 
+import { CommandSupport } from '../servers/kinds/redis/command-support.ts';
 import { OtherDatabases } from './database-guard/other-databases.ts';
 import { NodeProcesses } from './node-processes.ts';
 import { SetupDump } from './setup-dump.ts';
@@ -22,6 +23,7 @@ export class TestbedPool implements AsyncDisposable {
    * runs under way.
    */
   readonly programStarts: Slots;
+  readonly commandSupport = new CommandSupport();
   readonly setupDump = new SetupDump();
   readonly otherDatabases: OtherDatabases;
 

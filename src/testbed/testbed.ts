@@ -19,6 +19,8 @@ import type { Millis, Origin } from '../model/time.ts';
 import type { LockServers } from '../model/topology.ts';
 import type { Cluster } from '../servers/cluster.ts';
 import { withDataServer } from '../servers/data-server.ts';
+import type { CommandSupport } from '../servers/kinds/redis/command-support.ts';
+import { refusingServerOf } from '../servers/kinds/redis/refusal-words.ts';
 import type { ProxyOptions, QueryProxy } from '../servers/links/proxy/proxy.ts';
 import { openProxy, startProxyThread } from '../servers/open-proxy.ts';
 import type { ClusterPlan } from '../servers/runtime/plan.ts';
@@ -62,6 +64,8 @@ export interface TestbedOptions
   /** Shared by all runs of a command. It ends them if one reaches for the user's own data. */
   readonly otherDatabases?: OtherDatabases | undefined;
   readonly history: LiveHistory;
+  /** Gets the commands that Redis refuses. Default: that of the pool. */
+  readonly commandSupport?: CommandSupport | undefined;
   /** The origin of the history's clock. */
   readonly origin: Origin;
   readonly signal: AbortSignal;
@@ -262,12 +266,15 @@ export class Testbed implements AsyncDisposable {
       databaseGuard?.addServersOf(cluster);
       const parts = { cluster, resources, containers, dockerGuard, databaseGuard };
       await runUserSetup(options, parts);
+      const commandSupport = options.commandSupport ?? options.pool?.commandSupport;
+      const redis = refusingServerOf(cluster, servers);
       const proxy = await openProxy(cluster, servers, {
         ...options.proxy,
         onFailure: options.onFailure,
         onRefusals: (refusals) => {
           if (options.proxy.keys.watchesFailover) contenders.setRefusals(refusals);
         },
+        onCommandSign: (sign) => commandSupport?.add(sign, redis),
         onLocalhost: resources?.needsLocalhost,
         history: history.file,
         origin,

@@ -66,10 +66,16 @@ export const workloadOfRecipe = (
 };
 
 /**
- * `run.json` stores a service as a custom lock too. The data workload needs only two of its traits:
- * the value of LOCK_TTL_MS, and the profile of its calls. Undefined if the run checks no data.
+ * `run.json` stores a service as a custom lock too. The data workload needs only a few of its
+ * traits. Undefined if the run checks no data.
  */
 const dataServiceOf = ({ source, on, traits }: CustomLock): DataService | undefined =>
   source.kind === 'program' && checksData(source.service ?? {})
-    ? { source, on, ttl: traits.askedTtl ?? DEFAULT_TTL, profile: traits.calls }
+    ? {
+        source,
+        on,
+        ttl: traits.askedTtl ?? DEFAULT_TTL,
+        profile: traits.calls,
+        waitsForDisk: traits.waitsForDisk,
+      }
     : undefined;

@@ -10,6 +10,8 @@
 import { type CustomLock, type Source, sourceInWords } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
 import type { TopologyKind } from '../model/topology.ts';
+import { CommandSupport } from '../servers/kinds/redis/command-support.ts';
+import { makeFirstRun } from '../testbed/first-run.ts';
 import { actsAsApplication } from './application/preflight/choose-witness.ts';
 import { preflightOfApplication } from './application/preflight/preflight.ts';
 import {
@@ -28,6 +30,29 @@ import type { PreflightOptions } from './lock/preflight/preflight-bed.ts';
  * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run
  */
 export const preflightOnKnownServers = (
+  source: Source,
+  on: TopologyKind,
+  options: PreflightOptions,
+): Promise<CustomLock> => {
+  // Other runs may be under way, and their refusals do not explain a failure of this one.
+  const commandSupport = new CommandSupport();
+  const { onForecast } = options;
+  return makeFirstRun({ ...options, commandSupport }, async (settings) => {
+    const { waitsForDisk } = settings;
+    const completed = (lock: CustomLock): CustomLock =>
+      waitsForDisk ? { ...lock, traits: { ...lock.traits, waitsForDisk } } : lock;
+    return completed(
+      await observeOnKnownServers(source, on, {
+        ...options,
+        ...settings,
+        commandSupport,
+        onForecast: onForecast && ((lock) => onForecast(completed(lock))),
+      }),
+    );
+  });
+};
+
+const observeOnKnownServers = (
   source: Source,
   on: TopologyKind,
   options: PreflightOptions,

@@ -20,6 +20,7 @@ import { StoryRunner } from '../../search/story-runner.ts';
 import { readBuiltInServers } from '../../servers/runtime/compose/built-in-servers.ts';
 import { stackInWords } from '../../servers/runtime/stack/stack.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
+import { type FirstRunSettings, makeFirstRun } from '../../testbed/first-run.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { type DataService, DEFAULT_TTL, withProfile } from '../../workloads/data/data-service.ts';
 import { dataWorkload } from '../../workloads/data/data-workload.ts';
@@ -95,6 +96,21 @@ export const preflightOfData = async (
   stopClock?: () => Disposable,
 ): Promise<LearnedData | undefined> => {
   if (!checksData(serviceOptionsOf(source)) || source.kind !== 'program') return undefined;
+  const {
+    pool: { commandSupport },
+    say,
+  } = context;
+  return makeFirstRun({ commandSupport, signal, say }, (settings) =>
+    learnData(source, context, settings, stopClock),
+  );
+};
+
+const learnData = async (
+  source: DataService['source'],
+  context: CommandContext,
+  { signal, waitsForDisk }: FirstRunSettings,
+  stopClock?: () => Disposable,
+): Promise<LearnedData> => {
   const { flags, progress } = context;
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source);
@@ -114,7 +130,7 @@ export const preflightOfData = async (
   if (deployment.usersServers?.kind === 'compose') {
     context.say(stackInWords(deployment.usersServers));
   }
-  const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL };
+  const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL, waitsForDisk };
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
   const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
   const runner = new StoryRunner(subject, execution);

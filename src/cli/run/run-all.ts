@@ -120,7 +120,7 @@ const exitCodesOfFinished = (
 const conclude = async (
   baseline: Baseline,
   output: RunOutput,
-  { flags, say, signal, record }: CommandContext,
+  { flags, say, signal, record, pool }: CommandContext,
   unfitError: RedlockChaosError | undefined,
 ): Promise<number> => {
   const commandRuns = record.runs;
@@ -138,6 +138,8 @@ const conclude = async (
     ...commandRuns,
     ...(endingError && { failure: endingError.message }),
   });
+  const { warning } = pool.commandSupport;
+  if (warning !== undefined) say(warning);
   if (unfitError) say(unfitError.sentence);
   if (commandRuns.failure !== undefined) say(`Failed: ${commandRuns.failure}`);
   if (flags.folders === 'failed') removeFolders(runs);

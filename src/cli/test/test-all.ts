@@ -7,6 +7,7 @@
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { EXIT, RedlockChaosError, UsageError } from '../../model/errors.ts';
+import { list } from '../../model/phrases.ts';
 import { isOnlyRecovery } from '../../model/question.ts';
 import type { Scenario } from '../../model/scenario.ts';
 import { checksData } from '../../model/service.ts';
@@ -139,6 +140,7 @@ export const testAll = async (
       await beginRecoveryAlone(source, recovery, test, deadline.signal);
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
     await recovery.finished();
+    checkLockIsSupported(test);
   } catch (error) {
     const isOutOfTime = deadline.signal.aborted && !signal.aborted;
     if (error instanceof StoppedWorkError) {
@@ -155,6 +157,15 @@ export const testAll = async (
     options,
     hasDeadlinePassed: deadline.signal.aborted,
   });
+};
+
+/** @throws UsageError in place of advice on bugs, if Redis has refused a command of the lock */
+const checkLockIsSupported = ({ context, record }: TestContext): void => {
+  const { commandSupport } = context.pool;
+  if (record.failingBugs.size === 0 || !commandSupport.isLockRefused) return;
+  throw commandSupport.explain(
+    new UsageError(`the test failed with ${list([...record.failingBugs])}`),
+  );
 };
 
 const NO_VISIBLE_WORK = 'the test did not follow the work of this application; try --only recovery';
@@ -194,6 +205,7 @@ const conclude = async (
   const { flags, say, signal } = context;
   // Set if the command was stopped by a signal such as Ctrl-C, or by an internal error.
   const stopError = signal.reason instanceof RedlockChaosError ? signal.reason : undefined;
+  record.refusedCommands = context.pool.commandSupport.warning;
   const concluded = record.conclude(hasDeadlinePassed && !stopError);
   const report = stopError
     ? { ...concluded, failure: stopError.message }

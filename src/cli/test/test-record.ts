@@ -62,6 +62,7 @@ export class TestRecord {
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
+  refusedCommands: TestFacts['refusedCommands'];
   /** The planned scenarios. Undefined until the preflight is over. */
   #cells: readonly Cell[] | undefined;
   readonly #finished = new Map<Cell, RunResult>();
@@ -302,6 +303,7 @@ export class TestRecord {
       ...(isOutOfTime && { timeLimit: this.#timeLimit, ...this.#times }),
       unfinished: namesOf((cell) => !this.#finished.has(cell)) ?? [ALL_SCENARIOS],
       isOutOfTime,
+      ...(this.refusedCommands !== undefined && { refusedCommands: this.refusedCommands }),
       ...(this.#data && { data: { ...this.#data, ...this.#readTrials?.() } }),
       ...(this.#recovery && { recovery: this.#recovery }),
       ...(this.#endingRun && { endedBy: this.#endingRun.scenario }),

@@ -47,21 +47,24 @@ const lossOn = (topology: TopologyKind, whyLost: string): Loss =>
     ? { of: 'nothing', whyKept: 'the servers keep their locks on disk' }
     : { of: 'locks', whyLost };
 
-const lossInRestart = (topology: TopologyKind): Loss => {
+const lossInRestart = (topology: TopologyKind, hasAppendOnlyFile: boolean): Loss => {
   const whyLost = 'the server restarted without the lock';
   if (topology.startsWith('postgresql')) {
     return { of: 'sessions', whyKept: 'PostgreSQL keeps its rows', whyLost };
   }
-  const comesBackEmpty = hasAbility(topology, 'redis') && !hasAbility(topology, 'succession');
-  return comesBackEmpty ? { of: 'everything', whyLost } : lossOn(topology, whyLost);
+  const isUnreplicatedRedis = hasAbility(topology, 'redis') && !hasAbility(topology, 'succession');
+  if (!isUnreplicatedRedis) return lossOn(topology, whyLost);
+  return hasAppendOnlyFile
+    ? { of: 'nothing', whyKept: 'the server restarted with its append-only file' }
+    : { of: 'everything', whyLost };
 };
 
 const KILL_ALL: FaultSpec = { kind: 'kill', nodes: 'all' };
 
-export const restartOn = (topology: TopologyKind): ServerFailure => ({
+export const restartOn = (topology: TopologyKind, hasAppendOnlyFile = false): ServerFailure => ({
   fault: { name: 'crash', inject: hasAbility(topology, 'succession') ? KILL_PRIMARY : KILL_ALL },
   ending: [heal('back', 'crash')],
-  loss: lossInRestart(topology),
+  loss: lossInRestart(topology, hasAppendOnlyFile),
 });
 
 const SHORTEST_JUMP: Millis = 60_000;
@@ -114,7 +117,7 @@ export const nearestToFailoverOn = (topology: TopologyKind): ServerFailure | Not
 
 /** By the names that stored trials have. */
 export const LOCK_LOSSES = {
-  restart: { on: restartOn },
+  restart: { on: (topology) => restartOn(topology) },
   'clock-jump': { needs: 'movable-clock', on: clockJumpOn },
   failover: { needs: 'replicas', on: lossyFailoverOn },
 } as const satisfies Readonly<Record<string, LockLoss>>;

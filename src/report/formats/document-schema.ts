@@ -236,6 +236,9 @@ export const testFactsSchema = z.object({
       })
       .describe('present if the time ran out after the test had measured its pace'),
   ),
+  refusedCommands: z.exactOptional(
+    z.string().describe('a warning, if Redis has kept refusing commands of the program'),
+  ),
   endedBy: z.exactOptional(z.string().describe('the first run, if its failure has ended the test')),
   data: z.exactOptional(
     z

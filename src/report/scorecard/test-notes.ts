@@ -51,7 +51,7 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
 export const remediesOf = (
   runs: readonly ScoredRun[],
   rows: readonly Answer[],
-  { data, sweep, baseline }: TestFacts,
+  { data, sweep, baseline, refusedCommands }: TestFacts,
   subject: SubjectWords,
 ): string[] => {
   const tolerated = runs.filter(({ status, isIgnored }) => status === 'passed' && !isIgnored);
@@ -74,6 +74,7 @@ export const remediesOf = (
   const isShownWithFinding = (warning: string): boolean =>
     data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
   return [
+    refusedCommands === undefined ? '' : `Warning: ${refusedCommands}`,
     ...(data?.warnings ?? [])
       .filter((warning) => !isShownWithFinding(warning))
       .map((warning) => `Warning: ${warning}`),

@@ -41,13 +41,15 @@ export const renderConclusion = (
     return crash + renderTestAnswer(card, card.test, commandRuns.test, style);
   }
   if (card.test) {
+    const refusals = commandRuns.test?.refusedCommands;
     return (
       crash +
       renderScorecard(
         card,
         { ...scorecardOptions, occasional: new Set(commandRuns.test?.occasional) },
         options,
-      )
+      ) +
+      (refusals === undefined ? '' : paragraph(wrap(refusals, style.width, ' ')))
     );
   }
   const headline = paragraph(headlineLines(card, style));

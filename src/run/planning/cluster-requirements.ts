@@ -25,7 +25,12 @@ export const serversToPlan = (topology: TopologyKind): TopologyKind =>
  * `apart` lists the servers, or the contenders, that get links of their own. `others` says whether
  * any contenders are left to use the shared links.
  */
-export const clusterRequirements = ({ topology, story, needs }: RunPlan): ClusterRequirements => ({
+export const clusterRequirements = ({
+  topology,
+  story,
+  needs,
+  workload,
+}: RunPlan): ClusterRequirements => ({
   topologies: [serversToPlan(topology)],
   apart: needs.nodesWithOwnLinks,
   contenders: {
@@ -33,6 +38,7 @@ export const clusterRequirements = ({ topology, story, needs }: RunPlan): Cluste
     others: needs.contenders.length < story.workload.contenders,
   },
   ...(story.servers && { servers: story.servers }),
+  ...(workload.program?.traits.waitsForDisk && { waitsForDisk: true }),
   outages: needs.outages,
   processControls: needs.processControls,
 });

@@ -7,6 +7,7 @@ import { checkFault } from '../../faults/catalogue.ts';
 import type { FaultNeeds } from '../../faults/fault.ts';
 import { contenderNames, faultsOf, type Scenario, type Story } from '../../model/scenario.ts';
 import type { ScenarioPlan, Workload } from '../workload.ts';
+import { withKeysKeptOnDisk } from './kept-on-disk.ts';
 import type { Overrides } from './overrides.ts';
 import { planOfRecovery } from './recovery-scenario.ts';
 
@@ -43,7 +44,8 @@ export const planRun = (
   const story = mayBeLate
     ? { ...plan.story, recovery: { ...plan.story.recovery, mayBeLate } }
     : plan.story;
-  return { ...plan, story, scenario, workload, needs: needsOf(story) };
+  const run = { ...plan, story, scenario, workload, needs: needsOf(story) };
+  return isBuiltInScenario && workload.program?.traits.waitsForDisk ? withKeysKeptOnDisk(run) : run;
 };
 
 const needsOf = (story: Story): RunNeeds => {

@@ -16,6 +16,8 @@ export interface DataService {
   readonly on: TopologyKind;
   /** The value of LOCK_TTL_MS, from which the service may take the lease of its lock. */
   readonly ttl: Millis;
+  /** It sends WAITAOF. */
+  readonly waitsForDisk?: true | undefined;
   /** Undefined until the first run has learned the profile. */
   readonly profile?: CallProfile | undefined;
 }

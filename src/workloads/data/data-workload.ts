@@ -41,11 +41,19 @@ const KEYS: WorkloadKeys = {
 };
 
 export const dataWorkload = (service: DataService, company: RunCompany = {}): Workload => {
-  const { source, on, ttl, profile } = service;
+  const { source, on, ttl, profile, waitsForDisk } = service;
   const name = sourceInWords(source);
   return {
     name,
-    program: { source, on, traits: { askedTtl: ttl, ...(profile && { calls: profile }) } },
+    program: {
+      source,
+      on,
+      traits: {
+        askedTtl: ttl,
+        ...(profile && { calls: profile }),
+        ...(waitsForDisk && { waitsForDisk }),
+      },
+    },
     plan: (scenario) => planOf(scenario, service, name),
     keysIn: () => KEYS,
     traitsIn({ topology, story }) {

@@ -8,6 +8,7 @@
  */
 
 import { type FaultSpan, ownersOfLinks } from '../../../history/fault-spans.ts';
+import { grantedEntriesOf } from '../../../history/held-key.ts';
 import type { Hold } from '../../../history/holds.ts';
 import { isRedis } from '../../../history/quorum.ts';
 import type { RunState } from '../../../history/run-state.ts';
@@ -252,7 +253,34 @@ export class ApplicationCoverage implements CoverageRule {
       faultsDuring.some(({ kind, healAt }) => effectsOf(kind).losesKeys && healAt < hold.endAt);
     return (
       hasRestarted &&
+      !this.#hasKeptKey(hold) &&
       holds.all.some(({ key, enterAt }) => key === hold.key && enterAt > hold.enterAt)
+    );
+  }
+
+  /** Whether each server that granted the lock was seen to restart with it, from its disk. */
+  #hasKeptKey(hold: Hold): boolean {
+    const { entries } = this.#run;
+    const granted = grantedEntriesOf(hold, this.#run);
+    return (
+      granted.length > 0 &&
+      granted.every(({ node, key, created }) => {
+        const restartedAt = entries.watchedSince(node, hold.endAt);
+        const found = [
+          ...entries.ofKey(key, restartedAt, hold.endAt),
+          ...entries.copiesOn(node, key, restartedAt, hold.endAt),
+        ];
+        return (
+          restartedAt > hold.enterAt &&
+          restartedAt < hold.endAt &&
+          found.some(
+            (entry) =>
+              entry.node === node &&
+              entry.created.by === undefined &&
+              entry.created.value === created.value,
+          )
+        );
+      })
     );
   }
 

@@ -51,7 +51,7 @@ const EVERY_KEY = '*';
  */
 const KEYS_REMEMBERED = 200_000;
 /** The shapes of writes that have a condition, or may have one because they run a script. */
-const CONDITIONAL = /\b(?:F?NX|IFEQ|IFNE)\b|SETNX|^(?:script|function) /;
+const CONDITIONAL = /\b(?:F?NX|IFD?(?:EQ|NE))\b|SETNX|^(?:script|function) /;
 /** The shapes of deletions. A lock that is set without a condition is recognised by its release. */
 const REMOVAL = /^(?:DEL|UNLINK|GETDEL)/;
 

@@ -9,6 +9,7 @@ import type { Address } from '../../../model/topology.ts';
 import type { ServerError, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
+import type { CommandSign } from './command-sign.ts';
 import type { LockKeySpec } from './lock-keys.ts';
 import type { ProxiedServer } from './protocol.ts';
 
@@ -80,7 +81,7 @@ export interface ProxyCall {
 
 /**
  * What the proxy sends back: the answer to a call, or the news that it has written lines, that a
- * trap has sprung, that it has seen a new sign of TLS, or that it cannot write.
+ * trap has sprung, that it has seen a new sign of TLS or of a command, or that it cannot write.
  */
 export type FromProxy =
   | {
@@ -92,4 +93,5 @@ export type FromProxy =
   | { readonly type: 'wrote' }
   | { readonly type: 'sprung'; readonly trap: number; readonly query: TrappedQuery }
   | { readonly type: 'tls'; readonly node: string; readonly sign: TlsSign }
+  | { readonly type: 'command'; readonly sign: CommandSign }
   | { readonly type: 'failed'; readonly error: string };

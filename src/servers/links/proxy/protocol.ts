@@ -11,6 +11,7 @@ import type { Clock } from '../../../model/time.ts';
 import type { Address, Endpoint, NodeRole } from '../../../model/topology.ts';
 import type { ServerError } from '../../../model/trap.ts';
 import type { Answers } from './answers.ts';
+import type { CommandSign } from './command-sign.ts';
 import type { LockKeys } from './lock-keys.ts';
 
 /** The fields that the proxy adds to each message of a connection. */
@@ -180,6 +181,7 @@ export interface KindContext {
   readonly clock: Clock;
   /** Appends a line to the history. The proxy shortens long texts. */
   write(line: ChangeLine | WatchLine): void;
+  readonly onCommandSign?: ((sign: CommandSign) => void) | undefined;
 }
 
 /**

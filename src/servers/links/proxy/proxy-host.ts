@@ -16,6 +16,7 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
 import { Answers } from './answers.ts';
+import type { CommandSign } from './command-sign.ts';
 import { Listener } from './listener.ts';
 import { LockKeys } from './lock-keys.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
@@ -44,10 +45,7 @@ class ProxyHost implements ProxyCalls {
   readonly #watches: KeyWatch[] = [];
   readonly #lastIds = { connection: 0, query: 0 };
   readonly #bytesSentOnClosedConnections = new Map<string, number>();
-  /**
-   * What the main thread has already been told about TLS, as a node and a `TlsSign`:
-   * `redis-1 hello`.
-   */
+  /** The signs of TLS and of commands that the main thread has already got, as JSON. */
   readonly #postedSigns = new Set<string>();
   #servers: readonly ProxiedServer[] = [];
   #answers: Answers | undefined;
@@ -125,6 +123,7 @@ class ProxyHost implements ProxyCalls {
         servers,
         keys: new LockKeys(keys),
         clock,
+        onCommandSign: (sign: CommandSign) => this.#postOnce({ type: 'command', sign }),
         write: (line) => log.add(line),
       });
       if (kind.watch) this.#watches.push(kind.watch);
@@ -164,10 +163,15 @@ class ProxyHost implements ProxyCalls {
     else connection.connect();
   }
 
+  #postOnce(message: FromProxy): void {
+    const text = JSON.stringify(message);
+    if (!this.#postedSigns.has(text)) this.#post(message);
+    this.#postedSigns.add(text);
+  }
+
   #onTlsSign(connection: ProxiedConnection, sign: TlsSign): void {
     const { node } = connection.name;
-    if (!this.#postedSigns.has(`${node} ${sign}`)) this.#post({ type: 'tls', node, sign });
-    this.#postedSigns.add(`${node} ${sign}`);
+    this.#postOnce({ type: 'tls', node, sign });
     const server = this.#servers.find(({ name }) => name === node);
     const beginsWithHandshake = sign === 'hello';
     if (beginsWithHandshake && server?.ignoresHandshakes) connection.close();

@@ -12,6 +12,7 @@ import type { ProxyControl, Trap, TrappedQuery, TrapSpec } from '../../../model/
 import type { Refusal } from '../../refusing-forwarder.ts';
 import type { Link, LinkState } from '../links.ts';
 import type { TlsSign, TlsSigns } from '../tls-watch.ts';
+import type { CommandSign } from './command-sign.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
 
 export type ProxiedLink = Pick<Link, 'name' | 'from' | 'to' | 'address' | 'onSwitch'>;
@@ -27,6 +28,8 @@ export interface ProxyOptions extends Omit<ProxyPlan, 'routes'> {
   readonly onLocalhost?: boolean | undefined;
   /** Called with the state of all its addresses when a link changes, and once at the start. */
   readonly onRefusals?: ((refusals: readonly Refusal[]) => void) | undefined;
+  /** Called once for each different sign. */
+  readonly onCommandSign?: ((sign: CommandSign) => void) | undefined;
   /** Called soon after the proxy has written lines to the history. */
   readonly onWrite: () => void;
   /** Called if it cannot write, or its thread has ended. */
@@ -78,6 +81,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
       if (message.type === 'answer') this.#calls.get(message.id)?.(message);
       else if (message.type === 'sprung') this.#resolveSprung(message.trap, message.query);
       else if (message.type === 'tls') this.#addTlsSign(message.node, message.sign);
+      else if (message.type === 'command') options.onCommandSign?.(message.sign);
       else if (message.type === 'failed') options.onFailure(new InfrastructureError(message.error));
       else if (!this.#closed) options.onWrite(); // the message is `wrote`
     });

@@ -39,6 +39,8 @@ export interface ClusterRequirements {
   readonly contenders?: { readonly apart: readonly string[]; readonly others: boolean };
   /** Settings that replace those of the file. */
   readonly servers?: Servers;
+  /** The program sends WAITAOF, which needs an append-only file. */
+  readonly waitsForDisk?: true | undefined;
   /** Whether contenders' links can be taken down. Default: they can. */
   readonly outages?: boolean;
   /** Whether nodes that store keys run with the preload library. */
@@ -190,15 +192,22 @@ const withOwnLinks = (
   };
 };
 
+/** With `everysec`, each WAITAOF would take up to a second, which is longer than many leases. */
+const SYNCED_FILE = { appendonly: 'yes', appendfsync: 'always' };
+
 /**
  * These follow the compose file's own options, and so override them: redis-server uses the last
  * value of a setting.
  */
-const settingsAsOptions = (role: NodeRole, name: string, servers: Servers): string[] => {
+const settingsAsOptions = (
+  role: NodeRole,
+  name: string,
+  { servers = {}, waitsForDisk }: ClusterRequirements,
+): string[] => {
   const nodeTimeout = ARRANGEMENTS.cluster.roles.includes(role) && servers.promoteAfter;
   const settings = {
     ...(nodeTimeout && { 'cluster-node-timeout': String(nodeTimeout) }),
-    ...(KEY_STORING_ROLES.includes(role) && servers.redis),
+    ...(KEY_STORING_ROLES.includes(role) && { ...(waitsForDisk && SYNCED_FILE), ...servers.redis }),
     ...servers.nodes?.[name],
   };
   return Object.entries(settings).flatMap(([setting, value]) => [`--${setting}`, value]);
@@ -302,10 +311,7 @@ export const planCluster = (file: ComposeFile, requirements: ClusterRequirements
     }
     const namespace = namespaceOf(name, service);
     const role = service.labels['redlock-chaos.role'] as NodeRole;
-    const command = [
-      ...service.command,
-      ...settingsAsOptions(role, name, requirements.servers ?? {}),
-    ];
+    const command = [...service.command, ...settingsAsOptions(role, name, requirements)];
     return {
       name,
       role,

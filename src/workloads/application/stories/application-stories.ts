@@ -409,7 +409,7 @@ const faultOnServers = (
 };
 
 const crashRestart: StoryBuilder = (application, topology) => {
-  const failure = restartOn(topology);
+  const failure = restartOn(topology, application.waitsForDisk);
   const expect = expectationAfter(failure, application);
   // On a busy machine a restart takes most of a lease, so a head start within the lease would be
   // too short.

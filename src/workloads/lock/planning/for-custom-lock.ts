@@ -199,6 +199,9 @@ const EARLIER_QUERIES = 3;
 const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): Story => {
   const withholdsRepliesAt = story.steps.findIndex((step) => injects(step, 'holdsReplies'));
   const cutsReplicationAt = story.steps.findIndex((step) => injects(step, 'cutsReplication'));
+  const slowsDiskAt = story.steps.findIndex(
+    (step) => 'inject' in step && step.inject.kind === 'slow-disk',
+  );
   // For a story that withholds replies: how long each is withheld, how long to wait for the lock's
   // key, and why the run is skipped if no key comes.
   const atMost = story.workload.ttl + TAKEOVER_LIMIT;
@@ -225,6 +228,10 @@ const withTolerantSteps = (story: Story, lock: LockProfile, scenario: string): S
       // Some locks refuse every contender while no replica has their key. `refusable` lets the
       // story go on then, and the primary dies without a holder.
       ...(follows(cutsReplicationAt) && waitsFor(step, 'enter') && { refusable: true }),
+      // Likewise, a lock that sends WAITAOF may rightly give up while the disk is slow.
+      ...(lock.waitsForDisk &&
+        follows(slowsDiskAt) &&
+        waitsFor(step, 'enter') && { refusable: true, atLatest: step.atLatest ?? DEFAULT_LIMIT }),
       // `landsWithin` demands that the fault comes soon after the query. A lock that waits until
       // its key is durable may take longer, and that wait is how it survives the fault.
       ...(landsWithin !== undefined && !lock.waitsUntilDurable && { landsWithin }),

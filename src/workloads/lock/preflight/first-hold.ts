@@ -102,6 +102,7 @@ export const inspectFirstHold = async (
     // is assumed only on the kinds of server where most locks are elections.
     const hasElections = clientsOf(on)?.hasElections;
     if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
+      bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
       // The lock stays taken. That is a bug for a run to prove, so the preflight accepts the lock.
       say(keepsLockInWords(name));
       const key = keyOfLock(printedName, held, candidates);

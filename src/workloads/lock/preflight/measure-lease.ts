@@ -259,6 +259,7 @@ const measureLease = async (
   const limit = Math.max(LONGEST_LEASE, 1.5 * askedTtl);
   // Only a leader may keep its lock after the release.
   if (!contract.leader && (await handTo(bed, SECOND_INSTANCE, limit)) === undefined) {
+    bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
     return sayAndReturn(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
   }
   if (!needsLease) return NO_LEASE;

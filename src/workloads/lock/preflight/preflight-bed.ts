@@ -10,7 +10,12 @@ import { join } from 'node:path';
 import type { Contract } from '../../../model/contract.ts';
 import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
-import { CrashError, type RedlockChaosError, TooLateError } from '../../../model/errors.ts';
+import {
+  CrashError,
+  type RedlockChaosError,
+  TooLateError,
+  UsageError,
+} from '../../../model/errors.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { LONGEST_AWAITED_PERIOD } from '../../../model/period.ts';
 import { RUNS } from '../../../model/runs-folder.ts';
@@ -19,6 +24,7 @@ import { serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
 import type { LockServers, TopologyKind } from '../../../model/topology.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
+import type { CommandSupport } from '../../../servers/kinds/redis/command-support.ts';
 import { CONFINED } from '../../../servers/kinds/redis/confined.ts';
 import type { ComposeFile } from '../../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../../servers/runtime/compose/plan-cluster.ts';
@@ -65,6 +71,9 @@ export interface PreflightOptions {
   readonly onForecast?: ((lock: CustomLock) => void) | undefined;
   readonly pool?: TestbedPool | undefined;
   readonly otherDatabases?: OtherDatabases;
+  readonly commandSupport?: CommandSupport;
+  /** The program sends WAITAOF. */
+  readonly waitsForDisk?: true;
   /**
    * The number of the user's own running Redis servers that the runs will use. On those a lock is
    * confined to the key in LOCK_KEY, so the preflight allows it no other key either.
@@ -256,6 +265,7 @@ export class PreflightBed implements AsyncDisposable {
       topologies: [serversToPlan(on)],
       apart: [],
       outages: false,
+      waitsForDisk: this.#options.waitsForDisk,
       ...(independent !== undefined && { servers: { independent } }),
     };
     this.doing('servers starting');
@@ -277,6 +287,7 @@ export class PreflightBed implements AsyncDisposable {
       environment: contenderEnvironment(deployment),
       pool,
       otherDatabases: this.#options.otherDatabases,
+      commandSupport: this.#options.commandSupport,
       doing: (text) => this.doing(text),
       logs: this.#folder,
       clockSteps: false,
@@ -335,6 +346,11 @@ export class PreflightBed implements AsyncDisposable {
     return this.usedServers.size > 0 || this.blocked.size > 0
       ? error
       : withAddressHint(error, this.#on);
+  }
+
+  /** @throws UsageError if Redis has refused a command, which may explain this symptom */
+  ruleOutRefusals(symptom: string): void {
+    if (this.#options.commandSupport?.hasRefusals) throw new UsageError(symptom);
   }
 
   withTlsCause(error: unknown): unknown {

@@ -31,15 +31,16 @@ export interface Command extends Pick<Query, 'topic' | 'text' | 'shape'> {
   readonly disclosure: Disclosure;
 }
 
-const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/));
+export const setOf = (names: string): ReadonlySet<string> => new Set(names.trim().split(/\s+/));
 
 export const SUBSCRIPTIONS = setOf(
   'SUBSCRIBE PSUBSCRIBE SSUBSCRIBE UNSUBSCRIBE PUNSUBSCRIBE SUNSUBSCRIBE',
 );
 export const SCRIPTS = setOf('EVAL EVAL_RO EVALSHA EVALSHA_RO FCALL FCALL_RO');
 export const READS = setOf(`
-  GET MGET EXISTS TYPE STRLEN TTL PTTL HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN SCARD SISMEMBER SMEMBERS LLEN LINDEX LRANGE
+  GET MGET DIGEST EXISTS TYPE STRLEN TTL PTTL HGET HMGET HGETALL HEXISTS HKEYS HVALS HLEN SCARD SISMEMBER SMEMBERS LLEN LINDEX LRANGE
   ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE`);
+export const DELETIONS = setOf('DEL UNLINK DELEX DELIFEQ');
 const WITH_SUBCOMMAND = setOf(
   'ACL CLIENT CLUSTER COMMAND CONFIG FUNCTION MEMORY OBJECT PUBSUB SCRIPT SENTINEL',
 );
@@ -61,7 +62,7 @@ const ONE_KEY = setOf(`${MORE_READS_OF_ONE_KEY}
   SADD SREM SPOP SCARD SISMEMBER SMEMBERS LPUSH RPUSH LPOP RPOP LREM LLEN LINDEX LRANGE LTRIM LPOS XADD XDEL XACK XLEN XTRIM
   ZADD ZREM ZINCRBY ZCARD ZCOUNT ZSCORE ZRANK ZRANGE ZRANGEBYSCORE ZREMRANGEBYSCORE ZREMRANGEBYRANK ZPOPMIN ZPOPMAX`);
 /** Options that change what a command does, and so belong to its shape. */
-const SHAPE_OPTIONS = setOf('NX XX GT LT GET IFEQ IFNE FNX FXX');
+const SHAPE_OPTIONS = setOf('NX XX GT LT GET IFEQ IFNE IFDEQ IFDNE FNX FXX');
 /** For each of these commands, the index of the word at which its options begin. */
 const OPTIONS_FROM: Readonly<Record<string, number>> = {
   SET: 3,
@@ -148,12 +149,10 @@ const purposeOfScript = (source: string): Purpose | undefined => {
     name.toUpperCase(),
   );
   const writes = commands.filter((name) => !READS.has(name) && name !== 'PUBLISH');
-  return writes.length > 0 && writes.every((name) => name === 'DEL' || name === 'UNLINK')
-    ? 'unlocks'
-    : undefined;
+  return writes.length > 0 && writes.every((name) => DELETIONS.has(name)) ? 'unlocks' : undefined;
 };
 
-const scriptSourceIn = (name: string, words: readonly string[]): string => {
+export const scriptSourceIn = (name: string, words: readonly string[]): string => {
   if (name === 'EVAL') return words[1] ?? '';
   return name === 'SCRIPT LOAD' ? (words[2] ?? '') : '';
 };

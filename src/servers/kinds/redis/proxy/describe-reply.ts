@@ -15,6 +15,8 @@ const NUMBER_KINDS = ':,(#';
 const INTEGER_KIND = ':';
 const STATUS_KIND = '+';
 const MAX_ITEMS = 8;
+/** The end of an error in which Redis repeats what it was sent. */
+const QUOTED_ARGUMENTS = /, with args beginning with.*|(?<=Unsupported option) .*/s;
 
 /**
  * The code of an error, such as `READONLY` or `NOSCRIPT`. A script may begin its own error with any
@@ -96,7 +98,8 @@ export const describeReply = (value: RespValue, disclosure: Disclosure): string 
       : listOf(items, (item) => describeReply(item, disclosure));
   }
   if (text === undefined) return 'nil';
-  if (isError(value)) return disclosure === 'values' ? text : errorCodeOf(value);
+  if (isError(value))
+    return disclosure === 'values' ? text.replace(QUOTED_ARGUMENTS, '') : errorCodeOf(value);
   if (NUMBER_KINDS.includes(kind)) return disclosure === 'nothing' ? 'a number' : text;
   if (kind === STATUS_KIND && (disclosure === 'values' || USUAL_STATUS.includes(text))) return text;
   return disclosure === 'values' ? JSON.stringify(shortened(text)) : 'a string';

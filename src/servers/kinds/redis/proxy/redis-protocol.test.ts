@@ -62,6 +62,13 @@ const open = (
 
 it.each([
   ['SET orders c1 NX PX 3000', '+OK\r\n', 'lock | SET orders c1 NX PX 3000 | SET NX | OK'],
+  ['SET orders a IFDEQ 1f', '+OK\r\n', 'lock | SET orders a IFDEQ 1f | SET IFDEQ | OK'],
+  ['DELEX orders IFDNE 1f', ':1\r\n', 'lock | DELEX orders IFDNE 1f | DELEX IFDNE | 1'],
+  [
+    'DELEX orders',
+    "-ERR unknown command 'DELEX', with args beginning with: 'orders'\r\n",
+    "lock | DELEX orders | DELEX | ERR unknown command 'DELEX'",
+  ],
   ['get orders', bulk('c1'), 'lock | GET orders | GET | "c1"'],
   ['EVAL return(1) 1 orders c1', ':1\r\n', 'lock | script 930269 orders | script 930269 | 1'],
   [

@@ -33,6 +33,7 @@ import {
   failoverErrorIn,
   replyFacts,
 } from './describe-reply.ts';
+import type { AnsweredCommand } from './refusal-watch.ts';
 import { encodeCommand, isError, RespReader, type RespValue, textsOf } from './resp-reader.ts';
 import type { Sender, Senders, SentCommand } from './senders.ts';
 import { Subscriptions } from './subscriptions.ts';
@@ -69,6 +70,8 @@ export interface RedisProtocolOptions {
    * script's source may pass only once.
    */
   readonly purposes: Map<string, Purpose>;
+  /** Gets every reply of the server, even if its query is not recorded. */
+  readonly onReply?: (command: AnsweredCommand, reply: RespValue) => void;
   /** A node of a cluster redirects a write, and never says READONLY. */
   readonly isInCluster: boolean;
   /**
@@ -323,7 +326,11 @@ export class RedisProtocol implements Protocol {
   }
 
   #onAnswered({ command, sent }: AwaitedReply, value: RespValue): void {
-    const { name, isInTransaction } = command;
+    const { name, shape, isInTransaction } = command;
+    const { keys, onReply } = this.#options;
+    // In these two kinds of run, every key has the topic of the lock.
+    const isAboutLock = command.topic === 'lock' && !keys.isPreflight && !keys.recordsAll;
+    onReply?.({ name, shape, words: sent.words, isAboutLock }, value);
     // A command in a transaction is only queued, and runs later.
     sent.isAnswered = !isInTransaction;
     if (isError(value) && REJECTIONS.test(errorCodeOf(value))) {

@@ -10,14 +10,16 @@ import { Sampler } from '../../../links/proxy/sampler.ts';
 import type { Purpose } from './describe-command.ts';
 import { NodeWatch, type NodeWatchOptions } from './node-watch.ts';
 import { RedisProtocol, type ShapeEffect } from './redis-protocol.ts';
+import { RefusalWatch } from './refusal-watch.ts';
 
-export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) => {
+export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write, onCommandSign }) => {
   // A test of the application's data records every query, and a test of a failover chooses its
   // sample later, when it knows the replies. Other runs sample the unrelated ones.
   // `admit` returns how many queries were left out before this one, so 0 leaves none out.
   const sampler = keys.recordsAll || keys.watchesFailover ? { admit: () => 0 } : new Sampler(clock);
   const effects = new Map<string, ShapeEffect>();
   const purposes = new Map<string, Purpose>();
+  const refusals = onCommandSign && new RefusalWatch(purposes, onCommandSign);
   // Called when a query is seen to change a key. The effects decide which errors a fault may
   // inject: READONLY if a shape writes, and OOM (out of memory) if it creates.
   const onEffect: NodeWatchOptions['onEffect'] = ({ query: { shape }, firstWrite }, { what }) => {
@@ -52,6 +54,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
         effects,
         purposes,
         isInCluster,
+        ...(refusals && { onReply: refusals.connect(connection.by) }),
         ...(watched && { watched }),
       });
     },
@@ -71,5 +74,7 @@ export const openRedisProxy: OpenKindProxy = ({ servers, keys, clock, write }) =
 export const openSentinelProxy: OpenKindProxy = (context) =>
   openRedisProxy({
     ...context,
+    // A sentinel refuses most commands in every version.
+    onCommandSign: undefined,
     keys: new LockKeys({ exact: [], watchesFailover: context.keys.watchesFailover }),
   });

@@ -67,6 +67,15 @@ const FEATURE_NEEDS: readonly Need[] = [
   },
 ];
 
+const UNSYNCED_KEY_NEED: Need = {
+  appliesTo: (story) =>
+    faultsOf(story).some(
+      (fault) => fault.kind === 'kill' && fault.lose !== undefined && fault.lose !== 'everything',
+    ),
+  isMetBy: (lock) => !lock.waitsForDisk,
+  reason: 'loses a write that was not yet on the disk, and your lock waits for that with WAITAOF',
+};
+
 /** Only a service needs a witness, since it does not report its holds. */
 const isService = ({ witness }: LockProfile): boolean => witness !== undefined;
 
@@ -311,6 +320,7 @@ const PROCESS_NEEDS: readonly Need[] = [
 
 const NEEDS = [
   ...FEATURE_NEEDS,
+  UNSYNCED_KEY_NEED,
   ...WORK_NEEDS,
   ...LEASE_NEEDS,
   ...VISIBILITY_NEEDS,
