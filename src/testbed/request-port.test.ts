@@ -29,3 +29,8 @@ it('gives a port for a command only if the command uses it', () => {
   expect(variablesFor('./import {listen}')).toEqual({ PORT: '{listen}' });
   expect(variablesFor('./enqueue')).toEqual({});
 });
+
+it('still sets PORT if {listen} stands only in the URL of the application', () => {
+  const environment = { APP_URL: 'http://localhost:{listen}/shop' };
+  expect(templatesWithPort(sourceOf(PAY), environment, false).variables['PORT']).toBe('{listen}');
+});

@@ -6,10 +6,13 @@
 
 import { type Source, serviceOptionsOf, type Templates } from '../model/custom-lock.ts';
 import { UsageError } from '../model/errors.ts';
-import { hasPlaceholder, placeholderNamesIn } from '../model/placeholder.ts';
+import { hasPlaceholder } from '../model/placeholder.ts';
 import { rolesOf, runsInContainers } from '../model/roles.ts';
 import { appRequestsOf, LISTEN, recordsClient, type ServiceOptions } from '../model/service.ts';
 import { requestScriptsOf, templatesOf, templateTextsOf } from './drivers/placeholders.ts';
+
+/** A value such as that of APP_URL may only tell the application what to write into its links. */
+const PUBLIC_ADDRESS = /^(?:https?:\/\/[\w.-]+|localhost):\{listen\}/;
 
 const sendsHttp = (options: ServiceOptions): boolean =>
   recordsClient(options) || appRequestsOf(options).some((request) => 'http' in request);
@@ -49,8 +52,15 @@ export const templatesWithPort = (
   if (rolesOf(source).length > 0 && maySetPort) {
     return requestsUsePort(serviceOptionsOf(source)) ? withPort : templates;
   }
-  const getsListen = placeholderNamesIn(templateTextsOf(source, templates)).includes('listen');
-  if (getsListen || !needsPort(serviceOptionsOf(source))) return templates;
+  if (!needsPort(serviceOptionsOf(source))) return templates;
+  const withListen = templateTextsOf(source, templates).filter((text) =>
+    hasPlaceholder(text, LISTEN),
+  );
+  if (withListen.length > 0) {
+    return maySetPort && withListen.every((text) => PUBLIC_ADDRESS.test(text))
+      ? withPort
+      : templates;
+  }
   if (environment['PORT'] !== undefined) {
     throw new UsageError('--env PORT gives every instance the same port, and each needs its own', {
       hint: `Leave it out, and the test sets PORT itself. If the service takes its HTTP port from elsewhere, put ${LISTEN} there, such as --port ${LISTEN}.`,

@@ -156,7 +156,7 @@ export const VARIABLES = [
   ),
   '### Other variables that your program gets',
   tableOf(['variable', 'value'], {
-    PORT: 'A free port on which this instance must listen. It is set if the test sends requests, unless a single program gets `{listen}` in another way.',
+    PORT: 'A free port on which this instance must listen. It is set if the test sends requests, unless a single program gets `{listen}` in another way than in a URL.',
     WORK_URL:
       'An HTTP address of the test. An application requests `$WORK_URL/KEY` in place of its real work, so that the test sees that work and decides how long it takes.',
     CONTENDER: 'The name of this instance: `c1`, `c2` and so on.',

@@ -16,15 +16,32 @@ export interface Allowances {
   readonly declared: readonly DatabaseAddress[];
   /** Those, and each address in a command or a variable, whatever kind of server that is. */
   readonly passed: readonly DatabaseAddress[];
-  /**
-   * The passed addresses to which a client may write. An address in the client's own command counts
-   * only beside that of the test. Alone, as in `curl localhost:3000/buy`, it is the user's own
-   * server, which stands where the test's should.
-   */
+  /** The web servers that the commands of clients name, and to which those may write. */
   readonly forClients: readonly DatabaseAddress[];
 }
 
-const ADDRESS_OF_TEST = /\{(?:url|listen\d*)\}|\$\{?(?:\w*URL|PORT)\b/;
+const ADDRESS_OF_TEST = /\{(?:url|listen)\}|\$\{?(?:BASE_URL|PORT)\b/;
+
+/**
+ * The commands in which an address stands for a second server, with their variables filled in. A
+ * command that sends the requests must also have the test's address. Otherwise, as in
+ * `curl localhost:3000/buy`, the user's own server stands where the test's should. A variable that
+ * no command names does not count, since APP_URL and its like have the address of that server too.
+ */
+const commandsWithSecondServer = ({ source, environment }: UsersProgram): string[] => {
+  const service = serviceOptionsOf(source);
+  const requests = appRequestsOf(service);
+  const filled = (command = ''): string =>
+    command.replace(/\$\{?(?!BASE_URL\b)(\w+)\}?/g, (text, name) => environment[name] ?? text);
+  const senders = [
+    service.client,
+    ...requests.flatMap((request) => ('command' in request ? request.command : [])),
+  ];
+  return [
+    ...senders.map(filled).filter((command) => ADDRESS_OF_TEST.test(command)),
+    ...[service, ...requests].map(({ prepare }) => filled(prepare)),
+  ];
+};
 
 export const commandsOf = ({ source }: UsersProgram, { setupCommand }: ClusterPlan): string[] => [
   ...(source.kind === 'program' ? [source.command.join(' ')] : []),
@@ -53,15 +70,13 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
     ...texts.flatMap((text) => [...sqlUrlsIn(text), ...redisUrlsIn(text)]),
     ...(source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
   ];
-  const service = serviceOptionsOf(source);
-  const clients = [
-    service.client,
-    ...appRequestsOf(service).flatMap((request) => ('command' in request ? request.command : [])),
-  ];
-  const besideTest = texts.filter((text) => !clients.includes(text) || ADDRESS_OF_TEST.test(text));
   return {
     declared,
     passed: [...passedDatabases({ ...settings, texts }), ...declared],
-    forClients: passedDatabases({ ...settings, texts: besideTest }),
+    forClients: passedDatabases({
+      ...settings,
+      variables: {},
+      texts: commandsWithSecondServer(program),
+    }),
   };
 };

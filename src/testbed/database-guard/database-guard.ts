@@ -7,7 +7,7 @@
  */
 
 import { rmSync } from 'node:fs';
-import type { InstanceAssignment } from '../../model/custom-lock.ts';
+import { type InstanceAssignment, serviceOptionsOf } from '../../model/custom-lock.ts';
 import type { BypassError } from '../../model/errors.ts';
 import { runsInContainers } from '../../model/roles.ts';
 import type { LockServers } from '../../model/topology.ts';
@@ -62,6 +62,8 @@ export class DatabaseGuard implements Disposable {
   readonly #ownSqlServer: OwnServer | undefined;
   readonly #ownRedis: OwnServer | undefined;
   readonly #allowances: Allowances;
+  /** For the port of an instance, that of the recording in front of it. */
+  readonly #recordingPorts = new Map<number, number>();
   readonly #usedDatabases = new Set<string>();
   readonly #runAddresses: DatabaseAddress[] = [];
   /** This and `#server` are undefined if no guard runs. */
@@ -77,6 +79,7 @@ export class DatabaseGuard implements Disposable {
     this.#allowances = allowancesOf(program, plan);
     this.otherServers = new OtherServers({
       allowed: program.source.allowServer ?? [],
+      mayHaveFrontEnd: serviceOptionsOf(program.source).recordPort !== undefined,
       passed: this.#allowances.forClients,
       isOfTest: (destination) => this.#isOfTest(destination),
     });
@@ -121,6 +124,10 @@ export class DatabaseGuard implements Disposable {
       project,
       folder: makeShortPath(this.#folder),
       isAllowed: (destination, by) => this.#isAllowed(destination, by),
+      detourOf: (destination, by) =>
+        by === '--client' && 'host' in destination && isLocalhost(destination.host)
+          ? this.#recordingPorts.get(destination.port)
+          : undefined,
       isUsersFile,
       onTrespass: async (trespass) => {
         const refusal = this.#failure ?? (await this.#refusalOf(trespass));
@@ -172,6 +179,11 @@ export class DatabaseGuard implements Disposable {
     const refusal = await this.#options.others.refusalOfRedis(trespass, this.advice.redis);
     if (!refusal) this.#usedDatabases.add(addressInWords(destination));
     return refusal;
+  }
+
+  /** A link in a page may have the instance's own port, and would lead past the recording. */
+  leadClientThrough(recordingPort: number, instancePort: number): void {
+    this.#recordingPorts.set(instancePort, recordingPort);
   }
 
   /** Ends the test, and resolves to false, if a client must not follow this redirect. */

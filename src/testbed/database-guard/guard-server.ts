@@ -44,6 +44,8 @@ export interface GuardServerOptions {
   readonly folder: string;
   /** Whether the command `by` may use it for anything, as it may use a server of the test. */
   readonly isAllowed: (destination: Destination, by: string) => Promise<boolean>;
+  /** The port of this machine that the command `by` must reach in place of this destination. */
+  readonly detourOf?: (destination: Destination, by: string) => number | undefined;
   /** Whether this SQLite file may hold data of the user. */
   readonly isUsersFile: (path: string) => boolean;
   /**
@@ -184,6 +186,8 @@ export class GuardServer implements Disposable {
     const requested = destinationIn(data);
     if (!requested) return ALLOW_ONCE;
     if (!('path' in requested)) {
+      const port = this.#options.detourOf?.(requested, guard.name);
+      if (port) return { kind: 'redirect', data: encodedLike(data, { ...requested, port }) };
       if (await this.#mayReachDirectly(requested, guard)) return ALLOW_ALWAYS;
       return sharesNetwork(pid) ? await this.#watch(requested, question, guard) : ALLOW_ONCE;
     }

@@ -17,6 +17,7 @@ import { hostAddressIn } from './database-urls.ts';
 import type { Trespass } from './guard-server.ts';
 import { mayExist } from './listeners.ts';
 
+const USE_LISTEN = 'Let the command use 127.0.0.1:{listen}, which is the address of an instance.';
 /**
  * The commands whose requests are meant for the application, and how each gets its address. Any
  * other command may call whatever it needs, such as a mock of an API.
@@ -24,15 +25,16 @@ import { mayExist } from './listeners.ts';
 const ADVICE_BY_CLIENT: Readonly<Record<string, string>> = {
   '--client':
     'Let the client use the address in BASE_URL, or write {url} in its command. If it or your front end has a fixed address, stop your own server, and add --record-port with its port.',
-  '--load': 'Write 127.0.0.1:{listen} in the command, which is the address of an instance.',
+  '--load': USE_LISTEN,
+  '--prepare': USE_LISTEN,
 };
 const REDIRECT_ADVICE =
-  "If that address stands for the application itself, set the variable that holds it, as in --env 'APP_URL=http://localhost:{listen}'.";
+  "If the application gives that address as its own in a redirect or a link, set the variable that holds it, as in --env 'APP_URL=http://localhost:{listen}'.";
 
 export const isClient = (command: string): boolean => command in ADVICE_BY_CLIENT;
 
 const howToAllow = (address: string): string =>
-  `If it is meant to use that server, such as a login provider, add --allow-server ${address}.`;
+  `If the client is meant to use that server, such as a login provider or a front end, add --allow-server ${address}.`;
 
 /** @param allowed the values of `--allow-server`. A host without a port stands for all its ports. */
 export const isAllowedServer = async (
@@ -48,7 +50,9 @@ export const isAllowedServer = async (
 interface OtherServersOptions {
   /** The values of `--allow-server`. */
   readonly allowed: readonly string[];
-  /** The addresses that the user has passed to the test. */
+  /** With `--record-port`, another server may be a front end that passes its requests on to us. */
+  readonly mayHaveFrontEnd: boolean;
+  /** The addresses that the commands of clients name on purpose. */
   readonly passed: readonly DatabaseAddress[];
   readonly isOfTest: (destination: Destination) => Promise<boolean>;
 }
@@ -70,15 +74,16 @@ export class OtherServers {
     protocol,
     destination,
   }: Trespass): Promise<BypassError | undefined> {
-    const { allowed, passed, isOfTest } = this.#options;
+    const { allowed, passed, mayHaveFrontEnd, isOfTest } = this.#options;
     if (!isClient(by) || 'path' in destination || !isOfThisMachine(destination.host)) return;
     if ((await isAllowedServer(allowed, destination)) || (await isOfTest(destination))) return;
     const address = addressInWords(destination);
     this.#reached.add(address);
+    if (mayHaveFrontEnd && by === '--client') return;
     if (protocol === 'HTTP read' || (await anyLeadsTo(passed, destination))) return;
     return new BypassError(
       `${by} tried to send a request that may change data to ${address}, a server that the test did not start. The test stopped that request`,
-      { hint: `${ADVICE_BY_CLIENT[by]} ${howToAllow(address)}` },
+      { hint: `${ADVICE_BY_CLIENT[by]} ${REDIRECT_ADVICE} ${howToAllow(address)}` },
     );
   }
 
@@ -106,7 +111,7 @@ export class OtherServers {
     return [
       ...[...this.#reached].map(
         (address) =>
-          `Your client sent requests to ${address}, which is no instance of the test, so those were not tested. ${howToAllow(address)}`,
+          `Your client sent requests to ${address}, which is no instance of the test. Whatever they did there was neither tested nor undone. ${howToAllow(address)}`,
       ),
       ...[...this.#redirects].map(
         (address) =>

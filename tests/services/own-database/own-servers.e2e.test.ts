@@ -68,6 +68,17 @@ describe("the developer's Redis", () => {
     expect(result).toEqual(answer(0, "Warning: The test's Redis got no command"));
   });
 
+  it('is suspected if a test without a guard runs out of time before any command', async () => {
+    await using own = await ownRedis();
+    const load = ['--env', 'PORT={listen}', '--load', 'curl -s 127.0.0.1:{listen}', '--for', '15s'];
+    const result = await testShop(
+      { redis: own.socketUrl },
+      [...SERVERS, ...PRODUCTION, ...load],
+      NO_GUARD,
+    );
+    expect(result).toEqual(answer(3, "The test's Redis has got no command"));
+  });
+
   it('is used with a warning if the test has none', async () => {
     await using own = await ownRedis();
     const result = await testShop({ redis: own.url }, [...WITHOUT_REDIS, ...ORDER]);
@@ -133,6 +144,29 @@ describe("the developer's web server", () => {
     const result = await testScript(`${BUY}; curl -s ${own.address} --next -d x ${own.address}`);
     expect(result).toEqual(answer(64, `may change data to ${own.address}`));
     expect(own.methods).toEqual(['GET']);
+  });
+
+  it('gets no write from --prepare, even if a variable has its address', async () => {
+    using own = await ownServer();
+    const appUrl = `http://${own.address}`;
+    const prepare = [
+      '--prepare',
+      'curl -sL -d x 127.0.0.1:{listen}/login',
+      '--env',
+      `APP_URL=${appUrl}`,
+    ];
+    expect(await testShop({ appUrl }, [...WITHOUT_REDIS, ...ORDER, ...prepare])).toEqual(
+      answer(64, '--prepare tried to send'),
+    );
+    expect(own.methods).toEqual([]);
+  });
+
+  it('is replaced by the recording in links, if APP_URL is set as the advice says', async () => {
+    const client = ['--client', 'curl -s -d x $(curl -s $BASE_URL/link)'];
+    const advice = ['--env', 'APP_URL=http://localhost:{listen}'];
+    expect(await testShop({}, [...WITHOUT_REDIS, ...client, ...advice])).toEqual(
+      answer(0, 'recorded 2 requests'),
+    );
   });
 
   it('is named if a client has only read from it', async () => {

@@ -30,6 +30,7 @@ let requests = 0;
 createServer(async (request, response) => {
   if (!request.headers.host.startsWith(settings.onlyHost ?? '')) return response.writeHead(400).end();
   if (request.url === '/login') return response.writeHead(307, { location: settings.appUrl }).end();
+  if (request.url === '/link') return response.end(`${process.env.APP_URL}/orders`);
   try {
     if (request.method === 'POST') {
       requests += 1;

@@ -98,7 +98,7 @@ export const runPreparation = async (
   writeFileSync(cookieFile, known.cookies, { mode: 0o600 });
   const { end, output } = await shell
     .run(command, abortedAfter(PREPARATION_LIMIT, signal), {
-      name,
+      name: '--prepare',
       variables: { ...known.values, ...variables, COOKIES: cookieFile },
     })
     .catch((cause: unknown) => {

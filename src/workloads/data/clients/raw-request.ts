@@ -11,7 +11,7 @@ import { bytesOfHead, type RequestHead } from '../../../servers/http-passing.ts'
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
-export { fieldsOf, framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
+export { framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
 
 export interface RawRequest {
   readonly head: RequestHead;

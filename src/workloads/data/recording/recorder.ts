@@ -8,6 +8,7 @@ import { withoutBackground } from '../../../history/background.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
+import { VICTIM } from '../../../model/trial.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { portOf } from '../clients/clients.ts';
@@ -173,7 +174,9 @@ class Recorder {
 
   async record(saved: SavedData): Promise<Recording> {
     const bed = this.#bed;
+    const life = bed.lifeOf(VICTIM);
     const { failure, end, strays } = await this.#watchClient(saved);
+    if (bed.lifeOf(VICTIM) > life) this.#terminal.say(words.INSTANCE_ENDED);
     const { requests, leftOut, unusedPatterns } = this.#list;
     if (this.#counts.requests === 0) {
       throw words.noRequestError(bed.options, failure, this.#hasOtherProtocol);

@@ -83,6 +83,7 @@ export class RecordingProxy implements AsyncDisposable {
       onRequest,
       onUnread,
     });
+    bed.testbed.databaseGuard?.leadClientThrough(proxy.port, instancePort);
     return proxy;
   }
 
@@ -142,8 +143,9 @@ export class RecordingProxy implements AsyncDisposable {
         headersFor: (reply) => {
           isStream = /^text\/event-stream/i.test(reply.headers['content-type'] ?? '');
           return headersForClient(reply, {
-            host: incoming.headers.host ?? '',
+            request: incoming.headers,
             port: this.port,
+            isPortFixed: bed.options.recordPort !== undefined,
             instancePort,
             allowsRedirect: async (target) =>
               (await bed.testbed.databaseGuard?.allowsRedirect(target)) ?? true,

@@ -14,6 +14,8 @@ export const CHANGES_NOTHING = 'no data changed';
 export const TOO_MANY_KINDS = 'only the first ten sets of queries of a route are raced';
 export const OTHER_PROTOCOL =
   'Your client also used TLS, HTTP/2 or another protocol, which passed unread. Only requests in plain HTTP/1 are recorded.';
+export const INSTANCE_ENDED =
+  'Your application ended while your client was using it. Its output in the logs of the run may say why.';
 export const TRIES_BY_NUMBER =
   'No request to localhost has changed any data. The test runs your client again with 127.0.0.1, in case your application accepts only that host.';
 

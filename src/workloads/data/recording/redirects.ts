@@ -1,6 +1,6 @@
 /** Keeps a recorded client from following a redirect past the recording. */
 
-import type { IncomingMessage } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { fieldsOf } from '../../../servers/http-passing.ts';
 import { isLocalhost } from '../../../testbed/database-guard/database-address.ts';
 
@@ -9,9 +9,11 @@ const SCRIPT_REDIRECT = /^(?:hx-redirect|x-inertia-location)$/i;
 const ORIGIN = /^(?:https?:)?\/\/[^/?#]*/i;
 
 interface Recording {
-  /** The host and the port that the client has asked for, as in its `Host` header. */
-  readonly host: string;
+  /** The headers of the request that the reply answers. */
+  readonly request: IncomingHttpHeaders;
   readonly port: number;
+  /** Only a fixed port, that of `--record-port`, can be known to a front end. */
+  readonly isPortFixed: boolean;
   readonly instancePort: number;
   readonly allowsRedirect: (target: URL) => Promise<boolean>;
 }
@@ -29,12 +31,20 @@ const isInstance = ({ protocol, hostname, port }: URL, { instancePort }: Recordi
   Number(port) === instancePort;
 
 /** The client keeps its cookies only if it comes back under the name that it has used. */
-const hostnameFor = (target: URL, { host, port }: Recording): string => {
+const hostnameFor = (target: URL, { request, port, instancePort }: Recording): string => {
   // A name such as `acme.localhost` chooses a tenant, so it stays.
   if (target.hostname.endsWith('.localhost')) return target.hostname;
-  const asked = originIn(`//${host}`);
-  return asked && Number(asked.port) === port ? asked.hostname : '127.0.0.1';
+  const asked = originIn(`//${request.host}`);
+  return asked && [port, instancePort].includes(Number(asked.port)) ? asked.hostname : '127.0.0.1';
 };
+
+/** A request that has come through a front end shows that this front end leads to the recording. */
+const leadsToRecording = (target: URL, { request, port, isPortFixed }: Recording): boolean =>
+  Number(target.port) === port ||
+  (isPortFixed &&
+    [`//${request.host}`, `//${request['x-forwarded-host']}`, request.origin ?? ''].some(
+      (address) => originIn(address)?.host === target.host,
+    ));
 
 /**
  * The raw headers of a reply, for the client. An application that knows its own port would send the
@@ -56,7 +66,7 @@ export const headersForClient = async (
       headers.push(name, value.replace(ORIGIN, `http://${hostnameFor(target, recording)}:${port}`));
       continue;
     }
-    const leadsAway = (isRedirect || isForScript) && target && Number(target.port) !== port;
+    const leadsAway = (isRedirect || isForScript) && target && !leadsToRecording(target, recording);
     if (leadsAway && !(await allowsRedirect(target))) return undefined;
     headers.push(name, value);
   }

@@ -12,6 +12,7 @@ import type { CustomLock, Source } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import {
   CrashError,
+  InfrastructureError,
   type RedlockChaosError,
   TooLateError,
   UsageError,
@@ -22,7 +23,7 @@ import { RUNS } from '../../../model/runs-folder.ts';
 import type { ContenderSettings, Story } from '../../../model/scenario.ts';
 import { serviceOutputOf } from '../../../model/service.ts';
 import { clockFrom, type Millis, type Nanos, newOrigin, type Origin } from '../../../model/time.ts';
-import type { LockServers, TopologyKind } from '../../../model/topology.ts';
+import { hasAbility, type LockServers, type TopologyKind } from '../../../model/topology.ts';
 import { serversToPlan } from '../../../run/planning/cluster-requirements.ts';
 import type { CommandSupport } from '../../../servers/kinds/redis/command-support.ts';
 import { CONFINED } from '../../../servers/kinds/redis/confined.ts';
@@ -513,7 +514,19 @@ export class PreflightBed implements AsyncDisposable {
     return join(this.#folder, `${instance}.log`);
   }
 
+  /** If the time runs out first, no error of the preflight gets to say this. */
+  #sayIfRedisIsUnused(): void {
+    const { signal, say } = this.#options;
+    const isOutOfTime = signal.reason instanceof InfrastructureError;
+    if (!isOutOfTime || !this.#testbed || !hasAbility(this.#on, 'redis')) return;
+    if (this.usedServers.size > 0) return;
+    say(
+      "The test's Redis has got no command so far. If your program ignores REDIS_URL, check your own Redis for changes.",
+    );
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
+    this.#sayIfRedisIsUnused();
     await this.#inspector?.[Symbol.asyncDispose]();
     await this.#testbed?.[Symbol.asyncDispose]();
     await this.#runtime[Symbol.asyncDispose]();
