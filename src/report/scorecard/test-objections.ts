@@ -66,6 +66,23 @@ const untestedChoices = ({ facts, answers, recovery, isPart }: TestResults): Tes
   );
 };
 
+/** Without any run there are no answers, so no untested one could object. */
+const nothingTested = ({
+  facts,
+  runs,
+  answers,
+  isPart,
+  isIncomplete,
+}: TestResults): TestObjection[] => {
+  const unanswered = facts.only?.filter((id) => !answers.some((answer) => answer.id === id)) ?? [];
+  if (runs.length > 0 || isPart || isIncomplete) return [];
+  return unanswered.map((id) => ({
+    title: `${id} is tested`,
+    text: `No scenario has tested ${id}, since none fits your program on these servers. Try other servers with --on.`,
+    exitCode: EXIT.inconclusive,
+  }));
+};
+
 /** A failure that was seen keeps the test from passing, even if it could not be repeated. */
 const failuresSeenOnce = ({ data }: TestFacts): TestObjection[] =>
   (data?.seenOnce ?? []).map(({ why, folder, ...sighting }) => {
@@ -117,5 +134,5 @@ export const objectionsOf = (
   ...forbiddenWarnings(results.facts),
   ...unmetRequirements(results),
   ...untestedChoices(results),
-  ...(workLeft === undefined ? [] : [incompleteTest(workLeft)]),
+  ...(workLeft === undefined ? nothingTested(results) : [incompleteTest(workLeft)]),
 ];
