@@ -47,6 +47,14 @@ it.each<[string, Exchange[]]>([
   ['DELEX IFEQ as unknown. That needs Redis 8.4', [ACQUIRE, DELEX, ACQUIRE]],
   ['SET IFEQ because of its options', [ACQUIRE, RENEW, LUA_RELEASE, ACQUIRE]],
   ['DELIFEQ as unknown. That needs Valkey 9.0', [['DELIFEQ orders secret', UNKNOWN]]],
+  [
+    'HEXPIRE as unknown',
+    [
+      ['HSET cart a 1', ':1'],
+      ['HEXPIRE cart 9 FIELDS 1 a', UNKNOWN],
+      ['HSET cart a 1', ':0'],
+    ],
+  ],
   ['JSON.SET as unknown', [['JSON.SET cart $ secret', UNKNOWN]]],
   ['OBJECT NEW as unknown', [['OBJECT NEW secret', "-ERR unknown subcommand 'NEW'."]]],
   ['DELEX IFEQ in the Lua script', [[`EVAL ${SCRIPT} 1 orders`, IN_SCRIPT]]],

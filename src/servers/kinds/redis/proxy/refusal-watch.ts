@@ -167,7 +167,7 @@ export class RefusalWatch {
 
   /**
    * A fallback is the instance's next command on the same key, if that has the same job. It may
-   * read the key first. The next attempt to acquire a lock is none, so a script or a `SET NX`
+   * read the key first. The next round of the instance's usual work is none, so a script or a write
    * counts only if the instance did not use it before.
    */
   #lookForFallback(refusal: OpenRefusal, command: AnsweredCommand): void {
@@ -180,8 +180,8 @@ export class RefusalWatch {
       parseCommand(command.words).keys?.some((key) => refusal.words.includes(key, 1));
     if (!isRelated || (job === 'read' && wanted !== 'read')) return;
     refusal.isPast = true;
-    const mayAcquire = SCRIPTS.has(command.name) || classifyCommand(command.shape).takesLock;
-    if (mayAcquire && refusal.earlierShapes.has(command.shape)) return;
+    const mayBeUsualWork = SCRIPTS.has(command.name) || job === 'write';
+    if (mayBeUsualWork && refusal.earlierShapes.has(command.shape)) return;
     if (job === wanted || job === 'any' || wanted === 'any') {
       this.#onSign({ kind: 'replaced', command: refusal.shape });
     }
