@@ -3,16 +3,28 @@
 import { join } from 'node:path';
 import { RUNS } from '../model/runs-folder.ts';
 import { commandMask, maskAtEnd } from '../testbed/privacy/command-mask.ts';
+import { tokensIn } from '../testbed/privacy/key-tokens.ts';
 import type { RunFlags } from './run-flags.ts';
-import { isPlainVariable, namesFiles } from './stored-runs/secrets.ts';
+import {
+  isNameOfSecret,
+  isPlainVariable,
+  namesFiles,
+  seemsToHoldSecret,
+} from './stored-runs/secrets.ts';
 
 /**
  * A value that is passed by its name is secret even if it looks plain, unless the user has also
- * written it out, as `shop` is in `python shop.py`.
+ * written it out, as `shop` is in `python shop.py`. Any other value must look like a secret, since
+ * labels in place of ordinary settings would make the reports unreadable.
  */
-const isSecret = (name: string, value: string, written: string): boolean =>
-  !isPlainVariable(name, value) ||
-  (process.env[name] === value && !namesFiles(value) && !written.includes(value));
+export const isSecret = (name: string, value: string, written: string): boolean => {
+  const isPlain = isPlainVariable(name, value);
+  if (process.env[name] === value)
+    return !isPlain || !(namesFiles(value) || written.includes(value));
+  return (
+    !isPlain && (isNameOfSecret(name) || seemsToHoldSecret(value) || tokensIn(value).length > 0)
+  );
+};
 
 /** @returns the flags with a secret in place of each label, as in an `--ignore` from a report */
 export const withSecretsKnown = <Flags extends RunFlags>(

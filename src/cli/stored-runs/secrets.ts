@@ -40,6 +40,13 @@ export const isPlainVariable = (name: string, value: string): boolean => {
   return isShort && words.every((word) => PLAIN_WORD.test(word));
 };
 
+/** These names have a word such as `key`, and still stand for a setting. */
+const SETTING_NAME =
+  /_(?:PREFIX|SUFFIX|TTL|TIMEOUT|MODEL|HEADER|NAME)$|(?:LOCK|CACHE|ROUTING)_KEY$/i;
+
+export const isNameOfSecret = (name: string): boolean =>
+  HAS_SECRET_WORD.test(name) && !SETTING_NAME.test(name);
+
 /** A name such as `password` or `X-Api-Key`, followed by a value that is no variable. */
 const NAMED_SECRET = new RegExp(
   `(?:${SECRET_WORDS})\\w*["']?(?:\\s*[=:]\\s*|(?<=(?:^|\\s)--?[\\w-]+)\\s+)(?!["']?(?:\\w+ )?[$\\{])\\S`,

@@ -32,6 +32,8 @@ it.each([
   [ODD, String(new URLSearchParams({ key: ODD })), 'key=#'],
   ['hunter22', `Basic ${btoa('ann:hunter22')}`, 'Basic YW5uOm#'],
   ['QZonlyLetters', 'key:qzonlyletters', 'key:#'],
+  [`zq'wü"x\\k`, String.raw`{'key': 'zq\'wü"x\\k'}`, "{'key': '#'}"],
+  ['zebra_wallets', 'race-at-3-update-zebra-wallets', 'race-at-3-update-#'],
   ['swordfish', 'AUTH swordfish', 'AUTH #'],
   ['correct-horse-battery-9', 'key:correct-horse-*', 'key:#*'],
   [

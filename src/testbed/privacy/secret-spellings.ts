@@ -33,6 +33,7 @@ const hexOf = (character: string, digits: number): string =>
 /** One character for each byte, which is how logs are read and how Node reads headers. */
 const asBytes = (text: string): string => Buffer.from(text).toString('latin1');
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
+const inPython = (text: string): string => text.replaceAll(/['\\]/g, '\\$&');
 const inAsciiJson = (text: string): string =>
   inJson(text).replaceAll(/[^ -~]/g, (character) => `\\u${hexOf(character, 4)}`);
 const percentEncoded = (text: string, unsafe = /[^\w.~-]/g): string =>
@@ -67,6 +68,10 @@ const ESCAPES: readonly ((text: string) => string)[] = [
   (text) => inBase64(text, 0),
   (text) => inBase64(text, 1),
   (text) => inBase64(text, 2),
+  inPython,
+  (text) => asBytes(inPython(text)),
+  // The name of a trial. Other characters stay, or a secret of them would shrink to a dash.
+  (text) => text.toLowerCase().replaceAll(/[_.:]/g, '-'),
 ];
 
 export interface Spelling {
