@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { type AddressInfo, createServer } from 'node:net';
 import { expect, it } from 'vitest';
 import { type Files, packageJson, writeProject } from '../init/folder.fixture.ts';
 import { useWorkingFolder } from '../working-folder.fixture.ts';
@@ -49,12 +51,12 @@ it.each<[string, string, Files]>([
   ['npx newman run a.json --env-var other={url}', 'a.json', POSTMAN],
   ['npx @usebruno/cli@4 run --env dev', 'environments/dev.bru', BRUNO],
   ['hurl --test api/*.hurl', 'api/a.hurl', HURL],
-])('refuses `%s` for the address in %s, unless that is allowed', (client, path, files) => {
+])('refuses `%s` for the address in %s, unless that is allowed', async (client, path, files) => {
   writeProject(files);
-  expect(() => checkClient({ client }, [])).toThrow(`${OWN} (in ${path})`);
-  expect(checkClient({ client, recordPort: 3000 }, [])).toEqual([]);
-  expect(checkClient({ client }, ['127.0.0.1:3000'])).toEqual([]);
-  expect(checkClient({ client, recordPort: 8000 }, [])).toHaveLength(1);
+  await expect(checkClient({ client }, [])).rejects.toThrow(`${OWN} (in ${path})`);
+  expect(await checkClient({ client, recordPort: 3000 }, [])).toEqual([]);
+  expect(await checkClient({ client }, ['127.0.0.1:3000'])).toEqual([]);
+  expect(await checkClient({ client, recordPort: 8000 }, [])).toHaveLength(1);
 });
 
 it.each<[string, Files]>([
@@ -69,9 +71,9 @@ it.each<[string, Files]>([
   ['newman run a.json --env-var "base=$BASE_URL"', POSTMAN],
   ['bru run --env dev --env-var base={url}', BRUNO],
   ['HURL_host={url} hurl b.hurl', { ...HURL, 'b.hurl': 'POST {{host}}/a' }],
-])('says nothing of `%s` (%#)', (client, files) => {
+])('says nothing of `%s` (%#)', async (client, files) => {
   writeProject(files);
-  expect(checkClient({ client }, [])).toEqual([]);
+  expect(await checkClient({ client }, [])).toEqual([]);
 });
 
 it.each<[string, Files]>([
@@ -92,14 +94,23 @@ it.each<[string, Files]>([
       'src/url.ts': 'process.env.BASE_URL',
     },
   ],
-  [
-    PLAYWRIGHT,
-    { ...playwright(undefined, 'webServer: {}'), 'vite.config.ts': 'proxy: process.env.BASE_URL' },
-  ],
   ['cypress run', { 'a.cy.js': `cy.request('${OWN}'); cy.visit('/')` }],
   ['hurl --connect-to localhost:3000:localhost:{listen} api', HURL],
   ['hurl --variable host={url} api', { ...HURL, 'api/b.hurl': 'POST {{host}}/a' }],
-])('only warns of `%s`, which may reach the test (%#)', (client, files) => {
+])('only warns of `%s`, which may reach the test (%#)', async (client, files) => {
   writeProject(files);
-  expect(checkClient({ client }, [])).toEqual([expect.stringContaining(OWN)]);
+  expect(await checkClient({ client }, [])).toEqual([expect.stringContaining(OWN)]);
+});
+
+it('lets a suite start a front end at a fixed address only while no server runs there', async () => {
+  const server = createServer().listen(0, '127.0.0.1').unref();
+  await once(server, 'listening');
+  const url = `http://localhost:${(server.address() as AddressInfo).port}`;
+  writeProject({
+    ...playwright(`'${url}'`, 'webServer: {}'),
+    'vite.config.ts': 'proxy: process.env.BASE_URL',
+  });
+  await expect(checkClient({ client: PLAYWRIGHT }, [])).rejects.toThrow(url);
+  await once(server.close(), 'close');
+  expect(await checkClient({ client: PLAYWRIGHT }, [])).toEqual([expect.stringContaining(url)]);
 });

@@ -5,6 +5,8 @@
  */
 import { UsageError } from '../../model/errors.ts';
 import { LISTEN } from '../../model/service.ts';
+import { destinationsOf } from '../../testbed/database-guard/database-address.ts';
+import { mayExist } from '../../testbed/database-guard/listeners.ts';
 import { VARIABLES_SET_BY_TEST } from '../init/clients/browser-suite.ts';
 import { firstFew } from '../init/clients/client.ts';
 import { isLocal, originOf } from '../init/clients/url-parts.ts';
@@ -14,7 +16,7 @@ import {
   hurlDestinations,
   newmanDestinations,
 } from './collection-destinations.ts';
-import type { Reader } from './destinations.ts';
+import type { Destination, Reader } from './destinations.ts';
 import { type Invocation, invocationsOf } from './invocations.ts';
 import {
   cypressDestinations,
@@ -38,6 +40,14 @@ const serverOf = (address: string): string => {
   return `${isLocal(address) ? 'localhost' : host.toLowerCase()}:${port ?? usualPort}`;
 };
 
+/** A suite cannot start its own server on a port where that of the user is running. */
+const isTaken = async ([first]: readonly Destination[]): Promise<boolean> => {
+  if (!first || !isLocal(first.url)) return false;
+  const port = Number(serverOf(first.url).split(':').at(-1));
+  const destinations = await destinationsOf({ host: 'localhost', port });
+  return (await Promise.all(destinations.map(mayExist))).includes(true);
+};
+
 /** Any other program beside the runner may send requests, or write the address into a file. */
 const isHarmless = ({ program, words }: Invocation): boolean =>
   /^(true|sleep|exit|set|tee|(npm|playwright) (ci|install))( |$)/.test(
@@ -49,10 +59,10 @@ const isHarmless = ({ program, words }: Invocation): boolean =>
  * @returns the warnings
  * @throws UsageError if all requests would go past the test
  */
-export const checkClient = (
+export const checkClient = async (
   { client = '', env, recordPort }: Pick<RunFlags, 'client' | 'env' | 'recordPort'>,
   allowedServers: readonly string[],
-): string[] => {
+): Promise<string[]> => {
   const ofTest = Object.fromEntries(VARIABLES_SET_BY_TEST.map((name) => [name, '{url}']));
   const variables = { PORT: LISTEN, ...env, ...ofTest };
   const invocations = invocationsOf(client, { folder: '.', variables }).filter(
@@ -65,16 +75,17 @@ export const checkClient = (
     // A host without a port stands for all its ports.
     return allowed.some((one) => serverOf(/:\d+$/.test(one) ? one : one + port) === server);
   };
-  return invocations.flatMap((invocation) => {
+  const warnings = invocations.map(async (invocation) => {
     const destinations = READERS.get(invocation.program)?.(invocation);
     if (!destinations) return [];
-    const { name, fixed, mayReachTest, remedy } = destinations;
+    const { name, fixed, mayReachTest, mayStartFrontEnd, remedy } = destinations;
     const elsewhere = fixed.filter(({ url }) => !isAllowed(url));
     if (elsewhere.length === 0) return [];
     const places = firstFew(elsewhere.map(({ url, path }) => `${originOf(url)} (in ${path})`));
     // With a record port, the other server may be a front end that passes requests on to that port.
     const mayBeForwarded =
       recordPort !== undefined ||
+      (mayStartFrontEnd && !(await isTaken(elsewhere))) ||
       Object.keys(invocation.variables).some((key) => /^(http|all)_proxy$/i.test(key));
     const isAlone = invocations.length === 1 && elsewhere.length === fixed.length;
     if (mayReachTest || mayBeForwarded || !isAlone) {
@@ -90,4 +101,5 @@ export const checkClient = (
       },
     );
   });
+  return (await Promise.all(warnings)).flat();
 };

@@ -18,6 +18,8 @@ export interface Destinations {
   readonly fixed: readonly Destination[];
   /** Also true if the files leave that open. */
   readonly mayReachTest: boolean;
+  /** The suite starts a server at its fixed address, which may pass requests on to the test. */
+  readonly mayStartFrontEnd?: boolean;
   readonly remedy: string;
 }
 

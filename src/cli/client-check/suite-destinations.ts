@@ -168,7 +168,7 @@ export const playwrightDestinations: Reader = (invocation) => {
     ? `Write \`${variable}={url}\` before the runner.`
     : 'Write `baseURL: process.env.BASE_URL ?? (its present value)` there.';
   const webServerRemedy = ' Also write `webServer: process.env.BASE_URL ? undefined : { … }`.';
-  return destinationsOf(
+  const destinations = destinationsOf(
     {
       name: 'the Playwright suite',
       baseUrls: values.map((value) => baseUrlOf(value, path, invocation)),
@@ -180,11 +180,11 @@ export const playwrightDestinations: Reader = (invocation) => {
         words.some(isComputed) ||
         isOnlyInProjects ||
         mayImportOptions(code) ||
-        (variable !== undefined && /dotenv|loadEnv/.test(code)) ||
-        (hasWebServer && mayForwardToTest(invocation, paths)),
+        (variable !== undefined && /dotenv|loadEnv/.test(code)),
     },
     invocation,
   );
+  return { ...destinations, mayStartFrontEnd: hasWebServer && mayForwardToTest(invocation, paths) };
 };
 
 export const cypressDestinations: Reader = (invocation) => {

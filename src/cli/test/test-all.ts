@@ -93,7 +93,7 @@ export const testAll = async (
   checkRacesOnly(flags);
   checkOnly(flags);
   const baseline = baselineFor(source, flags);
-  const clientWarnings = checkClient(flags, flags.allowServer ?? []);
+  const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
   const { progress, signal, pool } = context;
   for (const warning of clientWarnings) context.say(warning);

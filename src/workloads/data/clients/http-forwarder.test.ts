@@ -176,7 +176,7 @@ describe('its port', () => {
     skip(host.includes(':') && !HAS_IPV6);
     const port = await listening(createServer(), host);
     await expect(forwarderTo(port, port)).rejects.toThrow(
-      `another server answers on port ${port} of ${answersAt}`,
+      `another server answers at ${answersAt.replace('::1', '[::1]')}:${port}`,
     );
   });
 });

@@ -4,14 +4,13 @@
  */
 
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { InfrastructureError } from '../../../model/errors.ts';
-import type { Millis } from '../../../model/time.ts';
+import { addressInWords } from '../../../testbed/database-guard/database-address.ts';
+import { mayExist } from '../../../testbed/database-guard/listeners.ts';
 
 const IPV4 = '127.0.0.1';
 const IPV6 = '::1';
-/** Loopback accepts or refuses at once, unless a firewall drops its packets. */
-const PROBE_LIMIT: Millis = 1_000;
 const FREE_PORT_TRIES = 20;
 
 export interface LocalhostPort extends Disposable {
@@ -21,16 +20,6 @@ export interface LocalhostPort extends Disposable {
 type Accept = (client: Socket) => void;
 
 const isTaken = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'EADDRINUSE';
-
-const answers = (host: string, port: number): Promise<boolean> => {
-  const socket = connect({ host, port });
-  return once(socket, 'connect', { signal: AbortSignal.timeout(PROBE_LIMIT) })
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
-};
 
 const listenAt = async (host: string, port: number, accept: Accept): Promise<Server> => {
   const server = createServer({ allowHalfOpen: true, noDelay: true }, accept);
@@ -74,8 +63,8 @@ export const openFreePort = async (accept: Accept): Promise<LocalhostPort> => {
  */
 export const openFixedPort = async (port: number, accept: Accept): Promise<LocalhostPort> => {
   for (const host of [IPV4, IPV6]) {
-    if (await answers(host, port)) {
-      throw new InfrastructureError(`another server answers on port ${port} of ${host}`);
+    if (await mayExist({ host, port })) {
+      throw new InfrastructureError(`another server answers at ${addressInWords({ host, port })}`);
     }
   }
   return listenAtBoth(port, accept);
