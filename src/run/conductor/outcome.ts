@@ -8,7 +8,7 @@ import type { Judged } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
 import type { RunResult } from '../../model/verdict.ts';
-import { machineLimitsIn } from './machine-limits.ts';
+import { machineLimitsIn, withLimitInWords } from './machine-limits.ts';
 
 /**
  * An error in the run cuts it short. An error in the removal of the servers leaves the verdict as
@@ -32,7 +32,9 @@ export const outcomeOf = (
     ...outcome,
     ...(lastLines.length > 0 && { lastLines }),
     exitCode: combineExitCodes([codeOfViolation, exitCodeOf(errors[0])]),
-    failure: [...errors.map(inWords), ...machineLimitsIn(logFolder)].join('. '),
+    failure: [...errors.map(inWords).map(withLimitInWords), ...machineLimitsIn(logFolder)].join(
+      '. ',
+    ),
   };
 };
 

@@ -83,7 +83,7 @@ it.concurrent('finds the race in what a person has clicked during --record', asy
   using test = startTest(['--record', '--route', REDEEM]);
   try {
     await test.says('press Enter');
-    const [baseURL = ''] = /http:\/\/127\.0\.0\.1:\d+/.exec(test.stderr) ?? [];
+    const [baseURL = ''] = /http:\/\/localhost:\d+/.exec(test.stderr) ?? [];
     await redeemVoucher(await browser.newPage({ baseURL }));
   } finally {
     // The browser stays open, as a person's would. The command must end even if a click has failed.

@@ -71,7 +71,10 @@ const parentOf = (folder: string, wanted: string): string => {
 
 const node: Recipe = async (files) => {
   addSystem(files, 'node', 1000, '/home/node');
-  files.binary('/usr/local/bin/node', process.execPath);
+  // Some builds find their libraries by a relative path, so the program keeps its place.
+  files.folder('/root'); // it may lie there, so every user must be able to enter it
+  files.link('/usr/local/bin/node', process.execPath);
+  files.binary(process.execPath);
   files.copy('/usr/local/lib/node_modules/npm', join(realpathSync(findProgram('npm')), '../..'));
   for (const name of ['pg', 'mysql2', 'ioredis']) {
     for (const folder of packageFolders(name, dirname(NODE_MODULES))) {
