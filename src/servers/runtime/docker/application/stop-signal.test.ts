@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { whyDeafIn } from './stop-signal.ts';
+import { mayHaveDummyHandler, whyDeafIn } from './stop-signal.ts';
 
 const statusOf = (name: string, caught: string, blocked = '0'): string =>
   `Name:\t${name}\nSigBlk:\t${blocked.padStart(16, '0')}\nSigCgt:\t${caught.padStart(16, '0')}\n`;
@@ -18,4 +18,9 @@ it.each([
   ['no status', '', 'SIGTERM'],
 ])('accuses no process with %s', (_, status, stopSignal) => {
   expect(whyDeafIn(status, stopSignal)).toBeUndefined();
+});
+
+it.each(['node', 'MainThread', 'node-MainThread'])('knows Node.js by the name %s', (name) => {
+  expect(mayHaveDummyHandler(statusOf(name, '4000'))).toBe(true);
+  expect(whyDeafIn(statusOf(name, '0'), 'SIGTERM')).toMatch(/^node is the first process/);
 });

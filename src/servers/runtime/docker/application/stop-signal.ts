@@ -24,9 +24,13 @@ const signalNamed = (text: string): NodeJS.Signals | undefined =>
     [name, name.slice('SIG'.length), String(constants.signals[name])].includes(text.toUpperCase()),
   );
 
+/** The status has the name of the main thread, which Node.js changes in versions 24 and 26. */
+const programIn = (status: string): string | undefined =>
+  /^Name:\s*(.+)$/m.exec(status)?.[1]?.replace(/^(?:node-)?MainThread$/, 'node');
+
 /** @param status the text of /proc/1/status in the container */
 export const whyDeafIn = (status: string, stopSignal: string): string | undefined => {
-  const program = /^Name:\s*(.+)$/m.exec(status)?.[1];
+  const program = programIn(status);
   const signal = signalNamed(stopSignal);
   if (program === undefined || signal === undefined || signal === 'SIGKILL') return undefined;
   // The kernel keeps a signal that the process catches (`SigCgt`) or blocks (`SigBlk`).
@@ -44,8 +48,7 @@ export const whyDeafIn = (status: string, stopSignal: string): string | undefine
  * the application replaces it, that handler only removes itself and raises the signal again, which
  * the kernel then drops. So only sending the signal can tell.
  */
-export const mayHaveDummyHandler = (status: string): boolean =>
-  /^Name:\s*(?:node|MainThread)$/m.test(status);
+export const mayHaveDummyHandler = (status: string): boolean => programIn(status) === 'node';
 
 /**
  * The text of /proc/1/status in a container. Its image may have no shell, so a container of ours
