@@ -89,7 +89,7 @@ const destinationsOf = (suite: Suite, invocation: Invocation): Destinations => {
   };
 };
 
-/** These files, and those that they import by relative paths. */
+/** Adds each file that is imported by a relative path, since it may have the suite's address. */
 const withImports = (files: readonly TextFile[], paths: readonly string[]): TextFile[] => {
   const found = new Map(files.map((file) => [file.path, file]));
   // The loop also visits the files that it adds.

@@ -14,9 +14,9 @@ import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
 export interface Allowances {
   /** The databases that the user has named as such, by a URL or with `--allow-database`. */
   readonly declared: readonly DatabaseAddress[];
-  /** Those, and each address in a command or a variable, whatever kind of server that is. */
+  /** The declared databases, and every other address in a command or a variable. */
   readonly passed: readonly DatabaseAddress[];
-  /** The web servers that the commands of clients name, and to which those may write. */
+  /** The web servers to which a client may write, because its command names them. */
   readonly forClients: readonly DatabaseAddress[];
 }
 

@@ -62,7 +62,7 @@ export class DatabaseGuard implements Disposable {
   readonly #ownSqlServer: OwnServer | undefined;
   readonly #ownRedis: OwnServer | undefined;
   readonly #allowances: Allowances;
-  /** For the port of an instance, that of the recording in front of it. */
+  /** Maps the port of an instance to the port of its recording proxy. */
   readonly #recordingPorts = new Map<number, number>();
   readonly #usedDatabases = new Set<string>();
   readonly #runAddresses: DatabaseAddress[] = [];

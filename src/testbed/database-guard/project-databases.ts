@@ -54,9 +54,10 @@ const pathsIn = (folder: string): string[] =>
 
 const mentionsIn = (
   folder: string,
+  paths: readonly string[],
   addressesIn: (text: string) => DatabaseAddress[],
 ): ProjectDatabase[] =>
-  pathsIn(folder)
+  paths
     .filter((path) => SETTINGS_FILE.test(basename(path)))
     .slice(0, MOST_FILES)
     .flatMap((file) =>
@@ -64,12 +65,15 @@ const mentionsIn = (
     );
 
 /** The SQL databases. An address comes once for each place that names it. */
-export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => [
-  ...mentionsIn(folder, databasesInSettings),
-  ...pathsIn(folder)
-    .filter((path) => SQLITE_FILE.test(path) && hasSqliteHeader(join(folder, path)))
-    .map((path) => ({ address: { path }, file: path, isSqlite: true })),
-];
+export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => {
+  const paths = pathsIn(folder);
+  return [
+    ...mentionsIn(folder, paths, databasesInSettings),
+    ...paths
+      .filter((path) => SQLITE_FILE.test(path) && hasSqliteHeader(join(folder, path)))
+      .map((path) => ({ address: { path }, file: path, isSqlite: true })),
+  ];
+};
 
 /**
  * Captures the name in a line of `.env`, in `${NAME:default}`, and in code such as
@@ -87,7 +91,9 @@ export const mentionsOfRedis = (
 ): ProjectDatabase[] => {
   const applies = (line: string): boolean =>
     ![...line.matchAll(VARIABLE)].some(([, set, read = '']) => setVariables.includes(set ?? read));
-  return mentionsIn(folder, (text) => redisInSettings(text.split('\n').filter(applies).join('\n')));
+  return mentionsIn(folder, pathsIn(folder), (text) =>
+    redisInSettings(text.split('\n').filter(applies).join('\n')),
+  );
 };
 
 /** Hosted services offer Redis with TLS on these ports. */

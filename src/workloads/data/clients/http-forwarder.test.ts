@@ -4,9 +4,10 @@ import { networkInterfaces } from 'node:os';
 import { buffer, text } from 'node:stream/consumers';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { FRAMED_BODIES } from '../../../servers/http-passing.fixture.ts';
+import { framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
 import { HttpForwarder } from './http-forwarder.ts';
 import { listening, startInstance } from './instance.fixture.ts';
-import { framedBodyOf, headOf, type RequestHead, sendRaw } from './raw-request.ts';
+import { sendRaw } from './raw-request.ts';
 import type { HttpAnswer } from './reply.ts';
 
 const GET = 'GET / HTTP/1.1\r\nHost: shop\r\nConnection: close\r\n\r\n';

@@ -6,8 +6,9 @@
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Millis, Nanos } from '../../../model/time.ts';
+import { framedBodyOf, headOf } from '../../../servers/http-passing.ts';
 import { HttpForwarder } from './http-forwarder.ts';
-import { framedBodyOf, headOf, withoutFields, withPort } from './raw-request.ts';
+import { withoutFields, withPort } from './raw-request.ts';
 import type { HttpStep } from './reply.ts';
 import { ASKS_FOR_UNREADABLE } from './send-http.ts';
 

@@ -11,8 +11,6 @@ import { bytesOfHead, type RequestHead } from '../../../servers/http-passing.ts'
 import type { HttpAnswer } from './reply.ts';
 import { answerIn, connectToInstance, LONGEST_HEAD } from './send-http.ts';
 
-export { framedBodyOf, headOf, type RequestHead } from '../../../servers/http-passing.ts';
-
 export interface RawRequest {
   readonly head: RequestHead;
   /** With the framing of its chunks, if it has any. */

@@ -9,10 +9,10 @@ import { plainName } from '../../../history/queries/sql-names.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
 import { VICTIM } from '../../../model/trial.ts';
+import type { RequestHead } from '../../../servers/http-passing.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { portOf } from '../clients/clients.ts';
-import type { RequestHead } from '../clients/raw-request.ts';
 import type { HttpAnswer } from '../clients/reply.ts';
 import { isOfJob, type JobFollower } from './job-follower.ts';
 import { digestOfWrites, distinctShapesOf, isSafeMethod, type Recording } from './recording.ts';
@@ -20,7 +20,7 @@ import { type HandledRequest, RecordingProxy } from './recording-proxy.ts';
 import * as words from './recording-words.ts';
 import { RequestList } from './request-list.ts';
 import { idsOf, RouteNamer } from './routes.ts';
-import { BY_NUMBER, hostForClient, runClient, urlOf } from './run-client.ts';
+import { hostForClient, LOOPBACK_IP, runClient, urlOf } from './run-client.ts';
 import { writtenIn } from './written-names.ts';
 
 const LINES_OF_FAILED_CLIENT = 15;
@@ -72,7 +72,7 @@ class Recorder {
    * may accept only that host, or its pages may have it built in.
    */
   #mayNeedOtherHost(hasClientFailed: boolean): boolean {
-    if (this.#host === BY_NUMBER || this.#bed.options.client === undefined) return false;
+    if (this.#host === LOOPBACK_IP || this.#bed.options.client === undefined) return false;
     const hasRefused = UNKNOWN_HOST_STATUSES.some((status) => this.#statuses.has(status));
     return this.#counts.writing === 0 && (hasRefused || hasClientFailed);
   }
@@ -182,9 +182,9 @@ class Recorder {
       throw words.noRequestError(bed.options, failure, this.#hasOtherProtocol);
     }
     if (this.#mayNeedOtherHost(failure !== undefined)) {
-      this.#terminal.say(words.TRIES_BY_NUMBER);
+      this.#terminal.say(words.TRIES_LOOPBACK_IP);
       await bed.stores.restore(saved);
-      return await new Recorder(bed, this.#terminal, this.#jobs, BY_NUMBER).record(saved);
+      return await new Recorder(bed, this.#terminal, this.#jobs, LOOPBACK_IP).record(saved);
     }
     if (failure !== undefined) bed.warn(words.clientFailed(failure));
     if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);

@@ -16,7 +16,7 @@ export const OTHER_PROTOCOL =
   'Your client also used TLS, HTTP/2 or another protocol, which passed unread. Only requests in plain HTTP/1 are recorded.';
 export const INSTANCE_ENDED =
   'Your application ended while your client was using it. Its output in the logs of the run may say why.';
-export const TRIES_BY_NUMBER =
+export const TRIES_LOOPBACK_IP =
   'No request to localhost has changed any data. The test runs your client again with 127.0.0.1, in case your application accepts only that host.';
 
 export const failedWhenRecorded = (status: number | undefined): string =>

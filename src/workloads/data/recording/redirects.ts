@@ -8,7 +8,7 @@ import { isLocalhost } from '../../../testbed/database-guard/database-address.ts
 const SCRIPT_REDIRECT = /^(?:hx-redirect|x-inertia-location)$/i;
 const ORIGIN = /^(?:https?:)?\/\/[^/?#]*/i;
 
-interface Recording {
+interface RedirectContext {
   /** The headers of the request that the reply answers. */
   readonly request: IncomingHttpHeaders;
   readonly port: number;
@@ -25,13 +25,16 @@ const originIn = (location: string): URL | undefined => {
   return origin && URL.canParse(origin, base) ? new URL(origin, base) : undefined;
 };
 
-const isInstance = ({ protocol, hostname, port }: URL, { instancePort }: Recording): boolean =>
+const isInstance = (
+  { protocol, hostname, port }: URL,
+  { instancePort }: RedirectContext,
+): boolean =>
   protocol === 'http:' &&
   isLocalhost(hostname.replace(/[[\]]/g, '')) &&
   Number(port) === instancePort;
 
 /** The client keeps its cookies only if it comes back under the name that it has used. */
-const hostnameFor = (target: URL, { request, port, instancePort }: Recording): string => {
+const hostnameFor = (target: URL, { request, port, instancePort }: RedirectContext): string => {
   // A name such as `acme.localhost` chooses a tenant, so it stays.
   if (target.hostname.endsWith('.localhost')) return target.hostname;
   const asked = originIn(`//${request.host}`);
@@ -39,7 +42,7 @@ const hostnameFor = (target: URL, { request, port, instancePort }: Recording): s
 };
 
 /** A request that has come through a front end shows that this front end leads to the recording. */
-const leadsToRecording = (target: URL, { request, port, isPortFixed }: Recording): boolean =>
+const leadsToRecording = (target: URL, { request, port, isPortFixed }: RedirectContext): boolean =>
   Number(target.port) === port ||
   (isPortFixed &&
     [`//${request.host}`, `//${request['x-forwarded-host']}`, request.origin ?? ''].some(
@@ -53,7 +56,7 @@ const leadsToRecording = (target: URL, { request, port, isPortFixed }: Recording
  */
 export const headersForClient = async (
   { rawHeaders, statusCode = 0 }: Pick<IncomingMessage, 'rawHeaders' | 'statusCode'>,
-  recording: Recording,
+  recording: RedirectContext,
 ): Promise<string[] | undefined> => {
   const { port, allowsRedirect } = recording;
   // Beside a status such as 201, a location only names the new resource.

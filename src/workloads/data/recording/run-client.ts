@@ -16,7 +16,7 @@ import { runPreparation, UNPREPARED } from '../clients/preparation.ts';
 const FOR_BROWSERS =
   /^(?:CI|DISPLAY|WAYLAND_DISPLAY|XAUTHORITY|XDG_(?:CACHE_HOME|RUNTIME_DIR)|CHROME_(?:BIN|PATH)|PLAYWRIGHT_\w+_PATH|PUPPETEER_(?:EXECUTABLE_PATH|CACHE_DIR)|CYPRESS_(?:CACHE_FOLDER|RUN_BINARY))$/;
 
-export const BY_NUMBER = '127.0.0.1';
+export const LOOPBACK_IP = '127.0.0.1';
 
 /**
  * The host in the address that a client gets. Development servers such as that of Next.js accept
@@ -27,9 +27,9 @@ export const hostForClient = ({ shell, options }: DataBed): string => {
   const texts = [shell.fill(options.client ?? ''), ...Object.values(shell.variables)];
   const ports = [portOf(shell), '$PORT', options.recordPort ?? []].flat();
   const isWritten = ports.some((port) =>
-    texts.some((text) => text.includes(`${BY_NUMBER}:${port}`)),
+    texts.some((text) => text.includes(`${LOOPBACK_IP}:${port}`)),
   );
-  return isWritten ? BY_NUMBER : 'localhost';
+  return isWritten ? LOOPBACK_IP : 'localhost';
 };
 
 export const urlOf = ({ host, port }: Address): string => `http://${host}:${port}`;

@@ -1,6 +1,6 @@
 /**
  * Notices when Redis refuses a command that its version lacks, and whether the program falls back
- * on another. It sees every reply, also those that the history leaves out.
+ * on another command. It reads the replies in the proxy, since the history omits some of them.
  */
 
 import { classifyCommand } from '../../../../history/queries/classify-command.ts';
