@@ -16,6 +16,7 @@ import { failWork } from './fail-work.ts';
 import type { CheckedFault, Fault } from './fault.ts';
 import { holdReplies } from './hold-replies.ts';
 import { holdRequest } from './hold-request.ts';
+import { closeConnections, silenceConnections } from './interrupt-connections.ts';
 import { isolate } from './isolate.ts';
 import { isolatePrimary } from './isolate-primary.ts';
 import { killFault } from './kill.ts';
@@ -42,6 +43,8 @@ export const FAULTS: readonly Fault[] = [
   cut,
   refuse,
   holdReplies,
+  closeConnections,
+  silenceConnections,
   // nodes
   killFault,
   pauseFault,

@@ -12,7 +12,7 @@ import { InfrastructureError, UsageError } from '../model/errors.ts';
 import type { Millis } from '../model/time.ts';
 import type { Node } from '../servers/cluster.ts';
 import type { Runtime } from '../servers/runtime/runtime.ts';
-import { type DiskLoss, LOSSES, type ServerProcess } from '../servers/server.ts';
+import { LOSSES, type ServerProcess } from '../servers/server.ts';
 import {
   type AimedFault,
   defineFault,
@@ -46,6 +46,10 @@ const parameters = z.strictObject({
     .enum(LOSSES)
     .optional()
     .describe('What power loss takes from its disk while it is dead. Default: nothing.'),
+  returns: z
+    .literal('read-only')
+    .optional()
+    .describe('read-only: PostgreSQL starts again as a standby, which refuses writes.'),
 });
 
 /**
@@ -106,15 +110,22 @@ const awaitRestart = async ({ name, server, role }: Node, runtime: Runtime): Pro
   );
 };
 
+const proveReadOnly = async ({ name, server }: Node): Promise<Proof> => {
+  const proved = (await server.follows?.()) === true;
+  return { proved, detail: `${name} is back, and ${proved ? 'is read-only' : 'takes writes'}` };
+};
+
 const killActionsFor = async (
   node: Node,
-  how: z.output<typeof parameters>['how'],
-  lose: DiskLoss | undefined,
+  { how, lose, returns }: z.output<typeof parameters>,
   context: FaultContext,
 ): Promise<FaultActions> => {
   const { runtime } = context.cluster;
   if (lose && !node.server.loseData) {
     throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
+  }
+  if (returns && !node.server.makeReadOnly) {
+    throw new UsageError(`kill: only PostgreSQL can return read-only, and ${node.name} is none`);
   }
   if (lose) await mustPersist(node, 'kill with `lose`');
   const processBefore = await node.server.process();
@@ -152,6 +163,7 @@ const killActionsFor = async (
       // There is nothing to restart, and `proveHealed` reports that as a failed proof.
       if (wasAlreadyRunning) return;
       if (lose && !started) lossInWords = `, ${await node.server.loseData?.(runtime, lose)}`;
+      if (returns && !started) await node.server.makeReadOnly?.(runtime, node.name);
       await behindClosedLinks(context, node, async () => {
         if (!started) await runtime.start(node.name);
         started = true;
@@ -169,6 +181,7 @@ const killActionsFor = async (
           detail: `${node.name} ran before it was healed: it had not ended, or somebody has started it again`,
         };
       }
+      if (returns) return proveReadOnly(node);
       const isNewProcess = processAfter.id !== processBefore.id;
       return {
         proved: isNewProcess && (!mustBeEmpty || processAfter.keys === 0),
@@ -206,12 +219,14 @@ export const killFault = defineFault({
     // Any server with `erasure` can lose its whole disk. Only a Redis can lose a part of it.
     abilities: lose === undefined ? [] : [lose === 'everything' ? 'erasure' : 'redis'],
   }),
-  async aim({ nodes, how, lose }, context) {
+  async aim(spec, context) {
+    const { nodes, how, lose, returns } = spec;
     const fault = await aimAtNodes(
       context,
       nodes,
-      (names) => `${how === 'hang' ? 'freeze and then kill' : how} ${names}`,
-      (node) => killActionsFor(node, how, lose, context),
+      (names) =>
+        `${how === 'hang' ? 'freeze and then kill' : how} ${names}${returns ? ', which returns read-only' : ''}`,
+      (node) => killActionsFor(node, spec, context),
     );
     return lose === 'everything' ? withSetup(fault, context) : fault;
   },

@@ -44,7 +44,10 @@ export const plannedFailover = defineFault({
     return {
       targets: oldPrimary === undefined ? nodes : [oldPrimary],
       nodes,
-      words: `planned failover${oldPrimary === undefined ? '' : ` from ${oldPrimary}`}${connections ? ', whose connections stay open' : ''}`,
+      words:
+        oldPrimary === undefined
+          ? 'promote a replica'
+          : `planned failover from ${oldPrimary}${connections ? ', whose connections stay open' : ''}`,
       /**
        * Sentinels refuse if no replica is fit. That leaves the fault unproved, and is not an error.
        */

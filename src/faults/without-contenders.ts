@@ -40,7 +40,7 @@ export const withoutContenders = (
 ): FaultContext => ({
   cluster,
   contenders: NO_CONTENDERS,
-  proxy: { setTrap: throwNoContenders },
+  proxy: { setTrap: throwNoContenders, switchConnections: throwNoContenders },
   clock: clockFrom(newOrigin()),
   random: randomFrom(seed),
   signal,

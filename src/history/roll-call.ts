@@ -73,7 +73,7 @@ export class RollCallRecord {
   readonly work: SeenWork[] = [];
   /** The queries since the experiment began. The rest of the run's state ends before them. */
   readonly traffic = new Traffic();
-  /** Kept only in a run that may judge the recovery from a failover of Redis. */
+  /** Kept only in a run that may judge the recovery from a failover. */
   readonly failover: FailoverRecord | undefined;
   readonly #begin: Begin;
   /** By instance: how many pieces of work its present process did before the experiment. */

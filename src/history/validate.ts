@@ -27,6 +27,7 @@ import { QUERY_USES } from '../model/query-traits.ts';
 import { QUESTION_IDS } from '../model/question.ts';
 import { WITNESSES } from '../model/service.ts';
 import { isThreshold } from '../model/threshold.ts';
+import { PRODUCTS } from '../model/topology.ts';
 import { ROUNDS } from '../model/trial.ts';
 import { decidingOf, type ServersOfHistory } from './quorum.ts';
 
@@ -102,6 +103,8 @@ const begin = z.object({
     })
     .optional(),
   failover: z.enum(FAILOVER_IDS).optional(),
+  failingServer: z.string().optional(),
+  recoverWithin: z.number().optional(),
   keys: z.array(z.string()),
   otherKeys: z.array(z.string()).optional(),
   contract: contractSchema.optional(),
@@ -254,6 +257,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     step: oneOf(...ROLL_CALL_STEPS),
     instances: list(text),
     why: optional(text),
+    isUnused: optional(isTrue),
     afterFailover: optional(isTrue),
   }),
   load: fields({
@@ -287,6 +291,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     shape: text,
     keys: optional(list(text)),
     tables: optional(list(text)),
+    product: optional(oneOf(...PRODUCTS)),
     traits: optional(
       fields({
         use: oneOf(...QUERY_USES),

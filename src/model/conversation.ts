@@ -10,6 +10,7 @@
 import type { QueryTraits } from './query-traits.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
+import type { Product } from './topology.ts';
 
 /** The writer of these lines. */
 export const PROXY = 'tap';
@@ -68,6 +69,8 @@ export interface QueryLine extends OnConnection {
    * are listed, and only if there are several, since `shape` has the first.
    */
   readonly tables?: readonly string[];
+  /** Only in a run of `recovery`, for a server whose kind its protocol has shown. */
+  readonly product?: Product;
   /** It waits until this many replicas have the earlier writes of its connection. */
   readonly replicas?: number;
   /**

@@ -56,6 +56,10 @@ export interface Begin {
   readonly asked?: Asked;
   /** The run plays this kind of failover, and is judged only by whether each instance works again. */
   readonly failover?: FailoverId;
+  /** The failover hits only this one of the program's servers, which is then all of `nodes`. */
+  readonly failingServer?: string;
+  /** Each instance must work this soon after the failover. */
+  readonly recoverWithin?: Millis;
   readonly keys: readonly string[];
   /** Further keys of a lock with several holders. Their entries count as those of the first key. */
   readonly otherKeys?: readonly string[];
@@ -577,7 +581,9 @@ export interface RollCallLine {
   readonly step: (typeof ROLL_CALL_STEPS)[number];
   readonly instances: readonly string[];
   readonly why?: string;
-  /** begin: the new primary has accepted the test's write, and the instances must follow it. */
+  /** skipped: the instances work, but without the server that was to fail. */
+  readonly isUnused?: true;
+  /** begin: the servers work again for the test itself, and the instances must follow. */
   readonly afterFailover?: true;
 }
 

@@ -3,6 +3,9 @@
  * these ids. src/faults/server-failures says how each kind is played.
  */
 
+import { DATA_NODE } from './data.ts';
+import { PRODUCT_NAMES, type Product } from './topology.ts';
+
 /** Each text follows "What if". They are in the order of a report. */
 export const FAILOVERS = {
   killed: 'the primary is killed',
@@ -14,8 +17,55 @@ export const FAILOVERS = {
   'subscription-killed': "a subscription's node dies",
   planned: 'the failover is planned',
   twice: 'a second failover follows',
+  closed: 'its connections close',
+  silent: 'its connections go silent',
 } as const;
 
 export type FailoverId = keyof typeof FAILOVERS;
 
 export const FAILOVER_IDS = Object.keys(FAILOVERS) as readonly FailoverId[];
+
+/**
+ * A server without a replica cannot fail over. An *interruption* does to its clients' connections
+ * what a failover would, and leaves the server alone.
+ */
+export const INTERRUPTION_IDS = ['closed', 'silent'] as const satisfies readonly FailoverId[];
+
+export const isInterruption = (id: FailoverId | undefined): boolean =>
+  INTERRUPTION_IDS.some((interruption) => interruption === id);
+
+/** One run of the situation `recovery`. */
+export interface FailoverCase {
+  readonly failover: FailoverId;
+  /** The server of `--data`, or one of the user's several. Absent for the servers of `--on`. */
+  readonly server?: string;
+}
+
+/** How reports store a case, such as `killed` or `closed-db`. */
+export type FailoverName = FailoverId | `${FailoverId}-${string}`;
+
+export const failoverNameOf = ({ failover, server }: FailoverCase): FailoverName =>
+  server === undefined ? failover : `${failover}-${server}`;
+
+export const failoverCaseOf = (name: FailoverName): FailoverCase => {
+  const failover = INTERRUPTION_IDS.find((id) => name.startsWith(`${id}-`));
+  return failover
+    ? { failover, server: name.slice(failover.length + 1) }
+    : { failover: name as FailoverId };
+};
+
+/** Follows "What if", as in `db connections close` or `Redis connections close`. */
+export const failoverInWords = ({
+  failover,
+  server,
+  product,
+}: FailoverCase & { readonly product?: Product }): string => {
+  const name = server === DATA_NODE ? 'database' : server;
+  const owner = name ?? (product ? PRODUCT_NAMES[product] : 'its');
+  return (FAILOVERS[failover] ?? failover).replace(/^its/, () => owner);
+};
+
+/** Compares by the server, and then by the kind. */
+export const byReportOrder = (one: FailoverCase, other: FailoverCase): number =>
+  (one.server ?? '').localeCompare(other.server ?? '') ||
+  FAILOVER_IDS.indexOf(one.failover) - FAILOVER_IDS.indexOf(other.failover);

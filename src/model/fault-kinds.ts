@@ -41,6 +41,8 @@ export interface FaultEffects {
   readonly losesQueries?: true;
   /** Contenders' connections are closed, idle ones too. */
   readonly closesConnections?: true;
+  /** Only the server learns of that. The contenders hear nothing more on those connections. */
+  readonly silencesConnections?: true;
   /**
    * The proxy applies it to a single query. With `cutsLinks`, the query or its reply is held back,
    * and without it the query fails. Scenarios cannot name it as a fault.
@@ -77,6 +79,13 @@ const EFFECTS = {
   reset: { losesQueries: true },
   cut: { cutsLinks: true, losesQueries: true, stallsHolder: true },
   refuse: { losesQueries: true, closesConnections: true },
+  'close-connections': { losesQueries: true, closesConnections: true, stallsHolder: true },
+  'silence-connections': {
+    losesQueries: true,
+    closesConnections: true,
+    silencesConnections: true,
+    stallsHolder: true,
+  },
   'hold-replies': { holdsReplies: true },
   kill: { silencesNode: 'went down', stopsNode: true, losesKeys: true, deposesPrimary: true },
   pause: { silencesNode: 'froze', stopsNode: true, deposesPrimary: true, stallsHolder: true },

@@ -4,10 +4,11 @@
  */
 
 import type { RequestOutcome } from './app-request.ts';
-import type { FailoverId } from './failovers.ts';
+import type { FailoverCase, FailoverName } from './failovers.ts';
 import type { Millis, Nanos } from './time.ts';
+import type { Product } from './topology.ts';
 
-/** Reports name such a run with this prefix and the id of its failover. */
+/** Reports name such a run with this prefix and the name of its failover. */
 export const RECOVERY_PREFIX = 'recovery/';
 
 /** One request of the steady stream to a web service has ended. */
@@ -30,9 +31,10 @@ export interface LoadLine {
  * - `recovered`: each instance works again, although it may have been slow or have crashed.
  * - `stuck`: an instance has work to do, and does not do it. That is a bug.
  * - `unprepared`: the same, but nothing has closed its connection. That is a missing precaution.
+ * - `late`: an instance has missed the limit of `--recover-within`. It may or may not be stuck.
  * - `open`: the run shows none of these.
  */
-export const RECOVERY_OUTCOMES = ['recovered', 'stuck', 'unprepared', 'open'] as const;
+export const RECOVERY_OUTCOMES = ['recovered', 'stuck', 'unprepared', 'late', 'open'] as const;
 export type RecoveryOutcome = (typeof RECOVERY_OUTCOMES)[number];
 
 export interface InstanceRecovery {
@@ -49,8 +51,13 @@ export interface InstanceRecovery {
   readonly lastError?: string;
 }
 
-export interface RecoveryResult {
-  readonly failover: FailoverId;
+export interface RecoveryResult extends FailoverCase {
+  /** The kind of server that has failed. Absent for any other kind. */
+  readonly product?: Product;
+  /** The value of `--recover-within`. */
+  readonly limitMillis?: Millis;
+  /** No fault was injected, because the work of the instances does not use this server. */
+  readonly isUnused?: true;
   readonly outcome: RecoveryOutcome;
   readonly isSlow?: true;
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
@@ -61,7 +68,7 @@ export interface RecoveryResult {
 /** What `test` knows about the recovery beside its runs. */
 export interface RecoveryFacts {
   /** The failovers that this command was to play. Those without a run are unfinished. */
-  readonly planned: readonly FailoverId[];
+  readonly planned: readonly FailoverName[];
   /** The failovers that do not apply, each with the reason as a clause. */
-  readonly untried: readonly { readonly failover: FailoverId; readonly why: string }[];
+  readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
 }

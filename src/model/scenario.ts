@@ -297,6 +297,8 @@ export interface Servers {
   readonly sentinel?: Readonly<Record<string, Millis>>;
   /** How long a Redis primary is down before its failover begins. Default: 1 s, or 2 s if managed. */
   readonly promoteAfter?: Millis;
+  /** PostgreSQL confirms a commit only when its standby has it, so that a failover loses no row. */
+  readonly synchronous?: true;
 }
 
 /** After the faults the lock must be seen to work again. */
@@ -317,6 +319,10 @@ export interface Recovery {
    * the user's code works again.
    */
   readonly failover?: FailoverId;
+  /** The server that `failover` hits, if the program has several. */
+  readonly server?: string;
+  /** Each instance must work this soon after `failover`. */
+  readonly limit?: Millis;
 }
 
 /**

@@ -11,6 +11,7 @@ import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
 import type { RecordingFacts } from './recording.ts';
 import type { RecoveryFacts } from './recovery.ts';
+import type { Millis } from './time.ts';
 
 /**
  * `testFactsSchema` must have the same fields. The type is not derived from it, since the package's
@@ -27,6 +28,8 @@ export interface TestFacts {
   readonly only?: readonly string[];
   /** Absent if the test does not ask for the recovery from failovers, as in earlier releases. */
   readonly recovery?: RecoveryFacts;
+  /** The value of `--recover-within`. */
+  readonly recoverWithin?: Millis;
   readonly failsOnWarnings?: true;
   readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedFinding[] };
   /** The scenarios that a correct lock of this kind fails only in some runs. */

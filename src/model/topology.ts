@@ -65,9 +65,18 @@ export interface Credentials {
 
 export type Endpoint = Address & Credentials;
 
+/** The servers that the test can recognise among the user's own. */
+export const PRODUCTS = ['redis', 'postgresql', 'mysql'] as const;
+export type Product = (typeof PRODUCTS)[number];
+export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
+  redis: 'Redis',
+  postgresql: 'PostgreSQL',
+  mysql: 'MySQL',
+};
+
 /** What the user's compose file tells about one of its servers, if the test knows its protocol. */
 export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
-  readonly product: 'redis' | 'postgresql' | 'mysql';
+  readonly product: Product;
   /** The database that the application uses. Absent if the file does not say. */
   readonly database?: string;
 }

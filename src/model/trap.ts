@@ -6,6 +6,7 @@
  */
 
 import type { Topic } from './conversation.ts';
+import type { Address } from './topology.ts';
 
 export interface TrapSpec {
   readonly contender: string;
@@ -125,7 +126,23 @@ export interface Trap {
   lift(): Promise<void>;
 }
 
+/**
+ * What the proxy does with the connections to a server.
+ * - `closed`: it closes them, and refuses new ones.
+ * - `silent`: it ends them for the server, and leaves the clients waiting. New ones work.
+ * - `open`: it accepts connections again, and closes the silent ones.
+ */
+export type ConnectionState = 'closed' | 'silent' | 'open';
+
+export interface ConnectionChange {
+  /** How many connections were closed or silenced. */
+  readonly count: number;
+  /** The contenders' addresses for these servers. Empty if they are not behind the proxy. */
+  readonly addresses: readonly Address[];
+}
+
 export interface ProxyControl {
+  switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange>;
   /** Resolves when the trap is set. */
   setTrap(spec: TrapSpec): Promise<Trap>;
 }

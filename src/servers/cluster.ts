@@ -72,10 +72,13 @@ export interface Cluster extends AsyncDisposable {
   /** Opens a probe, which closes with the cluster at the latest. */
   probe(link: Link): Probe;
   /**
-   * Whether this Redis takes a write of the test over a new connection through the contender's link.
-   * It answers within two seconds, and the proxy records nothing. False for other kinds of server.
+   * Whether this Redis or PostgreSQL takes a write of the test over a new connection through the
+   * contender's link. It answers within two seconds, and the proxy records nothing. False for other
+   * kinds of server.
    */
   takesWrite(node: string, contender: string): Promise<boolean>;
+  /** Whether a node, or the server of `--data`, answers the test. Nothing is written to it. */
+  answers(node: string): Promise<boolean>;
   /** Reads a key on every node that may store it. The result is by node name. */
   observe(key: string): Promise<Readonly<Record<string, ObservedKey>>>;
 }

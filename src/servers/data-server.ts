@@ -1,7 +1,7 @@
 /**
  * Adds servers for the application's data to a cluster plan. With `--data postgresql`, for example,
  * a PostgreSQL starts beside the servers of the lock. That server has no links and stores no locks,
- * so no fault of a scenario reaches it. The file also puts MariaDB into the plan for `--on mysql`.
+ * so only faults in the proxy reach it. The file also puts MariaDB into the plan for `--on mysql`.
  */
 
 import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';

@@ -91,9 +91,10 @@ export const openProxy = async (
     );
   const links: ProxiedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data
-  // (`recordsAll`). In a test of the lock, its queries would be mistaken for queries of the lock.
+  // (`recordsAll`), and in a run that interrupts its connections.
   // All contenders get the same address for it, so `serversFor` gets an empty name.
-  const dataAddress = options.keys.recordsAll && cluster.serversFor('').data;
+  const { recordsAll, failingServer } = options.keys;
+  const dataAddress = (recordsAll || failingServer === DATA_NODE) && cluster.serversFor('').data;
   if (dataAddress) {
     servers.push({ name: DATA_NODE, role: 'other' });
     links.push({

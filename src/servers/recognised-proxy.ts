@@ -1,17 +1,23 @@
 /**
  * Chooses how the proxy reads a server of unknown kind, such as one from `--server` or `--data`. In
- * a test of the application's data, the first bytes of each connection show whether it speaks
- * Redis, PostgreSQL or MySQL. For any other protocol, and in tests of a lock, the proxy records
- * only bursts.
+ * a test of the application's data or of its recovery, the first bytes of each connection show
+ * whether it speaks Redis, PostgreSQL or MySQL. For any other protocol, and in tests of a lock, the
+ * proxy records only bursts.
  */
 
+import type { Product } from '../model/topology.ts';
 import { mysqlProtocol } from './kinds/mysql/proxy.ts';
 import { MysqlTls } from './kinds/mysql/proxy-tls.ts';
 import { openPostgresProxy } from './kinds/postgresql/proxy/postgres-proxy.ts';
 import { openRedisProxy } from './kinds/redis/proxy/redis-proxy.ts';
 import { isMysqlGreeting } from './links/mysql-greeting.ts';
 import { bursts } from './links/proxy/bursts.ts';
-import type { KindProxy, OpenKindProxy, Protocol } from './links/proxy/protocol.ts';
+import type {
+  ConnectionContext,
+  KindProxy,
+  OpenKindProxy,
+  Protocol,
+} from './links/proxy/protocol.ts';
 
 /**
  * The major version numbers in PostgreSQL's start-up message (3), and in its request for encryption
@@ -28,32 +34,50 @@ const isPostgresStart = (chunk: Buffer): boolean =>
 const isRedisCommand = (chunk: Buffer): boolean =>
   /^\*\d+\r\n/.test(chunk.toString('latin1', 0, 16));
 
+/** No query gets the topic `lock`, since the preflight has not looked for a lock on this server. */
+const labelled = (connection: ConnectionContext, product: Product): ConnectionContext => ({
+  ...connection,
+  toServer(bytes, query) {
+    // The parser knows the query by its identity, so it must not be copied.
+    if (query) Object.assign(query, { product }, query.topic === 'lock' && { topic: 'other' });
+    connection.toServer(bytes, query);
+  },
+});
+
+const productOfClient = (firstChunk: Buffer): Product | undefined => {
+  if (isRedisCommand(firstChunk)) return 'redis';
+  return isPostgresStart(firstChunk) ? 'postgresql' : undefined;
+};
+
 export const openRecognisedProxy: OpenKindProxy = (context) => {
-  const isDataTest = context.keys.recordsAll;
-  if (!isDataTest) return {}; // without a protocol, the proxy records bursts
-  const redis = openRedisProxy(context);
-  const postgres = openPostgresProxy(context);
+  const { recordsAll, watchesFailover } = context.keys;
+  if (!recordsAll && !watchesFailover) return {}; // without a protocol, the proxy records bursts
   const mysqlTls = new MysqlTls();
-  const recognise = (firstChunk: Buffer): KindProxy | undefined => {
-    if (isRedisCommand(firstChunk)) return redis;
-    return isPostgresStart(firstChunk) ? postgres : undefined;
+  const kinds: Readonly<Record<Product, KindProxy>> = {
+    redis: openRedisProxy(context),
+    postgresql: openPostgresProxy(context),
+    mysql: { protocol: (connection) => mysqlProtocol(connection, context.clock, mysqlTls) },
   };
   return {
     // Only a Redis of the user's stack has a watch, which records the changes of its keys.
-    ...(redis.watch && { watch: redis.watch }),
+    ...(kinds.redis.watch && { watch: kinds.redis.watch }),
     protocol(connection) {
+      const parserOf = (product: Product | undefined): Protocol =>
+        (product &&
+          kinds[product].protocol?.(
+            watchesFailover ? labelled(connection, product) : connection,
+          )) ??
+        bursts(connection, context.clock);
       // The first chunk, from either side, chooses the parser for the whole connection.
       let chosen: Protocol | undefined;
       return {
         fromClient(chunk) {
-          chosen ??= recognise(chunk)?.protocol?.(connection) ?? bursts(connection, context.clock);
+          chosen ??= parserOf(productOfClient(chunk));
           chosen.fromClient(chunk);
         },
         fromServer(chunk) {
           // Of the three protocols, only in MySQL's does the server speak first.
-          chosen ??= isMysqlGreeting(chunk)
-            ? mysqlProtocol(connection, context.clock, mysqlTls)
-            : bursts(connection, context.clock);
+          chosen ??= parserOf(isMysqlGreeting(chunk) ? 'mysql' : undefined);
           chosen.fromServer(chunk);
         },
         unread: (side) => chosen?.unread(side) ?? Buffer.alloc(0),

@@ -97,6 +97,8 @@ export interface Server extends Connection {
    * @returns what was lost, in words for a report
    */
   loseData?(runtime: Runtime, loss: DiskLoss): Promise<string>;
+  /** Makes the server refuse writes from its next start on. It must be dead. */
+  makeReadOnly?(runtime: Runtime, node: string): Promise<void>;
   readonly replication?: Replication;
   /** Whether it is a replica. */
   follows?(): Promise<boolean>;

@@ -22,9 +22,10 @@ import { lockNodesOf } from './lock-nodes.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
-import type { Probe } from './server.ts';
+import type { Probe, Server } from './server.ts';
 import { knownServersOf, mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
 
+const ANSWER_LIMIT: Millis = 2_000;
 const READY_LIMIT: Millis = 30_000;
 const STACK_READY_LIMIT: Millis = 100_000;
 /** While we wait for a server's first answer, we check this often whether it has exited. */
@@ -116,7 +117,7 @@ export const startCluster = async ({
         ? 'the setup of the servers to succeed'
         : `the ${name} servers to be ready for clients`;
     const { dataNode } = plan;
-    const [ready] = await Promise.all([
+    const [ready, dataServer] = await Promise.all([
       Promise.all(
         kinds.map(
           async (kind) =>
@@ -149,6 +150,7 @@ export const startCluster = async ({
       lockNodes: lockNodesOf(plan, keys),
       namespaces,
       ready,
+      dataServer,
       stackAddresses: await StackAddresses.of(plan.nodes, runtime),
     });
   } catch (cause) {
@@ -205,17 +207,19 @@ const connect = (runtime: Runtime, plan: NodePlan): Node => {
 /** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);
 
+/** @returns its admin link, which is closed, and connects again when it is used */
 const startDataNode = async (
   plan: NodePlan,
   runtime: Runtime,
   signal: AbortSignal,
-): Promise<void> => {
+): Promise<Server> => {
   await runtime.startNodes([plan], signal);
   const node = connect(runtime, plan);
   await using server = node.server;
   // A server of unknown kind asks the runtime whether its process still runs.
   if (server instanceof OtherServer) server.startedBy(runtime);
   await waitForAnswer(node, runtime, readyLimitOf(plan), signal);
+  return server;
 };
 
 /** We never stop an external server, so it always counts as running. */
@@ -264,6 +268,7 @@ interface StartedClusterOptions {
   /** The links of each network namespace, which has its own Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
+  readonly dataServer: Server | undefined;
   readonly stackAddresses: StackAddresses;
 }
 
@@ -279,6 +284,7 @@ class StartedCluster implements Cluster {
   readonly #namespaces: readonly NamespaceLinks[];
   readonly #ready: readonly ReadyServers[];
   readonly #stackAddresses: StackAddresses;
+  readonly #dataServer: Server | undefined;
   readonly #probes: Probe[] = [];
   readonly #supervisions: readonly Disposable[];
 
@@ -289,12 +295,14 @@ class StartedCluster implements Cluster {
     lockNodes,
     namespaces,
     ready,
+    dataServer,
     stackAddresses,
   }: StartedClusterOptions) {
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
     this.#plan = plan;
+    this.#dataServer = dataServer;
     this.#stackAddresses = stackAddresses;
     this.#namespaces = namespaces;
     this.#ready = ready.map(([, servers]) => servers);
@@ -417,6 +425,11 @@ class StartedCluster implements Cluster {
     return kindOf(this.node(node).role).takesWrite?.(node, link.address) ?? false;
   }
 
+  async answers(node: string): Promise<boolean> {
+    const server = this.nodes.get(node)?.server ?? this.#dataServer;
+    return server?.answers(ANSWER_LIMIT) ?? false;
+  }
+
   async observe(key: string): Promise<Readonly<Record<string, ObservedKey>>> {
     const observeOn = ({ server }: Node): Promise<ObservedKey> =>
       server.observe(key).catch((error: unknown) => ({ error: messageOf(error) }));
@@ -431,6 +444,7 @@ class StartedCluster implements Cluster {
     for (const supervision of this.#supervisions) supervision[Symbol.dispose]();
     await Promise.all([
       disconnect([...this.nodes.values()]),
+      this.#dataServer?.[Symbol.asyncDispose](),
       ...this.#probes.map((probe) => probe[Symbol.asyncDispose]()),
     ]);
   }

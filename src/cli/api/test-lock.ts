@@ -107,6 +107,8 @@ export interface TestOptions extends Pick<SurvivesOptions, 'signal' | 'retries'>
   readonly require?: readonly SituationId[];
   /** Tests only these situations, such as `['recovery']`. Default: all. */
   readonly only?: readonly SituationId[];
+  /** Fails unless each instance works again within so many milliseconds after a failover. */
+  readonly recoverWithin?: number;
   /**
    * Known bugs that do not fail the test, such as `['release:foreign-delete']`, and data that the
    * serial check leaves out, such as `['column:orders.views']`.

@@ -68,15 +68,19 @@ const noDatabaseError = (cause: unknown): UsageError =>
     cause,
   });
 
-/** How to start runs of the data on these servers. */
+/**
+ * How to start runs of the data on these servers.
+ * @param deployment that of an earlier run, so that nothing is fetched or asked again
+ */
 export const executionOf = async (
   servers: Pick<Selection, 'infra' | 'usersServers' | 'composeFile'>,
   context: Pick<CommandContext, 'flags' | 'pool' | 'onInternalError' | 'say' | 'signal'>,
+  deployment?: Deployment,
 ): Promise<Omit<ExecuteOptions, 'signal'> & { readonly deployment: Deployment }> => {
   const { flags, pool, onInternalError } = context;
   return {
     compose: readBuiltInServers({ ...flags, composeFile: servers.composeFile }),
-    deployment: await deploymentOf(servers, context),
+    deployment: deployment ?? (await deploymentOf(servers, context)),
     environment: flags.env ?? {},
     pool,
     onInternalError,

@@ -1,7 +1,7 @@
 /** Implements `test --only`, which chooses the situations to test. */
 
 import { UsageError } from '../../model/errors.ts';
-import { FAILOVER_SITUATIONS } from '../../model/question.ts';
+import { FAILOVER_SITUATIONS, isChosen } from '../../model/question.ts';
 import { hasAbility, topologyInWords } from '../../model/topology.ts';
 import type { RunFlags } from '../run-flags.ts';
 
@@ -21,10 +21,23 @@ export const checkOnly = ({ only, on, racesOnly, require: required = [] }: RunFl
       hint: `Use --only ${[...only, ...leftOut].join()}, or require less.`,
     });
   }
-  const needsReplica = only.every((id) => FAILOVER_SITUATIONS.includes(id));
+  const needsReplica =
+    only.includes('failover') && only.every((id) => FAILOVER_SITUATIONS.includes(id));
   if (needsReplica && on && hasAbility(on, 'redis') && hasAbility(on, 'sole-server')) {
     throw new UsageError(`a failover needs a replica, and ${topologyInWords(on)} has none`, {
       hint: 'Use --on managed, --on sentinel or --on cluster, whichever is most like your production.',
     });
   }
+};
+
+/** @throws UsageError if no failover would check the limit of `--recover-within` */
+export const checkRecoverWithin = ({ recoverWithin, only, racesOnly }: RunFlags): void => {
+  if (recoverWithin === undefined || (isChosen('recovery', only) && !racesOnly)) return;
+  const option = racesOnly ? '--races-only' : `--only ${only?.join()}`;
+  throw new UsageError(
+    `--recover-within needs the situation recovery, and ${option} leaves it out`,
+    {
+      hint: 'Leave out one of them. If the limit is in redlock-chaos.yaml, move it to the command of your full test.',
+    },
+  );
 };

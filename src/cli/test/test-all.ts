@@ -31,7 +31,7 @@ import { Scheduler } from '../scheduling/scheduler.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { beginRecoveryAlone, beginRecoveryOfService } from './begin-recovery.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
-import { checkOnly } from './only.ts';
+import { checkOnly, checkRecoverWithin } from './only.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
@@ -92,6 +92,7 @@ export const testAll = async (
   const source = onlySourceOf(flags, command);
   checkRacesOnly(flags);
   checkOnly(flags);
+  checkRecoverWithin(flags);
   const baseline = baselineFor(source, flags);
   const clientWarnings = await checkClient(flags, flags.allowServer ?? []);
   await using context = new CommandContext(flags, { isBrief: !flags.verbose });
@@ -135,7 +136,7 @@ export const testAll = async (
   const test = { context, scheduler, record, display, phases };
   try {
     using _ = display.show();
-    await using recovery = new RecoveryTest(test, deadline.signal);
+    await using recovery = new RecoveryTest(source, test, deadline.signal);
     if (isOnlyRecovery(flags.only))
       await beginRecoveryAlone(source, recovery, test, deadline.signal);
     else await testDataAndLock({ source, scenarios, retries, recovery }, deadline, test);
@@ -184,7 +185,7 @@ const testDataAndLock = async (
     test.display.leaveOut('races', 'faults');
     return await testTheLock(signal);
   }
-  beginRecoveryOfService(data.service, recovery);
+  beginRecoveryOfService(data, recovery);
   // `testData` decides whether the lock is worth testing too.
   await testData(data, { testLock: testTheLock, signal }, test);
   if (!signal.aborted) recovery.leaveOut(data.service.on, NO_VISIBLE_WORK);

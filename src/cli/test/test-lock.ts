@@ -62,8 +62,11 @@ const runAfterPreflight = async (
 ): Promise<void> => {
   const { context, scheduler } = test;
   const { flags, record, say } = context;
-  // A forecast can be wrong only about the lease, which the recovery does not need.
-  recovery.begin(workloadOf(customLockDefinition(customLock)), customLock.on);
+  const workload = workloadOf(customLockDefinition(customLock));
+  // A forecast can be wrong only about the lease, which the recovery does not need. Servers that
+  // the user runs need consent first, and are used by one run at a time, so there it comes last.
+  const isExternal = flags.infra === 'external';
+  if (!isExternal) recovery.begin(workload, customLock.on);
   const forgetPlan = record.beforePlan();
   try {
     const { lock, selection } = await chooseTestRuns(
@@ -84,6 +87,7 @@ const runAfterPreflight = async (
     const longWaits = prepared.cells.filter(({ plan }) => waitsForLongLease(plan)).length;
     scheduler.setLimits(concurrencyOf(flags)(prepared.deployment.mode, longWaits));
     await makeTestRuns(prepared, { ...start, lock, retries }, test);
+    if (isExternal) recovery.begin(workload, customLock.on, { deployment: prepared.deployment });
   } finally {
     if (!(await start.forecastConfirmed)) forgetPlan();
   }

@@ -8,7 +8,7 @@ import { relative } from 'node:path';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
-import type { FailoverId } from '../../model/failovers.ts';
+import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
 import { duration } from '../../model/phrases.ts';
 import { isChosen, type QuestionId } from '../../model/question.ts';
@@ -96,7 +96,14 @@ export class TestRecord {
   #sweep: TestFacts['sweep'] = { requests: 0, trials: 0, tried: 0 };
 
   constructor(
-    { require: required = [], ignore: ignored = [], only, racesOnly, failOnWarnings }: RunFlags,
+    {
+      require: required = [],
+      ignore: ignored = [],
+      only,
+      racesOnly,
+      recoverWithin,
+      failOnWarnings,
+    }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
     baseline?: TestFacts['baseline'],
@@ -107,6 +114,7 @@ export class TestRecord {
       ignored: withNarrowerNames(ignored),
       ...(only && { only }),
       ...(racesOnly && { isRacesOnly: true }),
+      ...(recoverWithin && { recoverWithin }),
       ...(failOnWarnings && { failsOnWarnings: true }),
       ...(baseline && { baseline }),
     };
@@ -194,7 +202,7 @@ export class TestRecord {
     this.#recovery = facts;
   }
 
-  leaveOutFailover(failover: FailoverId, why: string): void {
+  leaveOutFailover(failover: FailoverName, why: string): void {
     const { planned = [], untried = [] } = this.#recovery ?? {};
     this.#recovery = {
       planned: planned.filter((id) => id !== failover),
@@ -203,8 +211,8 @@ export class TestRecord {
   }
 
   /** A run that the end of the command has cut short is kept if it can say how long it waited. */
-  addRecovery(result: RunResult, isStopping: boolean): void {
-    const { failover, instances = [] } = result.recovery ?? {};
+  addRecovery(failover: FailoverName, result: RunResult, isStopping: boolean): void {
+    const { instances = [] } = result.recovery ?? {};
     if (isStopping && instances.length === 0) return;
     this.#storeFind({ ...result, scenario: `${RECOVERY_PREFIX}${failover}` });
   }

@@ -5,10 +5,17 @@
  */
 
 import { rmSync } from 'node:fs';
-import { failoverOn } from '../../faults/server-failures/catalogue.ts';
+import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
+import type { Source } from '../../model/custom-lock.ts';
 import { CrashError, UsageError } from '../../model/errors.ts';
-import { FAILOVER_IDS, type FailoverId } from '../../model/failovers.ts';
+import {
+  type FailoverCase,
+  type FailoverId,
+  type FailoverName,
+  failoverNameOf,
+  isInterruption,
+} from '../../model/failovers.ts';
 import { isChosen } from '../../model/question.ts';
 import type { Millis } from '../../model/time.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -18,51 +25,78 @@ import { type ExecuteOptions, execute } from '../../run/conductor/execute.ts';
 import { planRun, type RunPlan } from '../../run/planning/plan-run.ts';
 import { recoveryScenario, steadyWorkOf } from '../../run/planning/recovery-scenario.ts';
 import type { Workload } from '../../run/workload.ts';
+import type { Deployment } from '../../testbed/deployment.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
+import { usersServersIn } from '../external-servers/external-servers.ts';
 import { executionOf } from '../run/data-preflight.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import { overridesOf } from '../selection/selection.ts';
+import { chooseFailovers } from './choose-failovers.ts';
 import type { TestContext } from './test-context.ts';
 
 const USUAL_TIME: Millis = 25_000;
 /** These take longest, so they start first. */
-const SLOW_FAILOVERS: readonly FailoverId[] = ['slow-election', 'sentinels-restart', 'twice'];
+const SLOW_FAILOVERS: readonly FailoverId[] = [
+  'slow-election',
+  'sentinels-restart',
+  'twice',
+  'closed',
+];
 
 interface PlannedFailover {
-  readonly id: FailoverId;
+  readonly id: FailoverName;
   readonly plan: RunPlan;
   readonly counted: CountedRun;
 }
 
 type Execution = Omit<ExecuteOptions, 'signal'>;
 
+interface Start {
+  /** No run has shown yet that the program works. */
+  readonly isUntried?: boolean;
+  /** That of the test's other runs, if it is known. */
+  readonly deployment?: Deployment;
+}
+
+const isSlow = ({ failover }: FailoverCase): boolean => SLOW_FAILOVERS.includes(failover);
+
+/**
+ * A fault may find that it does not apply, as when no instance has a subscription. Nor need the work
+ * use every server. But replicas are chosen for their failover, so that stays unfinished if unused.
+ */
+const whyInapplicable = (result: RunResult, hasFaultBegun: boolean): string | undefined => {
+  const { failure = '', recovery } = result;
+  if (hasFaultBegun && isUnfit(result)) return failure;
+  return recovery?.isUnused && isInterruption(recovery.failover) ? recovery.text : undefined;
+};
+
 export class RecoveryTest implements AsyncDisposable {
+  readonly #source: Source;
   readonly #test: TestContext;
   readonly #end = new AbortController();
   readonly #signal: AbortSignal;
   #runs: Promise<void> | undefined;
 
   /** @param signal also aborts at the time limit */
-  constructor(test: TestContext, signal: AbortSignal) {
+  constructor(source: Source, test: TestContext, signal: AbortSignal) {
+    this.#source = source;
     this.#test = test;
     this.#signal = AbortSignal.any([signal, this.#end.signal, test.record.signal]);
     const { only, racesOnly } = test.context.flags;
     if (!isChosen('recovery', only) || racesOnly) this.#runs = Promise.resolve();
   }
 
-  /**
-   * Starts the runs. Only the first call of `begin` or `leaveOut` counts.
-   * @param isUntried no run has shown yet that the program works
-   */
-  begin(workload: Workload, on: TopologyKind, { isUntried = false } = {}): void {
-    this.#runs ??= this.#runAll(workload, on, isUntried);
+  /** Starts the runs. Only the first call of `begin` or `leaveOut` counts. */
+  begin(workload: Workload, on: TopologyKind, start: Start = {}): void {
+    this.#runs ??= this.#runAll(workload, on, start);
     // `finished` throws the error.
     this.#runs.catch(() => {});
   }
 
   /** Records why the failovers that these servers allow are not played. */
   leaveOut(on: TopologyKind, why: string): void {
-    if (!this.#runs) this.#recordPlan(on, [], why);
+    if (!this.#runs) this.#recordPlan(this.#failoversOn(on, this.#usersServers()), [], why);
     this.#runs ??= Promise.resolve();
   }
 
@@ -75,58 +109,74 @@ export class RecoveryTest implements AsyncDisposable {
     await this.#runs?.catch(() => {});
   }
 
-  #recordPlan(on: TopologyKind, planned: readonly FailoverId[], whyNone?: string): void {
+  #usersServers(): UsersServers | undefined {
+    return usersServersIn(this.#test.context.flags, this.#source);
+  }
+
+  #failoversOn(on: TopologyKind, usersServers: UsersServers | undefined): ListedFailover[] {
+    return chooseFailovers(this.#source, on, usersServers, this.#test.context.flags);
+  }
+
+  #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {
     const { record, display } = this.#test;
-    const untried = FAILOVER_IDS.flatMap((failover) => {
-      const played = failoverOn(failover, on);
-      const why = 'whyNot' in played ? played.whyNot : whyNone;
-      return why === undefined ? [] : { failover, why };
+    const untried = all.flatMap((listed) => {
+      const why = 'whyNot' in listed ? listed.whyNot : whyNone;
+      return why === undefined ? [] : { failover: failoverNameOf(listed), why };
     });
     record.planRecovery({ planned, untried });
     if (planned.length === 0) display.leaveOut('recovery');
   }
 
-  #plan(workload: Workload, on: TopologyKind, seed: string): PlannedFailover[] {
+  #plan(
+    workload: Workload,
+    on: TopologyKind,
+    usersServers: UsersServers | undefined,
+    seed: string,
+  ): PlannedFailover[] {
     const { context, display } = this.#test;
     const { flags } = context;
     const { index = 1, total = 1 } = flags.shard ?? {};
-    const overrides = overridesOf(flags, undefined);
-    const failovers = [...new Set([...SLOW_FAILOVERS, ...FAILOVER_IDS])]
-      .flatMap((id) => {
-        const failover = failoverOn(id, on);
-        return 'whyNot' in failover ? [] : { id, failover };
-      })
+    const overrides = overridesOf(flags, usersServers);
+    const all = this.#failoversOn(on, usersServers);
+    const failovers = [...new Set([...all.filter(isSlow), ...all])]
+      .flatMap((listed) => ('whyNot' in listed ? [] : listed))
       .filter((_, position) => position % total === index - 1);
     try {
       const addRun = display.planRecovery();
-      const planned = failovers.map(({ id, failover }) => {
-        const scenario = recoveryScenario(id, failover, on, steadyWorkOf(workload, on, overrides));
+      const planned = failovers.map((failover) => {
+        const work = steadyWorkOf(workload, on, overrides);
+        const scenario = recoveryScenario(failover, on, work, flags.recoverWithin);
         const plan = planRun(scenario, workload, overrides, seed);
-        return { id, plan, counted: addRun(plan, USUAL_TIME) };
+        return { id: failoverNameOf(failover), plan, counted: addRun(plan, USUAL_TIME) };
       });
       this.#recordPlan(
-        on,
+        all,
         planned.map(({ id }) => id),
       );
       return planned;
     } catch (error) {
       if (!(error instanceof UsageError)) throw error;
-      this.#recordPlan(on, [], error.message);
+      this.#recordPlan(all, [], error.message);
       return [];
     }
   }
 
-  async #runAll(workload: Workload, on: TopologyKind, isUntried: boolean): Promise<void> {
+  async #runAll(
+    workload: Workload,
+    on: TopologyKind,
+    { isUntried, deployment }: Start,
+  ): Promise<void> {
     const { context, scheduler } = this.#test;
     const { flags, record } = context;
     const seed = record.seed ?? seedIn(flags);
     record.seed = seed;
-    const [first, ...others] = this.#plan(workload, on, seed);
+    const usersServers = deployment ? deployment.usersServers : this.#usersServers();
+    const [first, ...others] = this.#plan(workload, on, usersServers, seed);
     if (!first) return;
-    const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers: undefined };
+    const servers = { infra: flags.infra, composeFile: flags.composeFile, usersServers };
     // The first run of the test has already said where the servers run.
     const say = isUntried ? context.say : () => {};
-    const execution = { ...(await executionOf(servers, { ...context, say })), seed };
+    const execution = { ...(await executionOf(servers, { ...context, say }, deployment)), seed };
     if (flags.only) scheduler.setLimits(concurrencyOf(flags)(execution.deployment.mode));
 
     let otherRuns: Promise<PromiseSettledResult<unknown>[]> | undefined;
@@ -134,7 +184,10 @@ export class RecoveryTest implements AsyncDisposable {
       otherRuns ??= Promise.allSettled(others.map((other) => this.#run(other, execution)));
     };
     // A program that does not start, or reaches the user's own servers, should do so only once.
-    const firstRun = this.#run(first, execution, startOthers);
+    const firstRun = this.#run(first, execution, startOthers).then((result) => {
+      if (result?.recovery?.isUnused) startOthers();
+      return result;
+    });
     if (!isUntried) startOthers();
     const ends = [...(await Promise.allSettled([firstRun])), ...((await otherRuns) ?? [])];
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
@@ -172,14 +225,14 @@ export class RecoveryTest implements AsyncDisposable {
       context.progress.detail(`${result.scenario} is played again: ${result.recovery?.text}.`);
       result = await play();
     }
-    // The fault itself has found that it does not apply, as when no instance has a subscription.
-    if (result && hasFaultBegun && isUnfit(result)) {
-      record.leaveOutFailover(planned.id, result.failure ?? '');
+    const whyNot = result && whyInapplicable(result, hasFaultBegun);
+    if (result && whyNot !== undefined) {
+      record.leaveOutFailover(planned.id, whyNot);
       rmSync(result.folder, { recursive: true, force: true });
-      result = undefined;
+    } else if (result) {
+      record.addRecovery(planned.id, result, this.#signal.aborted);
     }
-    if (result) record.addRecovery(result, this.#signal.aborted);
-    planned.counted.finish(result);
+    planned.counted.finish(whyNot === undefined ? result : undefined);
     return result;
   }
 
@@ -196,8 +249,10 @@ export class RecoveryTest implements AsyncDisposable {
     const doing = (text: string, step?: string): void => {
       progress.doing(text, step);
       if (step === undefined) return;
-      // From its first step on, the run mostly waits. Only `--jobs` makes it keep its place.
-      if (context.flags.jobs === undefined) place[Symbol.dispose]();
+      // From its first step on, the run mostly waits. It keeps its place only under `--jobs`, and
+      // on servers that all runs share.
+      const { jobs, infra } = context.flags;
+      if (jobs === undefined && infra !== 'external') place[Symbol.dispose]();
       onFault();
     };
     const signal = this.#signal;

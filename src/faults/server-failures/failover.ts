@@ -28,8 +28,11 @@ export interface NotPlayed {
   readonly whyNot: string;
 }
 
-/** What each kind of failover is on one topology. */
-export type Failovers = Readonly<Record<FailoverId, Failover | NotPlayed>>;
+/** What each kind of failover is on one topology. A kind that means nothing there is absent. */
+export type Failovers = Readonly<Partial<Record<FailoverId, Failover | NotPlayed>>>;
+
+/** A time without a working server that outlasts the retries of many clients. */
+export const LONG_GAP: Millis = 15_000;
 
 /** With the one second of the compose file, a busy machine could cause a failover by itself. */
 export const PATIENT_SERVERS: Servers = { promoteAfter: 3_000 };
@@ -51,7 +54,7 @@ export const COMMON_FAILOVERS = {
       promotion('second-promotion'),
     ],
   },
-} as const satisfies Partial<Failovers>;
+} as const satisfies Failovers;
 
 /**
  * A busy primary dies with commands in flight, which some clients then await for ever. The test's

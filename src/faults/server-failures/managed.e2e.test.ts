@@ -13,7 +13,7 @@ import { RedisConnection } from '../../servers/kinds/redis/connection.ts';
 import { checkFault } from '../catalogue.ts';
 import type { AimedFault } from '../fault.ts';
 import { faultContextOn } from '../fault-context.fixture.ts';
-import { failoverOn } from './catalogue.ts';
+import { FAILOVERS_BY_TOPOLOGY } from './catalogue.ts';
 
 const LIMIT = 40_000;
 
@@ -80,8 +80,8 @@ describe.each(MODES)('in %s mode', (mode) => {
   it.each(CASES)(
     '%s moves the address, and leaves an old connection %s',
     async (id, fate, proof, leastTime) => {
-      const failover = failoverOn(id, 'managed');
-      if ('whyNot' in failover) throw new Error(failover.whyNot);
+      const failover = FAILOVERS_BY_TOPOLOGY.managed?.[id];
+      if (!failover || 'whyNot' in failover) throw new Error(failover?.whyNot);
       const { steps, servers = {} } = failover;
       await withCluster(mode, { topologies: ['managed'], apart: [], servers }, async (cluster) => {
         await using address = await openAddress(cluster);

@@ -1,11 +1,17 @@
 /** The kinds of failover of a managed Redis, whose one address moves to the new primary. */
 
-import { COMMON_FAILOVERS, type Failovers, NO_SENTINELS, slowElection } from './failover.ts';
+import {
+  COMMON_FAILOVERS,
+  type Failovers,
+  LONG_GAP,
+  NO_SENTINELS,
+  slowElection,
+} from './failover.ts';
 import { demotion, HAND_OVER, inject, promotion } from './steps.ts';
 
 export const MANAGED_FAILOVERS: Failovers = {
   ...COMMON_FAILOVERS,
-  'slow-election': slowElection(15_000),
+  'slow-election': slowElection(LONG_GAP),
   demoted: {
     steps: [inject('handover', { ...HAND_OVER, connections: 'keep' }), promotion(), demotion()],
   },

@@ -5,8 +5,8 @@
  */
 
 import type { Nanos } from '../../model/time.ts';
-import { LATELY } from '../../model/tolerances.ts';
 import type { FailoverRecord } from './failover-record.ts';
+import { latelyIn } from './recovery-limit.ts';
 
 /** The age of the instance when it began to behave as it still did at `overdueAt`. */
 export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: Nanos): Nanos => {
@@ -15,9 +15,9 @@ export const ageAtChangeOf = (name: string, record: FailoverRecord, overdueAt: N
   const failures = failedLoads.filter(({ instance, at }) => instance === name && at <= overdueAt);
   const firstOfLastKind = failures.find(({ reply }) => reply === failures.at(-1)?.reply);
   const lastSigns = [...(comebacks.get(name)?.lastSeen.values() ?? [])];
-  const endsOfSigns = lastSigns.filter((at) => at < overdueAt - LATELY);
+  const endsOfSigns = lastSigns.filter((at) => at < overdueAt - latelyIn(record.begin));
   // Signs are followed only from the roll call on, so one may also have ended during the failover.
   const hasReconnected = comebacks.get(name)?.reconnectedAt !== undefined;
-  const earliest = (hasReconnected ? record.promotions.at(-1)?.at : undefined) ?? faultAt;
+  const earliest = hasReconnected ? (record.promotions.at(-1)?.at ?? record.readyAt) : faultAt;
   return Math.max(earliest, firstOfLastKind?.from ?? 0, ...endsOfSigns) - (firstCommand?.at ?? 0);
 };

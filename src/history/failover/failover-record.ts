@@ -9,6 +9,8 @@
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
+import { isInterruption } from '../../model/failovers.ts';
+import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
@@ -17,7 +19,7 @@ import { isGrant } from '../is-grant.ts';
 import { type Moment, NEVER } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
-import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
+import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
 import {
   type Calm,
   getsStream,
@@ -57,12 +59,17 @@ export class FailoverRecord {
   readonly leaders = new Map<string, string>();
   /** The first sign that the proxy has not recorded every command. */
   blindness: Blindness | undefined;
+  /** The connections that a fault has made go silent. */
+  readonly silenced = new Set<number>();
   faultAt: Nanos = NEVER;
+  /** When the servers worked again, and the roll call began. */
+  readyAt: Nanos = NEVER;
   lastAt: Nanos = 0;
   #calmSince: Nanos = 0;
   readonly #showsOnlyElections: boolean;
   readonly #subscriptions: Subscriptions;
   #subscribers: readonly string[] = [];
+  readonly #openConnections = new Set<number>();
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
 
@@ -87,6 +94,11 @@ export class FailoverRecord {
 
   get newPrimaries(): string[] {
     return this.#shards.flatMap((shard) => shard.at(-1) ?? []);
+  }
+
+  /** The servers to which the instances must get through after the fault. */
+  get workingNodes(): readonly string[] {
+    return isInterruption(this.begin.failover) ? this.begin.nodes : this.newPrimaries;
   }
 
   /** For each shard that has failed over, its primaries in their order. */
@@ -119,6 +131,7 @@ export class FailoverRecord {
     if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
     this.#seeTest(event, line);
     this.#subscriptions.see(event);
+    this.#seeConnections(event);
     this.#seeProcess(event, line);
     if (this.#showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
@@ -144,10 +157,22 @@ export class FailoverRecord {
     }
     if (event.type !== 'roll-call') return;
     if (event.step === 'calm') this.#calmSince = event.at;
+    if (event.step === 'begin') this.readyAt = event.at;
     for (const name of event.instances) {
       if (event.step === 'begin') this.comebacks.set(name, this.#comebackOf(name));
       if (event.step === 'fresh') this.freshComebacks.set(name, this.#comebackOf(name));
     }
+  }
+
+  #seeConnections(event: HistoryEvent): void {
+    if (event.type === 'connection' && this.begin.nodes.includes(event.node)) {
+      if (event.state === 'open') this.#openConnections.add(event.connection);
+      else this.#openConnections.delete(event.connection);
+    }
+    if (event.type !== 'fault' || event.phase !== 'proved') return;
+    if (!effectsOf(event.fault).silencesConnections) return;
+    for (const connection of this.#openConnections) this.silenced.add(connection);
+    this.#subscriptions.end(this.silenced);
   }
 
   #seeElection(event: HistoryEvent): void {
@@ -176,18 +201,22 @@ export class FailoverRecord {
 
   #comebackOf(instance: string): Comeback {
     const routine = routineOf(instance, this.calm);
-    const shards = this.#shards.filter((shard) => shard.some((node) => routine.nodes.has(node)));
-    return new Comeback(routine, shards);
+    const shards = isInterruption(this.begin.failover) ? [this.begin.nodes] : this.#shards;
+    const used = shards.filter((shard) => shard.some((node) => routine.nodes.has(node)));
+    return new Comeback(routine, used);
   }
 
   #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback): void {
-    if (reply.request === undefined && this.begin.nodes.includes(reply.node)) {
+    if (reply.request === undefined && !reply.error && this.begin.nodes.includes(reply.node)) {
       comeback.servedBy(reply.node, reply.at);
       comeback.show(MESSAGE, moment);
     }
     const command = this.traffic.exchange(reply.request);
     if (!command) return;
-    if (isDataCommand(command, this.begin) && wasServed(command)) {
+    // A leader that stays in office logs nothing, so its commands stand for its work.
+    const isLeader = [...this.leaders.values()].includes(reply.by);
+    const keepsOffice = isLeader && keepsSession(command, this.begin);
+    if (keepsOffice || (isDataCommand(command, this.begin) && wasServed(command))) {
       comeback.servedBy(command.node, reply.at);
     }
     // A client that follows every MOVED is wasteful, but works.
@@ -195,9 +224,7 @@ export class FailoverRecord {
     if (error && error !== 'MOVED' && !comeback.routine.failingShapes.has(command.shape)) {
       comeback.fail();
     }
-    const sign = signOfCommand(command, this.begin);
-    // A leader that stays in office logs nothing, so its commands stand for its work.
-    const isLeader = [...this.leaders.values()].includes(reply.by);
+    const sign = keepsOffice ? HOLD : signOfCommand(command, this.begin);
     if (sign !== undefined) comeback.show(isLeader ? HOLD : sign, moment);
   }
 
@@ -225,9 +252,9 @@ export class FailoverRecord {
   }
 
   /**
-   * A refusal such as 409 may be the right answer, or may stand for an error of Redis. It is right
-   * if it also came without the fault and Redis played the same part then. A new refusal is right
-   * if Redis has answered the request with data, as when the stock has run out.
+   * A refusal such as 409 may be the right answer, or may stand for an error of the server. It is
+   * right if it also came without the fault and the server played the same part then. A new refusal
+   * is right if the server has answered the request with data, as when the stock has run out.
    */
   #hasWorked(load: Load): boolean {
     if (load.outcome !== 'refused') return load.outcome === 'accepted';

@@ -1,16 +1,25 @@
 /** Lists the instances that have not worked again when the wait after a failover is over. */
 
+import type { Nanos } from '../../model/time.ts';
 import type { RunState } from '../run-state.ts';
+import { latelyIn } from './recovery-limit.ts';
 import { frozenNodesAt, type Laggard } from './symptom.ts';
 
-/** If the run was cut short before its `overdue` line, these are the instances that were idle then. */
-export const laggardsIn = ({ rollCall, faults }: RunState): Laggard[] => {
-  const record = rollCall.afterFailover;
-  const ready = rollCall.step('begin');
-  if (!record || !ready) return [];
-  const { at: to = record.lastAt, instances = [...rollCall.idle] } = rollCall.step('overdue') ?? {};
-  const frozenNodes = frozenNodesAt(ready.at, faults.all);
+/** These instances as they were at the time `to`. */
+export const laggardsAt = (to: Nanos, names: readonly string[], run: RunState): Laggard[] => {
+  const record = run.rollCall.afterFailover;
+  if (!record) return [];
+  const from = record.readyAt;
+  const frozenNodes = frozenNodesAt(from, run.faults.all);
+  const latelyFrom = to - latelyIn(run.begin);
   return [...record.comebacks]
-    .filter(([name]) => instances.includes(name))
-    .map(([name, comeback]) => ({ name, comeback, record, frozenNodes, from: ready.at, to }));
+    .filter(([name]) => names.includes(name))
+    .map(([name, comeback]) => ({ name, comeback, record, frozenNodes, from, latelyFrom, to }));
+};
+
+/** If the run was cut short before its `overdue` line, these are the instances that were idle then. */
+export const laggardsIn = (run: RunState): Laggard[] => {
+  const { idle, failover } = run.rollCall;
+  const { at = failover?.lastAt ?? 0, instances = [...idle] } = run.rollCall.step('overdue') ?? {};
+  return laggardsAt(at, instances, run);
 };

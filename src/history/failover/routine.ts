@@ -28,7 +28,7 @@ const FEWEST_REPEATS = 3;
 
 export interface Routine {
   readonly signs: ReadonlySet<string>;
-  /** By request: the Redis commands that it causes whenever it is accepted. They are signs too. */
+  /** By request: the commands that it causes whenever it is accepted. They are signs too. */
   readonly commandsOfRequests: ReadonlyMap<string, readonly string[]>;
   /** The servers on which it keeps using data. */
   readonly nodes: ReadonlySet<string>;
@@ -65,6 +65,13 @@ const recurring = (items: readonly string[]): Set<string> =>
     ),
   );
 
+const commandsIn = (instance: string, { begin, traffic, from, to }: Calm): Exchange[] =>
+  traffic.sentBy(instance, from, to).filter((command) => isDataCommand(command, begin));
+
+/** A single command may belong to a rare chore, for which the test would not wait afterwards. */
+export const usesServer = (instance: string, calm: Calm): boolean =>
+  commandsIn(instance, calm).length > 1;
+
 const directLoadsOf = (instance: string, { loads }: Calm): EventOf<'load'>[] =>
   loads.filter((load) => load.instance === instance && !load.isIndirect);
 
@@ -93,7 +100,8 @@ const commandsOfRequestsOf = (instance: string, calm: Calm): Map<string, string[
 
 const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
   const { begin, traffic, loads, from, to } = calm;
-  const belongsToRequest = ({ at, listens }: Exchange): boolean =>
+  const isReadable = !commandsIn(instance, calm).some(({ topic }) => topic === 'burst');
+  const belongsToRequest = ({ at, listens }: Pick<Exchange, 'at' | 'listens'>): boolean =>
     !listens &&
     loads.some((load) => load.instance === instance && load.from <= at && at <= load.at);
   return [
@@ -103,6 +111,8 @@ const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
       .flatMap((command) => signOfCommand(command, begin) ?? []),
     ...traffic
       .notificationsTo(instance, from, to)
+      // In a protocol that the proxy cannot read, the rest of a long reply looks like a message.
+      .filter((message) => isReadable || !belongsToRequest(message))
       .flatMap(({ node }) => (begin.nodes.includes(node) ? MESSAGE : [])),
   ];
 };
@@ -120,10 +130,8 @@ const signsUnderStream = (instance: string, calm: Calm): string[] => {
 };
 
 export const routineOf = (instance: string, calm: Calm): Routine => {
-  const { begin, traffic, from, to } = calm;
-  const commands = traffic
-    .sentBy(instance, from, to)
-    .filter((command) => isDataCommand(command, begin));
+  const { begin } = calm;
+  const commands = commandsIn(instance, calm);
   const commandsOfRequests = commandsOfRequestsOf(instance, calm);
   const signs = getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD];
   return {

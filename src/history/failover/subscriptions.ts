@@ -10,6 +10,10 @@ export const endsSubscription = ({
 }: Pick<EventOf<'reply'>, 'error' | 'text'>): boolean =>
   error === true || text.startsWith('sunsubscribe');
 
+/** The commands of Redis, and PostgreSQL's LISTEN. */
+export const SUBSCRIBES = /^(?:[PS]?SUBSCRIBE$|LISTEN\b)/;
+export const UNSUBSCRIBES = /^(?:[PS]?UNSUBSCRIBE$|UNLISTEN\b)/;
+
 export class Subscriptions {
   /** By connection: its first SUBSCRIBE. */
   readonly #open = new Map<number, EventOf<'request'>>();
@@ -18,7 +22,7 @@ export class Subscriptions {
   readonly #frozenNodes = new Set<string>();
   readonly #nodes: readonly string[];
 
-  /** @param nodes the Redis servers. A subscription to a sentinel is the client's own business. */
+  /** @param nodes the failing servers. A subscription to a sentinel is the client's own business. */
   constructor(nodes: readonly string[]) {
     this.#nodes = nodes;
   }
@@ -33,6 +37,11 @@ export class Subscriptions {
       if (event.phase === 'inject') this.#frozenNodes.add(node);
       if (event.phase === 'healed') this.#frozenNodes.delete(node);
     }
+  }
+
+  /** Call it when these connections have gone silent. */
+  end(connections: Iterable<number>): void {
+    for (const connection of connections) this.#open.delete(connection);
   }
 
   /** The instances that have been subscribed since this time or longer, and never unsubscribe. */
@@ -58,8 +67,7 @@ export class Subscriptions {
 
   #seeCommand(command: EventOf<'request'>): void {
     const { shape, connection, by } = command;
-    if (/^[PS]?UNSUBSCRIBE$/.test(shape)) this.#occasional.add(by);
-    if (/^[PS]?SUBSCRIBE$/.test(shape) && !this.#open.has(connection))
-      this.#open.set(connection, command);
+    if (UNSUBSCRIBES.test(shape) && this.#open.has(connection)) this.#occasional.add(by);
+    if (SUBSCRIBES.test(shape) && !this.#open.has(connection)) this.#open.set(connection, command);
   }
 }

@@ -5,7 +5,6 @@
 
 import { effectsOf } from '../../model/fault-kinds.ts';
 import type { Nanos } from '../../model/time.ts';
-import { LATELY } from '../../model/tolerances.ts';
 import type { FaultSpan } from '../fault-spans.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange } from '../traffic.ts';
@@ -13,7 +12,7 @@ import type { Comeback } from './comeback.ts';
 import { type FailoverError, failoverErrorOf } from './commands.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { HOLD } from './routine.ts';
-import { endsSubscription } from './subscriptions.ts';
+import { endsSubscription, SUBSCRIBES, UNSUBSCRIBES } from './subscriptions.ts';
 
 /** Fewer errors than this are an ordinary retry. */
 const FEWEST_ERRORS = 3;
@@ -27,7 +26,7 @@ export type Symptom = { readonly command: Exchange | undefined } & (
     }
   | { readonly kind: 'waits-for-frozen'; readonly isRetrying: boolean }
   | { readonly kind: 'keeps-exiting'; readonly count: number }
-  | { readonly kind: 'works-without-redis' }
+  | { readonly kind: 'works-without-server' }
   | { readonly kind: 'lost-subscription' }
   | { readonly kind: 'stays-on-former-primary' }
   | { readonly kind: 'never-reconnected' }
@@ -40,6 +39,8 @@ export interface Laggard extends TimeSpan {
   readonly comeback: Comeback;
   readonly record: FailoverRecord;
   readonly frozenNodes: readonly string[];
+  /** What it has done since this time counts as ongoing. */
+  readonly latelyFrom: Nanos;
 }
 
 /** The servers that a pause still stops at this time. */
@@ -52,18 +53,27 @@ export const frozenNodesAt = (at: Nanos, faults: readonly FaultSpan[]): string[]
 const isOpen = (command: Exchange, { record, to }: Laggard): boolean =>
   record.traffic.staysConnected(command, to);
 
+const isSilent = ({ node, connection }: Exchange, { record, frozenNodes }: Laggard): boolean =>
+  frozenNodes.includes(node) || record.silenced.has(connection);
+
 /**
- * Whether it has sent its commands to the servers that work. A blocking read has no reply yet, but
- * counts too.
+ * Whether it has sent its commands to the servers that work. A blocking read or a wait for a lock
+ * has no reply yet, but counts too.
  */
-export const hasReconnected = ({ name, comeback, record, to }: Laggard): boolean =>
-  (comeback.reconnectedAt ?? Number.POSITIVE_INFINITY) <= to ||
-  record
-    .commandsOf(name, record.faultAt, to)
-    .some(({ node, listens }) => listens && record.newPrimaries.includes(node));
+export const hasReconnected = (laggard: Laggard): boolean => {
+  const { name, comeback, record, to } = laggard;
+  const isWaitingThere = (command: Exchange): boolean =>
+    record.workingNodes.includes(command.node) &&
+    !isSilent(command, laggard) &&
+    (command.listens === true || (!command.reply && isOpen(command, laggard)));
+  return (
+    (comeback.reconnectedAt ?? Number.POSITIVE_INFINITY) <= to ||
+    record.commandsOf(name, record.faultAt, to).some(isWaitingThere)
+  );
+};
 
 const keepsFailing = (laggard: Laggard): Symptom | undefined => {
-  const { name, comeback, record, from, to } = laggard;
+  const { name, comeback, record, from, latelyFrom, to } = laggard;
   const followsRedirections = hasReconnected(laggard);
   const failed = record.commandsOf(name, from, to).filter((command) => {
     const error = failoverErrorOf(command);
@@ -74,8 +84,8 @@ const keepsFailing = (laggard: Laggard): Symptom | undefined => {
   const command = failed.at(-1);
   const repeats = failed.filter(({ shape }) => shape === command?.shape);
   const error = command && failoverErrorOf(command);
-  const hasLasted = repeats.length >= FEWEST_ERRORS && repeats.some(({ at }) => at < to - LATELY);
-  if (!error || !hasLasted || command.at < to - LATELY) return undefined;
+  const hasLasted = repeats.length >= FEWEST_ERRORS && repeats.some(({ at }) => at < latelyFrom);
+  if (!error || !hasLasted || command.at < latelyFrom) return undefined;
   const isOldConnection =
     record.formerPrimaries.includes(command.node) &&
     record.traffic
@@ -86,11 +96,11 @@ const keepsFailing = (laggard: Laggard): Symptom | undefined => {
 
 /** A healthy client may keep an eye on a frozen sentinel, so that counts only if it got no further. */
 const waitsForFrozen = (laggard: Laggard): Symptom | undefined => {
-  const { name, record, frozenNodes, from, to } = laggard;
+  const { name, record, from, latelyFrom, to } = laggard;
   const isUnanswered = (command: Exchange): boolean =>
-    frozenNodes.includes(command.node) &&
+    isSilent(command, laggard) &&
     (command.reply === undefined || command.reply.at > to) &&
-    (command.at > to - LATELY || isOpen(command, laggard));
+    (command.at > latelyFrom || isOpen(command, laggard));
   const onData = record.commandsOf(name, 0, to).filter(isUnanswered);
   const isAboutData = onData.length > 0 || hasReconnected(laggard);
   const [command] = isAboutData ? onData : record.traffic.sentBy(name, 0, to).filter(isUnanswered);
@@ -99,18 +109,20 @@ const waitsForFrozen = (laggard: Laggard): Symptom | undefined => {
   return { kind: 'waits-for-frozen', isRetrying, command };
 };
 
-const keepsExiting = ({ name, record, from, to }: Laggard): Symptom | undefined => {
+const keepsExiting = ({ name, record, from, latelyFrom, to }: Laggard): Symptom | undefined => {
   const exits = record.exits.filter(
     ({ instance, at }) => instance === name && from < at && at < to,
   );
-  const isLooping = exits.filter(({ at }) => at > to - LATELY).length >= FEWEST_ERRORS;
+  const isLooping = exits.filter(({ at }) => at > latelyFrom).length >= FEWEST_ERRORS;
   return isLooping ? { kind: 'keeps-exiting', count: exits.length, command: undefined } : undefined;
 };
 
-/** The failover has ended its last subscription or that connection, or has frozen that server. */
+/** The failover has ended its last subscription or that connection, or has silenced it. */
 const lostSubscription = (laggard: Laggard): Symptom | undefined => {
-  const { name, record, frozenNodes, from, to } = laggard;
-  const command = record.commandsOf(name, 0, to).findLast(({ shape }) => /SUBSCRIBE/.test(shape));
+  const { name, record, from, to } = laggard;
+  const command = record
+    .commandsOf(name, 0, to)
+    .findLast(({ shape }) => SUBSCRIBES.test(shape) || UNSUBSCRIBES.test(shape));
   if (!command?.listens) return undefined;
   const isEnded = [command.reply ?? [], record.traffic.notificationsTo(name, command.at, to)]
     .flat()
@@ -118,21 +130,23 @@ const lostSubscription = (laggard: Laggard): Symptom | undefined => {
   if (isEnded) return { kind: 'lost-subscription', command };
   if (command.at > from) return undefined;
   const wasActive = record.traffic.staysConnected(command, record.faultAt);
-  const isLost = frozenNodes.includes(command.node) || !isOpen(command, laggard);
+  const isLost = isSilent(command, laggard) || !isOpen(command, laggard);
   return wasActive && isLost ? { kind: 'lost-subscription', command } : undefined;
 };
 
-const missingSignsOf = ({ comeback: { routine, lastSeen }, from, to }: Laggard): string[] =>
-  [...routine.signs].filter((sign) => (lastSeen.get(sign) ?? 0) < Math.max(from, to - LATELY));
+const missingSignsOf = ({ comeback: { routine, lastSeen }, from, latelyFrom }: Laggard): string[] =>
+  [...routine.signs].filter((sign) => (lastSeen.get(sign) ?? 0) < Math.max(from, latelyFrom));
 
-const worksWithoutRedis = (laggard: Laggard): Symptom | undefined => {
-  const { name, record, to } = laggard;
+const worksWithoutServer = (laggard: Laggard): Symptom | undefined => {
+  const { name, comeback, record, latelyFrom, to } = laggard;
+  // The signs of an instance that has recovered since then say nothing about that time.
+  if (comeback.workedAt !== undefined) return undefined;
   const hasFailedRequests = record.failedLoads.some(
-    ({ instance, at }) => instance === name && to - LATELY < at && at <= to,
+    ({ instance, at }) => instance === name && latelyFrom < at && at <= to,
   );
   const works = missingSignsOf(laggard).length === 0 && !hasFailedRequests;
   return works && !hasReconnected(laggard)
-    ? { kind: 'works-without-redis', command: undefined }
+    ? { kind: 'works-without-server', command: undefined }
     : undefined;
 };
 
@@ -154,7 +168,7 @@ export const symptomOf = (laggard: Laggard): Symptom => {
     keepsFailing(laggard) ??
     waitsForFrozen(laggard) ??
     keepsExiting(laggard) ??
-    worksWithoutRedis(laggard) ??
+    worksWithoutServer(laggard) ??
     staysOnFormerPrimary(laggard);
   if (specific) return specific;
   const command = record.commandsOf(name, 0, to).at(-1);

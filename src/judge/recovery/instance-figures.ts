@@ -15,7 +15,7 @@ const shownName = (name: string, { begin }: FailoverRecord): string =>
   instanceInWords(begin.data?.roles ?? [], name);
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
-const isStandby = (
+export const isStandby = (
   name: string,
   { workedAt = 0, reconnectedAt = 0 }: Comeback,
   record: FailoverRecord,
@@ -31,7 +31,7 @@ const isStandby = (
 export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): InstanceRecovery[] =>
   [...record.comebacks].map(([name, comeback]) => {
     const { workedAt } = comeback;
-    const readyAt = rollCall.step('begin')?.at ?? 0;
+    const { readyAt } = record;
     const waitedUntil = (rollCall.step('overdue') ?? rollCall.step('end'))?.at ?? record.lastAt;
     const own = <Line extends { instance: string }>(lines: readonly Line[]): Line[] =>
       lines.filter(({ instance }) => instance === name);

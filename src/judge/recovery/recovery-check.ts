@@ -1,5 +1,6 @@
 /** Turns the recovery from a failover into the check `liveness`, and into the fields of a result. */
 
+import { failingProductOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { blindnessInWords } from '../../model/conversation.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
@@ -40,6 +41,7 @@ const VERDICTS = {
   recovered: 'pass',
   stuck: 'fail',
   unprepared: 'fail',
+  late: 'fail',
   open: 'inconclusive',
 } as const;
 
@@ -57,7 +59,10 @@ const checkOf = (recovery: JudgedRecovery): CheckResult => {
     measured: { what: 'instances at work', value: `${instancesAtWork} of ${instances.length}` },
     values: {
       instancesAtWork,
-      longestRecoveryMillis: outcome === 'recovered' ? recoveryTimeOf(instances) : null,
+      longestRecoveryMillis:
+        instances.length > 0 && instancesAtWork === instances.length && outcome !== 'open'
+          ? recoveryTimeOf(instances)
+          : null,
       longestWithoutGrantMillis: null,
     },
     findings: outcome === 'recovered' ? [] : [finding ?? doubt],
@@ -79,19 +84,32 @@ export const withRecovery = (
   );
 };
 
-/** Undefined unless a stuck instance lacks a precaution. A bug has its advice in its finding. */
+/** Undefined unless an instance is late, or lacks a precaution. A bug has its advice in its finding. */
 export const remedyOfRecovery = (
   recovery: JudgedRecovery | undefined,
 ): Pick<RunResult, 'precaution' | 'advice' | 'causeUnknown'> | undefined => {
-  const precaution = recovery?.precaution;
+  const { precaution, advice } = recovery ?? {};
+  if (advice !== undefined) return { advice };
   return precaution && { precaution, advice: PRECAUTIONS[precaution].advice(undefined) };
 };
 
 export const resultOfRecovery = (
   recovery: JudgedRecovery | undefined,
-  { begin: { failover } }: RunState,
+  { begin, rollCall }: RunState,
 ): Pick<RunResult, 'recovery' | 'outcome'> | undefined => {
+  const { failover, failingServer: server, recoverWithin: limitMillis } = begin;
   if (!recovery || !failover) return undefined;
-  const { finding: _, precaution: __, ...result } = recovery;
-  return { recovery: { failover, ...result }, outcome: [sentenceOf(recovery)] };
+  const { finding: _finding, precaution: _precaution, advice: _advice, ...result } = recovery;
+  const product = rollCall.failover && failingProductOf(begin, rollCall.failover.traffic);
+  return {
+    recovery: {
+      failover,
+      ...(server && { server }),
+      ...(product && { product }),
+      ...(limitMillis && { limitMillis }),
+      ...(rollCall.step('skipped')?.isUnused && { isUnused: true }),
+      ...result,
+    },
+    outcome: [sentenceOf(recovery)],
+  };
 };

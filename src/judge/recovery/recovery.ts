@@ -4,22 +4,25 @@ import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../history/failover/laggards.ts';
 import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
-import type { PrecautionName } from '../../model/failures.ts';
-import { list } from '../../model/phrases.ts';
+import { PRECAUTIONS, type PrecautionName } from '../../model/failures.ts';
+import { duration, list } from '../../model/phrases.ts';
 import type { RecoveryResult } from '../../model/recovery.ts';
-import { millisToNanos, nanosToMillis } from '../../model/time.ts';
+import { type Millis, millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
+import { lateAmong } from './late-instances.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { type Stuck, stuckAmong } from './stuck-instances.ts';
-import { symptomInWords } from './symptom-in-words.ts';
+import { bugInWords, symptomInWords } from './symptom-in-words.ts';
 
 export interface JudgedRecovery extends Omit<RecoveryResult, 'failover'> {
-  /** Present if an instance is proved to be stuck. */
+  /** Present if an instance is proved to be stuck or late. */
   readonly finding?: Finding;
   readonly precaution?: PrecautionName;
+  /** What would mend a late instance. */
+  readonly advice?: string;
 }
 
 export const openRecovery = (text: string): JudgedRecovery => ({
@@ -39,6 +42,38 @@ const stuckInWords = ({ laggard, names, symptom }: Stuck): string => {
   return `${namesInWords(names, laggard)} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
 };
 
+const lateInWords = ({ laggard, names, symptom }: Stuck, limit: Millis): string => {
+  const { name, comeback, from } = laggard;
+  const end =
+    comeback.workedAt === undefined
+      ? `The test stopped waiting after ${waitInWords(laggard)}`
+      : `It works again after ${duration(nanosToMillis(comeback.workedAt - from))}`;
+  const subject = names.length > 1 ? namesInWords([name], laggard) : 'it';
+  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${symptomInWords(symptom, laggard)}. ${end}`;
+};
+
+/** Under a limit, the test has not waited long enough to call an instance stuck. */
+const failureOf = (stuck: Stuck, run: RunState): Omit<JudgedRecovery, 'instances'> => {
+  const { precaution } = stuck;
+  const { recoverWithin: limit } = run.begin;
+  const text = limit === undefined ? stuckInWords(stuck) : lateInWords(stuck, limit);
+  const failure = { text, finding: stuckFinding(stuck, text, run) };
+  if (limit === undefined) {
+    return precaution
+      ? { outcome: 'unprepared', ...failure, precaution }
+      : { outcome: 'stuck', ...failure };
+  }
+  return { outcome: 'late', ...failure, advice: adviceOnLateness(stuck) };
+};
+
+const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): string => {
+  if (precaution) return PRECAUTIONS[precaution].advice(undefined);
+  const advice =
+    bugInWords(symptom, laggard).advice ??
+    'Look for what the instance waits for, such as the lease of a lock whose release was lost.';
+  return `${advice} Keep each timeout, and each pause between two attempts, well below your limit.`;
+};
+
 const unprovedInWords = (laggard: Laggard, names: readonly string[], run: RunState): string => {
   const waited = `${namesInWords(names, laggard)} had not recovered after ${waitInWords(laggard)}`;
   const symptom = symptomOf(laggard);
@@ -48,7 +83,7 @@ const unprovedInWords = (laggard: Laggard, names: readonly string[], run: RunSta
   if (laggard.comeback.workedAt !== undefined) {
     return `${waited}, and the work went on only when the test stopped or started another instance`;
   }
-  return symptom.kind === 'works-without-redis'
+  return symptom.kind === 'works-without-server'
     ? `${waited}; ${seen}`
     : `${waited}, but a fresh instance did not keep working either; ${seen}`;
 };
@@ -59,21 +94,17 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   if (instances.length === 0)
     return openRecovery('the test saw no work of the instances themselves');
   const laggards = laggardsIn(run);
+  const stuck = stuckAmong(laggards, run) ?? lateAmong(record, run);
+  if (stuck) return { ...failureOf(stuck, run), instances };
   const [laggard] = laggards;
-  if (!laggard) {
-    const isSlow = millisToNanos(recoveryTimeOf(instances)) > TIME_TO_FOLLOW;
-    const text = recoveryInWords(instances, record);
-    return { outcome: 'recovered', ...(isSlow && { isSlow }), text, instances };
-  }
-  const stuck = stuckAmong(laggards, run);
-  if (!stuck) {
+  if (laggard) {
     const names = laggards.map(({ name }) => name);
     return { outcome: 'open', text: unprovedInWords(laggard, names, run), instances };
   }
-  const { precaution } = stuck;
-  const text = stuckInWords(stuck);
-  const finding = stuckFinding(stuck, text, run);
-  return precaution
-    ? { outcome: 'unprepared', text, instances, finding, precaution }
-    : { outcome: 'stuck', text, instances, finding };
+  // The user's own limit replaces ours.
+  const isSlow =
+    run.begin.recoverWithin === undefined &&
+    millisToNanos(recoveryTimeOf(instances)) > TIME_TO_FOLLOW;
+  const text = recoveryInWords(instances, record);
+  return { outcome: 'recovered', ...(isSlow && { isSlow }), text, instances };
 };

@@ -1,9 +1,11 @@
 /** Makes the finding for a stuck instance, with the lines of the history that prove it. */
 
+import { failingServerInWords } from '../../history/failover/failing-server.ts';
 import type { Laggard } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
+import { isInterruption } from '../../model/failovers.ts';
 import { span } from '../../model/phrases.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
@@ -34,6 +36,21 @@ const commandLineOf = ({ symptom: { command, kind }, laggard }: Stuck): ProofLin
   return [exchangeLine(seen, isLast ? 'its last command' : undefined)];
 };
 
+const ownTryOf = (
+  { record: { begin, promotions } }: Laggard,
+  { rollCall }: RunState,
+): ProofLine[] => {
+  if (promotions.length > 0) {
+    return lineAt(rollCall.step('overdue'), 'test', 'writes to the new primary, which works');
+  }
+  if (!isInterruption(begin.failover)) return [];
+  const server = failingServerInWords(begin);
+  return [
+    ...lineAt(rollCall.step('begin'), 'test', `lets new connections through to ${server}`),
+    ...lineAt(rollCall.step('overdue'), 'test', `asks ${server}, which answers`),
+  ];
+};
+
 /** @param clause says who is stuck, and how */
 export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
   const { laggard, names, symptom, restart, precaution } = stuck;
@@ -47,9 +64,7 @@ export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Findi
     ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
     ...commandLineOf(stuck),
     ...lastWordsOf(laggard),
-    ...(record.promotions.length > 0
-      ? lineAt(run.rollCall.step('overdue'), 'test', 'writes to the new primary, which works')
-      : []),
+    ...ownTryOf(laggard, run),
     ...lineAt(restart?.step, 'test', `heals the servers, and restarts ${shownName(name)}`),
     ...lineAt(restart?.firstWork, name, 'works again'),
   ].map((line) => ({ ...line, actor: shownName(line.actor) }));
@@ -59,12 +74,13 @@ export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Findi
       contenders: [name, ...names.filter((other) => other !== name)],
       key: run.begin.keys[0] ?? '',
       text: `${clause}.${cure ?? ''}`,
-      ...bugInWords(symptom),
+      ...bugInWords(symptom, laggard),
       proof,
     },
     run,
   );
-  if (!precaution) return finding;
+  const isBug = !precaution && run.begin.recoverWithin === undefined;
+  if (isBug) return finding;
   const { breach, class: _, ...outage } = finding;
   return { ...outage, evidence: { proof: breach?.proof ?? [] } };
 };

@@ -50,14 +50,18 @@ const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined =
  * Every client must connect again when its connection is closed. Giving up a connection that is
  * still open takes a setting, which most clients leave off.
  */
-const precautionAgainst = (symptom: Symptom, laggard: Laggard): PrecautionName | undefined => {
+export const precautionAgainst = (
+  symptom: Symptom,
+  laggard: Laggard,
+): PrecautionName | undefined => {
   if (symptom.kind === 'keeps-failing') {
     return symptom.error === 'READONLY' && symptom.isOldConnection
       ? 'no-readonly-reconnect'
       : undefined;
   }
   if (symptom.kind === 'stays-on-former-primary') return 'no-readonly-reconnect';
-  return laggard.frozenNodes.length > 0 ? 'no-reply-timeout' : undefined;
+  const hasSilence = laggard.frozenNodes.length > 0 || laggard.record.silenced.size > 0;
+  return hasSilence ? 'no-reply-timeout' : undefined;
 };
 
 export const stuckAmong = (laggards: readonly Laggard[], run: RunState): Stuck | undefined => {

@@ -1,22 +1,39 @@
 /** Words what the proxy has seen of an instance that does not work again, and what would mend it. */
 
+import {
+  failingProductOf,
+  failingServerInWords,
+  serverInWords,
+} from '../../history/failover/failing-server.ts';
 import type { Laggard, Symptom } from '../../history/failover/symptom.ts';
+import { isInterruption } from '../../model/failovers.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { scriptInWords } from '../evidence/exchange-in-words.ts';
 
 const nodeInWords = (node: string, { record, frozenNodes }: Laggard): string => {
   if (frozenNodes.includes(node)) return `the frozen ${node}`;
   if (record.newPrimaries.includes(node)) return `the new primary ${node}`;
-  return record.formerPrimaries.includes(node) ? `the former primary ${node}` : node;
+  return record.formerPrimaries.includes(node) ? `the former primary ${node}` : serverInWords(node);
 };
+
+const workingServerInWords = ({ record }: Laggard): string =>
+  record.promotions.length > 0 ? 'the new primary' : failingServerInWords(record.begin);
 
 const unservedInWords = (laggard: Laggard): string => {
   const { name, comeback, record, from, to } = laggard;
-  const [primary = record.newPrimaries[0] ?? 'Redis'] = comeback.unreachedPrimaries;
+  const [primary = record.workingNodes[0] ?? 'Redis'] = comeback.unreachedPrimaries;
   const last = record.commandsOf(name, from, to).findLast(({ node }) => node === primary);
-  return last
-    ? `last heard ${last.reply?.text ?? 'nothing'} from ${nodeInWords(primary, laggard)}`
+  if (last)
+    return `last heard ${last.reply?.text ?? 'nothing'} from ${nodeInWords(primary, laggard)}`;
+  return isInterruption(record.begin.failover)
+    ? `sends no command to ${workingServerInWords(laggard)} on a new connection`
     : `sends no command to ${nodeInWords(primary, laggard)}`;
+};
+
+/** Redis' own name for the error, or else the server's words. */
+const errorInWords = ({ error, command }: Symptom & { kind: 'keeps-failing' }): string => {
+  const text = command?.reply?.text ?? error;
+  return text.includes(error) ? error : text;
 };
 
 /** Follows "it" or "each". */
@@ -24,13 +41,15 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
   const node = nodeInWords(symptom.command?.node ?? '', laggard);
   switch (symptom.kind) {
     case 'keeps-failing':
-      return `keeps getting ${symptom.error} ${symptom.isOldConnection ? 'on its old connection to' : 'from'} ${node}`;
+      return `keeps getting ${errorInWords(symptom)} ${symptom.isOldConnection ? 'on its old connection to' : 'from'} ${node}`;
     case 'waits-for-frozen':
+      if (laggard.frozenNodes.length === 0)
+        return `waits for a reply on a silent connection to ${node}`;
       return symptom.isRetrying ? `keeps asking ${node}` : `waits for a reply from ${node}`;
     case 'keeps-exiting':
       return `exits after every restart, ${plural(symptom.count, 'time')} so far`;
-    case 'works-without-redis':
-      return 'goes on with its work, but has sent no command to the new primary';
+    case 'works-without-server':
+      return `goes on with its work, but has sent no command to ${workingServerInWords(laggard)}`;
     case 'lost-subscription':
       return symptom.command?.reply?.error
         ? `got ${symptom.command.reply.text} when it subscribed on ${node}, and has not tried again`
@@ -41,16 +60,23 @@ export const symptomInWords = (symptom: Symptom, laggard: Laggard): string => {
       return unservedInWords(laggard);
     case 'idle':
       return symptom.missingSigns.length > 0
-        ? `has reached the new primary, but no longer succeeds with ${list(symptom.missingSigns.map(scriptInWords))}`
-        : 'has reached the new primary, but does no steady work';
+        ? `has reached ${workingServerInWords(laggard)}, but no longer succeeds with ${list(symptom.missingSigns.map(scriptInWords))}`
+        : `has reached ${workingServerInWords(laggard)}, but does no steady work`;
   }
 };
 
+const RECONNECT =
+  'Replace a connection that has ended, as a pool does, and keep trying for as long as it takes. If the client gives up, let the process exit, so that it is restarted.';
 const FIND_PRIMARY =
   'Let the client connect again for as long as it takes, and look up the primary anew before each attempt. If it gives up, let the process exit, so that it is restarted.';
 
 /** Empty where the usual title and advice of a hung instance are all that is known. */
-export const bugInWords = (symptom: Symptom): { title?: string; advice?: string } => {
+export const bugInWords = (
+  symptom: Symptom,
+  { record: { begin, traffic } }: Laggard,
+): { title?: string; advice?: string } => {
+  const isRedisFailover =
+    failingProductOf(begin, traffic) === 'redis' && !isInterruption(begin.failover);
   switch (symptom.kind) {
     case 'keeps-failing':
       return symptom.error === 'NOSCRIPT'
@@ -60,6 +86,7 @@ export const bugInWords = (symptom: Symptom): { title?: string; advice?: string 
           }
         : { title: 'An instance keeps using the former primary', advice: FIND_PRIMARY };
     case 'keeps-exiting':
+      if (!isRedisFailover) return {};
       return {
         title: 'An instance cannot start while the former primary is gone',
         advice: 'Give the client the addresses of all servers, and let it try each of them.',
@@ -73,7 +100,7 @@ export const bugInWords = (symptom: Symptom): { title?: string; advice?: string 
     case 'never-reconnected':
       return {
         title: 'An instance never gets back to work after a failover',
-        advice: FIND_PRIMARY,
+        advice: isRedisFailover ? FIND_PRIMARY : RECONNECT,
       };
     default:
       return {};

@@ -10,7 +10,7 @@ import { mistakesOf } from './mistakes.ts';
  * Whose fault a failure is, the worst first.
  * - `bug`: a mistake of the lock.
  * - `cause-unknown`: the lock failed, and the run does not prove why.
- * - `too-slow`: the lock worked, but missed one of the user's thresholds.
+ * - `too-slow`: the lock worked, but missed one of the user's thresholds or limits.
  * - `precaution`: the lock lacks an optional safeguard, such as the renewal of its lease.
  * - `limit`: every correct lock of this kind fails in the same way.
  */
@@ -28,8 +28,9 @@ export const hasFailed = ({ verdict, asExpected, exitCode }: RunResult): boolean
   return verdict === 'unavailable' && exitCode === EXIT.unavailable;
 };
 
-/** The lock went on working, and only missed a threshold. */
-export const isTooSlow = ({ verdict, checks }: RunResult): boolean => {
+/** The lock went on working, and only missed a threshold. Or an instance missed its limit. */
+export const isTooSlow = ({ verdict, checks, recovery }: RunResult): boolean => {
+  if (recovery) return recovery.outcome === 'late';
   const failed = checks.filter(({ findings }) => findings.some(({ counts }) => counts));
   return (
     verdict === 'unavailable' &&

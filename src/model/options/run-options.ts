@@ -157,6 +157,18 @@ export const RUN_OPTIONS = {
     stored: 'never',
     changesVerdict: 'as a set',
   },
+  recoverWithin: {
+    flags: '--recover-within <time>',
+    description:
+      'Fail the test with exit code 2 if an instance takes longer than this to work again after a failover, such as `10s`. The time counts from the promotion of the new primary. It also shortens the wait for an instance that is stuck.',
+    byDefault: 'no limit, and a wait of 90 s',
+    parse: lengthOfTime('--recover-within'),
+    groups: { test: 'passes' },
+    api: wholeNumberFrom(1),
+    apiMethods: ['test'],
+    stored: 'never',
+    changesVerdict: true,
+  },
   anyFailure: {
     flags: '--any-failure',
     description:

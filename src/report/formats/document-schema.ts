@@ -6,7 +6,7 @@
  */
 
 import { z } from 'zod';
-import { FAILOVER_IDS, type FailoverId } from '../../model/failovers.ts';
+import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
 import {
@@ -19,6 +19,7 @@ import { RECOVERY_OUTCOMES } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
+import { PRODUCTS } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
@@ -174,11 +175,17 @@ const acceptedFinding = z.object({
 
 const failoverId = nameOf<FailoverId>(FAILOVER_IDS.join(', '));
 
+const failoverName = nameOf<FailoverName>('a kind of failover, and perhaps its server: closed-db');
+
 const recoveryResult = z.object({
   failover: failoverId,
+  server: z.exactOptional(z.string().describe('the failing server, if the program has several')),
+  product: z.exactOptional(z.enum(PRODUCTS)),
+  limitMillis: z.exactOptional(z.number().describe('--recover-within')),
+  isUnused: z.exactOptional(z.literal(true).describe('the work does not use this server')),
   outcome: z
     .enum(RECOVERY_OUTCOMES)
-    .describe('stuck is a bug, and unprepared a missing precaution'),
+    .describe('stuck is a bug, unprepared a missing precaution, and late a missed limit'),
   isSlow: z.exactOptional(z.literal(true)),
   text: z.string(),
   instances: z.array(
@@ -204,11 +211,12 @@ export const testFactsSchema = z.object({
   recovery: z.exactOptional(
     z.object({
       planned: z
-        .array(failoverId)
+        .array(failoverName)
         .describe('the failovers to play; one without a run is unfinished'),
-      untried: z.array(z.object({ failover: failoverId, why: z.string() })),
+      untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),
   ),
+  recoverWithin: z.exactOptional(z.number().describe('--recover-within, in milliseconds')),
   failsOnWarnings: z.exactOptional(z.literal(true)),
   baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(acceptedFinding) })),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),

@@ -7,7 +7,6 @@
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
-import { FAILOVER_IDS } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { joinedRecordings } from '../../model/recording.ts';
@@ -196,11 +195,13 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
 const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
   timeNeeded?.millis ?? timeLimit;
 
-/** Each part plays its share of the failovers. One that was left to no part counts as unfinished. */
+/** Each part plays its share of the failovers. */
 const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {
   const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
   return {
-    planned: FAILOVER_IDS.filter((id) => !byFailover.has(id)),
+    planned: [...new Set([...first.planned, ...second.planned])].filter(
+      (name) => !byFailover.has(name),
+    ),
     untried: [...byFailover.values()].map(([entry]) => entry),
   };
 };

@@ -71,11 +71,13 @@ export const serverSettingsInWords = ({
   nodes = {},
   sentinel = {},
   promoteAfter,
+  synchronous,
 }: Servers): string =>
   [
     ...(independent === undefined ? [] : [`${independent} independent Redis`]),
     ...(Object.keys(redis).length > 0 ? [`every Redis: ${configInWords(redis)}`] : []),
     ...Object.entries(nodes).map(([name, config]) => `${name}: ${configInWords(config)}`),
+    ...(synchronous ? ['the standby is synchronous'] : []),
     ...(promoteAfter === undefined
       ? []
       : [`the replica is promoted after ${timeInWords(promoteAfter)}`]),

@@ -3,7 +3,14 @@
  * gap for each other kind.
  */
 
-import { FAILOVER_IDS, FAILOVERS, type FailoverId } from '../../model/failovers.ts';
+import {
+  byReportOrder,
+  type FailoverName,
+  failoverCaseOf,
+  failoverInWords,
+  failoverNameOf,
+  isInterruption,
+} from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
@@ -35,6 +42,8 @@ const conclusionOf = (
         : { outcome: 'survives', colour: 'green', label: 'survives' };
     case 'unprepared':
       return { outcome: 'precaution', colour: 'yellow', label: CLASS_LABELS.precaution };
+    case 'late':
+      return { outcome: 'too-slow', colour: 'red', label: CLASS_LABELS['too-slow'] };
     case 'stuck':
       return run.isIgnored
         ? { outcome: 'bug', colour: 'yellow', label: `${CLASS_LABELS.bug}, ignored` }
@@ -45,13 +54,13 @@ const conclusionOf = (
 };
 
 const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
-  const { failover, outcome, text, instances } = recovery;
+  const { outcome, text, instances } = recovery;
   const { lastError } = instances.find(({ afterMillis }) => afterMillis === undefined) ?? {};
   // The proof of a bug shows the error already.
   const showsError = lastError !== undefined && outcome !== 'stuck';
   return {
     ...NO_SCENARIOS,
-    question: FAILOVERS[failover],
+    question: failoverInWords(recovery),
     runs: [run],
     ...conclusionOf(run, recovery),
     ...saying(showsError ? `${text}. The last error: ${lastError}` : text),
@@ -61,15 +70,23 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
 const anyOf = (clauses: readonly string[]): string =>
   [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');
 
-const gapsOf = (untried: RecoveryFacts['untried']): string[] =>
+/** @param isAll no failover has a result */
+const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>
   [...grouped(untried, ({ why }) => why)].map(([why, alike]) => {
-    const kinds = FAILOVER_IDS.filter((id) => alike.some(({ failover }) => failover === id));
+    const cases = alike.map(({ failover }) => failoverCaseOf(failover)).sort(byReportOrder);
     const when =
-      kinds.length === FAILOVER_IDS.length
+      isAll && alike.length === untried.length
         ? 'after any kind of failover'
-        : `if ${anyOf(kinds.map((id) => FAILOVERS[id]))}`;
+        : `if ${anyOf(cases.map(failoverInWords))}`;
     return `whether each instance works again ${when} (${why})`;
   });
+
+const NO_PACKET_LOSS =
+  'whether each instance works again if the host of the primary vanishes (the test drops no packets, so a new connection never times out, and TCP keepalives are answered)';
+
+const failoverOf = ({ runs: [run] }: Answer) => run?.result.recovery?.failover;
+const hasPromotion = (row: Answer): boolean => !isInterruption(failoverOf(row));
+const hasSilence = (row: Answer): boolean => ['frozen', 'silent'].includes(failoverOf(row) ?? '');
 
 const rowsWith = (rows: readonly Answer[], wanted: Answer['outcome']): Answer[] =>
   rows.filter(({ outcome }) => outcome === wanted);
@@ -84,7 +101,11 @@ const whenInWords = (rows: readonly Answer[]): string =>
 
 /** The worst row decides. A pass needs a result for every failover that was planned. */
 const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) => {
-  const failed = [...rowsWith(rows, 'bug'), ...rowsWith(rows, 'precaution')];
+  const failed = [
+    ...rowsWith(rows, 'bug'),
+    ...rowsWith(rows, 'too-slow'),
+    ...rowsWith(rows, 'precaution'),
+  ];
   const [worst] = failed;
   if (worst) {
     const { outcome, colour, label } = worst;
@@ -92,7 +113,9 @@ const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) =
       outcome,
       colour,
       label,
-      ...saying(`an instance stays stuck ${whenInWords(failed)}`),
+      ...saying(
+        `an instance ${outcome === 'too-slow' ? 'misses the limit' : 'stays stuck'} ${whenInWords(failed)}`,
+      ),
     };
   }
   if (whyUnanswered !== undefined) {
@@ -103,7 +126,10 @@ const summaryOf = (rows: readonly Answer[], whyUnanswered: string | undefined) =
       ...saying(whyUnanswered),
     } as const;
   }
-  const text = `each instance works again after ${plural(rows.length, 'kind')} of failover`;
+  const when = rows.some(hasPromotion)
+    ? `after ${plural(rows.length, 'kind')} of failover`
+    : whenInWords(rows);
+  const text = `each instance works again ${when}`;
   return { outcome: 'survives', colour: 'green', label: 'survives', ...saying(text) } as const;
 };
 
@@ -113,8 +139,10 @@ export const recoveryAnswerOf = (
   facts: RecoveryFacts | undefined,
 ): RecoveryAnswer | undefined => {
   if (!facts) return undefined;
-  const runOf = (id: FailoverId) => allRuns.find(({ result }) => result.recovery?.failover === id);
-  const runs = FAILOVER_IDS.flatMap((id) => runOf(id) ?? []);
+  const runOf = (name: FailoverName) =>
+    allRuns.find(({ result: { recovery } }) => recovery && failoverNameOf(recovery) === name);
+  const played = allRuns.flatMap(({ result }) => result.recovery ?? []).sort(byReportOrder);
+  const runs = [...new Set(played.map(failoverNameOf))].flatMap((name) => runOf(name) ?? []);
   // A run that names no instance has not got as far as its roll call.
   const rows = runs.flatMap((run) =>
     run.result.recovery?.instances.length ? rowOf(run, run.result.recovery) : [],
@@ -129,7 +157,7 @@ export const recoveryAnswerOf = (
     open.length > 0
       ? `the test could not tell what happens ${whenInWords(open)}`
       : unplayed[0]?.why;
-  const whyNoRow = rows.length === 0 ? (facts.untried[0]?.why ?? ENDED_EARLY) : undefined;
+  const whyNoRow = rows.length === 0 ? (facts.untried.at(-1)?.why ?? ENDED_EARLY) : undefined;
   return {
     ...NO_SCENARIOS,
     id: 'recovery',
@@ -138,7 +166,10 @@ export const recoveryAnswerOf = (
     ...summaryOf(rows, whyUnfinished ?? whyNoRow),
     whyUnfinished,
     rows,
-    gaps: gapsOf([...unplayed, ...facts.untried]),
+    gaps: [
+      ...gapsOf([...unplayed, ...facts.untried], rows.length === 0),
+      ...(rows.some(hasSilence) ? [NO_PACKET_LOSS] : []),
+    ],
   };
 };
 

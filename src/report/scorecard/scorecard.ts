@@ -1,5 +1,6 @@
 /** Computes the scorecard, from which the terminal, the HTML page and Markdown are all rendered. */
 
+import { failoverCaseOf, isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { type SubjectWords, wordsOfRuns } from '../../model/subject.ts';
@@ -162,7 +163,9 @@ const tableOf = (
  * failover on servers that have one.
  */
 const inapplicableTo = ({ inapplicable }: SubjectWords, facts: TestFacts | undefined) => {
-  const hasFailovers = Boolean(facts?.recovery?.planned.length);
+  const hasFailovers = facts?.recovery?.planned.some(
+    (name) => !isInterruption(failoverCaseOf(name).failover),
+  );
   const listed = [...(facts?.only ?? []), ...(hasFailovers ? ['failover'] : [])];
   return { inapplicable: inapplicable.filter((id) => !listed.includes(id)) };
 };

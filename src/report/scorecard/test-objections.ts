@@ -49,8 +49,11 @@ const unmetRequirements = ({ facts, answers, isPart }: TestResults): TestObjecti
 const untestedChoices = ({ facts, answers, recovery, isPart }: TestResults): TestObjection[] => {
   const chosen = answers.filter(({ id }) => facts.only?.includes(id));
   const untested = chosen.filter(({ outcome }) => outcome === 'not-tested');
-  const whyUnfinished = recovery?.whyUnfinished;
-  const isRecoveryNamed = [...facts.required, ...(facts.only ?? [])].includes('recovery');
+  const hasLimit = facts.recoverWithin !== undefined;
+  const isLimitUnchecked = hasLimit && !isPart && recovery?.outcome === 'not-tested';
+  const whyUnfinished = isLimitUnchecked ? recovery.effect : recovery?.whyUnfinished;
+  const isRecoveryNamed =
+    hasLimit || [...facts.required, ...(facts.only ?? [])].includes('recovery');
   const isUnmetRequirement = facts.required.includes('recovery') && !isPart;
   const objectionTo = (id: string, why: string): TestObjection => ({
     title: `${id} is tested`,

@@ -5,7 +5,7 @@
 
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import type { Expectation } from '../../model/expectation.ts';
-import { askerNames, isLongWork } from '../../model/scenario.ts';
+import { askerNames, isLongWork, type Recovery } from '../../model/scenario.ts';
 import type { Clock, Origin } from '../../model/time.ts';
 import { OVERTIME } from '../../model/tolerances.ts';
 import { ARRANGEMENTS } from '../../model/topology.ts';
@@ -27,6 +27,12 @@ const allowsStall = (expectation: Expectation): boolean =>
   expectation.kind !== 'violations' ||
   expectation.orUnavailable === true ||
   expectation.accepted?.unavailable === true;
+
+const failoverFieldsOf = ({ failover, server, limit }: Recovery): Partial<Begin> => ({
+  ...(failover && { failover }),
+  ...(server && { failingServer: server }),
+  ...(limit && { recoverWithin: limit }),
+});
 
 export const beginLineOf = (
   { plan, deployment, seed, origin, clock }: RunContext,
@@ -51,7 +57,7 @@ export const beginLineOf = (
     keys,
     contenders: askerNames(story.workload),
     ...workload.traitsIn(plan),
-    ...(story.recovery.failover && { failover: story.recovery.failover }),
+    ...failoverFieldsOf(story.recovery),
     ...(recordsAllPauses && { allGaps: true }),
     ...(isLongWork(story) && { longWork: true }),
     nodes,

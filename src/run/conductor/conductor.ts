@@ -116,14 +116,17 @@ export class Conductor implements Disposable {
     const { resource = 'orders' } = plan.story.workload;
     this.#names = { resource, keyPrefix, lockName: `${keyPrefix}${resource}` };
     const keys = plan.workload.keysIn(plan, this.#names);
-    const watchesFailover = plan.story.recovery.failover !== undefined;
-    this.#keys = { ...keys, proxied: { ...keys.proxied, watchesFailover } };
+    const { failover, server: failingServer } = plan.story.recovery;
+    const watchesFailover = failover !== undefined;
+    this.#keys = { ...keys, proxied: { ...keys.proxied, watchesFailover, failingServer } };
     this.#servers = withUsersServers(
       planCluster(compose, clusterRequirements(plan)),
       deployment,
       plan.topology,
     );
-    const keyNodes = lockNodesOf(this.#servers, this.#keys.proxied);
+    const keyNodes = failingServer
+      ? [failingServer]
+      : lockNodesOf(this.#servers, this.#keys.proxied);
     const begin = beginLineOf(options, { keys: this.#keys.contended, nodes: keyNodes });
     this.#history = new RunHistory(
       { file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) },

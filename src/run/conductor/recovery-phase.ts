@@ -11,6 +11,7 @@
 import { takeoverTimeOf } from '../../history/roll-call.ts';
 import { MUTEX } from '../../model/contract.ts';
 import { until } from '../../model/deadline.ts';
+import { isInterruption } from '../../model/failovers.ts';
 import { plural } from '../../model/phrases.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { unlessLate } from '../../testbed/unless-late.ts';
@@ -25,7 +26,7 @@ import { awaitRecovery } from './recovery.ts';
 import { RollCall } from './roll-call/roll-call.ts';
 import type { StoryContext } from './story-context.ts';
 
-const WRITE_LIMIT: Millis = 15_000;
+const SERVER_LIMIT: Millis = 15_000;
 
 export class RecoveryPhase {
   /** The story's steps share it with the recovery, so that a run waits in vain only once. */
@@ -63,7 +64,7 @@ export class RecoveryPhase {
           recovery: story.recovery,
           stage,
           now: history.clock.now,
-          takesWrite: (node, instance) => this.#takesWrite(node, instance),
+          serves: (node, instance) => this.#serves(node, instance),
           healFaults: () => faults.heal(),
           contenders: stage.contenders ?? contenders,
           watch,
@@ -74,11 +75,17 @@ export class RecoveryPhase {
       : undefined;
   }
 
-  /** A new primary may refuse writes for a moment, until its cluster agrees on the promotion. */
-  #takesWrite(node: string, instance: string): Promise<boolean> {
-    const { cluster, signal } = this.#context;
-    const write = async () => (await cluster.takesWrite(node, instance)) || undefined;
-    return unlessLate(until(WRITE_LIMIT, `a write to ${node}`, write, signal), false, signal);
+  /**
+   * A new primary may refuse writes for a moment, until its cluster agrees on the promotion. After
+   * an interruption the server is unchanged, and may be the user's own, so it gets no write.
+   */
+  #serves(node: string, instance: string): Promise<boolean> {
+    const { cluster, story, signal } = this.#context;
+    const ask = isInterruption(story.recovery.failover)
+      ? () => cluster.answers(node)
+      : () => cluster.takesWrite(node, instance);
+    const poll = async () => (await ask()) || undefined;
+    return unlessLate(until(SERVER_LIMIT, `an answer of ${node}`, poll, signal), false, signal);
   }
 
   /** @returns whether the steps are worth playing. A failover needs instances that work. */

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { failoverOn } from '../../faults/server-failures/catalogue.ts';
+import { FAILOVERS_BY_TOPOLOGY } from '../../faults/server-failures/catalogue.ts';
 import type { Failover } from '../../faults/server-failures/failover.ts';
 import { withoutContenders } from '../../faults/without-contenders.ts';
 import type { Begin, Milestone } from '../../model/event.ts';
@@ -130,7 +130,7 @@ const check = async (
   mode: (typeof MODES)[number],
   { on, id, uses = [], subscribes, replaced }: Case,
 ): Promise<void> => {
-  const failover = failoverOn(id, on) as Failover;
+  const failover = FAILOVERS_BY_TOPOLOGY[on]?.[id] as Failover;
   const plan = planCluster(readComposeFile(composePath()), {
     topologies: [on],
     apart: [],

@@ -128,7 +128,7 @@ export class Play implements AsyncDisposable {
     const { clock } = stage;
     const next: TriggerContext['next'] = (wanted, limit) => watch.next(wanted, limit, abort.signal);
     return {
-      proxy: { setTrap: () => Promise.reject(new Error('a play has no proxy')) },
+      proxy: { setTrap: withoutProxy, switchConnections: withoutProxy },
       cluster: NO_CLUSTER,
       contenders,
       clock,
@@ -189,3 +189,5 @@ export class Play implements AsyncDisposable {
     this.#tail[Symbol.dispose]();
   }
 }
+
+const withoutProxy = () => Promise.reject(new Error('a play has no proxy'));

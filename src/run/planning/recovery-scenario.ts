@@ -5,8 +5,9 @@
 
 import type { Failover } from '../../faults/server-failures/failover.ts';
 import { holds } from '../../model/expectation.ts';
-import { FAILOVERS, type FailoverId } from '../../model/failovers.ts';
+import { type FailoverCase, failoverInWords, failoverNameOf } from '../../model/failovers.ts';
 import type { ContenderSettings, Scenario, Story } from '../../model/scenario.ts';
+import type { Millis } from '../../model/time.ts';
 import { STUCK_AFTER } from '../../model/tolerances.ts';
 import type { TopologyKind } from '../../model/topology.ts';
 import type { StoryPlan, Workload } from '../workload.ts';
@@ -41,20 +42,28 @@ export const steadyWorkOf = (
   return workload.plan(scenario, overrides, '').story.workload;
 };
 
+/** @param limit the value of `--recover-within` */
 export const recoveryScenario = (
-  id: FailoverId,
-  failover: Failover,
+  { steps, servers, ...failoverCase }: FailoverCase & Failover,
   topology: TopologyKind,
   steadyWork: ContenderSettings,
-): Scenario =>
-  scenarioOf(`recovery-${id}`, `Does each instance work again if ${FAILOVERS[id]}?`, {
+  limit?: Millis,
+): Scenario => {
+  const slug = failoverNameOf(failoverCase)
+    .toLowerCase()
+    .match(/[a-z\d]+/g)
+    ?.join('-');
+  const question = `Does each instance work again if ${failoverInWords(failoverCase)}?`;
+  return scenarioOf(`recovery-${slug}`, question, {
     [topology]: {
       ...STEADY_STORY,
-      ...failover,
+      steps,
+      ...(servers && { servers }),
       workload: steadyWork,
-      recovery: { ...STEADY_STORY.recovery, failover: id },
+      recovery: { ...STEADY_STORY.recovery, ...failoverCase, ...(limit && { limit }) },
     },
   });
+};
 
 export const isRecoveryScenario = ({ stories, isFromFile }: Scenario): boolean =>
   !isFromFile && Object.values(stories).some(({ recovery }) => recovery.failover);

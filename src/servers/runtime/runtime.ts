@@ -88,8 +88,11 @@ export interface Runtime extends AsyncDisposable {
   readFile(node: string, path: string): Promise<Buffer | undefined>;
   /** Whether the node's working folder has that file or folder. */
   has(node: string, path: string): Promise<boolean>;
-  /** Replaces an existing file, and keeps its owner. The node must be dead. */
-  writeFile(node: string, path: string, content: Buffer): Promise<void>;
+  /**
+   * The node must be dead.
+   * @param like an existing file whose owner this one gets. Default: the file that is replaced.
+   */
+  writeFile(node: string, path: string, content: Buffer, like?: string): Promise<void>;
   /** Makes the node lose all its data by its next start. The node must be dead. */
   emptyDisk(node: string): Promise<void>;
   state(node: string): Promise<ProcessState>;

@@ -3,9 +3,12 @@
  * fault meets open connections.
  */
 
+import { failingServerInWords } from '../../../history/failover/failing-server.ts';
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
-import { getsStream } from '../../../history/failover/routine.ts';
+import { getsStream, usesServer } from '../../../history/failover/routine.ts';
+import { NEVER } from '../../../history/time-span.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
+import type { RollCallLine } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
@@ -27,25 +30,32 @@ const hasEnoughWork = ({ begin, calm, holds, leaders }: FailoverRecord): boolean
     : holds.filter(({ at }) => at >= calm.from).length >= FEWEST_HOLDS;
 };
 
-/** @returns why a failover would prove nothing, as a clause. Undefined if it can begin. */
+/** Why a failover would prove nothing. */
+type Obstacle = Pick<RollCallLine, 'why' | 'isUnused'>;
+
+/** @returns undefined if the failover can begin */
 export const watchCalmWork = async (
   roster: Roster,
   record: FailoverRecord,
-): Promise<string | undefined> => {
+): Promise<Obstacle | undefined> => {
   roster.progress('watching the instances work without a fault');
-  // An application with several roles may have one that does not use Redis.
-  const mustConnect = getsStream(record.begin) ? [] : roster.alive;
-  const unconnected = (): string[] => mustConnect.filter((name) => !record.wasConnected(name));
-  if (!(await roster.until(() => unconnected().length === 0, WORK_LIMIT))) {
-    return `${list(unconnected())} sent no command to Redis within ${duration(WORK_LIMIT)}`;
+  const { begin } = record;
+  const server = failingServerInWords(begin);
+  // Every instance needs the server of its lock. Any other server may be unused.
+  const isLockServer = !getsStream(begin) && begin.failingServer === undefined;
+  const hasStarted = (name: string): boolean =>
+    isLockServer ? record.wasConnected(name) : record.traffic.sentBy(name, 0, NEVER).length > 0;
+  const unstarted = (): string[] =>
+    getsStream(begin) ? [] : roster.alive.filter((name) => !hasStarted(name));
+  if (!(await roster.until(() => unstarted().length === 0, WORK_LIMIT))) {
+    return { why: `${list(unstarted())} sent nothing to ${server} within ${duration(WORK_LIMIT)}` };
   }
   roster.record({ step: 'calm', instances: roster.alive });
   if (!(await roster.until(() => hasEnoughWork(record), WORK_LIMIT))) {
-    return `its work did not keep coming in the ${duration(WORK_LIMIT)} before the fault`;
+    return { why: `its work did not keep coming in the ${duration(WORK_LIMIT)} before the fault` };
   }
-  const { from, to } = record.calm;
-  const usesRedis = roster.alive.some((name) => record.commandsOf(name, from, to).length > 0);
-  return usesRedis || !getsStream(record.begin)
-    ? undefined
-    : 'its requests send no command to the Redis of the test';
+  const { calm } = record;
+  if (isLockServer || roster.alive.some((name) => usesServer(name, calm))) return undefined;
+  const subject = getsStream(begin) ? 'its requests send' : 'its work sends';
+  return { why: `${subject} no command to ${server}`, isUnused: true };
 };

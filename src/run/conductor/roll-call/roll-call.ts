@@ -16,6 +16,7 @@
 
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
 import { laggardsIn } from '../../../history/failover/laggards.ts';
+import { waitUnderLimit } from '../../../history/failover/recovery-limit.ts';
 import { routineOf } from '../../../history/failover/routine.ts';
 import {
   frozenNodesAt,
@@ -47,8 +48,8 @@ const LONGEST_WAIT: Millis = nanosToMillis(BACKOFF) - 1_000;
 export interface RollCallOptions extends RosterOptions {
   readonly recovery: Recovery;
   readonly now: () => Nanos;
-  /** Whether this server accepts the test's own write through the link of this instance. */
-  readonly takesWrite: (node: string, instance: string) => Promise<boolean>;
+  /** Whether this server works for the test itself, as it should for this instance. */
+  readonly serves: (node: string, instance: string) => Promise<boolean>;
   readonly healFaults: () => Promise<unknown>;
 }
 
@@ -112,7 +113,10 @@ export class RollCall {
 
   /** @returns whether the instances work, so that a failover can show something */
   async beforeFailover(record: FailoverRecord): Promise<boolean> {
-    return !this.#skipsFor(this.#whyImpossible ?? (await watchCalmWork(this.#roster, record)));
+    if (this.#skipsFor(this.#whyImpossible)) return false;
+    const obstacle = await watchCalmWork(this.#roster, record);
+    if (obstacle) this.#roster.record({ step: 'skipped', instances: [], ...obstacle });
+    return !obstacle;
   }
 
   /**
@@ -135,15 +139,15 @@ export class RollCall {
     this.#roster.record({ step: 'begin', instances, afterFailover: true });
   }
 
-  /** No instance may be blamed unless it could have used the new primaries. */
+  /** No instance may be blamed unless it could have used the servers. */
   async #whyServersFail(
-    { newPrimaries }: FailoverRecord,
+    { workingNodes }: FailoverRecord,
     instances: readonly string[],
   ): Promise<string | undefined> {
-    for (const node of newPrimaries) {
-      const writes = instances.map((name) => this.#options.takesWrite(node, name));
-      if ((await Promise.all(writes)).includes(false)) {
-        return `the new primary ${node} did not accept the test's own write`;
+    for (const node of workingNodes) {
+      const answers = instances.map((name) => this.#options.serves(node, name));
+      if ((await Promise.all(answers)).includes(false)) {
+        return `${node} did not work for the test itself afterwards`;
       }
     }
     return undefined;
@@ -208,7 +212,9 @@ export class RollCall {
     await this.#awaitOverlappedWork();
     if (roster.idle.length === 0) return;
     roster.record({ step: 'experiment', instances: roster.idle });
-    const survivor = await (failover ? this.#awaitComebacks() : this.#awaitStandbys(hasRecovered));
+    const survivor = await (failover
+      ? this.#awaitComebacks(failover)
+      : this.#awaitStandbys(hasRecovered));
     if (survivor !== undefined) {
       await (failover ? this.#examineLaggard(failover) : this.#compareWithFresh(survivor));
     }
@@ -239,14 +245,31 @@ export class RollCall {
    * each answer is followed by a short wait before the next kill.
    * @returns an instance that has stayed idle
    */
-  async #awaitComebacks(): Promise<string | undefined> {
+  async #awaitComebacks(failover: FailoverRecord): Promise<string | undefined> {
+    while (await this.#awaitComeback(failover)) {
+      if (await this.awaitAnswers()) break;
+    }
+    return this.#roster.idle[0];
+  }
+
+  /**
+   * The user's limit shortens the wait, except for an instance that may only be waiting for the
+   * lock of a rival that the test has killed.
+   * @returns whether an idle instance has answered
+   */
+  async #awaitComeback(failover: FailoverRecord): Promise<boolean> {
     const roster = this.#roster;
+    const { idle } = roster;
     const readyAt = this.#run.rollCall.step('begin')?.at ?? 0;
-    do {
-      const timeLeft = STUCK_AFTER - nanosToMillis(this.#options.now() - readyAt);
-      if (!(await roster.leaveAlone(roster.idle, Math.max(timeLeft, this.#pastTakeover)))) break;
-    } while (!(await this.awaitAnswers()));
-    return roster.idle[0];
+    const waited = nanosToMillis(this.#options.now() - readyAt);
+    const wait = waitUnderLimit(failover);
+    if (wait === undefined) {
+      return roster.leaveAlone(idle, Math.max(STUCK_AFTER - waited, this.#pastTakeover));
+    }
+    if (await roster.leaveAlone(idle, Math.max(wait - waited, LONGEST_WAIT))) return true;
+    const laggards = laggardsIn(this.#run);
+    if (laggards.some(isSeenTrying) || !laggards.some(mayBeKeptOut)) return false;
+    return roster.until(() => roster.idle.length < idle.length, this.#pastTakeover);
   }
 
   async #compareWithFresh(survivor: string): Promise<void> {
@@ -266,7 +289,7 @@ export class RollCall {
     roster.record({ step: 'overdue', instances: roster.idle });
     const laggards = laggardsIn(this.#run);
     const suspects = laggards.filter(
-      (laggard) => symptomOf(laggard).kind !== 'works-without-redis',
+      (laggard) => symptomOf(laggard).kind !== 'works-without-server',
     );
     const survivor = suspects.find((laggard) => !mayBeKeptOut(laggard)) ?? suspects[0];
     if (!survivor || laggards.some(isSeenTrying)) return;

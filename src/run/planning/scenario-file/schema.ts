@@ -239,6 +239,8 @@ const recovery = z.strictObject({
     .enum(FAILOVER_IDS)
     .optional()
     .describe('Set by `test` in a run that only asks whether each instance works again.'),
+  server: z.string().optional().describe('Set by `test`: the server that `failover` hits.'),
+  limit: millis.optional().describe('Set by `test`: the value of `--recover-within`.'),
 });
 const coverage = z.strictObject({
   faultsMeetLiveLock: z
@@ -268,6 +270,10 @@ const servers = z.strictObject({
     .record(z.string(), millis)
     .optional()
     .describe('Periods of the sentinels in milliseconds, as SENTINEL DEBUG names them.'),
+  synchronous: z
+    .literal(true)
+    .optional()
+    .describe('PostgreSQL confirms a commit only when its standby has it.'),
   promoteAfter: millis
     .optional()
     .describe(

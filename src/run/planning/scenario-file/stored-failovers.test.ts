@@ -1,13 +1,26 @@
 import { expect, it } from 'vitest';
-import { failoverOn } from '../../../faults/server-failures/catalogue.ts';
-import { FAILOVER_IDS } from '../../../model/failovers.ts';
+import { failoversOf } from '../../../faults/server-failures/catalogue.ts';
+import { recoveryScenario } from '../recovery-scenario.ts';
 import { checkStoredScenario } from './check-scenario.ts';
 
-const PLAYED = (['managed', 'sentinel', 'cluster'] as const)
-  .flatMap((on) => FAILOVER_IDS.map((id) => ({ id, on, failover: failoverOn(id, on) })))
-  .filter(({ failover }) => 'steps' in failover);
+const WORK = { contenders: 2, ttl: 3_000, hold: [1, 2], think: [1, 2], retry: [1, 2] } as const;
 
-it.each(PLAYED)('reads the failover $id on $on back for a replay', ({ id, on, failover }) => {
-  const stored = { name: id, locks: [on], stories: { [on]: { ...failover, expect: 'holds' } } };
-  expect(checkStoredScenario(stored, 'run.json').stories[on]).toMatchObject(failover);
-});
+const PLAYED = (
+  ['managed', 'sentinel', 'cluster', 'postgresql', 'single', 'other'] as const
+).flatMap((on) =>
+  failoversOf({
+    on,
+    names: on === 'other' ? ['My_db.1', 'cache'] : [],
+    hasDataServer: on === 'single',
+  }).flatMap((listed) => ('steps' in listed ? { on, listed } : [])),
+);
+
+it.each(PLAYED)(
+  'reads the failover $listed.failover on $on back for a replay',
+  ({ on, listed }) => {
+    const { name, stories } = recoveryScenario(listed, on, WORK, 10_000);
+    const { expect: _, ...story } = stories[on] ?? {};
+    const stored = { name, locks: [on], stories: { [on]: { ...story, expect: 'holds' } } };
+    expect(checkStoredScenario(stored, 'run.json').stories[on]).toMatchObject(story);
+  },
+);

@@ -5,9 +5,11 @@
 
 import { until } from '../../../model/deadline.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Endpoint } from '../../../model/topology.ts';
 import type { ReadyServers, ServerKind, StartContext } from '../../kind.ts';
 import { checkVersion } from '../../least-version.ts';
 import { postgresClients } from './clients.ts';
+import { PostgresConnection } from './connection.ts';
 import { promotionOf } from './promotion.ts';
 import { SCHEMA } from './schema.ts';
 import { PostgresProbe, PostgresServer } from './server.ts';
@@ -28,8 +30,8 @@ const startPostgresql = async ({
     ]),
   );
   const [primary, standby] = servers.values();
-  // Create the tables of the built-in locks.
-  await primary?.call(SCHEMA);
+  // Create the tables of the built-in locks. There is no standby yet for which to wait.
+  await primary?.call(`set local synchronous_commit = local; ${SCHEMA}`);
   // The standby starts with a copy of the primary.
   await start(plan.nodes.filter(({ role }) => role === 'standby'));
   const version = String(await primary?.value('show server_version')).replace(/ .*/, '');
@@ -40,6 +42,15 @@ const startPostgresql = async ({
     (await standby.replication.hasReached(written)) || undefined;
   await until(CATCH_UP_LIMIT, 'the standby catching up', hasCaughtUp, signal);
   return { version, succession: promotionOf(servers) };
+};
+
+/** Only a primary gives out transaction ids, and asking for one changes no data. */
+const takesWrite = async (name: string, endpoint: Endpoint): Promise<boolean> => {
+  await using connection = new PostgresConnection(name, endpoint);
+  return await connection.call('select txid_current()').then(
+    () => true,
+    () => false,
+  );
 };
 
 export const postgresql: ServerKind = {
@@ -68,6 +79,7 @@ export const postgresql: ServerKind = {
   connect: (name, endpoint) => new PostgresServer(name, endpoint),
   probe: (name, endpoint, server) => new PostgresProbe(name, endpoint, server as PostgresServer),
   clients: postgresClients,
+  takesWrite,
   async check(roles, program) {
     const [ownRole] = roles.filter((role) => postgresql.roles.includes(role));
     if (!ownRole) return;

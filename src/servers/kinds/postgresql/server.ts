@@ -7,6 +7,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { answeredWithin } from '../../answered-within.ts';
 import { cpuIn } from '../../runtime/proc-stat.ts';
+import type { Runtime } from '../../runtime/runtime.ts';
 import {
   type Arrival,
   type ArrivalTest,
@@ -86,6 +87,10 @@ export class PostgresServer extends PostgresConnection implements Server {
 
   async doWork(): Promise<void> {
     await this.call(BUSY_QUERY);
+  }
+
+  makeReadOnly(runtime: Runtime, node: string): Promise<void> {
+    return runtime.writeFile(node, 'data/standby.signal', Buffer.alloc(0), 'data/PG_VERSION');
   }
 
   async follows(): Promise<boolean> {

@@ -31,6 +31,8 @@ export interface LockKeySpec {
    * is its code, and repeated traffic is thinned out by `failover-sample.ts`.
    */
   readonly watchesFailover?: boolean;
+  /** The one server that this failover hits, if the program has several. */
+  readonly failingServer?: string | undefined;
   /** True for an application in which no lock was found. Its keys may then be on any server. */
   readonly isLockUnknown?: boolean;
   /** True if the lock shares its key with the user's data, so that no value may be recorded. */

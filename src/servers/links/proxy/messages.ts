@@ -6,7 +6,7 @@
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import type { Origin } from '../../../model/time.ts';
 import type { Address } from '../../../model/topology.ts';
-import type { ServerError, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
+import type { ProxyControl, ServerError, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
 import type { CommandSign } from './command-sign.ts';
@@ -52,6 +52,7 @@ export interface ProxyCalls {
   proxyWork(contender: string, server: Address, call: string | undefined): Promise<Address>;
   /** Tells the proxy how to treat new connections over a link that goes down or comes back. */
   switchLink(link: string, state: LinkState): Promise<void>;
+  switchConnections: ProxyControl['switchConnections'];
   /** Adds keys to those whose changes on the servers are recorded. */
   watchKeys(keys: readonly string[]): Promise<void>;
   /** Writes the changes that the servers have made so far. */

@@ -87,6 +87,7 @@ export class ProxiedConnection {
   #heldCommit: HeldCommit | undefined;
   #isOpen = true;
   #isConnected = false;
+  #isSilent = false;
 
   constructor({
     name,
@@ -274,6 +275,11 @@ export class ProxiedConnection {
   }
 
   #end(side: Side, end: 'close' | 'reset'): void {
+    if (this.#isSilent) {
+      // A frozen server would not confirm the client's close either.
+      if (side === 'client') this.#recordClosed();
+      return;
+    }
     // The queries of a client that gave up before it was connected never reach the server.
     if (!this.#isConnected) {
       this.close();
@@ -371,6 +377,19 @@ export class ProxiedConnection {
   /** Whether the query's implicit commit is still to come, even if it has been answered. */
   awaitsCommit(query: Query | undefined): boolean {
     return query !== undefined && this.#protocol.awaitsCommit?.(query) === true;
+  }
+
+  get isSilent(): boolean {
+    return this.#isSilent;
+  }
+
+  /**
+   * The client hears nothing more, and its queries are only recorded. The server's side is closed,
+   * since a new primary would not have the session's transaction and locks either.
+   */
+  silence(): void {
+    this.#isSilent = true;
+    this.#sockets.server.destroy();
   }
 
   /** Closes both sockets, and drops what is held back. */

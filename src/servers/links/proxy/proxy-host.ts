@@ -11,7 +11,12 @@ import { within } from '../../../model/deadline.ts';
 import { messageOf } from '../../../model/errors.ts';
 import { type Clock, clockFrom, type Millis } from '../../../model/time.ts';
 import type { Address, NodeRole } from '../../../model/topology.ts';
-import type { ServerError, TrapSpec } from '../../../model/trap.ts';
+import type {
+  ConnectionChange,
+  ConnectionState,
+  ServerError,
+  TrapSpec,
+} from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { LinkState } from '../links.ts';
 import type { TlsSign } from '../tls-watch.ts';
@@ -35,7 +40,7 @@ export type KindProxies = Readonly<Partial<Record<NodeRole, OpenKindProxy>>>;
 class ProxyHost implements ProxyCalls {
   readonly #kinds: KindProxies;
   readonly #post: (message: FromProxy) => void;
-  readonly #listeners: { readonly link: string; readonly listener: Listener }[] = [];
+  readonly #listeners: (Route & { readonly listener: Listener })[] = [];
   readonly #connections = new Set<ProxiedConnection>();
   /**
    * For each link that is down, the connections that have begun since, and wait to be connected.
@@ -101,7 +106,7 @@ class ProxyHost implements ProxyCalls {
     const listener = await Listener.open(route.host, (client) =>
       this.#accept(client, route, { protocol, log, clock }),
     );
-    this.#listeners.push({ link: route.link, listener });
+    this.#listeners.push({ ...route, listener });
     return listener.address;
   }
 
@@ -196,6 +201,27 @@ class ProxyHost implements ProxyCalls {
       if (state === 'closed') listener.refuse();
       else await listener.accept();
     }
+  }
+
+  async switchConnections(
+    nodes: readonly string[],
+    state: ConnectionState,
+  ): Promise<ConnectionChange> {
+    const listeners = this.#listeners.flatMap(({ node, listener }) =>
+      nodes.includes(node) ? listener : [],
+    );
+    for (const listener of listeners) {
+      if (state === 'closed') listener.refuse();
+      if (state === 'open') await listener.accept();
+    }
+    const connections = [...this.#connections].filter(
+      ({ name, isSilent }) => nodes.includes(name.node) && (state !== 'open' || isSilent),
+    );
+    for (const connection of connections) {
+      if (state === 'silent') connection.silence();
+      else connection.close();
+    }
+    return { count: connections.length, addresses: listeners.map(({ address }) => address) };
   }
 
   async watchKeys(keys: readonly string[]): Promise<void> {

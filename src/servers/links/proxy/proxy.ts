@@ -8,7 +8,14 @@ import type { MessagePort } from 'node:worker_threads';
 import type { ClientTraffic } from '../../../model/client-traffic.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { Address, Endpoint, LockServers } from '../../../model/topology.ts';
-import type { ProxyControl, Trap, TrappedQuery, TrapSpec } from '../../../model/trap.ts';
+import type {
+  ConnectionChange,
+  ConnectionState,
+  ProxyControl,
+  Trap,
+  TrappedQuery,
+  TrapSpec,
+} from '../../../model/trap.ts';
 import type { Refusal } from '../../refusing-forwarder.ts';
 import type { Link, LinkState } from '../links.ts';
 import type { TlsSign, TlsSigns } from '../tls-watch.ts';
@@ -213,6 +220,10 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
   /** Puts the proxy in front of a contender's work address, and returns the address to call. */
   proxyWork(contender: string, server: Address, call: string | undefined): Promise<Address> {
     return this.#call('proxyWork', contender, server, call);
+  }
+
+  switchConnections(nodes: readonly string[], state: ConnectionState): Promise<ConnectionChange> {
+    return this.#call('switchConnections', nodes, state);
   }
 
   watchKeys(keys: readonly string[]): Promise<void> {

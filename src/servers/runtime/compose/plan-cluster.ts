@@ -204,6 +204,7 @@ const settingsAsOptions = (
   name: string,
   { servers = {}, waitsForDisk }: ClusterRequirements,
 ): string[] => {
+  if (role === 'database' && servers.synchronous) return ['-c', 'synchronous_standby_names=*'];
   const nodeTimeout = ARRANGEMENTS.cluster.roles.includes(role) && servers.promoteAfter;
   const settings = {
     ...(nodeTimeout && { 'cluster-node-timeout': String(nodeTimeout) }),

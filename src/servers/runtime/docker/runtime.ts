@@ -274,11 +274,12 @@ export class DockerRuntime implements Runtime {
     return containerHas(this.#members.get(node), this.#pathInWorkingFolder(node, path));
   }
 
-  async writeFile(node: string, path: string, content: Buffer): Promise<void> {
+  async writeFile(node: string, path: string, content: Buffer, like = path): Promise<void> {
     const container = this.#members.get(node);
-    const existing = await readContainerFile(container, this.#pathInWorkingFolder(node, path));
-    if (!existing) throw new InfrastructureError(`${node} has no file ${path}`);
-    await writeContainerFiles(container, [{ ...existing, content }]);
+    const existing = await readContainerFile(container, this.#pathInWorkingFolder(node, like));
+    if (!existing) throw new InfrastructureError(`${node} has no file ${like}`);
+    const file = { ...existing, path: this.#pathInWorkingFolder(node, path), content };
+    await writeContainerFiles(container, [file]);
   }
 
   /**

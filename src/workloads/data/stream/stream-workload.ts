@@ -41,7 +41,7 @@ export const streamWorkload = (service: DataService): Workload => {
     plan: () => ({ topology: service.on, story, expectation: story.expect, lockOptions: {} }),
     keysIn(plan, names) {
       const keys = workload.keysIn(plan, names);
-      // Only Redis fails over, so the queries to the database of `--data` are not needed.
+      // The stream lasts for minutes, and a sample of its queries is enough.
       return { ...keys, proxied: { ...keys.proxied, recordsAll: false } };
     },
     open: async (context) => serviceRunOf(service, context, openStreamStage),

@@ -1,0 +1,53 @@
+/** Finds the instances that have worked again, but later than `--recover-within` allows. */
+
+import type { FailoverRecord } from '../../history/failover/failover-record.ts';
+import { laggardsAt } from '../../history/failover/laggards.ts';
+import { usualPauseOf } from '../../history/failover/recovery-limit.ts';
+import { arePeers } from '../../history/failover/routine.ts';
+import {
+  isSeenTrying,
+  type Laggard,
+  mayBeKeptOut,
+  symptomOf,
+} from '../../history/failover/symptom.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { millisToNanos } from '../../model/time.ts';
+import { isStandby } from './instance-figures.ts';
+import { precautionAgainst, type Stuck } from './stuck-instances.ts';
+
+/** Whether it was ready, and may just have got no job or no turn with the lock. */
+const mayLackWork = (laggard: Laggard): boolean =>
+  mayBeKeptOut(laggard) &&
+  !isSeenTrying(laggard) &&
+  !laggard.record.failedLoads.some(
+    ({ instance, at }) => instance === laggard.name && at > laggard.to,
+  );
+
+/** Describes them as they were when the limit passed. Undefined if none was late. */
+export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefined => {
+  const { begin, comebacks, readyAt } = record;
+  if (begin.recoverWithin === undefined) return undefined;
+  const dueAt = readyAt + millisToNanos(begin.recoverWithin);
+  const recovered = laggardsAt(dueAt, [...comebacks.keys()], run).filter(
+    ({ name, comeback }) =>
+      comeback.workedAt !== undefined && !isStandby(name, comeback, record, run.rollCall),
+  );
+  const late = recovered.filter(
+    ({ name, comeback: { workedAt = 0 } }) => workedAt > dueAt + usualPauseOf(name, record),
+  );
+  const hasPunctualPeer = ({ name }: Laggard): boolean =>
+    recovered.some((other) => !late.includes(other) && arePeers(name, other.name, begin));
+  // If all were ready and none has worked, as behind a lock that nobody holds, all are late.
+  const unready = late.filter((laggard) => !mayLackWork(laggard));
+  const blamed = unready.length > 0 ? unready : late.filter((laggard) => !hasPunctualPeer(laggard));
+  const [laggard] = blamed;
+  if (!laggard) return undefined;
+  const symptom = symptomOf(laggard);
+  return {
+    laggard,
+    names: blamed.map(({ name }) => name),
+    symptom,
+    restart: undefined,
+    precaution: symptom.kind === 'idle' ? undefined : precautionAgainst(symptom, laggard),
+  };
+};
