@@ -96,6 +96,7 @@ const profileOfOneRequest = z.object({
   repeatsWork: flag,
   locks: flag,
   lease: time.optional(),
+  sqlServers: z.array(z.string()).optional(),
   whyNoRestore: z.string().optional(),
   whyNoLoop: z.string().optional(),
   whyNoComparison: z.string().optional(),

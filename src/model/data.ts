@@ -262,6 +262,8 @@ export interface CallProfile {
   readonly locks?: true;
   /** The longest time to live of such a lock. */
   readonly lease?: Millis;
+  /** The servers to which it speaks the protocol of PostgreSQL or MySQL. */
+  readonly sqlServers?: readonly string[];
   /** Why `restores` is false, as a clause. A self-driven application has `whyNoLoop` instead. */
   readonly whyNoRestore?: string;
   /** Why a self-driven application has no `loop`, as a clause. */

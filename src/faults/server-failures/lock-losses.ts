@@ -29,6 +29,10 @@ export interface ServerFailure {
   /** The steps after which the servers work again. */
   readonly ending: readonly Step[];
   readonly loss: Loss;
+  /** The servers stay without a primary until this is injected. */
+  readonly takeover?: NamedFault;
+  /** The form of this failure that loses no data, for a server that stores the user's rows too. */
+  readonly lossless?: ServerFailure;
 }
 
 interface LockLoss {
@@ -88,6 +92,19 @@ export const FAILOVER_TIME: Millis = 5_000;
 
 /** The test promotes a replica at once, as an operator would, so that a short lease still runs. */
 export const PROMPT_TAKEOVER: NamedFault = { name: 'takeover', inject: HAND_OVER };
+const TAKEOVER_STEPS = [inject(PROMPT_TAKEOVER.name, PROMPT_TAKEOVER.inject), promotion()];
+
+/** An orderly shutdown sends the standby every commit. */
+const POSTGRESQL_HANDOVER: ServerFailure = {
+  fault: { name: 'stop', inject: { ...KILL_PRIMARY, how: 'stop' } },
+  takeover: PROMPT_TAKEOVER,
+  ending: TAKEOVER_STEPS,
+  loss: {
+    of: 'sessions',
+    whyKept: 'every row was replicated',
+    whyLost: 'sessions are not replicated',
+  },
+};
 
 const lossyFailoverOn: LockLoss['on'] = (topology) => {
   if (!hasAbility(topology, 'succession')) {
@@ -100,8 +117,9 @@ const lossyFailoverOn: LockLoss['on'] = (topology) => {
     // A failover loses the lock only if the replicas have not received it.
     preparation: { name: 'cut', inject: { kind: 'cut-replication' } },
     fault,
-    ending: [inject(PROMPT_TAKEOVER.name, PROMPT_TAKEOVER.inject), promotion()],
+    ending: TAKEOVER_STEPS,
     loss,
+    ...(topology === 'postgresql' && { takeover: PROMPT_TAKEOVER, lossless: POSTGRESQL_HANDOVER }),
   };
 };
 
@@ -126,11 +144,17 @@ export const LOCK_LOSSES = {
 export const lockLossNamed = (name: string | undefined): LockLoss | undefined =>
   Object.entries(LOCK_LOSSES).find(([id]) => id === name)?.[1];
 
-/** Undefined for a fault that hits no server, or that these servers cannot have. */
+/**
+ * Undefined for a fault that hits no server, or that these servers cannot have.
+ * @param injected the fault of a stored trial, which shows the form that was chosen
+ */
 export const serverFailureOn = (
   name: string,
   topology: TopologyKind,
+  injected?: FaultSpec,
 ): ServerFailure | undefined => {
   const failure = lockLossNamed(name)?.on(topology);
-  return failure && 'fault' in failure ? failure : undefined;
+  if (!failure || 'whyNot' in failure) return undefined;
+  const { lossless } = failure;
+  return lossless && lossless.fault.inject['how'] === injected?.['how'] ? lossless : failure;
 };

@@ -153,7 +153,7 @@ export const profileOfCall = (
   queries: readonly Exchange[],
   background: Background = { background: [] },
   roles: RoleNames = [],
-): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease'> => {
+): Pick<CallProfile, 'requests' | 'first' | 'locks' | 'lease' | 'sqlServers'> => {
   const certain = withoutBackground(queries, background);
   const senders = [undefined, ...roles.slice(1)].map((worker) => ({
     worker,
@@ -163,11 +163,13 @@ export const profileOfCall = (
   const locks = senders.flatMap(({ own }) => locksIn(withoutBackground(own, background)));
   // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
+  const sqlServers = [...new Set(queries.filter(isSqlWork).map(({ node }) => node))];
   return {
     requests: senders.flatMap(({ own, ...sender }) => placesOf(own, background, sender)),
     first: certain.map(signatureOf),
     ...(locks.length > 0 && { locks: true }),
     ...(lease > 0 && { lease }),
+    ...(sqlServers.length > 0 && { sqlServers }),
   };
 };
 

@@ -49,6 +49,20 @@ it.each([
   },
 );
 
+it.each([
+  ['restart', 'other', 'db', { kind: 'kill', nodes: 'db' }],
+  ['failover', 'postgresql', 'postgres-1', { kind: 'kill', nodes: 'primary', how: 'stop' }],
+] as const)(
+  'tries a %s on %s if the SQL server %s has both lock and data',
+  (fault, on, node, spec) => {
+    const profile = { ...profileOf([place('statement', { node })]), sqlServers: [node] };
+    const service = { on, source: {} } as DataService;
+    expect(faultFor(fault, { profile, service, fewestServers: on, barriers: [node] })).toEqual(
+      spec,
+    );
+  },
+);
+
 it('moves the clock past the end of a long lease', () => {
   const profile = { ...TARGETS.profile, lease: 90_000 };
   expect(faultFor('clock-jump', { ...TARGETS, profile })).toMatchObject({ by: 180_000 });

@@ -53,10 +53,10 @@ export const faultFor = (
   }
   const failure = lockLoss.on(targets.service.on, targets.profile.lease);
   if ('whyNot' in failure) return failure.whyNot;
-  if (losesData(failure, lockServer) && !hasDataElsewhere(lockServer, targets)) {
-    return WOULD_LOSE_DATA;
-  }
-  const { inject } = failure.fault;
+  const harmsData =
+    losesData(failure, lockServer, targets) && !hasDataElsewhere(lockServer, targets);
+  const inject = (harmsData ? failure.lossless : failure)?.fault.inject;
+  if (!inject) return WOULD_LOSE_DATA;
   return lockLoss.needs === 'replicas'
     ? onShardOf(inject, lockServer, targets)
     : onFewestServers(inject, lockServer, targets);
@@ -73,8 +73,14 @@ const hasDataElsewhere = (lockServer: string, { service, profile }: FaultTargets
   (service.on === 'other' &&
     profile.requests.some(({ node, writes }) => writes && node !== lockServer));
 
-const losesData = ({ fault, loss }: ServerFailure, lockServer: string): boolean => {
-  const isDurable = loss.of === 'sessions' || lockServer === 'mysql';
+/** An SQL server keeps its rows, unless a replica that lacks them takes its place. */
+const losesData = (
+  { fault, loss, preparation }: ServerFailure,
+  lockServer: string,
+  { profile }: FaultTargets,
+): boolean => {
+  const isDurable =
+    loss.of === 'sessions' || (!preparation && profile.sqlServers?.includes(lockServer));
   return fault.inject.kind === 'kill' && !isDurable;
 };
 

@@ -127,6 +127,14 @@ it('stops replication before the lock is taken, and only for a failover', () => 
   expect(script({ fault: 'restart', at }, KILL_SERVER, replicated)).toMatch(/^hold/);
 });
 
+it('promotes the standby of PostgreSQL, and cuts no replication before an orderly stop', () => {
+  const failover = (spec: typeof KILL_SERVER) =>
+    script({ fault: 'failover', at }, spec, { topology: 'postgresql' });
+  expect(failover(KILL_SERVER)).toMatch(/^inject cut; .*inject failover; inject takeover/);
+  const stop = { ...KILL_SERVER, how: 'stop' };
+  expect(failover(stop)).toMatch(/^hold.*inject failover; inject takeover/);
+});
+
 it('wakes a paused holder before it releases a rival that is held too', () => {
   const steps = script({ fault: 'pause', at, rivalAt: at, patience: 900 }, PAUSE);
   expect(steps).toMatch(/^hold c1's request; hold-rival .*; start other; /);

@@ -10,7 +10,7 @@
  *     check the invariants
  */
 
-import { serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
+import { type NamedFault, serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import { SIDES, type Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -98,7 +98,10 @@ export interface ScriptContext extends Pick<CallProfile, 'lease'> {
   readonly topology: TopologyKind;
 }
 
-type TrialWithSpec = DataTrial & { readonly spec: FaultSpec | undefined };
+type TrialWithSpec = DataTrial & {
+  readonly spec: FaultSpec | undefined;
+  readonly takeover: NamedFault | undefined;
+};
 
 /** Nothing shows when a program has begun to shut down, so its query stays held for this long. */
 const SIGNAL_HANDLING: Millis = 300;
@@ -129,14 +132,18 @@ const scopeOf = ({ fault }: DataTrial): Hold['scope'] =>
   fault === 'cut' ? 'machine' : 'connection';
 
 /** The steps that inject and heal the trial's fault. They are empty if it has none. */
-const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {
+const faultSteps = ({
+  fault: name,
+  spec,
+  takeover,
+}: TrialWithSpec): { inject: Script; heal: Script } => {
   if (!spec) return { inject: [], heal: [] };
   const inject = { do: 'inject', name, fault: spec } as const;
   const heal = { do: 'heal', name } as const;
   // A restart is a kill of the servers that is healed at once.
   return name === 'restart'
     ? { inject: [inject, heal], heal: [] }
-    : { inject: [inject], heal: [heal] };
+    : { inject: [inject, ...injectSteps(takeover)], heal: [heal] };
 };
 
 /** Two calls begin at once, and nothing is held back. */
@@ -292,15 +299,14 @@ const mainSteps = (trial: TrialWithSpec, context: ScriptContext): Script => {
 export type StoredTrial = Trial & { readonly data: DataTrial & { readonly fault: DataFault } };
 
 export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): Script => {
-  const steps = mainSteps(
-    { ...data, spec: typeof fault === 'object' ? fault : undefined },
-    context,
-  );
-  const preparation = serverFailureOn(data.fault, context.topology)?.preparation;
-  return preparation
-    ? [{ do: 'inject', name: preparation.name, fault: preparation.inject }, ...steps]
-    : steps;
+  const spec = typeof fault === 'object' ? fault : undefined;
+  const { preparation, takeover } = serverFailureOn(data.fault, context.topology, spec) ?? {};
+  const steps = mainSteps({ ...data, spec, takeover }, context);
+  return [...injectSteps(preparation), ...steps];
 };
+
+const injectSteps = (fault: NamedFault | undefined): Script =>
+  fault ? [{ do: 'inject', name: fault.name, fault: fault.inject }] : [];
 
 const waitSteps = (time: Millis | undefined): Script =>
   time === undefined ? [] : [{ do: 'wait', for: time }];
