@@ -12,6 +12,7 @@ const FAULTS: readonly FaultSpec[] = [
   { kind: 'cut-replication' },
   { kind: 'isolate-primary' },
   { kind: 'planned-failover' },
+  { kind: 'kill', returns: 'read-only' },
 ];
 
 it.each(MODES)('in %s mode', async (mode) => {

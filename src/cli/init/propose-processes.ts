@@ -2,8 +2,10 @@
  * Proposes a configuration for an application that runs as processes on the user's machine. The
  * commands come from its Procfile or its framework, and the servers from its dependencies.
  */
+
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
+import { PRODUCT_NAMES } from '../../model/topology.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
 import { type Servers, serversIn } from './dependencies.ts';
@@ -13,8 +15,6 @@ import { parseProcfile } from './procfile.ts';
 import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
 import { proposeProcessVariables } from './propose-variables.ts';
-
-const PRODUCT_NAMES = { postgresql: 'PostgreSQL', mysql: 'MySQL' };
 
 const proposalOf = (fields: Partial<Proposal>): Proposal => ({
   findings: [],

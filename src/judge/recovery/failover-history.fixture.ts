@@ -1,7 +1,9 @@
 /** Builds the history of a failover from `old` to `new`, line by line, with times in seconds. */
+
 import { Readable } from 'node:stream';
 import type { Begin, RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
+import type { FaultKind } from '../../model/fault-kinds.ts';
 import { checkHistory } from '../check-history.ts';
 
 interface Command {
@@ -11,6 +13,7 @@ interface Command {
   readonly listens?: true;
   /** Each client of an instance has its own connection. */
   readonly client?: string;
+  readonly topic?: 'heartbeat';
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -66,7 +69,7 @@ export class FailoverHistory {
   command(
     by: string,
     node: string,
-    { shape = 'INCR', reply = 'OK', listens, client }: Command = {},
+    { shape = 'INCR', reply = 'OK', listens, client, topic }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
     const isNew = !this.#connections.has(name);
@@ -78,7 +81,7 @@ export class FailoverHistory {
       type: 'request',
       ...where,
       id,
-      topic: 'other',
+      topic: topic ?? 'other',
       text: shape,
       shape,
       listens,
@@ -103,16 +106,27 @@ export class FailoverHistory {
       this.write(`${instance}/1`, { type, op, key: `job-${op}` });
   }
 
-  /** Ends with the start of the roll call. Only a kill closes the old connections. */
-  failOver(fault: 'kill' | 'pause' | 'planned-failover'): void {
+  #inject(fault: FaultKind): void {
     const line = { type: 'fault', step: 'fault', fault, targets: ['old'], nodes: ['old'] };
     for (const phase of ['inject', 'proved'])
       this.write('nemesis', { ...line, phase, detail: fault });
-    for (const [name, connection] of fault === 'kill' ? this.#connections : []) {
+    const closes = fault === 'kill' || fault === 'close-connections';
+    for (const [name, connection] of closes ? this.#connections : []) {
       const [by, node] = name.split(' ');
       if (node === 'old')
         this.write('tap', { type: 'connection', by, node, connection, state: 'closed' });
     }
+  }
+
+  /** Like `failOver`, but `old` stays the only server. */
+  interrupt(fault: 'close-connections' | 'silence-connections'): void {
+    this.#inject(fault);
+    this.step('begin');
+  }
+
+  /** Ends with the start of the roll call. Only a kill closes the old connections. */
+  failOver(fault: 'kill' | 'pause' | 'planned-failover'): void {
+    this.#inject(fault);
     const promotion = { step: 'promotion', what: 'promoted', node: 'new', replaces: 'old' };
     this.write('nemesis', { type: 'milestone', ...promotion, detail: '' });
     this.step('begin');

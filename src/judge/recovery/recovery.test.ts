@@ -229,3 +229,136 @@ describe('an instance that does not work again', () => {
     expect((await overdue(history, answers(500), serves('new'))).recovery?.outcome).toBe('open');
   });
 });
+
+describe('a server without a replica', () => {
+  const ANEW = { client: 'new connection' };
+  const interrupted = (failover: 'closed' | 'silent', calm = serves('old'), subject = SERVICE) => {
+    const history = play(
+      new FailoverHistory({ ...subject, failover, topology: 'other', nodes: ['old'] }),
+      3,
+      calm,
+    );
+    history.interrupt(failover === 'closed' ? 'close-connections' : 'silence-connections');
+    return history;
+  };
+
+  it.each(['closed', 'silent'] as const)(
+    'passes a service that replaces a %s connection',
+    async (id) => {
+      expect((await soon(interrupted(id), serves('old', 201, ANEW)))?.outcome).toBe('recovered');
+    },
+  );
+
+  it('does not pass a worker that goes on without the server', async () => {
+    const history = interrupted('closed', takesJob('old'), WORKER);
+    expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');
+  });
+
+  it('finds a bug if a closed connection is never replaced', async () => {
+    const { recovery } = await overdue(
+      interrupted('closed'),
+      answers(500),
+      serves('old', 201, ANEW),
+    );
+    expect(recovery?.outcome).toBe('stuck');
+    expect(recovery?.text).toContain('sends no command to old on a new connection');
+  });
+
+  it('finds a missing precaution if a silent connection is never given up', async () => {
+    const { recovery, precaution } = await overdue(
+      interrupted('silent'),
+      serves('old', 504, { reply: null }),
+    );
+    expect(precaution).toBe('no-reply-timeout');
+    expect(recovery?.text).toContain('waits for a reply on a silent connection');
+  });
+
+  it.each([
+    [NOTHING, 'open'],
+    [sends('old', { shape: 'LISTEN', listens: true, ...ANEW }), 'recovered'],
+  ])('expects a LISTEN to be repeated (%#)', async (listensAgain, outcome) => {
+    const listens = sends('old', { shape: 'LISTEN', listens: true, reply: 'nil' });
+    const history = interrupted('silent', all(listens, serves('old')));
+    expect((await soon(history, all(listensAgain, serves('old', 201, ANEW))))?.outcome).toBe(
+      outcome,
+    );
+  });
+
+  it('passes a leader whose session needs only heartbeats', async () => {
+    const leader: Partial<typeof WORKER> = {
+      witness: 'log',
+      application: { interval: 500, leads: true },
+    };
+    const history = new FailoverHistory({ ...leader, failover: 'closed', nodes: ['old'] });
+    history.write('c1/1', { type: 'enter', op: 1, key: 'leader' });
+    history.interrupt('close-connections');
+    const recovery = await soon(history, sends('old', { shape: 'ping', topic: 'heartbeat' }));
+    expect(recovery?.instances.map(({ afterMillis }) => afterMillis !== undefined)).toEqual([
+      true,
+      false,
+    ]);
+  });
+});
+
+it("treats PostgreSQL's read-only error like READONLY", async () => {
+  const reply = '25006 read_only_sql_transaction';
+  const { recovery, precaution } = await overdue(
+    failedOver('planned-failover'),
+    serves('old', 500, { reply }),
+  );
+  expect(precaution).toBe('no-readonly-reconnect');
+  expect(recovery?.text).toContain(`keeps getting ${reply} on its old connection`);
+});
+
+describe('a limit of 10 s', () => {
+  const LIMIT = { recoverWithin: 10_000 };
+  const demoted = () => failedOver('planned-failover', serves('old'), { ...SERVICE, ...LIMIT });
+  const readOnly = serves('old', 500, { reply: 'READONLY' });
+
+  it.each([
+    [9, 0, 'recovered', 'works again after 9'],
+    [11, 2, 'late', 'keeps getting READONLY'],
+  ])('gives a recovery after %i s the exit code %i', async (seconds, code, outcome, words) => {
+    const { exitCode, recovery } = await play(
+      play(demoted(), seconds, readOnly),
+      3,
+      serves('new'),
+    ).judge();
+    expect([exitCode, recovery?.outcome]).toEqual([code, outcome]);
+    expect(recovery?.text).toContain(words);
+  });
+
+  it('does not call an instance stuck for which the test has not waited', async () => {
+    const history = play(demoted(), 13, readOnly);
+    history.step('overdue');
+    const { exitCode, recovery } = await history.judge();
+    expect([exitCode, recovery?.outcome]).toEqual([2, 'late']);
+    expect(recovery?.text).toMatch(/^c1 and c2 miss the limit of 10.*READONLY/);
+  });
+
+  it('allows for the usual pause between two jobs', async () => {
+    const history = new FailoverHistory({ ...WORKER, ...LIMIT });
+    const jobs = () => {
+      for (let count = 0; count < 3; count += 1)
+        play(play(history, 0.1, takesJob('new')), 5, NOTHING);
+    };
+    jobs();
+    history.failOver('kill');
+    play(history, 14, NOTHING);
+    jobs();
+    expect((await history.judge()).recovery?.outcome).toBe('recovered');
+  });
+
+  it.each([
+    [takesJob('new'), 'recovered'],
+    [NOTHING, 'late'],
+  ])(
+    'blames a ready worker without a job only if no other has one (%#)',
+    async (ofFirst, outcome) => {
+      const history = failedOver('kill', takesJob('old'), { ...WORKER, ...LIMIT });
+      play(history, 1, sends('new', { shape: 'LPOP', reply: 'nil' }));
+      play(history, 12, ofFirst, ['c1']);
+      expect((await soon(history, takesJob('new')))?.outcome).toBe(outcome);
+    },
+  );
+});

@@ -4,14 +4,13 @@
  */
 
 import type { Source } from '../../model/custom-lock.ts';
+import { PRODUCT_NAMES } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 
-const PRODUCTS = { redis: 'Redis', postgresql: 'PostgreSQL', mysql: 'MySQL' } as const;
-
 /** The server behind `--data mysql` is MariaDB. Any other value is the command of a server. */
 const dataServerOf = (data: string): string => {
-  if (data === 'postgresql') return PRODUCTS.postgresql;
+  if (data === 'postgresql') return PRODUCT_NAMES.postgresql;
   return data === 'mysql' ? 'MariaDB' : 'your data server';
 };
 
@@ -23,7 +22,7 @@ export const serversBesideTopology = (
     // MariaDB counts as the product `mysql`, whose protocol it speaks. So it goes by the name of
     // its service, as an unknown product does.
     const names = usersServers.servers.map(({ name, product }) =>
-      product === undefined || name.includes('maria') ? name : PRODUCTS[product],
+      product === undefined || name.includes('maria') ? name : PRODUCT_NAMES[product],
     );
     return { composeServers: [...new Set(names)] };
   }

@@ -1,0 +1,33 @@
+import { expect, it } from 'vitest';
+import { failoverCaseOf, failoverNameOf } from '../../model/failovers.ts';
+import type { UsersServers } from '../../testbed/users-servers.ts';
+import { chooseFailovers } from './choose-failovers.ts';
+
+const played = (...parameters: Parameters<typeof chooseFailovers>): string =>
+  chooseFailovers(...parameters)
+    .filter((listed) => !('whyNot' in listed))
+    .map(failoverNameOf)
+    .join(' ');
+
+const own = (kind: string, command: string, ...names: string[]) =>
+  ({ kind, servers: names.map((name) => ({ name, command })) }) as unknown as UsersServers;
+
+it('waits for silence only if the user names the recovery', () => {
+  expect(played({}, 'single', undefined, {})).toBe('closed');
+  expect(played({}, 'etcd', undefined, { only: ['recovery'] })).toBe('closed silent');
+  expect(played({}, 'single', undefined, { require: ['recovery'] })).toBe('closed silent');
+});
+
+it('gives each server runs of its own', () => {
+  expect(played({ data: 'mysql' }, 'postgresql', undefined, {})).toBe(
+    'killed slow-election demoted frozen closed-data',
+  );
+  const stack = own('compose', '', 'cache', 'main-db');
+  expect(played({}, 'other', stack, {})).toBe('closed-cache closed-main-db');
+  expect(played({}, 'single', stack, {})).toBe('closed closed-data');
+  expect(failoverCaseOf('closed-main-db')).toEqual({ failover: 'closed', server: 'main-db' });
+});
+
+it('leaves out a server that sends its clients past the proxy', () => {
+  expect(played({}, 'other', own('commands', 'kafka {announce}', 'kafka'), {})).toBe('');
+});

@@ -1,0 +1,24 @@
+// @module-tag long
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ORDER, testRecovery } from './test-recovery.fixture.ts';
+
+const SERVICE = [...ORDER, '--setup', `node '${join(import.meta.dirname, 'database.mjs')}' setup`];
+
+it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', async () => {
+  const options = [...SERVICE, '--shard', '2/2'];
+  const { code, outcomes, story } = await testRecovery('postgresql', options, 'database.mjs pool');
+  expect(outcomes, story).toEqual({ killed: 'recovered', frozen: 'recovered' });
+  expect(code).toBe(0);
+});
+
+it.concurrent('fails a single connection to --data at its limit, and skips the unused Redis', async () => {
+  const options = [...SERVICE, '--data', 'postgresql', '--recover-within', '3s'];
+  const { code, outcomes, story } = await testRecovery(
+    'single',
+    options,
+    'database.mjs one-connection',
+  );
+  expect(outcomes, story).toEqual({ 'closed-data': 'late', 'silent-data': 'late' });
+  expect(code).toBe(2);
+});

@@ -1,0 +1,23 @@
+import { join } from 'node:path';
+import { redlockChaos } from '../../../src/cli/command.fixture.ts';
+import { failoverNameOf } from '../../../src/model/failovers.ts';
+import type { RunResult } from '../../../src/model/verdict.ts';
+
+export const ORDER = ['--request', 'POST /orders'];
+
+export const testRecovery = async (on: string, options: readonly string[], program: string) => {
+  const [file = '', ...form] = program.split(' ');
+  const { stdout, code } = await redlockChaos(
+    ...['test', '--json', '--retries', '0', '--infra', 'local', '--on', on, '--only', 'recovery'],
+    ...[...options, '--', 'node', join(import.meta.dirname, file), ...form],
+  );
+  const runs: RunResult[] = JSON.parse(stdout).runs;
+  const outcomes = runs.map(({ recovery }) => [
+    recovery && failoverNameOf(recovery),
+    recovery?.outcome,
+  ]);
+  const texts = runs.map(
+    ({ scenario, outcome, failure = '' }) => `${scenario}: ${outcome} ${failure}`,
+  );
+  return { code, outcomes: Object.fromEntries(outcomes), story: texts.join('\n') };
+};
