@@ -25,7 +25,11 @@ import { templatesWithPort } from './request-port.ts';
  * before its instance has started.
  */
 const FIRST_PORT = 20_000;
-const PORT_COUNT = 6_000;
+/**
+ * The ports and their twins must end below those of the proxy's listeners. A twin could otherwise
+ * take the port of one that refuses connections for a while.
+ */
+const PORT_COUNT = 4_000;
 
 /** Undefined if the port is taken. */
 const listenOn = (port: number, host?: string): Promise<Server | undefined> => {
@@ -131,7 +135,7 @@ export class InstanceResources implements Disposable {
 
   /**
    * Picks a port, and keeps other redlock-chaos commands off it, even while its instance is down.
-   * We cannot listen on the port itself, so we listen on a twin: 26017 for the port 20017. Every
+   * We cannot listen on the port itself, so we listen on a twin: 24017 for the port 20017. Every
    * command takes a port only if it gets the twin.
    */
   async #reservePort(): Promise<number> {
