@@ -8,7 +8,7 @@ import { rmSync } from 'node:fs';
 import type { ListedFailover } from '../../faults/server-failures/catalogue.ts';
 import { isUnfit } from '../../judge/verdict/exit-code.ts';
 import type { Source } from '../../model/custom-lock.ts';
-import { CrashError, UsageError } from '../../model/errors.ts';
+import { CrashError, EXIT, UsageError } from '../../model/errors.ts';
 import {
   type FailoverCase,
   type FailoverId,
@@ -221,8 +221,13 @@ export class RecoveryTest implements AsyncDisposable {
     let result = await play();
     for (let retries = retriesOf(context.flags); retries > 0; retries -= 1) {
       const hasNoRollCall = hasFaultBegun && result?.recovery?.instances.length === 0;
-      if (!result || !hasNoRollCall || isUnfit(result) || this.#signal.aborted) break;
-      context.progress.detail(`${result.scenario} is played again: ${result.recovery?.text}.`);
+      // The servers of a later run may have failed to start only because the machine is busy.
+      const hasNoServers = !onFault && result?.exitCode === EXIT.infrastructure;
+      if (!result || !(hasNoRollCall || hasNoServers) || isUnfit(result) || this.#signal.aborted)
+        break;
+      context.progress.detail(
+        `${result.scenario} is played again: ${result.failure ?? result.recovery?.text}.`,
+      );
       result = await play();
     }
     const whyNot = result && whyInapplicable(result, hasFaultBegun);

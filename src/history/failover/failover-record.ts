@@ -12,11 +12,12 @@ import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
+import { sum } from '../../model/sum.ts';
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
-import { type Moment, NEVER } from '../time-span.ts';
+import { type Moment, NEVER, type TimeSpan } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
 import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
@@ -70,6 +71,7 @@ export class FailoverRecord {
   readonly #subscriptions: Subscriptions;
   #subscribers: readonly string[] = [];
   readonly #openConnections = new Set<number>();
+  readonly #stalls: TimeSpan[] = [];
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
 
@@ -110,6 +112,15 @@ export class FailoverRecord {
       else shards.push([replaces, node]);
     }
     return shards;
+  }
+
+  /** For how long the test's own process stood still between the roll call's start and this time. */
+  stalledUntil(end: Nanos): Nanos {
+    return sum(
+      this.#stalls.map(({ from, to }) =>
+        Math.max(0, Math.min(to, end) - Math.max(from, this.readyAt)),
+      ),
+    );
   }
 
   wasConnected(instance: string): boolean {
@@ -155,6 +166,7 @@ export class FailoverRecord {
     if (event.type === 'milestone' && event.what === 'promoted') {
       this.promotions.push({ ...event, line });
     }
+    if (event.type === 'gap' && event.writer === 'conductor') this.#stalls.push(event);
     if (event.type !== 'roll-call') return;
     if (event.step === 'calm') this.#calmSince = event.at;
     if (event.step === 'begin') this.readyAt = event.at;

@@ -68,7 +68,7 @@ const failedRequestsInWords = (instances: readonly InstanceRecovery[]): string[]
   return [`${sum(counts) === 0 ? 'no request' : plural(sum(counts), 'request')} failed`];
 };
 
-const crashesInWords = (instances: readonly InstanceRecovery[]): string[] => {
+export const crashesInWords = (instances: readonly InstanceRecovery[]): string[] => {
   const crashed = instances.filter(({ crashes }) => crashes > 0);
   const error = crashed.find(({ lastError }) => lastError)?.lastError;
   if (crashed.length === 0) return [];

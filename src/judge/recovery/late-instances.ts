@@ -33,7 +33,8 @@ export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefi
       comeback.workedAt !== undefined && !isStandby(name, comeback, record, run.rollCall),
   );
   const late = recovered.filter(
-    ({ name, comeback: { workedAt = 0 } }) => workedAt > dueAt + usualPauseOf(name, record),
+    ({ name, comeback: { workedAt = 0 } }) =>
+      workedAt - record.stalledUntil(workedAt) > dueAt + usualPauseOf(name, record),
   );
   const hasPunctualPeer = ({ name }: Laggard): boolean =>
     recovered.some((other) => !late.includes(other) && arePeers(name, other.name, begin));

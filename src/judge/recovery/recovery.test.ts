@@ -336,6 +336,15 @@ describe('a limit of 10 s', () => {
     expect(recovery?.text).toMatch(/^c1 and c2 miss the limit of 10.*READONLY/);
   });
 
+  it('gives no answer if the test itself has stood still', async () => {
+    const history = demoted();
+    const from = Math.round(history.seconds * 1e9);
+    play(history, 15, NOTHING).write('conductor', { type: 'gap', from, to: from + 15e9, cpu: 0 });
+    const { exitCode, recovery } = await play(history, 3, serves('new')).judge();
+    expect(exitCode).toBe(3);
+    expect(recovery?.text).toContain('the test itself stood still for 15');
+  });
+
   it('allows for the usual pause between two jobs', async () => {
     const history = new FailoverHistory({ ...WORKER, ...LIMIT });
     const jobs = () => {

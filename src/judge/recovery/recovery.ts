@@ -6,12 +6,12 @@ import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { PRECAUTIONS, type PrecautionName } from '../../model/failures.ts';
 import { duration, list } from '../../model/phrases.ts';
-import type { RecoveryResult } from '../../model/recovery.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
 import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
-import { figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
+import { crashesInWords, figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
 import { lateAmong } from './late-instances.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { type Stuck, stuckAmong } from './stuck-instances.ts';
@@ -43,13 +43,16 @@ const stuckInWords = ({ laggard, names, symptom }: Stuck): string => {
 };
 
 const lateInWords = ({ laggard, names, symptom }: Stuck, limit: Millis): string => {
-  const { name, comeback, from } = laggard;
+  const { name, comeback, record, from, to } = laggard;
   const end =
     comeback.workedAt === undefined
       ? `The test stopped waiting after ${waitInWords(laggard)}`
       : `It works again after ${duration(nanosToMillis(comeback.workedAt - from))}`;
   const subject = names.length > 1 ? namesInWords([name], laggard) : 'it';
-  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${symptomInWords(symptom, laggard)}. ${end}`;
+  const hasCrashed = record.exits.some(
+    ({ instance, at }) => instance === name && record.faultAt < at && at < to,
+  );
+  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${symptomInWords(symptom, laggard)}. ${end}`;
 };
 
 /** Under a limit, the test has not waited long enough to call an instance stuck. */
@@ -88,6 +91,29 @@ const unprovedInWords = (laggard: Laggard, names: readonly string[], run: RunSta
     : `${waited}, but a fresh instance did not keep working either; ${seen}`;
 };
 
+const successOf = (
+  instances: readonly InstanceRecovery[],
+  record: FailoverRecord,
+): Omit<JudgedRecovery, 'instances'> => {
+  const { recoverWithin: limit } = record.begin;
+  const time = recoveryTimeOf(instances);
+  const stall = nanosToMillis(record.stalledUntil(record.readyAt + millisToNanos(time)));
+  const stallNote =
+    stall > 0 ? `; the test itself stood still for ${duration(stall)} of that time` : '';
+  const text = `${recoveryInWords(instances, record)}${stallNote}`;
+  if (limit === undefined) {
+    const isSlow = millisToNanos(time - stall) > TIME_TO_FOLLOW;
+    return { outcome: 'recovered', ...(isSlow && { isSlow }), text };
+  }
+  if (time <= limit) return { outcome: 'recovered', text };
+  return stall > 0
+    ? { outcome: 'open', text }
+    : {
+        outcome: 'recovered',
+        text: `${text}; the time beyond the limit may have been a wait for work`,
+      };
+};
+
 /** @param record the run's record, whose roll call has begun */
 export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedRecovery => {
   const instances = figuresOf(record, run.rollCall);
@@ -99,12 +125,8 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
   const [laggard] = laggards;
   if (laggard) {
     const names = laggards.map(({ name }) => name);
-    return { outcome: 'open', text: unprovedInWords(laggard, names, run), instances };
+    const text = [unprovedInWords(laggard, names, run), ...crashesInWords(instances)].join('; ');
+    return { outcome: 'open', text, instances };
   }
-  // The user's own limit replaces ours.
-  const isSlow =
-    run.begin.recoverWithin === undefined &&
-    millisToNanos(recoveryTimeOf(instances)) > TIME_TO_FOLLOW;
-  const text = recoveryInWords(instances, record);
-  return { outcome: 'recovered', ...(isSlow && { isSlow }), text, instances };
+  return { ...successOf(instances, record), instances };
 };

@@ -22,7 +22,7 @@ export interface LiveSituation {
 }
 
 const FAULT_AT_EACH_QUERY = 'a fault hits each query';
-const RECOVERY = 'the primary is replaced';
+const RECOVERY = 'instances must reconnect';
 const NOT_PLANNED: LiveSituation = { name: 'further situations', state: 'waiting', done: 0 };
 
 /**

@@ -260,8 +260,7 @@ export class RollCall {
   async #awaitComeback(failover: FailoverRecord): Promise<boolean> {
     const roster = this.#roster;
     const { idle } = roster;
-    const readyAt = this.#run.rollCall.step('begin')?.at ?? 0;
-    const waited = nanosToMillis(this.#options.now() - readyAt);
+    const waited = nanosToMillis(this.#options.now() - failover.readyAt);
     const wait = waitUnderLimit(failover);
     if (wait === undefined) {
       return roster.leaveAlone(idle, Math.max(STUCK_AFTER - waited, this.#pastTakeover));

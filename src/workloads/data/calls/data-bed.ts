@@ -14,6 +14,7 @@ import { serviceOptionsOf } from '../../../model/custom-lock.ts';
 import type { CallQuery, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
+import type { Gap } from '../../../model/event.ts';
 import { showWait } from '../../../model/long-wait.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
@@ -203,7 +204,7 @@ export class DataBed implements AsyncDisposable {
   }
 
   /** Appends a line to the history, and brings `run` up to date. */
-  write(line: DataLine | LoadLine): void {
+  write(line: DataLine | LoadLine | Gap): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }

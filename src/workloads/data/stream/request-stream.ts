@@ -8,8 +8,10 @@
 
 import { SIDES, type Side } from '../../../model/app-request.ts';
 import { abortedAfter, pause } from '../../../model/deadline.ts';
+import type { Gap } from '../../../model/event.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
 import { appRequestsOf, startLimitOf } from '../../../model/service.ts';
+import { every } from '../../../model/ticks.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Caller } from '../calls/callers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
@@ -32,7 +34,7 @@ interface PreparedRequest {
 export class RequestStream implements AsyncDisposable {
   readonly #bed: DataBed;
   readonly #caller: Caller;
-  readonly #record: (line: LoadLine) => void;
+  readonly #record: (line: LoadLine | Gap) => void;
   readonly #stop = new AbortController();
   readonly #requests: PreparedRequest[] = [];
   readonly #unaskedInstances = new Set<string>();
@@ -42,7 +44,7 @@ export class RequestStream implements AsyncDisposable {
   #flow: Promise<void> | undefined;
   #error: unknown;
 
-  constructor(bed: DataBed, caller: Caller, record: (line: LoadLine) => void) {
+  constructor(bed: DataBed, caller: Caller, record: (line: LoadLine | Gap) => void) {
     this.#bed = bed;
     this.#caller = caller;
     this.#record = record;
@@ -72,14 +74,15 @@ export class RequestStream implements AsyncDisposable {
   async #tryOut(request: PreparedRequest): Promise<{ failure?: CallReply; longest: Millis }> {
     const bed = this.#bed;
     let longest = 0;
+    let failure: CallReply | undefined;
     for (const side of SIDES) {
       const from = bed.now;
       const reply = await this.#send(request, side, startLimitOf(bed.options));
       bed.signal.throwIfAborted();
-      if (reply.outcome === 'unknown') return { failure: reply, longest };
+      if (reply.outcome === 'unknown') failure = reply;
       longest = Math.max(longest, bed.since(from));
     }
-    return { longest };
+    return { ...(failure && { failure }), longest };
   }
 
   start(): void {
@@ -97,7 +100,18 @@ export class RequestStream implements AsyncDisposable {
     return this.#caller.call(HOMES[side], { side, signal });
   }
 
+  /** While our own process stands still, an instance gets no request and cannot show its recovery. */
+  #recordStalls(): Disposable {
+    let from = this.#bed.now;
+    return every(PAUSE, () => {
+      const to = this.#bed.now;
+      if (this.#bed.since(from) > SHORTEST_HANG) this.#record({ type: 'gap', from, to, cpu: 0 });
+      from = to;
+    });
+  }
+
   async #sendUntilStopped(): Promise<void> {
+    using _ = this.#recordStalls();
     const { signal } = this.#stop;
     const turns = this.#requests.flatMap((request) => SIDES.map((side) => ({ request, side })));
     while (!signal.aborted) {
