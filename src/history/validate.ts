@@ -269,6 +269,10 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     reply: text,
     isIndirect: optional(isTrue),
   }),
+  dependencies: fields({
+    instance: text,
+    clients: list(fields({ name: text, product: text, file: text })),
+  }),
   observed: fields({
     on: text,
     key: text,
@@ -319,6 +323,13 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     isEffect: optional(isTrue),
     errors: optional(list(text)),
     omitted: optional(count),
+    client: optional(
+      fields({
+        library: optional(text),
+        version: optional(text),
+        queue: optional(oneOf('bullmq', 'celery')),
+      }),
+    ),
   }),
   reply: fields({
     ...onConnection,

@@ -8,6 +8,7 @@
  */
 
 import type { QueryTraits } from './query-traits.ts';
+import type { ClientClue } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { Product } from './topology.ts';
@@ -98,6 +99,8 @@ export interface QueryLine extends OnConnection {
    * of them concerned the lock.
    */
   readonly omitted?: number;
+  /** On Redis, this is recorded only in a run that watches a failover. */
+  readonly client?: ClientClue;
 }
 
 /** Whether the query names this key, in full or by a beginning that ends in `…`. */

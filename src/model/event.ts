@@ -18,6 +18,7 @@ import type { FailoverId } from './failovers.ts';
 import type { FoundLock } from './found-lock.ts';
 import type { Asked } from './question.ts';
 import type { LoadLine } from './recovery.ts';
+import type { DependenciesLine } from './recovery-advice.ts';
 import type { Witness } from './service.ts';
 import type { Millis, Nanos, Origin } from './time.ts';
 import type { QuorumRule } from './topology.ts';
@@ -690,6 +691,7 @@ export type Body =
   | OvertimeLine
   | RollCallLine
   | LoadLine
+  | DependenciesLine
   | Observed
   | ClockMoved
   | ConversationLine

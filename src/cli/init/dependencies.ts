@@ -2,31 +2,13 @@
  * Reads the names of the libraries on which a project depends, in any of the usual languages. They
  * tell `init` which servers and which job queue the application uses.
  */
+
+import { manifestsIn } from '../../testbed/manifests.ts';
 import { type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
 
-const MANIFEST =
-  /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
-
-/**
- * The words in the project's lists of dependencies, in lower case. Only JavaScript's lists are
- * parsed, so `celery[redis]>=5` gives both `celery` and `redis`. The lists in enclosing folders
- * count too, as `requirements.txt` does for `src/manage.py`.
- */
-export const dependenciesIn = (files: ProjectFiles): string[] => {
-  const text = ['.', ...files.outerFolders]
-    .map(files.within)
-    .flatMap(({ list, read }) =>
-      list(1)
-        .filter((path) => MANIFEST.test(path))
-        .map(read),
-    )
-    .join('\n')
-    .replace(/<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs, ' ');
-  return [
-    ...packageSectionIn(files, 'dependencies').keys(),
-    ...(text.toLowerCase().match(/[a-z][\w-]*/g) ?? []),
-  ];
-};
+/** The words in all of the project's lists of dependencies. */
+export const dependenciesIn = (files: ProjectFiles): string[] =>
+  manifestsIn(files).flatMap(({ words }) => words);
 
 export interface Servers {
   readonly sql: 'postgresql' | 'mysql' | undefined;

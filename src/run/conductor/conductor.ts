@@ -35,6 +35,7 @@ import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
 import type { Runtime } from '../../servers/runtime/runtime.ts';
+import { clientDependenciesOf } from '../../testbed/client-dependencies.ts';
 import {
   contenderEnvironment,
   type Deployment,
@@ -221,6 +222,7 @@ export class Conductor implements Disposable {
   async #play(workload: WorkloadRun, bed: Testbed, observer: Observer): Promise<Nanos> {
     const { plan, clock, seed, signal, progress, isWanted, onStarted } = this.#options;
     const start = clock.now();
+    this.#recordDependencies(bed);
     using _printedErrors = this.#recordPrintedErrors();
     const afterStory = async (): Promise<void> => workload.afterStory?.();
     const stage = await workload.stage(onStarted);
@@ -323,6 +325,18 @@ export class Conductor implements Disposable {
         writer.append({ type: 'printed', instance, text }, clock.now());
       },
     );
+  }
+
+  /** The judge names the client from these lines, even where the project's files are missing. */
+  #recordDependencies({ containers }: Testbed): void {
+    const { plan, clock } = this.#options;
+    const { begin, writer } = this.#history;
+    const source = plan.workload.program?.source;
+    if (!source || !begin.failover) return;
+    for (const instance of contenderNames(plan.story.workload.contenders)) {
+      const clients = clientDependenciesOf(source, instance, containers?.filesOf(instance));
+      writer.append({ type: 'dependencies', instance, clients }, clock.now());
+    }
   }
 
   /** Ends the run if Toxiproxy or the ledger stops answering, so that no lock is blamed for it. */

@@ -14,6 +14,7 @@
  *   ParseComplete, G CopyInResponse, C CommandComplete, I empty query, s PortalSuspended.
  */
 import type { Topic } from '../../../../model/conversation.ts';
+import type { ClientClue } from '../../../../model/recovery-advice.ts';
 import type { PostgresError } from '../../../../model/trap.ts';
 import type {
   ConnectionContext,
@@ -23,6 +24,7 @@ import type {
   SplitStatement,
 } from '../../../links/proxy/protocol.ts';
 import { RecentMap } from '../../../links/proxy/recent-map.ts';
+import { clientClueIn } from './client-clue.ts';
 import {
   errorReply,
   errorsFor,
@@ -128,6 +130,8 @@ export class PostgresProtocol implements Protocol {
   /** True once the client has sent its startup message. Only later messages have a type. */
   #hasStarted = false;
   #asksForEncryption = false;
+  /** What the messages since the last query have revealed. The next query records it. */
+  #clientClue: ClientClue | undefined;
   #state: TransactionState = 'idle';
   /** Whether the open transaction has touched a table, and so could conflict with another one. */
   #hasUsedTable = false;
@@ -156,6 +160,7 @@ export class PostgresProtocol implements Protocol {
       message;
       message = input.peekMessage(this.#hasStarted)
     ) {
+      this.#clientClue ??= clientClueIn(message);
       const mustSend = this.#hasStarted
         ? this.#readClientMessage(message)
         : this.#readStartup(message);
@@ -271,7 +276,9 @@ export class PostgresProtocol implements Protocol {
       ...(isFirstOfShape && { errors: errorsFor(statement, 'open') }),
       ...(unlocks && { unlocks }),
       ...(traits.verb === 'LISTEN' && { listens: true }),
+      ...(this.#clientClue && { client: this.#clientClue }),
     };
+    this.#clientClue = undefined;
     this.#pendingOf.set(this.#unsentQuery, pending);
     return pending;
   }

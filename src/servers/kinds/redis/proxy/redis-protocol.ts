@@ -11,6 +11,7 @@ import type { ReplyContent } from '../../../links/proxy/answers.ts';
 import type { LockKeys } from '../../../links/proxy/lock-keys.ts';
 import type { ConnectionContext, Protocol, Query, Reply } from '../../../links/proxy/protocol.ts';
 import type { Sampler } from '../../../links/proxy/sampler.ts';
+import { clientClueIn } from './client-clue.ts';
 import { ConnectionState, type PlacedCommand } from './connection-state.ts';
 import {
   type Command,
@@ -223,6 +224,11 @@ export class RedisProtocol implements Protocol {
     this.#connection.toServer(encodeCommand('ECHO', sender.marker));
   }
 
+  #clientOf(words: readonly string[]): Pick<Query, 'client'> {
+    const client = this.#options.keys.watchesFailover && clientClueIn(words);
+    return client ? { client } : {};
+  }
+
   #forwardQuery(command: PlacedCommand, words: readonly string[], bytes: Buffer): void {
     const { by, newId, toServer } = this.#connection;
     const { name, topic, text, shape, keys, listens } = command;
@@ -246,6 +252,7 @@ export class RedisProtocol implements Protocol {
       ...(purpose === 'sets-expiry' && { setsExpiry: true }),
       ...(purpose === 'unlocks' && { unlocks: true }),
       ...(omitted && { omitted }),
+      ...this.#clientOf(words),
     };
     const sent = { by, query, words, isRecorded: omitted !== undefined, isAnswered: false };
     // Even a script that is not recorded may change the lock's keys, so the watch must know it.
