@@ -795,16 +795,15 @@ export const PRECAUTIONS = {
   },
   'no-readonly-reconnect': {
     title: 'It stays connected to a primary that has become a replica',
-    inShort: 'connect again after a READONLY error (in ioredis, with `reconnectOnError`)',
+    inShort: 'connect again when the server says that it is read-only',
     advice: () =>
-      'Close the connection when Redis answers READONLY, and open a new one. Only a new connection reaches the new primary. In ioredis, set `reconnectOnError`.',
+      'Close the connection when the server says that it is read-only, and open a new one. Only a new connection reaches the new primary, so a pool must not hand out the old one again.',
   },
   'no-reply-timeout': {
-    title: 'It does not get past a server that has stopped answering',
-    inShort:
-      'close a connection that stays silent (in ioredis, with `socketTimeout`), and keep looking for the new primary',
+    title: 'It does not get past a connection that has gone silent',
+    inShort: 'close a connection that stays silent, and open a new one',
     advice: () =>
-      'Close a connection that stays silent, and then look for the primary again. If you ask sentinels or cluster nodes for it, skip one that does not answer. In ioredis, set `socketTimeout`. A timeout that fails the command but keeps its connection is not enough, and its error must not end the loop that asks for work.',
+      'Close a connection that stays silent, and open a new one. If the client asks several servers for the primary, it must skip one that does not answer. The timeout must run in the client, and not on the server. One that fails the query but keeps its connection is not enough, and its error must not end the loop that asks for work.',
   },
 } as const satisfies Readonly<Record<string, PrecautionRow>>;
 
