@@ -5,6 +5,8 @@
 
 import type { RequestOutcome } from './app-request.ts';
 import type { FailoverCase, FailoverName } from './failovers.ts';
+import type { RecoveryActivity } from './recovery-activity.ts';
+import type { RecoveryAdvice } from './recovery-advice.ts';
 import type { Millis, Nanos } from './time.ts';
 import type { Product } from './topology.ts';
 
@@ -63,6 +65,9 @@ export interface RecoveryResult extends FailoverCase {
   /** The outcome as a clause, such as `works again after 400 ms; 31 requests failed`. */
   readonly text: string;
   readonly instances: readonly InstanceRecovery[];
+  readonly activity?: RecoveryActivity;
+  /** Absent unless an instance had the kind of trouble that a client's settings are about. */
+  readonly clientAdvice?: readonly RecoveryAdvice[];
 }
 
 /** What `test` knows about the recovery beside its runs. */

@@ -47,6 +47,11 @@ export class FailoverRecord {
   readonly holds: OfInstance[] = [];
   /** The ends of processes that the test has not killed. */
   readonly exits: OfInstance[] = [];
+  readonly kills: OfInstance[] = [];
+  /** The successful commands of those in `leaders`. */
+  readonly leaderCommands: OfInstance[] = [];
+  /** By instance. */
+  readonly dependencies = new Map<string, EventOf<'dependencies'>['clients']>();
   readonly printed: (EventOf<'printed'> & Moment)[] = [];
   readonly promotions: Promotion[] = [];
   /** The instances that were connected before the fault. Empty until the roll call begins. */
@@ -150,7 +155,7 @@ export class FailoverRecord {
     const roundsBefore = comeback?.roundCount;
     const moment = { at: event.at, line };
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
-    if (event.type === 'reply' && comeback) this.#seeReply(event, moment, comeback);
+    if (event.type === 'reply') this.#seeReply(event, moment, comeback);
     if (isGrant(event, this.begin)) {
       this.holds.push({ instance, ...moment });
       comeback?.show(HOLD, moment, this.#showsOnlyElections ? 0 : STEADY_WORK);
@@ -200,7 +205,11 @@ export class FailoverRecord {
   #seeProcess(event: HistoryEvent, line: number): void {
     const instance = instanceIn(event);
     if (event.type === 'printed') this.printed.push({ ...event, line });
-    if (event.type === 'kill') this.#killed.add(event.contender);
+    if (event.type === 'dependencies') this.dependencies.set(event.instance, event.clients);
+    if (event.type === 'kill') {
+      this.#killed.add(event.contender);
+      this.kills.push({ instance: event.contender, at: event.at, line });
+    }
     // Each thread of a lock program has a line for its death, and the first stands for all.
     const hasDied =
       event.type === 'death' &&
@@ -218,10 +227,10 @@ export class FailoverRecord {
     return new Comeback(routine, used);
   }
 
-  #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback): void {
+  #seeReply(reply: EventOf<'reply'>, moment: Moment, comeback: Comeback | undefined): void {
     if (reply.request === undefined && !reply.error && this.begin.nodes.includes(reply.node)) {
-      comeback.servedBy(reply.node, reply.at);
-      comeback.show(MESSAGE, moment);
+      comeback?.servedBy(reply.node, reply.at);
+      comeback?.show(MESSAGE, moment);
     }
     const command = this.traffic.exchange(reply.request);
     if (!command) return;
@@ -229,15 +238,17 @@ export class FailoverRecord {
     const isLeader = [...this.leaders.values()].includes(reply.by);
     const keepsOffice = isLeader && keepsSession(command, this.begin);
     if (keepsOffice || (isDataCommand(command, this.begin) && wasServed(command))) {
-      comeback.servedBy(command.node, reply.at);
+      comeback?.servedBy(command.node, reply.at);
     }
     // A client that follows every MOVED is wasteful, but works.
     const error = failoverErrorOf(command);
-    if (error && error !== 'MOVED' && !comeback.routine.failingShapes.has(command.shape)) {
-      comeback.fail();
+    if (error && error !== 'MOVED' && !comeback?.routine.failingShapes.has(command.shape)) {
+      comeback?.fail();
     }
     const sign = keepsOffice ? HOLD : signOfCommand(command, this.begin);
-    if (sign !== undefined) comeback.show(isLeader ? HOLD : sign, moment);
+    if (sign === undefined) return;
+    if (isLeader) this.leaderCommands.push({ instance: reply.by, ...moment });
+    comeback?.show(isLeader ? HOLD : sign, moment);
   }
 
   #seeLoad(load: Load, comeback: Comeback | undefined): void {

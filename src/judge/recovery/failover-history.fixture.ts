@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import type { Begin, RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
+import type { ClientClue } from '../../model/recovery-advice.ts';
 import { checkHistory } from '../check-history.ts';
 
 interface Command {
@@ -13,6 +14,7 @@ interface Command {
   readonly listens?: true;
   /** Each client of an instance has its own connection. */
   readonly client?: string;
+  readonly clue?: ClientClue;
   readonly topic?: 'heartbeat';
 }
 
@@ -69,7 +71,7 @@ export class FailoverHistory {
   command(
     by: string,
     node: string,
-    { shape = 'INCR', reply = 'OK', listens, client, topic }: Command = {},
+    { shape = 'INCR', reply = 'OK', listens, client, clue, topic }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
     const isNew = !this.#connections.has(name);
@@ -85,6 +87,7 @@ export class FailoverHistory {
       text: shape,
       shape,
       listens,
+      client: clue,
     });
     if (reply === null) return;
     const kind = { OK: {}, nil: { refused: true } }[reply] ?? { error: true };

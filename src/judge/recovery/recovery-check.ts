@@ -4,7 +4,10 @@ import { failingProductOf } from '../../history/failover/failing-server.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { blindnessInWords } from '../../model/conversation.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
+import type { RecoveryResult } from '../../model/recovery.ts';
 import type { CheckResult, RunResult } from '../../model/verdict.ts';
+import { activityOf } from './activity.ts';
+import { adviceOn } from './client-advice.ts';
 import { recoveryTimeOf } from './instance-figures.ts';
 import { type JudgedRecovery, judgeRecovery, openRecovery } from './recovery.ts';
 
@@ -93,23 +96,32 @@ export const remedyOfRecovery = (
   return precaution && { precaution, advice: PRECAUTIONS[precaution].advice(undefined) };
 };
 
+const withActivityAndAdvice = (result: RecoveryResult, run: RunState): RecoveryResult => {
+  const activity = activityOf(run, result.instances);
+  const advice = adviceOn(run, result);
+  return {
+    ...result,
+    ...(activity && { activity }),
+    ...(advice.length > 0 && { clientAdvice: advice }),
+  };
+};
+
 export const resultOfRecovery = (
   recovery: JudgedRecovery | undefined,
-  { begin, rollCall }: RunState,
+  run: RunState,
 ): Pick<RunResult, 'recovery' | 'outcome'> | undefined => {
+  const { begin, rollCall } = run;
   const { failover, failingServer: server, recoverWithin: limitMillis } = begin;
   if (!recovery || !failover) return undefined;
   const { finding: _finding, precaution: _precaution, advice: _advice, ...result } = recovery;
   const product = rollCall.failover && failingProductOf(begin, rollCall.failover.traffic);
-  return {
-    recovery: {
-      failover,
-      ...(server && { server }),
-      ...(product && { product }),
-      ...(limitMillis && { limitMillis }),
-      ...(rollCall.step('skipped')?.isUnused && { isUnused: true }),
-      ...result,
-    },
-    outcome: [sentenceOf(recovery)],
+  const judged: RecoveryResult = {
+    failover,
+    ...(server && { server }),
+    ...(product && { product }),
+    ...(limitMillis && { limitMillis }),
+    ...(rollCall.step('skipped')?.isUnused && { isUnused: true }),
+    ...result,
   };
+  return { recovery: withActivityAndAdvice(judged, run), outcome: [sentenceOf(recovery)] };
 };

@@ -24,6 +24,7 @@ import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
 import { recordingSchema } from './recording-schema.ts';
+import { recoveryActivity, recoveryAdvice } from './recovery-schema.ts';
 
 /**
  * The schema of a name from a fixed list. It accepts any string, because later versions may add
@@ -200,6 +201,8 @@ const recoveryResult = z.object({
       lastError: z.exactOptional(z.string()),
     }),
   ),
+  activity: z.exactOptional(recoveryActivity),
+  clientAdvice: z.exactOptional(z.array(recoveryAdvice)),
 });
 
 /** What the command `test` records in addition to its runs. `last.json` stores it too. */

@@ -8,6 +8,7 @@ import { relative, resolve } from 'node:path';
 import type { CodeFrame } from '../../model/duty.ts';
 import { plural } from '../../model/phrases.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
+import { adviceLinesOf } from '../outcome/client-advice-in-words.ts';
 import { narrativeOf, reasonOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import type { Reported } from '../report.ts';
 import { findingInWords } from '../scorecard/finding-in-words.ts';
@@ -102,6 +103,7 @@ export const renderGithub = (reported: Reported): string => {
             ...classInWords(result, mistakes),
             ...narrativeOf(result, display.cwd, { test: reported.test }),
           ]),
+          ...adviceLinesOf(result),
         ],
       })),
   ];

@@ -6,6 +6,7 @@
 
 import { EXIT } from '../../model/errors.ts';
 import { RACES_ONLY } from '../../model/test-facts.ts';
+import { adviceLinesOf } from '../outcome/client-advice-in-words.ts';
 import { narrativeOf, reasonOf, titleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import type { Reported } from '../report.ts';
@@ -49,7 +50,11 @@ const caseOfRun = (
   seconds: durationOf(run) / 1_000,
   ...(status !== 'passed' && { outcome: status === 'failed' ? 'failure' : 'error' }),
   message: `${verdictWord}: ${reasonOf(run)}`,
-  lines: [...narrativeOf(run, cwd, { test: testFacts }), ...classInWords(run, mistakes)],
+  lines: [
+    ...narrativeOf(run, cwd, { test: testFacts }),
+    ...classInWords(run, mistakes),
+    ...adviceLinesOf(run),
+  ],
 });
 
 const objectionsIn = (reported: Reported): TestCase[] =>

@@ -4,7 +4,9 @@
  * "what if" questions, and the remaining groups folded away.
  */
 
+import { failoverInWords } from '../../model/failovers.ts';
 import { duration, plural } from '../../model/phrases.ts';
+import { ADVICE_TITLE, adviceParagraphsOf } from '../outcome/client-advice-in-words.ts';
 import {
   differenceTable,
   IGNORE_OFFER,
@@ -13,6 +15,7 @@ import {
 } from '../outcome/difference-in-words.ts';
 import { remedyLabelOf } from '../outcome/mistake-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
+import { recoveriesIn, timeToRecover } from '../outcome/recovery-in-words.ts';
 import { narrativeOf, runNameOf, shortTitleOf } from '../outcome/run-in-words.ts';
 import { durationOf } from '../outcome/trials.ts';
 import { expectedInWords } from '../outcome/verdict-in-words.ts';
@@ -93,11 +96,11 @@ const nameOf = ({ result }: ScoredRun): string => {
 };
 
 /** A code block. Its fence is longer than any fence in the text. */
-const codeBlock = (lines: readonly string[]): string => {
+const codeBlock = (lines: readonly string[], language = 'text'): string => {
   const text = lines.map(escapeText).join('\n').slice(0, MAX_BLOCK_LENGTH);
   const longest = Math.max(2, ...[...text.matchAll(/`+/g)].map(([ticks]) => ticks.length));
   const fence = '`'.repeat(longest + 1);
-  return `${fence}text\n${text}\n${fence}`;
+  return `${fence}${language.replace(/\W/g, '')}\n${text}\n${fence}`;
 };
 
 const folded = (summary: string, content: readonly string[]): string[] => [
@@ -229,6 +232,29 @@ const findingBlocks = ({ test }: Scorecard): string[] => {
   ];
 };
 
+const recoveryBlocks = ({ runs }: Reported): string[] => {
+  const rows = recoveriesIn(runs).flatMap((recovery) =>
+    recovery.instances.map((instance) => [
+      `If ${prose(failoverInWords(recovery)).replaceAll('|', '&#124;')}`,
+      code(instance.name),
+      prose(timeToRecover(instance)),
+      String(instance.failedRequests ?? ''),
+      String(instance.crashes),
+    ]),
+  );
+  const advice = adviceParagraphsOf(runs).flatMap(({ text, settings }) => [
+    prose(text),
+    ...(settings ? [codeBlock(settings.lines, settings.language)] : []),
+    ...(settings?.note ? [prose(settings.note)] : []),
+  ]);
+  const headings = ['instance', 'time to recover', 'failed requests', 'crashes'];
+  return [
+    ...(advice.length > 0 ? [`### ${ADVICE_TITLE}`, ...advice] : []),
+    ...(rows.length > 0 ? ['### The recovery of each instance'] : []),
+    ...table(headings, rows.slice(0, MAX_ROWS)),
+  ];
+};
+
 export const renderMarkdown = (reported: Reported): string => {
   const card = scorecardOf(reported);
   const {
@@ -299,6 +325,7 @@ export const renderMarkdown = (reported: Reported): string => {
           ),
         ]
       : []),
+    ...recoveryBlocks(reported),
     ...(card.test?.pin ? [PIN_IN_WORDS, codeBlock([card.test.pin])] : []),
     ...groups.filter(({ needsAction }) => !needsAction).flatMap(groupBlocks),
     ...(runs.length > MAX_ROWS

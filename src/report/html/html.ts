@@ -20,6 +20,7 @@ import { icon } from './icons.ts';
 import { mistakeOf } from './mistake.ts';
 import { coverageOf, headerOf, ratesOf, skippedOf } from './overview.ts';
 import { findingBehind, Proofs } from './proofs.ts';
+import { recoveryOf } from './recovery.ts';
 import { runDetails } from './run-details.ts';
 import { situationsOf } from './situations.ts';
 import { html } from './text.ts';
@@ -139,7 +140,7 @@ ${headerOf(card, runs, onlyRun)}<main${mainClass}>\n${ratesOf(card, runs)}`;
   const urgentGroups = card.remainingGroups.filter(({ needsAction }) => needsAction);
   const otherGroups = card.remainingGroups.filter(({ needsAction }) => !needsAction);
   // The overview, which is already HTML, goes between the two kinds of group.
-  const overview = (await situationsOf(card, proofs)) + coverageOf(card);
+  const overview = (await situationsOf(card, proofs)) + recoveryOf(runs) + coverageOf(card);
   for (const section of [...urgentGroups, overview, ...otherGroups]) {
     if (typeof section === 'string') yield section;
     else if (onlyRun) yield await onlyRunOf(section, reported, proofs);

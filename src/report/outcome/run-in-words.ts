@@ -12,6 +12,7 @@ import { SUBJECT_WORDS, type Subject } from '../../model/subject.ts';
 import { DATA_PREFIX, SWEEP_PREFIX, type TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { shortLockName } from '../text/lock-name.ts';
+import { figuresInWords } from './recovery-in-words.ts';
 import { expectedInWords, VERDICT_WORDS, verdictWord } from './verdict-in-words.ts';
 
 /** Such as `failover on sentinel, trial 2`. CI formats use it as the name of a test. */
@@ -167,6 +168,9 @@ export const narrativeOf = (
       ...outcome,
       ...doubts.slice(0, DOUBTS_SHOWN),
     ]),
+    ...(run.recovery?.instances ?? []).map(
+      (instance) => `${instance.name}: ${figuresInWords(instance)}.`,
+    ),
     ...witnessInWords([run]),
     ...(run.lastLines ?? []).map((line) => `  ${line}`),
     ...triesOf(run, cwd),

@@ -85,11 +85,6 @@ const passedAs =
 const adviceOnLimits = (runs: readonly ScoredRun[]): string | undefined =>
   fencingAdvice(runs.filter(({ word }) => word === 'NOT SAFE').map(({ result }) => result));
 
-const adviceOnLateness = (runs: readonly ScoredRun[]): string | undefined => {
-  const advice = runs.flatMap(({ result }) => (result.recovery && result.advice) ?? []);
-  return [...new Set(advice)].join(' ') || undefined;
-};
-
 /** Says how close an application came to outlasting its lease, in the runs without faults. */
 const longestHoldInWords = (runs: readonly ScoredRun[]): string | undefined => {
   const figures = runs.flatMap(({ result: { checks } }) => {
@@ -166,7 +161,6 @@ export const GROUPS: readonly GroupDefinition[] = [
     label: 'too slow',
     colour: 'yellow',
     needsAction: true,
-    advice: adviceOnLateness,
     fits: (run) => hasFailed(run.result) && run.word === 'TOO SLOW',
   },
   {

@@ -16,6 +16,7 @@ import { drawAnswers } from './answers.ts';
 import { drawFindings } from './findings.ts';
 import { drawGroup, isByChance } from './group.ts';
 import { offerLines } from './offer.ts';
+import { recoverySections } from './recovery-sections.ts';
 import { offersOnBugs } from './test-answer.ts';
 
 export interface ScorecardOptions {
@@ -64,6 +65,7 @@ export const renderScorecard = (
         ? []
         : footnotes(card).flatMap((text) => wrap(text, style.width, '   ').map(style.dim))),
     ],
+    ...recoverySections(card, style),
     verbose ? skipped.flatMap((run) => skippedInWords(run, style).map(style.dim)) : [],
     hasAccepted || test ? [] : linesOnAcceptingLimits(groups, isPartial, style),
     [

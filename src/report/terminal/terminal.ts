@@ -27,9 +27,11 @@ import { closeUp } from './close-up.ts';
 import { renderConclusion } from './conclusion.ts';
 import { drawChecks } from './draw-checks.ts';
 import { drawFigures } from './draw-figures.ts';
+import { drawRecoveries } from './draw-recovery.ts';
 import { drawTimeline } from './draw-timeline.ts';
 import { drawFooter } from './footer.ts';
 import { drawMistake } from './mistake.ts';
+import { drawClientAdvice } from './recovery-sections.ts';
 
 /**
  * `timeline` is undefined if there is nothing to draw. `history` is the path of the history, if
@@ -52,6 +54,7 @@ export const renderTerminal = (
     timeline && timeline.keys.length > 0 && timeline.to > timeline.from
       ? timelineLines(timeline, result, style, options)
       : [],
+    titled('RECOVERY', drawRecoveries([result], style), style),
     titled(
       'CHECKS',
       result.checks.length > 0 ? drawChecks(result.checks, style, options) : [],
@@ -72,6 +75,7 @@ export const renderTerminal = (
       style,
     ),
     mistakeLines(result, style),
+    titled('WHAT TO CHANGE', drawClientAdvice([result], style), style),
     titled('DOUBTS', paragraphs(firstDoubts(result.doubts), style), style),
     titled('RUNS', tryLines(result, style, options.cwd), style),
     drawFooter(result, style, history),

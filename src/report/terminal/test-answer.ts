@@ -21,6 +21,7 @@ import { type BugNumbers, bugNumbersOf } from './bug-numbers.ts';
 import { drawFindings } from './findings.ts';
 import { drawGroup } from './group.ts';
 import { offerLines } from './offer.ts';
+import { recoverySections } from './recovery-sections.ts';
 
 const DETAILS = 'Details: npx redlock-chaos report --open (a page), or report --verbose';
 
@@ -148,6 +149,8 @@ export const renderTestAnswer = (
     ...card.remainingGroups
       // Only the reader can tell whether an unexplained overlap matters, even if it passes.
       .filter(({ needsAction, name }) => needsAction || name === 'cause-unknown')
+      // The row of a late failover says all that its group would.
+      .filter(({ name, runs }) => name !== 'slow' || runs.some(({ result }) => !result.recovery))
       .map((group) => failureLines(group, bugs, hasRoles, style)),
     table.length === 0
       ? lines(
@@ -164,6 +167,7 @@ export const renderTestAnswer = (
             .flatMap((text) => wrap(style.text(text), style.width, '   '))
             .map(style.dim),
         ],
+    ...recoverySections(card, style),
     listLines('Notes on what does not fail the test', test.remedies, style),
     listLines(NOT_FINISHED, unfinished, style),
     listLines(unfinished.length > 0 ? 'Not part of this test' : 'Not tested', untested, style),

@@ -19,6 +19,7 @@ const MAX_WIDTH = 110;
 export interface Style {
   /** The longest line, in columns. */
   readonly width: number;
+  readonly hasUnicode: boolean;
   /** The sign for a completed phase of a run. */
   readonly done: string;
   readonly pass: string;
@@ -50,6 +51,7 @@ export const styleOf = ({ width, color, unicode, docs = 'docs' }: TerminalOption
   return {
     // A terminal without a size reports 0.
     width: Math.min(MAX_WIDTH, Math.max(MIN_WIDTH, width || DEFAULT_WIDTH)),
+    hasUnicode: unicode,
     done: unicode ? '✔' : 'v',
     pass: unicode ? '✓' : 'v',
     fail: unicode ? '✗' : 'x',

@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import { remedyFor } from '../../model/clients/remedy.ts';
+import {
+  type ClientClue,
+  JDBC_DRIVER,
+  type RecognisedClient,
+} from '../../model/recovery-advice.ts';
+import { BOTH, FailoverHistory, SERVICE } from './failover-history.fixture.ts';
+import { recogniseClient } from './recognise-client.ts';
+
+const listed = (names: readonly string[]) =>
+  names.map((name) => ({ name, product: 'redis', file: 'package.json' }));
+const inShort = (client?: RecognisedClient) => `${client?.name}${client?.isUncertain ? '?' : ''}`;
+
+it.each<[ClientClue, string[], string]>([
+  [{ library: 'node-redis' }, ['ioredis'], 'node-redis'],
+  [{ library: 'jedis' }, ['lettuce'], 'jedis'],
+  [{ library: 'redis-py' }, ['celery'], 'redis-py'],
+  [{ library: 'redis-py', queue: 'celery' }, ['celery'], 'Celery'],
+  [{ library: 'ioredis', queue: 'bullmq' }, [], 'BullMQ? ioredis?'],
+  [{ library: 'ioredis', queue: 'bullmq' }, ['bull'], 'ioredis'],
+  [{ library: 'node-redis', queue: 'bullmq' }, ['bullmq'], 'node-redis'],
+  [{ library: JDBC_DRIVER }, ['hikaricp'], 'HikariCP'],
+  [{ library: JDBC_DRIVER }, [], 'HikariCP?'],
+  [{ library: JDBC_DRIVER }, ['c3p0'], JDBC_DRIVER],
+  [{}, ['node-postgres'], 'node-postgres'],
+  [{}, ['node-postgres', '@prisma/client'], 'node-postgres?'],
+  [{}, [], ''],
+])('takes %j with the dependencies %j for "%s"', (clue, names, expected) => {
+  expect(recogniseClient(clue, listed(names)).map(inShort).join(' ')).toBe(expected);
+});
+
+type Reply = readonly [node: string, text: string];
+const WORKS: Reply = ['new', 'OK'];
+const READONLY: Reply = ['old', 'READONLY'];
+
+/** Each request uses ioredis directly, and then through BullMQ. */
+const serve = (history: FailoverHistory, own: Reply, queue: Reply) => (name: string) =>
+  history.request(name, own[1] === 'OK' && queue[1] === 'OK' ? 201 : 500, () => {
+    const clue = { library: 'ioredis' };
+    history.command(name, own[0], { reply: own[1], clue });
+    history.command(name, queue[0], {
+      reply: queue[1],
+      shape: 'LPUSH',
+      client: 'queue',
+      clue: { ...clue, queue: 'bullmq' },
+    });
+  });
+
+const failedOver = (fault: 'kill' | 'planned-failover' = 'planned-failover') => {
+  const history = new FailoverHistory({ ...SERVICE, failover: 'demoted' });
+  const clients = listed(['bullmq', 'ioredis']);
+  for (const instance of BOTH)
+    history.write('conductor', { type: 'dependencies', instance, clients });
+  history.during(3, serve(history, ['old', 'OK'], ['old', 'OK']));
+  history.failOver(fault);
+  return history;
+};
+
+const adviceIn = async (history: FailoverHistory) =>
+  (await history.judge()).recovery?.clientAdvice?.map(
+    ({ client, need }) => `${inShort(client)} ${need}`,
+  );
+
+it.each<[Reply, Reply, string[] | undefined]>([
+  [READONLY, WORKS, ['ioredis leave-read-only']],
+  [WORKS, READONLY, ['BullMQ leave-read-only']],
+  [READONLY, READONLY, ['ioredis leave-read-only', 'BullMQ leave-read-only']],
+  [WORKS, ['new', 'NOSCRIPT'], undefined],
+])(
+  'names only the stuck client, if the driver gets %j and the queue %j',
+  async (own, queue, expected) => {
+    const history = failedOver();
+    history.during(90, serve(history, own, queue));
+    history.step('overdue');
+    expect(await adviceIn(history)).toEqual(expected);
+  },
+);
+
+it.each([
+  [2, undefined],
+  [40, [remedyFor('ioredis', 'managed', 'demoted')]],
+])('asks the benchmark only about a slow recovery (%d s)', async (seconds, remedies) => {
+  const history = failedOver();
+  history.during(seconds, serve(history, READONLY, WORKS));
+  history.during(4, serve(history, WORKS, WORKS));
+  const { recovery } = await history.judge();
+  expect(recovery?.clientAdvice?.map(({ remedy }) => remedy)).toEqual(remedies);
+});
+
+it('does not choose between two clients after a crash', async () => {
+  const history = failedOver('kill');
+  history.write('c1', { type: 'rerun', code: 1 });
+  history.during(4, serve(history, WORKS, WORKS));
+  expect(await adviceIn(history)).toEqual(['ioredis? stay-up', 'BullMQ? stay-up']);
+});
+
+it.each([
+  [true, undefined],
+  [false, ['ioredis? reconnect', 'BullMQ? reconnect']],
+])('does not blame a client that has connected again (%s)', async (hasConnected, expected) => {
+  const history = failedOver('kill');
+  for (const name of hasConnected ? BOTH : []) history.command(name, 'new', { shape: 'INFO' });
+  history.during(40, (name) => history.request(name, 500));
+  history.during(4, serve(history, WORKS, WORKS));
+  expect(await adviceIn(history)).toEqual(expected);
+});

@@ -1,0 +1,86 @@
+/** Finds the instances that a setting of their client could have helped, and what each one lacks. */
+
+import { failoverErrorOf } from '../../history/failover/commands.ts';
+import type { FailoverRecord } from '../../history/failover/failover-record.ts';
+import { laggardsAt, laggardsIn } from '../../history/failover/laggards.ts';
+import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
+import type { RunState } from '../../history/run-state.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
+import type { ClientNeed } from '../../model/recovery-advice.ts';
+import { nanosToMillis } from '../../model/time.ts';
+import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
+import { instanceInWords } from '../../model/workers.ts';
+import { precautionAgainst } from './stuck-instances.ts';
+
+export interface NeedyInstance extends Laggard {
+  readonly need: ClientNeed;
+}
+
+/**
+ * A loop that has died in the user's code sends no commands either. So the client is blamed only if
+ * it has not even greeted a working server, although the instance wanted to work.
+ */
+const failsToConnect = ({ name, record, comeback, from, to }: Laggard): boolean => {
+  const hasConnected = record.traffic
+    .sentBy(name, record.promotions.length > 0 ? record.faultAt : from, to)
+    .some(({ node, reply }) => record.workingNodes.includes(node) && reply && reply.at <= to);
+  const keepsTrying = [...record.failedLoads, ...record.printed].some(
+    ({ instance, at }) => instance === name && at > (from + to) / 2,
+  );
+  return !hasConnected && (keepsTrying || comeback.workedAt !== undefined);
+};
+
+const needOf = (laggard: Laggard): ClientNeed | undefined => {
+  const symptom = symptomOf(laggard);
+  const { kind, command } = symptom;
+  const error = command && failoverErrorOf(command);
+  switch (kind) {
+    case 'keeps-failing':
+    case 'stays-on-former-primary':
+      if (error === 'NOSCRIPT') return undefined;
+      return error === 'MOVED' ? 'reconnect' : 'leave-read-only';
+    case 'waits-for-frozen':
+      return 'time-out';
+    case 'keeps-exiting':
+      return 'stay-up';
+    case 'never-reconnected':
+      if (!failsToConnect(laggard)) return undefined;
+      return precautionAgainst(symptom, laggard) ? 'time-out' : 'reconnect';
+    default:
+      return undefined;
+  }
+};
+
+/** A process that is starting anew has not connected either, but its crash is the cause of that. */
+const withCrash = (
+  need: ClientNeed | undefined,
+  { crashes, lastError = '' }: InstanceRecovery,
+): ClientNeed | undefined => {
+  const hasCrashed = crashes > 0 && !lastError.includes('NOSCRIPT');
+  return hasCrashed && (need === undefined || need === 'reconnect') ? 'stay-up' : need;
+};
+
+/** A slow instance is looked at after this share of its outage, when it has not begun to return. */
+const LATE_IN_OUTAGE = 0.75;
+
+export const needyInstancesIn = (
+  run: RunState,
+  record: FailoverRecord,
+  { outcome, isSlow, instances, limitMillis = nanosToMillis(TIME_TO_FOLLOW) }: RecoveryResult,
+): NeedyInstance[] => {
+  const { readyAt, comebacks, begin } = record;
+  const hasFailed = outcome !== 'recovered' && outcome !== 'open';
+  const laggards = hasFailed ? laggardsIn(run) : [];
+  return [...comebacks].flatMap(([name, { workedAt = readyAt }]) => {
+    const shownName = instanceInWords(begin.data?.roles ?? [], name);
+    const figures = instances.find((own) => own.name === shownName);
+    const laggard = laggards.find((other) => other.name === name);
+    const instance =
+      laggard ?? laggardsAt(readyAt + LATE_IN_OUTAGE * (workedAt - readyAt), [name], run)[0];
+    if (!instance || !figures) return [];
+    const isOverLimit = !figures.isStandby && (figures.afterMillis ?? 0) > limitMillis;
+    const wasSlow = (isSlow || hasFailed) && isOverLimit;
+    const need = withCrash(laggard || wasSlow ? needOf(instance) : undefined, figures);
+    return need ? { ...instance, need } : [];
+  });
+};

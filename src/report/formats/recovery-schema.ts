@@ -1,0 +1,50 @@
+/** The schemas of a failover's drawing and advice in the JSON document. */
+
+import { z } from 'zod';
+import { ACTIVITY_STATES, type ActivityState, MOST_STEPS } from '../../model/recovery-activity.ts';
+import { CLIENT_NEEDS, type ClientNeed } from '../../model/recovery-advice.ts';
+
+const period = z.object({
+  state: z.enum(Object.keys(ACTIVITY_STATES) as ActivityState[]),
+  steps: z.int().min(1).max(MOST_STEPS),
+});
+
+export const recoveryActivity = z
+  .object({
+    fromMillis: z.number().describe('when the first step begins'),
+    stepMillis: z.number().positive(),
+    faultsAtMillis: z.array(z.number()),
+    promotionsAtMillis: z.array(z.number()).describe('empty for a server without a replica'),
+    lanes: z.array(
+      z.object({
+        instance: z.string(),
+        isBackground: z.exactOptional(z.literal(true).describe('the work between its requests')),
+        periods: z.array(period),
+      }),
+    ),
+  })
+  .describe('the work of each instance over time; at the time 0, the server was ready again');
+
+const version = z.string().describe('the version that the benchmark has measured');
+
+export const recoveryAdvice = z.object({
+  need: z.enum(Object.keys(CLIENT_NEEDS) as ClientNeed[]).describe('what any client must do'),
+  client: z.exactOptional(
+    z.object({
+      name: z.string(),
+      evidence: z.string().describe('how it was recognised'),
+      isUncertain: z.exactOptional(z.literal(true)),
+    }),
+  ),
+  remedy: z.union([
+    z.object({
+      kind: z.literal('settings'),
+      version,
+      lines: z.array(z.string()),
+      language: z.string(),
+      note: z.exactOptional(z.string()),
+    }),
+    z.object({ kind: z.enum(['defaults-recover', 'none-helps']), version }),
+    z.object({ kind: z.literal('unmeasured') }),
+  ]),
+});

@@ -1,0 +1,113 @@
+import { Readable } from 'node:stream';
+import { expect, it } from 'vitest';
+import { FailoverHistory, SERVICE } from '../judge/recovery/failover-history.fixture.ts';
+import type { FailoverId } from '../model/failovers.ts';
+import type { RecoveryAdvice } from '../model/recovery-advice.ts';
+import type { RunResult } from '../model/verdict.ts';
+import { renderJunit } from './formats/junit.ts';
+import { renderMarkdown } from './formats/markdown.ts';
+import { recoveryOf } from './html/recovery.ts';
+import { adviceLinesOf } from './outcome/client-advice-in-words.ts';
+import type { Reported } from './report.ts';
+import { renderConclusion } from './terminal/conclusion.ts';
+import { drawRecoveries } from './terminal/draw-recovery.ts';
+import { styleOf } from './text/style.ts';
+
+const LINE = 'socketTimeout: 3000, // longer than your longest blocking command';
+const CLIENT = { name: 'ioredis', evidence: 'it is a dependency in <b>.json' };
+const ADVICE: RecoveryAdvice = {
+  need: 'time-out',
+  client: CLIENT,
+  remedy: { kind: 'settings', version: '9.9', language: 'js', lines: [LINE] },
+};
+
+const stuckRun = async (
+  failover: FailoverId,
+  advice = ADVICE,
+  roles: string[] = [],
+): Promise<RunResult> => {
+  const history = new FailoverHistory({ ...SERVICE, failover, data: { trials: true, roles } });
+  const serve = (status: number, reply: string) => (name: string) =>
+    history.request(name, status, () => history.command(name, 'old', { reply }));
+  history.during(3, serve(201, 'OK'));
+  history.failOver('planned-failover');
+  history.during(40, serve(500, 'READONLY'));
+  history.step('overdue');
+  const judged = await history.judge();
+  return {
+    ...judged,
+    ...(judged.recovery && { recovery: { ...judged.recovery, clientAdvice: [advice] } }),
+    ...{
+      scenario: `recovery/${failover}`,
+      lock: 'node app.js',
+      topology: 'managed',
+      infra: 'local',
+    },
+    ...{
+      seed: '1',
+      phases: [],
+      versions: {},
+      images: {},
+      folder: `/app/.redlock-chaos/${failover}`,
+    },
+  };
+};
+
+const reported: Reported = {
+  version: '1',
+  runs: [await stuckRun('frozen'), await stuckRun('demoted')],
+  skipped: [],
+  test: {
+    ...{ required: [], ignored: [], occasional: [], unfinished: [], isOutOfTime: false },
+    sweep: { requests: 0, trials: 0, tried: 0, skipped: 'it has no lock' },
+    recovery: { planned: ['demoted', 'frozen'], untried: [] },
+  },
+  historyOf: () => Readable.from([]),
+  display: { width: 60, color: false, unicode: true, cwd: '/app' },
+};
+
+it.each([
+  ['the answer', renderConclusion(reported, {}, reported.display), 'not back, 80 failed', 1],
+  ['--verbose', renderConclusion(reported, { verbose: true }, reported.display), '80 failed', 1],
+  ['the page', recoveryOf(reported.runs), 'not seen to recover, 80 failed requests', 1],
+  ['Markdown', renderMarkdown(reported), '| `c2` | not back | 80 | 0 |', 1],
+  ['JUnit', renderJunit(reported), 'c2: not seen to recover, 80 failed requests.', 2],
+])('%s has the figures, and the unwrapped settings', (_, text, figures, times) => {
+  expect(text).toContain(figures);
+  expect(text).toContain('ioredis 9.9');
+  expect(text.split(LINE)).toHaveLength(times + 1);
+});
+
+it('offers the replay of a stuck run', () => {
+  expect(renderConclusion(reported, {}, reported.display)).toContain(
+    'npx redlock-chaos run --replay .redlock-chaos/demoted',
+  );
+});
+
+it.each([60, 80])('draws within %d columns of ASCII, whatever the names', async (width) => {
+  const runs = [...reported.runs, await stuckRun('killed', ADVICE, ['wéb'.repeat(30), 'worker'])];
+  const lines = drawRecoveries(runs, styleOf({ width, color: false, unicode: false }));
+  expect(lines.filter((line) => /#x{39}/.test(line))).toHaveLength(6);
+  expect(lines.filter((line) => line.includes('x fails'))).toHaveLength(1);
+  expect(lines.filter((line) => line.length > width || /[^ -~]/.test(line))).toEqual([]);
+});
+
+it("keeps the user's names as text on the page", async () => {
+  const page = recoveryOf([await stuckRun('killed', ADVICE, ['<img>', 'worker'])]);
+  expect(page).toContain('&lt;img&gt;-1');
+  expect(page).toContain('&lt;b&gt;.json');
+});
+
+it.each<[Partial<RecoveryAdvice>, string]>([
+  [{ client: { ...CLIENT, isUncertain: true } }, 'If this is ioredis'],
+  [
+    { remedy: { kind: 'defaults-recover', version: '9.9' } },
+    'recovers from this with its defaults',
+  ],
+  [{ remedy: { kind: 'none-helps', version: '9.9' } }, 'No setting that our benchmark tried'],
+  [{ remedy: { kind: 'unmeasured' } }, 'has not measured ioredis'],
+])('describes what the client must do for %j', async (change, words) => {
+  const text = adviceLinesOf(await stuckRun('frozen', { ...ADVICE, ...change })).join(' ');
+  expect(text).toContain(words);
+  expect(text).toContain('must close a connection that stays silent');
+});

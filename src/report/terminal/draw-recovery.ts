@@ -1,0 +1,121 @@
+/**
+ * Draws each instance's work around each failover, with one sign for each step of time:
+ *
+ *     If the election is slow (14 s shown)
+ *               F            P
+ *      c1 ██████░░░░░░xxxxxxxx▄█████ 574 ms, 6 failed
+ */
+
+import { failoverInWords } from '../../model/failovers.ts';
+import { duration, plural } from '../../model/phrases.ts';
+import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
+import {
+  ACTIVITY_STATES,
+  type ActivityState,
+  MOST_STEPS,
+  type RecoveryActivity,
+} from '../../model/recovery-activity.ts';
+import type { RunResult } from '../../model/verdict.ts';
+import {
+  BACKGROUND_IN_WORDS,
+  EVENTS,
+  eventsOf,
+  figuresBeside,
+  laneName,
+  legendOf,
+  recoveriesIn,
+  stepCountOf,
+  timeToRecover,
+} from '../outcome/recovery-in-words.ts';
+import { cutTo, padTo, widthOf } from '../text/columns.ts';
+import type { Style } from '../text/style.ts';
+import { wrap } from '../text/wrap.ts';
+
+const INDENT = '   ';
+
+const SIGNS = {
+  works: { unicode: '█', ascii: '#', colour: 'green' },
+  partly: { unicode: '▄', ascii: '+', colour: 'yellow' },
+  fails: { unicode: 'x', ascii: 'x', colour: 'red' },
+  waits: { unicode: '░', ascii: '~', colour: 'yellow' },
+  idle: { unicode: '·', ascii: '.', colour: 'dim' },
+  crashes: { unicode: '!', ascii: '!', colour: 'red' },
+  stopped: { unicode: '─', ascii: '-', colour: 'dim' },
+} as const satisfies Record<ActivityState, unknown>;
+
+const signsOf = (state: ActivityState, count: number, style: Style): string => {
+  const { unicode, ascii, colour } = SIGNS[state];
+  return style[colour]((style.hasUnicode ? unicode : ascii).repeat(count));
+};
+
+/** An event whose column is taken moves to the right, so that a quick promotion is still seen. */
+const eventRow = (activity: RecoveryActivity): string =>
+  eventsOf(activity).reduce((row, { letter, position }) => {
+    const column = Math.floor(position);
+    return row.length > column && row.endsWith(letter) ? row : row.padEnd(column) + letter;
+  }, '');
+
+const figuresInShort = (instance: InstanceRecovery): string =>
+  [
+    timeToRecover(instance),
+    ...(instance.failedRequests ? [`${instance.failedRequests} failed`] : []),
+    ...(instance.crashes > 0 ? [plural(instance.crashes, 'crash', 'crashes')] : []),
+  ].join(', ');
+
+const drawFailover = (recovery: RecoveryResult, style: Style): string[] => {
+  const { activity } = recovery;
+  if (!activity) return [];
+  const stepCount = stepCountOf(activity);
+  const names = activity.lanes.map((lane) => style.text(laneName(lane)));
+  const nameWidth = Math.max(0, ...names.map(widthOf)) + 1;
+  const hasRoomForNames = INDENT.length + nameWidth + MOST_STEPS <= style.width;
+  const margin = INDENT + ' '.repeat(hasRoomForNames ? nameWidth : 0);
+  const lanes = activity.lanes.flatMap((lane, index) => {
+    const name = names[index] ?? '';
+    const bar = lane.periods.map(({ state, steps }) => signsOf(state, steps, style)).join('');
+    const instance = figuresBeside(lane, recovery);
+    const figures = instance ? figuresInShort(instance) : '';
+    if (!hasRoomForNames)
+      return [cutTo(`${INDENT}${name}  ${figures}`.trimEnd(), style.width), margin + bar];
+    const row = INDENT + padTo(name, nameWidth) + bar;
+    if (figures === '') return row;
+    const fits = margin.length + stepCount + 1 + figures.length <= style.width;
+    return fits ? `${row} ${figures}` : [row, margin + figures];
+  });
+  const title = `If ${failoverInWords(recovery)} (${duration(stepCount * activity.stepMillis)} shown)`;
+  return [
+    ...wrap(style.text(title), style.width, INDENT),
+    margin + style.bold(eventRow(activity)),
+    ...lanes,
+  ];
+};
+
+const drawLegend = (activities: readonly RecoveryActivity[], style: Style): string[] => {
+  const { states, letters, hasBackground } = legendOf(activities);
+  const entries = [
+    ...states.map((state) => [signsOf(state, 1, style), ACTIVITY_STATES[state]] as const),
+    ...letters.map((letter) => [style.bold(letter), EVENTS[letter]] as const),
+  ];
+  const lines: string[] = [];
+  let room = 0;
+  for (const [sign, words] of entries) {
+    const width = `${INDENT}x ${words}`.length;
+    const start = width <= room ? lines.pop() : '';
+    room = (start ? room : style.width) - width;
+    lines.push(`${start}${INDENT}${sign} ${style.dim(words)}`);
+  }
+  const note = `At the right: the time to recover, and any failed requests.${hasBackground ? ` ${BACKGROUND_IN_WORDS}.` : ''}`;
+  return [...lines, ...wrap(note, style.width, INDENT).map(style.dim)];
+};
+
+/** Empty if no run has a failover to draw. */
+export const drawRecoveries = (runs: readonly RunResult[], style: Style): string[] => {
+  const recoveries = recoveriesIn(runs);
+  const activities = recoveries.flatMap(({ activity }) => activity ?? []);
+  if (activities.length === 0) return [];
+  return [
+    ...recoveries.flatMap((recovery) => drawFailover(recovery, style)),
+    '',
+    ...drawLegend(activities, style),
+  ];
+};
