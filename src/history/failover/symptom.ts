@@ -50,11 +50,13 @@ export const frozenNodesAt = (at: Nanos, faults: readonly FaultSpan[]): string[]
     return stopsNode && !losesKeys && healAt > at ? targets : [];
   });
 
-const isOpen = (command: Exchange, { record, to }: Laggard): boolean =>
+export const isOpen = (command: Exchange, { record, to }: Laggard): boolean =>
   record.traffic.staysConnected(command, to);
 
-const isSilent = ({ node, connection }: Exchange, { record, frozenNodes }: Laggard): boolean =>
-  frozenNodes.includes(node) || record.silenced.has(connection);
+export const isSilent = (
+  { node, connection }: Exchange,
+  { record, frozenNodes }: Laggard,
+): boolean => frozenNodes.includes(node) || record.silenced.has(connection);
 
 /**
  * Whether it has sent its commands to the servers that work. A blocking read or a wait for a lock

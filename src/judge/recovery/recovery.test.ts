@@ -249,6 +249,12 @@ describe('a server without a replica', () => {
     },
   );
 
+  it('says that a pool has left a connection hanging', async () => {
+    const history = play(interrupted('silent'), 1, serves('old', 504, { reply: null }));
+    const recovery = await soon(history, serves('old', 201, ANEW));
+    expect(recovery?.text).toMatch(/^works again.*2 old connections still waited for a reply/);
+  });
+
   it('does not pass a worker that goes on without the server', async () => {
     const history = interrupted('closed', takesJob('old'), WORKER);
     expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');

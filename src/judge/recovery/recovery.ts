@@ -13,6 +13,7 @@ import type { Finding } from '../../model/verdict.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { crashesInWords, figuresOf, recoveryInWords, recoveryTimeOf } from './instance-figures.ts';
 import { lateAmong } from './late-instances.ts';
+import { oldConnectionsInWords } from './old-connections.ts';
 import { stuckFinding } from './stuck-finding.ts';
 import { type Stuck, stuckAmong } from './stuck-instances.ts';
 import { bugInWords, symptomInWords } from './symptom-in-words.ts';
@@ -94,13 +95,16 @@ const unprovedInWords = (laggard: Laggard, names: readonly string[], run: RunSta
 const successOf = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
+  run: RunState,
 ): Omit<JudgedRecovery, 'instances'> => {
   const { recoverWithin: limit } = record.begin;
   const time = recoveryTimeOf(instances);
   const stall = nanosToMillis(record.stalledUntil(record.readyAt + millisToNanos(time)));
-  const stallNote =
-    stall > 0 ? `; the test itself stood still for ${duration(stall)} of that time` : '';
-  const text = `${recoveryInWords(instances, record)}${stallNote}`;
+  const text = [
+    recoveryInWords(instances, record),
+    ...oldConnectionsInWords(run),
+    ...(stall > 0 ? [`the test itself stood still for ${duration(stall)} meanwhile`] : []),
+  ].join('; ');
   if (limit === undefined) {
     const isSlow = millisToNanos(time - stall) > TIME_TO_FOLLOW;
     return { outcome: 'recovered', ...(isSlow && { isSlow }), text };
@@ -128,5 +132,5 @@ export const judgeRecovery = (run: RunState, record: FailoverRecord): JudgedReco
     const text = [unprovedInWords(laggard, names, run), ...crashesInWords(instances)].join('; ');
     return { outcome: 'open', text, instances };
   }
-  return { ...successOf(instances, record), instances };
+  return { ...successOf(instances, record, run), instances };
 };
