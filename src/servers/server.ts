@@ -177,6 +177,8 @@ export interface Succession {
    * @param failed a primary that is being replaced. It may be frozen, so it need not be asked.
    */
   primary(failed?: string): Promise<string | undefined>;
+  /** Nothing monitors the primary, so only `handOver` replaces it. */
+  readonly needsOperator?: true;
   /** Whether all running servers know this primary, and serve their clients again. */
   isSettledOn?(primary: string): Promise<boolean>;
   /** Gives a restarted node the settings for elections that it has forgotten. */

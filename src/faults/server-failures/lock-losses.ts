@@ -29,8 +29,6 @@ export interface ServerFailure {
   /** The steps after which the servers work again. */
   readonly ending: readonly Step[];
   readonly loss: Loss;
-  /** The servers stay without a primary until this is injected. */
-  readonly takeover?: NamedFault;
   /** The form of this failure that loses no data, for a server that stores the user's rows too. */
   readonly lossless?: ServerFailure;
 }
@@ -97,7 +95,6 @@ const TAKEOVER_STEPS = [inject(PROMPT_TAKEOVER.name, PROMPT_TAKEOVER.inject), pr
 /** An orderly shutdown sends the standby every commit. */
 const POSTGRESQL_HANDOVER: ServerFailure = {
   fault: { name: 'stop', inject: { ...KILL_PRIMARY, how: 'stop' } },
-  takeover: PROMPT_TAKEOVER,
   ending: TAKEOVER_STEPS,
   loss: {
     of: 'sessions',
@@ -119,7 +116,7 @@ const lossyFailoverOn: LockLoss['on'] = (topology) => {
     fault,
     ending: TAKEOVER_STEPS,
     loss,
-    ...(topology === 'postgresql' && { takeover: PROMPT_TAKEOVER, lossless: POSTGRESQL_HANDOVER }),
+    ...(topology === 'postgresql' && { lossless: POSTGRESQL_HANDOVER }),
   };
 };
 

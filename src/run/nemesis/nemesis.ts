@@ -460,12 +460,11 @@ export class Nemesis {
     this.#shards.followHolder(VICTIM);
     if ((await this.#inject({ name }, fault, DEFAULT_LIMIT, () => {})) === undefined) return false;
     const { deposesPrimary, handsOver } = effectsOf(fault.kind);
-    const isReplaced =
-      (deposesPrimary || handsOver) && this.#options.cluster.succession !== undefined;
-    return (
-      !isReplaced ||
-      this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT, this.#shards.lastHit)
-    );
+    const { succession } = this.#options.cluster;
+    if (!succession || !(deposesPrimary || handsOver)) return true;
+    // If this is refused, the wait below records that nothing was promoted.
+    if (deposesPrimary && succession.needsOperator) await succession.handOver?.().catch(() => {});
+    return this.#promotions.waitFor(name, 'promotion', PROMOTION_LIMIT, this.#shards.lastHit);
   }
 
   /**

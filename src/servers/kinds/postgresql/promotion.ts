@@ -21,6 +21,7 @@ export const promotionOf = (servers: ReadonlyMap<string, PostgresServer>): Succe
     proof: (name) => `${name} copies nobody, and was the last to be promoted`,
     follows: async (name) => (await servers.get(name)?.follows()) === true,
     title: 'primary',
+    needsOperator: true,
     followsProof: 'it copies another',
     whyNoPromotion: async () => '',
     async handOver() {

@@ -226,6 +226,22 @@ const aimsAtStalledJob = (fault: DataFault, planning: FaultPlanning): Aim[] => {
     .map((at) => ({ at, jobDeadline }));
 };
 
+/**
+ * The death of a server also ends a write that is held on its way to it. A real holder may be just
+ * before that write, and send it on a new connection. So the reply to its last read is held too.
+ */
+const aimsJustBefore = (
+  aim: Aim & { at: CallQuery },
+  { profile, barriers }: FaultPlanning,
+): Aim[] => {
+  const { node, isLocked } = aim.at;
+  const previous = profile.requests[profile.requests.indexOf(aim.at) - 1];
+  const diesWithLock = isLocked && barriers.every((barrier) => barrier === node);
+  return diesWithLock && previous?.role === 'read' && previous.isLocked
+    ? [{ ...aim, at: previous, beforeReply: true }]
+    : [];
+};
+
 /** Aims a fault that holds a query back. A place is *guarded* if the rival was kept out there. */
 const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
   const { service, safePlaces, hasRace, worker } = planning;
@@ -245,6 +261,9 @@ const aimsOfHold = (fault: DataFault, planning: FaultPlanning): Aim[] => {
     // The takeover of a worker's lock is not timed, so its faults last for the timeouts too.
     patience: fault === 'delay' || worker ? Math.max(patience, timeouts) : patience,
   }));
+  if (fault === 'restart' || fault === 'failover') {
+    return guarded.flatMap((aim) => [...aimsJustBefore(aim, planning), aim]);
+  }
   // With a known race, a fault at an unguarded query could just show that race again.
   if (hasRace || isServerFault(fault)) return guarded;
   const unguarded = effectsIn(stalePlaces)

@@ -10,7 +10,7 @@
  *     check the invariants
  */
 
-import { type NamedFault, serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
+import { serverFailureOn } from '../../../faults/server-failures/lock-losses.ts';
 import { SIDES, type Side } from '../../../model/app-request.ts';
 import {
   type CallProfile,
@@ -98,10 +98,7 @@ export interface ScriptContext extends Pick<CallProfile, 'lease'> {
   readonly topology: TopologyKind;
 }
 
-type TrialWithSpec = DataTrial & {
-  readonly spec: FaultSpec | undefined;
-  readonly takeover: NamedFault | undefined;
-};
+type TrialWithSpec = DataTrial & { readonly spec: FaultSpec | undefined };
 
 /** Nothing shows when a program has begun to shut down, so its query stays held for this long. */
 const SIGNAL_HANDLING: Millis = 300;
@@ -132,18 +129,14 @@ const scopeOf = ({ fault }: DataTrial): Hold['scope'] =>
   fault === 'cut' ? 'machine' : 'connection';
 
 /** The steps that inject and heal the trial's fault. They are empty if it has none. */
-const faultSteps = ({
-  fault: name,
-  spec,
-  takeover,
-}: TrialWithSpec): { inject: Script; heal: Script } => {
+const faultSteps = ({ fault: name, spec }: TrialWithSpec): { inject: Script; heal: Script } => {
   if (!spec) return { inject: [], heal: [] };
   const inject = { do: 'inject', name, fault: spec } as const;
   const heal = { do: 'heal', name } as const;
   // A restart is a kill of the servers that is healed at once.
   return name === 'restart'
     ? { inject: [inject, heal], heal: [] }
-    : { inject: [inject, ...injectSteps(takeover)], heal: [heal] };
+    : { inject: [inject], heal: [heal] };
 };
 
 /** Two calls begin at once, and nothing is held back. */
@@ -241,13 +234,18 @@ const stalledJob = (trial: TrialWithSpec, at: CallQuery, limit: Millis): Script 
   ];
 };
 
+const heldPartOf = ({ beforeCommit, beforeReply }: DataTrial) => {
+  if (beforeCommit) return 'commit';
+  return beforeReply ? 'reply' : 'request';
+};
+
 /**
  * A second call runs while the query is held back. Its first try shows whether anything keeps it
  * out, and the fault comes after that. A race has no fault. With `rivalAt`, the second call is
  * held back too, and the first one goes on first.
  */
 const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext): Script => {
-  const { fault, beforeCommit, oneInstance, holdsFor, heldSide, rivalAt } = trial;
+  const { fault, oneInstance, holdsFor, heldSide, rivalAt } = trial;
   const { inject, heal } = faultSteps(trial);
   const secondCall: Script = [
     { do: 'start', on: oneInstance ? 'held' : 'other', side: heldSide === 2 ? 1 : 2 },
@@ -261,7 +259,7 @@ const overlap = (trial: TrialWithSpec, at: CallQuery, { lease }: ScriptContext):
   const holdRival: Script = rivalAt ? [{ do: 'hold-rival', at: rivalAt }] : [];
   const finish: Script = rivalAt ? [{ do: 'release-rival' }, FINISH] : [FINISH];
   return [
-    firstCall(trial, { at, holds: beforeCommit ? 'commit' : 'request', scope: scopeOf(trial) }),
+    firstCall(trial, { at, holds: heldPartOf(trial), scope: scopeOf(trial) }),
     ...holdRival,
     ...secondCall,
     ...inject,
@@ -300,13 +298,12 @@ export type StoredTrial = Trial & { readonly data: DataTrial & { readonly fault:
 
 export const scriptOf = ({ data, fault }: StoredTrial, context: ScriptContext): Script => {
   const spec = typeof fault === 'object' ? fault : undefined;
-  const { preparation, takeover } = serverFailureOn(data.fault, context.topology, spec) ?? {};
-  const steps = mainSteps({ ...data, spec, takeover }, context);
-  return [...injectSteps(preparation), ...steps];
+  const steps = mainSteps({ ...data, spec }, context);
+  const preparation = serverFailureOn(data.fault, context.topology, spec)?.preparation;
+  return preparation
+    ? [{ do: 'inject', name: preparation.name, fault: preparation.inject }, ...steps]
+    : steps;
 };
-
-const injectSteps = (fault: NamedFault | undefined): Script =>
-  fault ? [{ do: 'inject', name: fault.name, fault: fault.inject }] : [];
 
 const waitSteps = (time: Millis | undefined): Script =>
   time === undefined ? [] : [{ do: 'wait', for: time }];
