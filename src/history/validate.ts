@@ -268,6 +268,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     outcome: oneOf('accepted', 'refused', 'unknown'),
     reply: text,
     isIndirect: optional(isTrue),
+    isCutOff: optional(isTrue),
   }),
   dependencies: fields({
     instance: text,

@@ -1,6 +1,6 @@
 /** What each instance did around a failover, in a form that is small enough to store and draw. */
 
-import type { Millis } from './time.ts';
+import { type Millis, millisToNanos, type Nanos } from './time.ts';
 
 /** With its name and its figures, a lane of so many steps fits a terminal of 80 columns. */
 export const MOST_STEPS = 48;
@@ -38,3 +38,9 @@ export interface RecoveryActivity {
   readonly promotionsAtMillis: readonly Millis[];
   readonly lanes: readonly ActivityLane[];
 }
+
+export const TIME_BEFORE_FAULT: Nanos = millisToNanos(3_000);
+/** A step is a multiple of this. Shorter ones would show the pauses between a stream's requests. */
+export const SHORTEST_STEP: Nanos = millisToNanos(500);
+/** A quicker reply is no wait, even on a busy machine. */
+export const SHORTEST_WAIT: Nanos = millisToNanos(500);

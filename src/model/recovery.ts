@@ -27,6 +27,8 @@ export interface LoadLine {
   readonly reply: string;
   /** The command sent no HTTP request. It may have enqueued a job without the instance's help. */
   readonly isIndirect?: true;
+  /** The run ended while it was waiting, so it might still have succeeded. */
+  readonly isCutOff?: true;
 }
 
 /**

@@ -2,17 +2,18 @@
  * Learns what an instance does while it is healthy, so that it can be expected to do the same after
  * a failover. Each recurring thing is a *sign of work*, and they make up its *routine*.
  *
- * A lock program or an application has one sign: a hold. The routine of a web service has each of
- * its requests, the commands that they cause, and what it keeps doing between them. For example, a
- * service with a worker inside may have `POST /orders`, `LPUSH` and `BRPOP`. If only the first two
- * come back, its worker is stuck.
+ * A lock program has one sign: a hold. An application also has the SQL writes of its jobs. The
+ * routine of a web service has each of its requests, the commands that they cause, and what it
+ * keeps doing between them. For example, a service with a worker inside may have `POST /orders`,
+ * `LPUSH` and `BRPOP`. If only the first two come back, its worker is stuck.
  */
 
 import type { Begin, EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
+import type { Nanos } from '../../model/time.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import { workerOf } from '../../model/workers.ts';
-import { hasSucceeded } from '../call-queries.ts';
+import { hasSucceeded, isSqlWork } from '../call-queries.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
 import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
@@ -98,23 +99,50 @@ const commandsOfRequestsOf = (instance: string, calm: Calm): Map<string, string[
   return new Map(byRequest.map(([request, loads]) => [request, commonShapesOf(loads)]));
 };
 
-const signsBetweenRequests = (instance: string, calm: Calm): string[] => {
+interface Sighting {
+  readonly sign: string;
+  readonly at: Nanos;
+}
+
+const sightingsOf = (commands: readonly Exchange[], begin: Begin): Sighting[] =>
+  commands.flatMap((command) => {
+    const sign = signOfCommand(command, begin);
+    return sign === undefined ? [] : { sign, at: command.at };
+  });
+
+/** A burst of commands in the first half of the calm may be the end of a worker's start. */
+const ongoing = (sightings: readonly Sighting[], { from, to }: Calm): string[] =>
+  [...recurring(sightings.map(({ sign }) => sign))].filter((recurringSign) =>
+    sightings.some(({ sign, at }) => sign === recurringSign && at > (from + to) / 2),
+  );
+
+const sightingsBetweenRequests = (instance: string, calm: Calm): Sighting[] => {
   const { begin, traffic, loads, from, to } = calm;
   const isReadable = !commandsIn(instance, calm).some(({ topic }) => topic === 'burst');
   const belongsToRequest = ({ at, listens }: Pick<Exchange, 'at' | 'listens'>): boolean =>
     !listens &&
     loads.some((load) => load.instance === instance && load.from <= at && at <= load.at);
+  const commands = traffic
+    .sentBy(instance, from, to)
+    .filter((command) => !belongsToRequest(command));
   return [
-    ...traffic
-      .sentBy(instance, from, to)
-      .filter((command) => !belongsToRequest(command))
-      .flatMap((command) => signOfCommand(command, begin) ?? []),
+    ...sightingsOf(commands, begin),
     ...traffic
       .notificationsTo(instance, from, to)
       // In a protocol that the proxy cannot read, the rest of a long reply looks like a message.
       .filter((message) => isReadable || !belongsToRequest(message))
-      .flatMap(({ node }) => (begin.nodes.includes(node) ? MESSAGE : [])),
+      .flatMap(({ node, at }) => (begin.nodes.includes(node) ? { sign: MESSAGE, at } : [])),
   ];
+};
+
+/** A job may begin as usual, and then fail to store its result. A leader's work is not followed. */
+const signsOfJobs = (calm: Calm): string[] => {
+  const { application, contenders } = calm.begin;
+  if (!application || application.leads) return [];
+  const writes = contenders
+    .flatMap((instance) => commandsIn(instance, calm))
+    .filter((command) => isSqlWork(command) && command.traits.use === 'write');
+  return ongoing(sightingsOf(writes, calm.begin), calm);
 };
 
 /** One worker may have got all jobs so far, so the instances of a role share their routine. */
@@ -125,7 +153,7 @@ const signsUnderStream = (instance: string, calm: Calm): string[] => {
     ...requests,
     // A subscription alone is no work, so it does not make an instance one that is judged.
     ...(requests.length > 0 && calm.subscribers.includes(instance) ? [SUBSCRIPTION] : []),
-    ...peers.flatMap((peer) => [...recurring(signsBetweenRequests(peer, calm))]),
+    ...peers.flatMap((peer) => ongoing(sightingsBetweenRequests(peer, calm), calm)),
   ];
 };
 
@@ -133,7 +161,7 @@ export const routineOf = (instance: string, calm: Calm): Routine => {
   const { begin } = calm;
   const commands = commandsIn(instance, calm);
   const commandsOfRequests = commandsOfRequestsOf(instance, calm);
-  const signs = getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD];
+  const signs = getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD, ...signsOfJobs(calm)];
   return {
     signs: new Set([signs, ...commandsOfRequests.values()].flat()),
     commandsOfRequests,

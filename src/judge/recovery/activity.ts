@@ -12,15 +12,13 @@ import {
   type ActivityState,
   MOST_STEPS,
   type RecoveryActivity,
+  SHORTEST_STEP,
+  TIME_BEFORE_FAULT,
 } from '../../model/recovery-activity.ts';
-import { millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
+import { type Nanos, nanosToMillis } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { type DrawnInstance, type WorkMark, workMarksOf } from './work-marks.ts';
-
-const TIME_BEFORE_FAULT: Nanos = millisToNanos(3_000);
-/** A step is a multiple of this. Shorter ones would show the pauses between a stream's requests. */
-const SHORTEST_STEP: Nanos = millisToNanos(500);
 
 /** When the instance had worked for long enough to count as recovered. */
 const provedAt = ({ workedAt = NEVER, reconnectedAt = 0 }: DrawnInstance['comeback']): Nanos =>

@@ -4,10 +4,7 @@ import { failoverErrorOf, wasServed } from '../../history/failover/commands.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
-import { millisToNanos, type Nanos } from '../../model/time.ts';
-
-/** A quicker reply is no wait, even on a busy machine. */
-export const SHORTEST_WAIT: Nanos = millisToNanos(500);
+import { SHORTEST_WAIT } from '../../model/recovery-activity.ts';
 
 export interface Trouble extends TimeSpan {
   readonly state: 'fails' | 'waits';

@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import type { Begin, RollCallLine } from '../../model/event.ts';
 import { holds } from '../../model/expectation.ts';
 import type { FaultKind } from '../../model/fault-kinds.ts';
+import type { QueryTraits } from '../../model/query-traits.ts';
 import type { ClientClue } from '../../model/recovery-advice.ts';
 import { checkHistory } from '../check-history.ts';
 
@@ -16,6 +17,7 @@ interface Command {
   readonly client?: string;
   readonly clue?: ClientClue;
   readonly topic?: 'heartbeat';
+  readonly traits?: QueryTraits;
 }
 
 export const SERVICE: Partial<Begin> = { data: { trials: true } };
@@ -87,6 +89,7 @@ export class FailoverHistory {
       text: shape,
       shape,
       listens,
+      traits,
       client: clue,
     });
     if (reply === null) return;

@@ -2,7 +2,7 @@
 
 import type { Comeback } from '../../history/failover/comeback.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
-import { arePeers } from '../../history/failover/routine.ts';
+import { arePeers, getsStream } from '../../history/failover/routine.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -37,7 +37,7 @@ export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): Ins
       lines.filter(({ instance }) => instance === name);
     const sinceFault = ({ at }: { at: number }): boolean => record.faultAt < at && at < waitedUntil;
     const failedLoads = own(record.failedLoads).filter(
-      ({ from }) => from < (workedAt ?? waitedUntil),
+      ({ from, isCutOff }) => !isCutOff && from < (workedAt ?? waitedUntil),
     );
     const lastError = own(record.printed).findLast(sinceFault)?.text;
     // A program may exit whenever it is refused its lock.
@@ -75,20 +75,29 @@ export const crashesInWords = (instances: readonly InstanceRecovery[]): string[]
   return [`${namesOf(crashed)} crashed${error ? ` with "${error}"` : ''}, and needed a restart`];
 };
 
+const UNREADABLE =
+  "the test cannot read this server's protocol, and would miss an error that your service hides";
+
 /** Such as `works again after 400 ms; 31 requests failed`. */
 export const recoveryInWords = (
   instances: readonly InstanceRecovery[],
   record: FailoverRecord,
 ): string => {
   const standbys = instances.filter(({ isStandby }) => isStandby);
+  const openCount = record.loads.filter(({ isCutOff }) => isCutOff).length;
+  const isUnreadable = record.traffic.all.some(
+    ({ node, topic }) => topic === 'burst' && record.begin.nodes.includes(node),
+  );
   const unjudged = [...new Set(record.begin.contenders.map(processOf))]
     .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))
     .map((name) => shownName(name, record));
   return [
     `works again after ${duration(recoveryTimeOf(instances))}`,
     ...failedRequestsInWords(instances),
+    ...(openCount > 0 ? [`${plural(openCount, 'request')} had no reply yet`] : []),
     ...crashesInWords(instances),
     ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
     ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
+    ...(isUnreadable && getsStream(record.begin) ? [UNREADABLE] : []),
   ].join('; ');
 };

@@ -11,7 +11,7 @@ import {
   symptomOf,
 } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
-import { millisToNanos } from '../../model/time.ts';
+import { millisToNanos, type Nanos } from '../../model/time.ts';
 import { isStandby } from './instance-figures.ts';
 import { precautionAgainst, type Stuck } from './stuck-instances.ts';
 
@@ -22,6 +22,18 @@ const mayLackWork = (laggard: Laggard): boolean =>
   !laggard.record.failedLoads.some(
     ({ instance, at }) => instance === laggard.name && at > laggard.to,
   );
+
+/** The stream sends an instance no request while it waits for the other one, or stands still. */
+const delayByTest = (name: string, workedAt: Nanos, record: FailoverRecord): Nanos => {
+  const loads = record.loads.filter(({ instance, from }) => instance === name && from < workedAt);
+  let askedUntil = record.readyAt;
+  let longestLull = 0;
+  for (const { from, at } of loads.toSorted((one, other) => one.from - other.from)) {
+    longestLull = Math.max(longestLull, from - askedUntil);
+    askedUntil = Math.max(askedUntil, at);
+  }
+  return Math.max(longestLull, record.stalledUntil(workedAt));
+};
 
 /** Describes them as they were when the limit passed. Undefined if none was late. */
 export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefined => {
@@ -34,7 +46,7 @@ export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefi
   );
   const late = recovered.filter(
     ({ name, comeback: { workedAt = 0 } }) =>
-      workedAt - record.stalledUntil(workedAt) > dueAt + usualPauseOf(name, record),
+      workedAt - delayByTest(name, workedAt, record) > dueAt + usualPauseOf(name, record),
   );
   const hasPunctualPeer = ({ name }: Laggard): boolean =>
     recovered.some((other) => !late.includes(other) && arePeers(name, other.name, begin));

@@ -255,6 +255,15 @@ describe('a server without a replica', () => {
     expect(recovery?.text).toMatch(/^works again.*2 old connections still waited for a reply/);
   });
 
+  it('expects the SQL writes of a job to come back with it', async () => {
+    const traits = { use: 'write', verb: 'INSERT', reads: [], writes: ['orders'] };
+    const wholeJob = all(takesJob('old'), sends('old', { shape: 'INSERT orders', traits }));
+    const outcomeWith = async (act: Act) =>
+      (await soon(interrupted('closed', wholeJob, WORKER), act))?.outcome;
+    expect(await outcomeWith(takesJob('old'))).toBe('open');
+    expect(await outcomeWith(wholeJob)).toBe('recovered');
+  });
+
   it('does not pass a worker that goes on without the server', async () => {
     const history = interrupted('closed', takesJob('old'), WORKER);
     expect((await soon(history, (_, instance) => history.hold(instance)))?.outcome).toBe('open');
@@ -306,6 +315,12 @@ describe('a server without a replica', () => {
   });
 });
 
+it('does not wait for the commands that have ended the start of an instance', async () => {
+  const history = play(new FailoverHistory(SERVICE), 2, sends('old', { shape: 'DEL' }));
+  play(history, 5, serves('old')).failOver('kill');
+  expect((await soon(history, serves('new')))?.outcome).toBe('recovered');
+});
+
 it("treats PostgreSQL's read-only error like READONLY", async () => {
   const reply = '25006 read_only_sql_transaction';
   const { recovery, precaution } = await overdue(
@@ -323,7 +338,7 @@ describe('a limit of 10 s', () => {
 
   it.each([
     [9, 0, 'recovered', 'works again after 9'],
-    [11, 2, 'late', 'keeps getting READONLY'],
+    [12, 2, 'late', 'keeps getting READONLY'],
   ])('gives a recovery after %i s the exit code %i', async (seconds, code, outcome, words) => {
     const { exitCode, recovery } = await play(
       play(demoted(), seconds, readOnly),
@@ -349,6 +364,11 @@ describe('a limit of 10 s', () => {
     const { exitCode, recovery } = await play(history, 3, serves('new')).judge();
     expect(exitCode).toBe(3);
     expect(recovery?.text).toContain('the test itself stood still for 15');
+  });
+
+  it('does not charge an instance for the time in which it got no request', async () => {
+    const history = play(play(demoted(), 2, NOTHING), 9, readOnly);
+    expect((await soon(history, serves('new')))?.outcome).toBe('recovered');
   });
 
   it('allows for the usual pause between two jobs', async () => {

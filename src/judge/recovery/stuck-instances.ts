@@ -1,7 +1,9 @@
 /** Decides whether an instance that has not worked again after a failover is proved to be stuck. */
 
 import {
+  isOpen,
   isSeenTrying,
+  isSilent,
   type Laggard,
   mayBeKeptOut,
   type Symptom,
@@ -46,6 +48,11 @@ const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined =
   return firstWork && isSteady && hadWork ? { step, firstWork } : undefined;
 };
 
+const keepsSilentConnection = (laggard: Laggard): boolean =>
+  laggard.record.traffic
+    .sentBy(laggard.name, 0, laggard.to)
+    .some((command) => isSilent(command, laggard) && isOpen(command, laggard));
+
 /**
  * Every client must connect again when its connection is closed. Giving up a connection that is
  * still open takes a setting, which most clients leave off.
@@ -60,7 +67,7 @@ export const precautionAgainst = (
       : undefined;
   }
   if (symptom.kind === 'stays-on-former-primary') return 'no-readonly-reconnect';
-  const hasSilence = laggard.frozenNodes.length > 0 || laggard.record.silenced.size > 0;
+  const hasSilence = laggard.frozenNodes.length > 0 || keepsSilentConnection(laggard);
   return hasSilence ? 'no-reply-timeout' : undefined;
 };
 

@@ -22,7 +22,9 @@ const workingServerInWords = ({ record }: Laggard): string =>
 const unservedInWords = (laggard: Laggard): string => {
   const { name, comeback, record, from, to } = laggard;
   const [primary = record.workingNodes[0] ?? 'Redis'] = comeback.unreachedPrimaries;
-  const last = record.commandsOf(name, from, to).findLast(({ node }) => node === primary);
+  const last = record
+    .commandsOf(name, from, to)
+    .findLast(({ node, connection }) => node === primary && !record.silenced.has(connection));
   if (last)
     return `last heard ${last.reply?.text ?? 'nothing'} from ${nodeInWords(primary, laggard)}`;
   return isInterruption(record.begin.failover)

@@ -8,6 +8,7 @@ import { wasServed } from '../../history/failover/commands.ts';
 import type { Load } from '../../history/failover/failover-record.ts';
 import {
   getsStream,
+  HOLD,
   MESSAGE,
   SUBSCRIPTION,
   signOfCommand,
@@ -15,8 +16,9 @@ import {
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { median } from '../../model/median.ts';
+import { SHORTEST_WAIT } from '../../model/recovery-activity.ts';
 import type { Nanos } from '../../model/time.ts';
-import { SHORTEST_WAIT, troubleOf, type WatchedInstance } from './command-trouble.ts';
+import { troubleOf, type WatchedInstance } from './command-trouble.ts';
 
 export interface WorkMark extends TimeSpan {
   readonly state: 'works' | 'partly' | 'fails' | 'waits';
@@ -95,7 +97,11 @@ export const workMarksOf = (
 ): { main: WorkMark[]; background?: WorkMark[] } => {
   const { name, record, comeback } = instance;
   const trouble = troubleOf(instance);
-  if (!getsStream(record.begin)) return { main: [...marksOfHolds(instance), ...trouble] };
+  if (!getsStream(record.begin)) {
+    const writes = new Set([...comeback.routine.signs].filter((sign) => sign !== HOLD));
+    const work = writes.size > 0 ? marksOfRounds(writes, instance) : marksOfHolds(instance);
+    return { main: [...work, ...trouble] };
+  }
 
   const loads = record.loads.filter((load) => load.instance === name);
   const requests = marksOfRequests(loads, instance);

@@ -16,9 +16,9 @@ const INTERVAL: Millis = 500;
 const LONGEST_TEXT = 200;
 const ERROR =
   /(?:error|exception|\berr|\bpanic|\bfatal|\bfail(?:ed|ure)|\btimed out|i\/o timeout|\bEOF|connection (?:refused|reset|closed|lost))\b|\bECONN/i;
-/** Programs often print only the message of a Redis client's error, which lacks those words. */
+/** Programs often print only the message of a client's error, which lacks those words. */
 const CLIENT_ERROR =
-  /\b(?:READONLY|NOSCRIPT|CLUSTERDOWN|UNBLOCKED)\b|\bis (?:closed|offline)|closed unexpectedly|unreachable|max retries|isn't writeable|\bNone of the|(?:[Ss]ocket|[Cc]onnection) timeout/;
+  /\b(?:READONLY|NOSCRIPT|CLUSTERDOWN|UNBLOCKED)\b|\bis (?:closed|offline)|(?:closed|terminated) unexpectedly|read-only transaction|unreachable|max retries|isn't writeable|\bNone of the|(?:[Ss]ocket|[Cc]onnection) timeout/;
 /** The frames and the headings of a stack trace say less than its message. */
 const PART_OF_TRACE = /^(?:\s|Emitted 'error'|During handling of|The above exception)/;
 const PASSWORD = /(:\/\/[^\s:/@]*:)\S+(?=@)|((?:password|secret|token)["']?\s*[=:]\s*)\S+/gi;

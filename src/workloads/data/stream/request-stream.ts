@@ -156,6 +156,7 @@ export class RequestStream implements AsyncDisposable {
       outcome: reply.outcome,
       reply: reply.inShort,
       ...(reply.steps.length === 0 && { isIndirect: true }),
+      ...(isEnding && reply.outcome === 'unknown' && { isCutOff: true }),
     });
   }
 
