@@ -155,7 +155,7 @@ export interface DataTrial {
   readonly rivalAt?: CallQuery;
   /** The statement `at` runs, and only its commit is held back. */
   readonly beforeCommit?: true;
-  /** The query `at` arrives, and the instance is killed while its reply is held back. */
+  /** The query `at` arrives, and the fault comes while its reply is held back. */
   readonly beforeReply?: true;
   /** Both calls go to the same instance. */
   readonly oneInstance?: true;

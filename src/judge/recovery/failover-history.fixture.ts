@@ -73,7 +73,7 @@ export class FailoverHistory {
   command(
     by: string,
     node: string,
-    { shape = 'INCR', reply = 'OK', listens, client, clue, topic }: Command = {},
+    { shape = 'INCR', reply = 'OK', listens, traits, client, clue, topic }: Command = {},
   ): void {
     const name = [by, node, client].join(' ');
     const isNew = !this.#connections.has(name);

@@ -50,6 +50,16 @@ it("kills a call with an API's answer held back, if no write follows that answer
   ]);
 });
 
+it("restarts a database with the reply to a holder's read held back, if it has the lock too", () => {
+  const underLock = { node: 'db', isLocked: true } as const;
+  const profile = profileOf([place('read', underLock), place('statement', underLock)]);
+  const holdsReply = (barrier: string): boolean =>
+    namesFor('restart', { ...locked(profile), barriers: [barrier] }).includes(
+      'restart-at-1-read-before-its-reply',
+    );
+  expect([holdsReply('db'), holdsReply('redis-1')]).toEqual([true, false]);
+});
+
 it('loses the reply to each effect', () => {
   expect(namesFor('lost-reply', UNLOCKED)).toEqual([
     'lost-reply-at-4-commit',

@@ -417,7 +417,7 @@ export class Round implements Actions {
       ...(name && rivalName && { names: [name, rivalName] }),
       ...(held && { request: held.query.id }),
       ...(held?.query.hasRun && { beforeCommit: true }),
-      ...(this.#isKilled && held?.hold.holds === 'reply' && { beforeReply: true }),
+      ...(fault !== 'lost-reply' && held?.hold.holds === 'reply' && { beforeReply: true }),
       first: held?.instance ?? first.instance,
       ...(held?.hold.at.worker && { home: first.instance }),
       rival: second.instance,
