@@ -28,3 +28,7 @@ export const list = (words: readonly string[]): string =>
  * "the key" in front.
  */
 export const keyInProse = (key: string): string => (/^\d/.test(key) ? `the key ${key}` : key);
+
+/** Such as `a, b or c`. */
+export const anyOf = (clauses: readonly string[]): string =>
+  [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');

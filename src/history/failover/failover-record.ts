@@ -10,7 +10,6 @@ import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
 import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
 import { isInterruption } from '../../model/failovers.ts';
-import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { sum } from '../../model/sum.ts';
 import type { Nanos } from '../../model/time.ts';
@@ -30,6 +29,7 @@ import {
   SUBSCRIPTION,
   signOfCommand,
 } from './routine.ts';
+import { SilencedConnections } from './silenced-connections.ts';
 import { Subscriptions } from './subscriptions.ts';
 
 export type Load = EventOf<'load'> & Moment;
@@ -65,8 +65,7 @@ export class FailoverRecord {
   readonly leaders = new Map<string, string>();
   /** The first sign that the proxy has not recorded every command. */
   blindness: Blindness | undefined;
-  /** The connections that a fault has made go silent. */
-  readonly silenced = new Set<number>();
+  readonly silenced: SilencedConnections;
   faultAt: Nanos = NEVER;
   /** When the servers worked again, and the roll call began. */
   readyAt: Nanos = NEVER;
@@ -75,14 +74,14 @@ export class FailoverRecord {
   readonly #showsOnlyElections: boolean;
   readonly #subscriptions: Subscriptions;
   #subscribers: readonly string[] = [];
-  readonly #openConnections = new Set<number>();
   readonly #stalls: TimeSpan[] = [];
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
 
   constructor(begin: Begin, showsOnlyElections: boolean) {
     this.begin = begin;
-    this.#subscriptions = new Subscriptions(begin.nodes);
+    this.silenced = new SilencedConnections(begin.nodes);
+    this.#subscriptions = new Subscriptions(begin.nodes, this.silenced);
     this.#showsOnlyElections = showsOnlyElections;
   }
 
@@ -147,7 +146,7 @@ export class FailoverRecord {
     if (isBlindness(event) && event.type !== 'tap-overloaded') this.blindness ??= event;
     this.#seeTest(event, line);
     this.#subscriptions.see(event);
-    this.#seeConnections(event);
+    this.silenced.see(event);
     this.#seeProcess(event, line);
     if (this.#showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
@@ -179,17 +178,6 @@ export class FailoverRecord {
       if (event.step === 'begin') this.comebacks.set(name, this.#comebackOf(name));
       if (event.step === 'fresh') this.freshComebacks.set(name, this.#comebackOf(name));
     }
-  }
-
-  #seeConnections(event: HistoryEvent): void {
-    if (event.type === 'connection' && this.begin.nodes.includes(event.node)) {
-      if (event.state === 'open') this.#openConnections.add(event.connection);
-      else this.#openConnections.delete(event.connection);
-    }
-    if (event.type !== 'fault' || event.phase !== 'proved') return;
-    if (!effectsOf(event.fault).silencesConnections) return;
-    for (const connection of this.#openConnections) this.silenced.add(connection);
-    this.#subscriptions.end(this.silenced);
   }
 
   #seeElection(event: HistoryEvent): void {

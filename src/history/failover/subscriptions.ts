@@ -2,6 +2,7 @@
 
 import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import type { Nanos } from '../../model/time.ts';
+import type { SilencedConnections } from './silenced-connections.ts';
 
 /** Redis Cluster refuses or cancels a sharded subscription on a node that does not serve its slot. */
 export const endsSubscription = ({
@@ -21,9 +22,11 @@ export class Subscriptions {
   readonly #occasional = new Set<string>();
   readonly #frozenNodes = new Set<string>();
   readonly #nodes: readonly string[];
+  readonly #silenced: SilencedConnections;
 
   /** @param nodes the failing servers. A subscription to a sentinel is the client's own business. */
-  constructor(nodes: readonly string[]) {
+  constructor(nodes: readonly string[], silenced: SilencedConnections) {
+    this.#silenced = silenced;
     this.#nodes = nodes;
   }
 
@@ -39,11 +42,6 @@ export class Subscriptions {
     }
   }
 
-  /** Call it when these connections have gone silent. */
-  end(connections: Iterable<number>): void {
-    for (const connection of connections) this.#open.delete(connection);
-  }
-
   /** The instances that have been subscribed since this time or longer, and never unsubscribe. */
   steadySince(since: Nanos): string[] {
     return this.#working.flatMap(({ by, at }) =>
@@ -56,7 +54,9 @@ export class Subscriptions {
   }
 
   get #working(): EventOf<'request'>[] {
-    return [...this.#open.values()].filter(({ node }) => !this.#frozenNodes.has(node));
+    return [...this.#open.values()].filter(
+      ({ node, connection }) => !this.#frozenNodes.has(node) && !this.#silenced.has(connection),
+    );
   }
 
   #seeReply(reply: EventOf<'reply'>): void {

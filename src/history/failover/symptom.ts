@@ -55,7 +55,7 @@ export const isOpen = (command: Exchange, { record, to }: Laggard): boolean =>
 
 export const isSilent = (
   { node, connection }: Exchange,
-  { record, frozenNodes }: Laggard,
+  { record, frozenNodes }: Pick<Laggard, 'record' | 'frozenNodes'>,
 ): boolean => frozenNodes.includes(node) || record.silenced.has(connection);
 
 /**

@@ -2,6 +2,7 @@
 
 import { failoverErrorOf, wasServed } from '../../history/failover/commands.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
+import { isSilent } from '../../history/failover/symptom.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { SHORTEST_WAIT } from '../../model/recovery-activity.ts';
@@ -36,10 +37,7 @@ export const troubleOf = ({ name, record, frozenNodes }: WatchedInstance): Troub
     const to = command.reply?.at ?? closedAt.get(command.connection) ?? NEVER;
     if (to < faultAt) return [];
     // A blocking read on a healthy connection only shows that there is no job.
-    const isReplyDue =
-      !command.listens ||
-      frozenNodes.includes(command.node) ||
-      record.silenced.has(command.connection);
+    const isReplyDue = !command.listens || isSilent(command, { record, frozenNodes });
     const trouble: Trouble[] = [];
     if (isReplyDue && to - from > SHORTEST_WAIT)
       trouble.push({ state: 'waits', from, to, command });

@@ -3,6 +3,7 @@
 import type { Settings } from '../../model/clients/remedy.ts';
 import { failoverInWords } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
+import { anyOf } from '../../model/phrases.ts';
 import {
   CLIENT_NEEDS,
   type RecognisedClient,
@@ -23,10 +24,8 @@ interface AdviceOnFailover extends RecoveryAdvice {
   readonly when: string;
 }
 
-const ANY_OF = new Intl.ListFormat('en-GB', { type: 'disjunction' });
-
 const whenInWords = (advice: readonly AdviceOnFailover[]): string =>
-  ANY_OF.format(new Set(advice.map(({ when }) => when)));
+  anyOf([...new Set(advice.map(({ when }) => when))]);
 
 const needsInWords = (advice: readonly AdviceOnFailover[]): string =>
   [...grouped(advice, ({ need }) => need)]

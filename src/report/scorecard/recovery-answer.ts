@@ -12,7 +12,7 @@ import {
   isInterruption,
 } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
-import { plural } from '../../model/phrases.ts';
+import { anyOf, plural } from '../../model/phrases.ts';
 import type { RecoveryFacts, RecoveryResult } from '../../model/recovery.ts';
 import { ENDED_EARLY } from '../../model/test-facts.ts';
 import { SLOW } from '../../model/verdict.ts';
@@ -66,9 +66,6 @@ const rowOf = (run: ScoredRun, recovery: RecoveryResult): Answer => {
     ...saying(showsError ? `${text}. The last error: ${lastError}` : text),
   };
 };
-
-const anyOf = (clauses: readonly string[]): string =>
-  [clauses.slice(0, -1).join(', '), clauses.at(-1)].filter(Boolean).join(' or ');
 
 /** @param isAll no failover has a result */
 const gapsOf = (untried: RecoveryFacts['untried'], isAll: boolean): string[] =>

@@ -1,0 +1,60 @@
+/** Words the result of a failover after which an instance is stuck, late or still idle. */
+
+import { type Laggard, symptomOf } from '../../history/failover/symptom.ts';
+import type { RunState } from '../../history/run-state.ts';
+import { PRECAUTIONS } from '../../model/failures.ts';
+import { duration, list } from '../../model/phrases.ts';
+import { type Millis, nanosToMillis } from '../../model/time.ts';
+import { instanceInWords } from '../../model/workers.ts';
+import type { Stuck } from './stuck-instances.ts';
+import { bugInWords, symptomInWords } from './symptom-in-words.ts';
+
+const namesInWords = (names: readonly string[], { record }: Laggard): string =>
+  list(names.map((name) => instanceInWords(record.begin.data?.roles ?? [], name)));
+
+const waitInWords = ({ from, to }: Laggard): string =>
+  `${Math.round(nanosToMillis(to - from) / 1_000)} s`;
+
+export const stuckInWords = ({ laggard, names, symptom }: Stuck): string => {
+  const [verb, pronoun] = names.length > 1 ? ['are', 'each'] : ['is', 'it'];
+  return `${namesInWords(names, laggard)} ${verb} still stuck after ${waitInWords(laggard)}: ${pronoun} ${symptomInWords(symptom, laggard)}`;
+};
+
+export const lateInWords = ({ laggard, names, symptom }: Stuck, limit: Millis): string => {
+  const { name, comeback, record, from, to } = laggard;
+  const end =
+    comeback.workedAt === undefined
+      ? `The test stopped waiting after ${waitInWords(laggard)}`
+      : `It works again after ${duration(nanosToMillis(comeback.workedAt - from))}`;
+  const subject = names.length > 1 ? namesInWords([name], laggard) : 'it';
+  const hasCrashed = record.exits.some(
+    ({ instance, at }) => instance === name && record.faultAt < at && at < to,
+  );
+  return `${namesInWords(names, laggard)} ${names.length > 1 ? 'miss' : 'misses'} the limit of ${duration(limit)}: ${subject} ${hasCrashed ? 'has crashed and was restarted, and ' : ''}${symptomInWords(symptom, laggard)}. ${end}`;
+};
+
+export const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): string => {
+  if (precaution) return PRECAUTIONS[precaution].advice(undefined);
+  const advice =
+    bugInWords(symptom, laggard).advice ??
+    'Look for what the instance waits for, such as the lease of a lock whose release was lost.';
+  return `${advice} Keep each timeout, and each pause between two attempts, well below your limit.`;
+};
+
+export const unprovedInWords = (
+  laggard: Laggard,
+  names: readonly string[],
+  run: RunState,
+): string => {
+  const waited = `${namesInWords(names, laggard)} had not recovered after ${waitInWords(laggard)}`;
+  const symptom = symptomOf(laggard);
+  const seen = `${namesInWords([laggard.name], laggard)} ${symptomInWords(symptom, laggard)}`;
+  if (!run.rollCall.step('end'))
+    return `${waited}, when the test ended (a verdict needs more time: see --for); ${seen}`;
+  if (laggard.comeback.workedAt !== undefined) {
+    return `${waited}, and the work went on only when the test stopped or started another instance`;
+  }
+  return symptom.kind === 'works-without-server'
+    ? `${waited}; ${seen}`
+    : `${waited}, but a fresh instance did not keep working either; ${seen}`;
+};
