@@ -220,12 +220,19 @@ const installRuntime = (runtime: keyof typeof OLD_RUNTIMES): string => {
   return prefix;
 };
 
+const languageOf = (source: string): Language => {
+  const language = LANGUAGES[extname(source)];
+  if (language) return language;
+  throw new Error(`${source}: a worker ends in ${Object.keys(LANGUAGES).join(', ')}`);
+};
+
+/** Where a source file of a recipe is in the repository. */
+export const sourcePath = (source: string): string =>
+  join(WORKERS, languageOf(source).folder, source);
+
 export const buildWorker = (recipe: Recipe, version: string): Worker => {
   const [program] = recipe.sources;
-  const language = LANGUAGES[extname(program)];
-  if (!language) {
-    throw new Error(`${program}: a worker ends in ${Object.keys(LANGUAGES).join(', ')}`);
-  }
+  const language = languageOf(program);
   const sources: Recipe['sources'] = [...recipe.sources, ...language.protocol];
   const originals = sources.map((source) => join(WORKERS, language.folder, source));
   const packages = [[recipe.package, version] as const, ...Object.entries(recipe.with)];

@@ -1,0 +1,77 @@
+/** Runs `test --only recovery` on the program of one row. */
+import { join } from 'node:path';
+import { CLIENTS } from '../../src/model/clients/clients.ts';
+import type { FailoverId } from '../../src/model/failovers.ts';
+import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
+import { shellWords } from '../../src/model/shell-words.ts';
+import type { Millis } from '../../src/model/time.ts';
+import type { JsonDocument } from '../../src/report/formats/json.ts';
+import { interruption } from '../harness/benchmark.ts';
+import { buildWorker } from '../harness/build-worker.ts';
+import { invoke } from '../harness/product.ts';
+import { conditionsSince, type Method, type RunConditions } from '../harness/results.ts';
+import type { Row } from './rows.ts';
+
+/** How the instances of one row came through one failover. */
+export interface Cell {
+  readonly outcome: RecoveryOutcome;
+  /** The time of the slowest instance. Absent unless all have recovered. */
+  readonly afterMillis?: Millis;
+  readonly isSlow?: true;
+  readonly hasCrashed?: true;
+  /** The test's own words. */
+  readonly text: string;
+}
+
+/** A line of `results.jsonl`. */
+export interface Result extends RunConditions, Pick<Method, 'options' | 'build'> {
+  /** The row's name. */
+  readonly subject: string;
+  readonly digest: string;
+  readonly cells: Partial<Record<FailoverId, Cell>>;
+}
+
+export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Cell => ({
+  outcome,
+  ...(outcome === 'recovered' && {
+    afterMillis: Math.round(Math.max(...instances.flatMap(({ afterMillis }) => afterMillis ?? []))),
+  }),
+  ...(isSlow && { isSlow }),
+  ...(instances.some(({ crashes }) => crashes > 0) && { hasCrashed: true }),
+  text,
+});
+
+const CREATE_TABLE = ['--setup', 'psql -c "CREATE TABLE orders (id serial PRIMARY KEY)"'];
+
+const argumentsOf = ({ client, on, variant }: Row): string[] => {
+  const program = [buildWorker(client.worker, client.version).path, variant];
+  const asRole = (role: string) => ['--process', `${role}=${shellWords([...program, role])}`];
+  return [
+    ...['--on', on, '--request', 'POST /orders'],
+    ...(CLIENTS[client.id].product === 'postgresql' ? CREATE_TABLE : []),
+    ...(client.isQueue ? ['web', 'worker'].flatMap(asRole) : ['--', ...program]),
+  ];
+};
+
+/** @param folder keeps the runs and the output of each row */
+export const measure = async (
+  row: Row,
+  method: Pick<Method, 'options' | 'build'>,
+  folder: string,
+): Promise<Result | { readonly error: string }> => {
+  const start = performance.now();
+  const { stdout, stderr } = await invoke({
+    args: ['test', ...method.options, '--json', ...argumentsOf(row)],
+    folder: join(folder, row.name),
+    signal: interruption.signal,
+  });
+  const { runs = [], failure }: Partial<JsonDocument> = JSON.parse(stdout || '{}');
+  const recoveries = runs.flatMap(({ recovery }) => recovery ?? []);
+  if (failure !== undefined || recoveries.length === 0) {
+    return { error: failure ?? stderr.trim().split('\n').slice(-3).join(' ') };
+  }
+  const cells = Object.fromEntries(
+    recoveries.map((recovery) => [recovery.failover, cellOf(recovery)]),
+  );
+  return { subject: row.name, digest: row.digest, ...method, ...conditionsSince(start), cells };
+};

@@ -1,0 +1,97 @@
+/** The generated part of docs/test-a-failover.md. */
+import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
+import { FAILOVER_IDS } from '../../src/model/failovers.ts';
+import { grouped } from '../../src/model/grouped.ts';
+import { list } from '../../src/model/phrases.ts';
+import { methodOf, paragraphs, table } from '../harness/markdown.ts';
+import type { Cell, Result } from './measure.ts';
+import { isSound, measuredOf, resultOf } from './remedies.ts';
+import { type Client, FORMS, type Mode, type Pair, plainVersion } from './rows.ts';
+
+const BEGIN = '<!-- failover-clients:begin -->';
+const END = '<!-- failover-clients:end -->';
+
+const HEADINGS: Record<Setup, string> = {
+  managed: 'A managed Redis',
+  sentinel: 'Redis Sentinel',
+  cluster: 'Redis Cluster',
+  postgresql: 'PostgreSQL with a standby',
+  single: 'A server without a replica',
+};
+
+const MODES: Record<Mode, string> = {
+  address: 'With one address:',
+  sentinel: 'On Sentinel:',
+  cluster: 'On Cluster:',
+};
+
+const titleOf = (client: Client): string => `${CLIENTS[client.id].title} ${plainVersion(client)}`;
+
+export const cellText = (cell: Cell | undefined): string => {
+  if (!cell) return 'not run';
+  if (cell.outcome === 'open') return 'no answer';
+  if (cell.afterMillis === undefined) return '**stuck**';
+  const seconds = Math.max(1, Math.ceil(cell.afterMillis / 1_000));
+  const text = `${cell.hasCrashed ? 'crash, ' : ''}${seconds} s`;
+  return isSound(cell) ? text : `**${text}**`;
+};
+
+const tableOf = (pairs: readonly Pair[], results: readonly Result[]): string => {
+  const lines = pairs.flatMap(({ client, rows }) =>
+    FORMS.map((form) => ({
+      label: form === 'defaults' ? titleOf(client) : '↳ our settings',
+      cells: resultOf(rows[form], results)?.cells ?? {},
+    })),
+  );
+  const failovers = FAILOVER_IDS.filter((id) => lines.some(({ cells }) => cells[id]));
+  return table(
+    ['client', ...failovers.map((id) => `\`${id}\``)],
+    lines.map(({ label, cells }) => [label, ...failovers.map((id) => cellText(cells[id]))]),
+  );
+};
+
+const whereNoneHelps = (pairs: readonly Pair[], results: readonly Result[]): string =>
+  pairs
+    .flatMap((pair) => {
+      const { failovers } = measuredOf(pair, results);
+      const ids = FAILOVER_IDS.filter((id) => failovers[id] === 'none-helps');
+      if (ids.length === 0) return [];
+      const names = list(ids.map((id) => `\`${id}\``));
+      return `We have found no setting that helps ${CLIENTS[pair.client.id].title} with ${names}.`;
+    })
+    .join(' ');
+
+const settingsOf = (client: Client, pairs: readonly Pair[]): string => {
+  const byMode = new Map(pairs.map(({ mode, settings }) => [mode, settings]));
+  const drivers = Object.entries(client.worker.with).map((pin) => pin.join(' '));
+  return paragraphs(
+    `<details><summary>${titleOf(client)}</summary>`,
+    drivers.length > 0 ? `It ran with ${list(drivers)}.` : '',
+    ...[...byMode].flatMap(([mode, { language, lines, note }]) => [
+      byMode.size > 1 ? MODES[mode] : '',
+      [`\`\`\`${language}`, ...lines, '```'].join('\n'),
+      note,
+    ]),
+    '</details>',
+  );
+};
+
+export const renderTables = (pairs: readonly Pair[], results: readonly Result[]): string =>
+  paragraphs(
+    methodOf(
+      pairs.flatMap(({ rows }) => FORMS.flatMap((form) => resultOf(rows[form], results) ?? [])),
+    ),
+    ...Object.entries(HEADINGS).flatMap(([setup, heading]) => {
+      const onSetup = pairs.filter((pair) => pair.setup === setup);
+      return [`### ${heading}`, tableOf(onSetup, results), whereNoneHelps(onSetup, results)];
+    }),
+    '### Our settings',
+    ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
+  );
+
+export const withTables = (page: string, tables: string): string => {
+  const start = page.indexOf(BEGIN);
+  const end = page.indexOf(END, start);
+  if (start < 0 || end < 0) throw new Error(`the guide lacks ${BEGIN}, or ${END} after it`);
+  return paragraphs(page.slice(0, start + BEGIN.length), tables, page.slice(end));
+};

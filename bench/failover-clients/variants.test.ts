@@ -1,0 +1,45 @@
+import { expect, it } from 'vitest';
+import { linesOf, onlyVariant } from './variants.ts';
+
+const PROGRAM = `switch (variant) {
+  case 'plain':
+    return open();
+  case 'careful': {
+    const client = open(() => {
+      return 3;
+    });
+
+    client.watch();
+    return client;
+  }
+}
+serve();
+`;
+
+it('cuts out the lines of one case, without its last return', () => {
+  expect(linesOf(PROGRAM, 'careful')).toEqual([
+    'const client = open(() => {',
+    '  return 3;',
+    '});',
+    '',
+    'client.watch();',
+  ]);
+});
+
+it('ends a case without braces at the next line that is not indented further', () => {
+  const program = '\tcase "a":\n\t\tif x:\n\t\t\ty()\n\nserve()\n';
+  expect(linesOf(program, 'a')).toEqual(['if x:', '  y()']);
+});
+
+it('refuses a variant that the program lacks', () => {
+  expect(() => linesOf(PROGRAM, 'care')).toThrow('no lines under case "care"');
+});
+
+it.each([
+  ['watch', 'careful', true],
+  ['watch', 'plain', false],
+  ['serve', 'plain', true],
+])('a change of %s concerns the variant %s: %s', (word, variant, isChanged) => {
+  const changed = onlyVariant(PROGRAM.replace(word, 'other'), variant);
+  expect(changed !== onlyVariant(PROGRAM, variant)).toBe(isChanged);
+});

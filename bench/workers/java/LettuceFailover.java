@@ -1,0 +1,74 @@
+// A web service that counts orders. bench/failover-clients publishes the lines of each case.
+import io.lettuce.core.*;
+import io.lettuce.core.api.sync.RedisStringCommands;
+import io.lettuce.core.cluster.*;
+import io.lettuce.core.codec.StringCodec;
+import io.lettuce.core.event.command.*;
+import io.lettuce.core.masterreplica.MasterReplica;
+import io.lettuce.core.resource.*;
+import io.netty.channel.Channel;
+import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.util.concurrent.GlobalEventExecutor;
+import java.time.Duration;
+
+public class LettuceFailover {
+  static RedisStringCommands<String, String> connect(String variant) {
+    String sentinels = System.getenv("REDIS_SENTINELS");
+    var uri = RedisURI.create(sentinels == null
+        ? System.getenv("REDIS_URL")
+        : "redis-sentinel://" + sentinels + "#" + System.getenv("REDIS_SENTINEL_NAME"));
+    var nodes = OrderService.urlsIn("REDIS_URLS").stream().map(RedisURI::create).toList();
+    switch (variant) {
+      case "address-defaults" -> {
+        return RedisClient.create(uri).connect().sync();
+      }
+      case "address-settings" -> {
+        var open = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
+        var resources = ClientResources.builder()
+          .nettyCustomizer(new NettyCustomizer() {
+            public void afterChannelInitialized(Channel channel) {
+              open.add(channel);
+            }
+          }).build();
+        uri.setTimeout(Duration.ofSeconds(3));
+        var client = RedisClient.create(resources, uri);
+        client.addListener(new CommandListener() {
+          public void commandFailed(CommandFailedEvent event) {
+            var cause = event.getCause();
+            if (cause instanceof RedisCommandTimeoutException
+                || cause.toString().contains("READONLY")) open.close();
+          }
+        });
+        return client.connect().sync();
+      }
+      case "sentinel-defaults" -> {
+        return RedisClient.create(uri).connect().sync();
+      }
+      case "sentinel-settings" -> {
+        uri.setTimeout(Duration.ofSeconds(3));
+        uri.getSentinels().forEach(s -> s.setTimeout(uri.getTimeout()));
+        var connection = MasterReplica.connect(
+          RedisClient.create(), StringCodec.UTF8, uri);
+        return connection.sync();
+      }
+      case "cluster-defaults" -> {
+        return RedisClusterClient.create(nodes).connect().sync();
+      }
+      case "cluster-settings" -> {
+        nodes.forEach(node -> node.setTimeout(Duration.ofSeconds(3)));
+        var refresh = ClusterTopologyRefreshOptions.builder()
+          .enablePeriodicRefresh(Duration.ofSeconds(5)).build();
+        var client = RedisClusterClient.create(nodes);
+        client.setOptions(ClusterClientOptions.builder()
+          .topologyRefreshOptions(refresh).build());
+        return client.connect().sync();
+      }
+      default -> throw new IllegalArgumentException(variant);
+    }
+  }
+
+  public static void main(String[] args) throws Exception {
+    var redis = connect(args[0]);
+    OrderService.serve(() -> redis.incr("orders"));
+  }
+}

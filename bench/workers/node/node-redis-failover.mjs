@@ -1,0 +1,61 @@
+// A web service that counts orders. bench/failover-clients publishes the lines of each case.
+import { createClient, createCluster, createSentinel } from 'redis';
+import { addressesIn, report, serve } from './order-service.mjs';
+
+const url = process.env.REDIS_URL;
+const name = process.env.REDIS_SENTINEL_NAME;
+const sentinels = addressesIn(process.env.REDIS_SENTINELS);
+const rootNodes = process.env.REDIS_URLS?.split(',').map((node) => ({ url: node }));
+
+// Each write restarts `socketTimeout`, so that option alone helps only a nearly idle connection.
+const create = (variant) => {
+  switch (variant) {
+    case 'address-defaults':
+      return createClient({ url });
+    case 'address-settings': {
+      const redis = createClient({
+        url,
+        commandOptions: { timeout: 3000, rejectInFlight: true },
+        socket: { socketTimeout: 5000, reconnectStrategy: 500 },
+      });
+      const reconnect = () => {
+        if (!redis.isReady) return;
+        redis.destroy();
+        redis.connect().catch(console.error);
+      };
+      setInterval(() => redis.del('probe').catch(reconnect), 3000);
+      return redis;
+    }
+    case 'sentinel-defaults':
+      return createSentinel({ name, sentinelRootNodes: sentinels });
+    case 'sentinel-settings': {
+      const redis = createSentinel({
+        name,
+        sentinelRootNodes: sentinels,
+        scanInterval: 3000,
+        sentinelClientOptions: {
+          pingInterval: 1000,
+          socket: { socketTimeout: 2000 },
+        },
+      });
+      return redis;
+    }
+    case 'cluster-defaults':
+      return createCluster({ rootNodes });
+    case 'cluster-settings': {
+      const redis = createCluster({
+        rootNodes,
+        commandOptions: { timeout: 3000, rejectInFlight: true },
+        defaults: {
+          pingInterval: 1000,
+          socket: { socketTimeout: 3000, reconnectStrategy: 500 },
+        },
+      });
+      return redis;
+    }
+  }
+};
+
+const redis = create(process.argv[2]).on('error', report);
+await redis.connect();
+serve(() => redis.incr('orders'));

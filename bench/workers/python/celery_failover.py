@@ -1,0 +1,45 @@
+"""A web service that enqueues a job for each order, or with `worker` the process that does them.
+
+bench/failover-clients publishes the lines of each case.
+"""
+import os
+import sys
+import uuid
+
+import redis
+from celery import Celery
+from order_service import addresses_in, serve
+from work_address import work
+
+name = os.environ.get("REDIS_SENTINEL_NAME")
+sentinels = ";".join(f"sentinel://{host}:{port}" for host, port in addresses_in("REDIS_SENTINELS"))
+app = Celery("orders", broker=sentinels or os.environ["REDIS_URL"])
+ship = app.task(work, name="ship")
+
+match sys.argv[1]:
+    case "address-defaults":
+        pass
+    case "address-settings":
+        app.conf.broker_channel_error_retry = True
+        app.conf.broker_transport_options = {
+            "socket_timeout": 3,
+            "socket_connect_timeout": 3,
+            "health_check_interval": 3,
+        }
+    case "sentinel-defaults":
+        app.conf.broker_transport_options = {"master_name": name}
+    case "sentinel-settings":
+        no_retry = redis.retry.Retry(redis.backoff.NoBackoff(), 0)
+        app.conf.broker_channel_error_retry = True
+        app.conf.broker_transport_options = {
+            "master_name": name,
+            "socket_timeout": 3,
+            "socket_connect_timeout": 3,
+            "health_check_interval": 3,
+            "sentinel_kwargs": {"socket_timeout": 1, "retry": no_retry},
+        }
+
+if "worker" in sys.argv[2:]:
+    app.worker_main(["worker", "--concurrency=1", f"--hostname={os.environ['CONTENDER']}@%h"])
+else:
+    serve(lambda: ship.delay(uuid.uuid4().hex))

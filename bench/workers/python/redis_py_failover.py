@@ -1,0 +1,35 @@
+"""A web service that counts orders. bench/failover-clients publishes the lines of each case."""
+import os
+import sys
+
+import redis
+from order_service import addresses_in, serve
+
+url = os.environ["REDIS_URL"]
+name = os.environ.get("REDIS_SENTINEL_NAME")
+sentinels = addresses_in("REDIS_SENTINELS")
+nodes = [redis.cluster.ClusterNode(*address) for address in addresses_in("REDIS_URLS")]
+
+match sys.argv[1]:
+    case "address-defaults":
+        client = redis.Redis.from_url(url)
+    case "address-settings":
+        client = redis.Redis.from_url(
+            url,
+            socket_timeout=3,
+            retry_on_error=[redis.ReadOnlyError],
+        )
+    case "sentinel-defaults":
+        client = redis.Sentinel(sentinels).master_for(name)
+    case "sentinel-settings":
+        no_retry = redis.retry.Retry(redis.backoff.NoBackoff(), 0)
+        client = redis.Sentinel(
+            sentinels,
+            sentinel_kwargs={"socket_timeout": 1, "retry": no_retry},
+        ).master_for(name, socket_timeout=3)
+    case "cluster-defaults":
+        client = redis.RedisCluster(startup_nodes=nodes)
+    case "cluster-settings":
+        client = redis.RedisCluster(startup_nodes=nodes, socket_timeout=3)
+
+serve(lambda: client.incr("orders"))
