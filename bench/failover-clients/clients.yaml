@@ -14,9 +14,9 @@
   language: js
   worker: { sources: [node-redis-failover.mjs, order-service.mjs], package: redis }
   notes:
-    address: No option makes node-redis give up a busy connection, so these lines try a write every 3 s and reconnect if it fails. That fails the commands in flight. Use another client for blocking commands and subscriptions.
+    address: We found no option that makes node-redis give up a busy connection, so these lines try a write every 3 s and reconnect if it fails. That fails the commands in flight. Use another client for blocking commands and subscriptions.
     sentinel: The client then asks the sentinels for the primary every 3 s, and pings one each second.
-    cluster: Each write restarts socketTimeout, so it never ends on a busy connection.
+    cluster: We found no option that makes node-redis give up a busy connection, so these lines ping each primary every second and reconnect if that fails. That fails the commands in flight. Use another client for blocking commands.
 
 - id: redis-py
   version: "8.2.1"
@@ -41,18 +41,18 @@
   language: java
   worker: { sources: [LettuceFailover.java, OrderService.java], package: "io.lettuce:lettuce-core" }
   notes:
-    address: No option makes Lettuce give up an open connection, so these lines close all of the client's connections after a timeout or READONLY. The timeout must be longer than your longest blocking command.
-    sentinel: A MasterReplica connection listens to the sentinels, which a plain one asks only when it connects. The timeout must be longer than your longest blocking command.
-    cluster: The timeout must be longer than your longest blocking command. Each refresh connects to every node.
+    address: We found no option that makes Lettuce give up an open connection, so these lines try a write every 3 s and reconnect if it fails. A command in flight may then run twice. Use another client for blocking commands.
+    sentinel: A MasterReplica connection listens to the sentinels, which a plain one asks only when it connects. The timeout must be longer than your longest blocking command, and also limits the first connection of a JVM that is still starting.
+    cluster: The timeout must be longer than your longest blocking command, and also limits the first connection of a JVM that is still starting. Each refresh connects to every node.
 
 - id: redisson
   version: "4.8.0"
   language: java
   worker: { sources: [RedissonFailover.java, OrderService.java], package: "org.redisson:redisson" }
   notes:
-    address: &redisson Each connection of the pool then sends a PING every 3 s.
-    sentinel: *redisson
-    cluster: *redisson
+    address: Each connection then sends a PING every 3 s, which finds a silent server. We found no option for READONLY, so the other lines try a write every 3 s, and close all connections if it gets that error.
+    sentinel: Each connection then sends a PING every 3 s.
+    cluster: Each connection then sends a PING every 3 s, and the client asks for the cluster's nodes each second.
 
 - id: bullmq
   version: "6.9.0"
@@ -74,7 +74,7 @@
   worker:
     sources: [celery_failover.py, order_service.py, work_address.py]
     package: celery
-    with: { kombu: "5.7.0", redis: "8.2.1" }
+    with: { "kombu[redis]": "5.7.0", redis: "8.2.1" }
   notes:
     address: &celery Set these in the workers and in each program that sends tasks. A task that is sent again after a timeout may run twice. A result backend has its own settings, which were not measured.
     sentinel: *celery

@@ -1,5 +1,6 @@
 /** Runs `test --only recovery` on the program of one row. */
 import { join } from 'node:path';
+import { recoveryTimeOf } from '../../src/judge/recovery/instance-figures.ts';
 import { CLIENTS } from '../../src/model/clients/clients.ts';
 import type { FailoverId } from '../../src/model/failovers.ts';
 import type { RecoveryOutcome, RecoveryResult } from '../../src/model/recovery.ts';
@@ -34,7 +35,7 @@ export interface Result extends RunConditions, Pick<Method, 'options' | 'build'>
 export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Cell => ({
   outcome,
   ...(outcome === 'recovered' && {
-    afterMillis: Math.round(Math.max(...instances.flatMap(({ afterMillis }) => afterMillis ?? []))),
+    afterMillis: recoveryTimeOf(instances),
   }),
   ...(isSlow && { isSlow }),
   ...(instances.some(({ crashes }) => crashes > 0) && { hasCrashed: true }),

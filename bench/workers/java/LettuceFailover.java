@@ -3,13 +3,13 @@ import io.lettuce.core.*;
 import io.lettuce.core.api.sync.RedisStringCommands;
 import io.lettuce.core.cluster.*;
 import io.lettuce.core.codec.StringCodec;
-import io.lettuce.core.event.command.*;
 import io.lettuce.core.masterreplica.MasterReplica;
 import io.lettuce.core.resource.*;
 import io.netty.channel.Channel;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 public class LettuceFailover {
   static RedisStringCommands<String, String> connect(String variant) {
@@ -31,21 +31,18 @@ public class LettuceFailover {
             }
           }).build();
         uri.setTimeout(Duration.ofSeconds(3));
-        var client = RedisClient.create(resources, uri);
-        client.addListener(new CommandListener() {
-          public void commandFailed(CommandFailedEvent event) {
-            var cause = event.getCause();
-            if (cause instanceof RedisCommandTimeoutException
-                || cause.toString().contains("READONLY")) open.close();
-          }
-        });
-        return client.connect().sync();
+        var connection = RedisClient.create(resources, uri).connect();
+        resources.eventExecutorGroup().scheduleAtFixedRate(
+          () -> connection.async().del("probe").whenComplete(
+            (reply, error) -> { if (error != null) open.close(); }),
+          3, 3, TimeUnit.SECONDS);
+        return connection.sync();
       }
       case "sentinel-defaults" -> {
         return RedisClient.create(uri).connect().sync();
       }
       case "sentinel-settings" -> {
-        uri.setTimeout(Duration.ofSeconds(3));
+        uri.setTimeout(Duration.ofSeconds(5));
         uri.getSentinels().forEach(s -> s.setTimeout(uri.getTimeout()));
         var connection = MasterReplica.connect(
           RedisClient.create(), StringCodec.UTF8, uri);
@@ -55,7 +52,7 @@ public class LettuceFailover {
         return RedisClusterClient.create(nodes).connect().sync();
       }
       case "cluster-settings" -> {
-        nodes.forEach(node -> node.setTimeout(Duration.ofSeconds(3)));
+        nodes.forEach(node -> node.setTimeout(Duration.ofSeconds(5)));
         var refresh = ClusterTopologyRefreshOptions.builder()
           .enablePeriodicRefresh(Duration.ofSeconds(5)).build();
         var client = RedisClusterClient.create(nodes);

@@ -45,12 +45,19 @@ const create = (variant) => {
     case 'cluster-settings': {
       const redis = createCluster({
         rootNodes,
-        commandOptions: { timeout: 3000, rejectInFlight: true },
+        topologyRefreshOnReconnectionAttemptStrategy: 1000,
         defaults: {
-          pingInterval: 1000,
+          commandOptions: { timeout: 3000, rejectInFlight: true },
           socket: { socketTimeout: 3000, reconnectStrategy: 500 },
         },
       });
+      const probe = ({ client }) =>
+        client?.ping().catch(() => {
+          if (!client.isReady) return;
+          client.destroy();
+          client.connect().catch(console.error);
+        });
+      setInterval(() => redis.masters.forEach(probe), 1000);
       return redis;
     }
   }
