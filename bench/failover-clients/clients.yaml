@@ -1,4 +1,4 @@
-# The clients of docs/test-a-failover.md. `notes` has an entry for each mode that the client supports.
+# The clients of docs/guide-failover.md. `notes` has an entry for each mode that the client supports.
 # A report prints that note below the settings, so it should say what they cost.
 - id: ioredis
   version: "6.2.0"
@@ -52,7 +52,7 @@
   notes:
     address: Each connection then sends a PING every 3 s, which finds a silent server. We found no option for READONLY, so the other lines try a write every 3 s, and close all connections if it gets that error.
     sentinel: Each connection then sends a PING every 3 s.
-    cluster: Each connection then sends a PING every 3 s, and the client asks for the cluster's nodes each second.
+    cluster: The client then asks for the cluster's nodes each second.
 
 - id: bullmq
   version: "6.9.0"

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:failover-clients`: plays each failover against each client. It writes the tables
- * of `docs/test-a-failover.md`, and the remedies that the product prints.
+ * of `docs/guide-failover.md`, and the remedies that the product prints.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
@@ -15,7 +15,7 @@ import { renderMeasured, resultOf } from './remedies.ts';
 import { type Row, readPairs } from './rows.ts';
 
 const SUITE = 'failover-clients';
-const GUIDE = join(ROOT, 'docs', 'test-a-failover.md');
+const GUIDE = join(ROOT, 'docs', 'guide-failover.md');
 const MEASURED = join(ROOT, 'src', 'model', 'clients', 'measured.json');
 
 const namesOf = ({ name, client, setup, form }: Row): string[] => [

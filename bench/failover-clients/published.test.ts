@@ -19,7 +19,7 @@ it("the product's remedies follow from the programs and the stored results", () 
 });
 
 it("the guide's tables follow from the programs and the stored results", () => {
-  const guide = read('docs/test-a-failover.md');
+  const guide = read('docs/guide-failover.md');
   expect(guide).toBe(withTables(guide, renderTables(pairs, results)));
 });
 

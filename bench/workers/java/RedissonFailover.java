@@ -51,8 +51,7 @@ public class RedissonFailover {
       case "cluster-settings" -> {
         config.useClusterServers()
           .addNodeAddress(nodes)
-          .setScanInterval(1000)
-          .setPingConnectionInterval(3000);
+          .setScanInterval(1000);
       }
       default -> throw new IllegalArgumentException(variant);
     }
