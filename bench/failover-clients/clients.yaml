@@ -76,7 +76,7 @@
     package: celery
     with: { "kombu[redis]": "5.7.0", redis: "8.2.1" }
   notes:
-    address: &celery Set these in the workers and in each program that sends tasks. A task that is sent again after a timeout may run twice. A result backend has its own settings, which were not measured.
+    address: &celery Set these in the workers and in each program that sends tasks. A task that is sent again after a timeout may run twice. A worker can still crash if it loses its connection while it acknowledges a task. A result backend has its own settings, which were not measured.
     sentinel: *celery
 
 - id: node-postgres

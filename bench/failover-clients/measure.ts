@@ -20,6 +20,8 @@ export interface Cell {
   readonly afterMillis?: Millis;
   readonly isSlow?: true;
   readonly hasCrashed?: true;
+  /** The last errors of the instances that crashed. */
+  readonly errors?: readonly string[];
   /** The test's own words. */
   readonly text: string;
 }
@@ -38,7 +40,10 @@ export const cellOf = ({ outcome, isSlow, instances, text }: RecoveryResult): Ce
     afterMillis: recoveryTimeOf(instances),
   }),
   ...(isSlow && { isSlow }),
-  ...(instances.some(({ crashes }) => crashes > 0) && { hasCrashed: true }),
+  ...(instances.some(({ crashes }) => crashes > 0) && {
+    hasCrashed: true,
+    errors: instances.flatMap(({ crashes, lastError }) => (crashes > 0 && lastError) || []),
+  }),
   text,
 });
 

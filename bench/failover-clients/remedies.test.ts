@@ -46,3 +46,9 @@ it.each([
   ];
   expect(cellText(cellOf({ failover: 'killed', outcome, instances, text: '' }))).toBe(text);
 });
+
+it('does not credit the settings with a crash that they have had in another failover', () => {
+  const crashed = { ...CELLS.crashed, errors: ['AttributeError'] };
+  expect(kindOf(crashed, quick, ['AttributeError'])).toBe('none-helps');
+  expect(kindOf(crashed, quick, ['ReadOnlyError'])).toBe('settings');
+});

@@ -11,10 +11,17 @@ export const resultOf = (row: Row, results: readonly Result[]): Result | undefin
 export const isSound = ({ outcome, isSlow, hasCrashed }: Cell): boolean =>
   outcome === 'recovered' && !isSlow && !hasCrashed;
 
-export const kindOf = (defaults: Cell | undefined, settings: Cell | undefined): Remedy['kind'] => {
+/** @param unmended the errors with which the settings have crashed, in any failover */
+export const kindOf = (
+  defaults: Cell | undefined,
+  settings: Cell | undefined,
+  unmended: readonly string[] = [],
+): Remedy['kind'] => {
   if (!defaults || defaults.outcome === 'open') return 'unmeasured';
   if (isSound(defaults)) return 'defaults-recover';
   if (!settings || settings.outcome === 'open') return 'unmeasured';
+  // Such a crash depends on the moment, so the settings were only lucky in this run.
+  if (defaults.errors?.some((error) => unmended.includes(error))) return 'none-helps';
   // Even a slow recovery is a remedy for an instance that would stay stuck.
   const endsOutage = defaults.outcome !== 'recovered' && settings.outcome === 'recovered';
   return isSound(settings) || (endsOutage && !settings.hasCrashed) ? 'settings' : 'none-helps';
@@ -24,7 +31,11 @@ export const measuredOf = (pair: Pair, results: readonly Result[]): MeasuredClie
   const { client, setup, settings, rows } = pair;
   const withDefaults = resultOf(rows.defaults, results)?.cells;
   const withSettings = resultOf(rows.settings, results)?.cells;
-  const kinds = FAILOVER_IDS.map((id) => [id, kindOf(withDefaults?.[id], withSettings?.[id])]);
+  const unmended = Object.values(withSettings ?? {}).flatMap(({ errors = [] }) => errors);
+  const kinds = FAILOVER_IDS.map((id) => [
+    id,
+    kindOf(withDefaults?.[id], withSettings?.[id], unmended),
+  ]);
   const failovers = Object.fromEntries(kinds.filter(([, kind]) => kind !== 'unmeasured'));
   return { client: client.id, setup, version: plainVersion(client), settings, failovers };
 };
