@@ -6,9 +6,9 @@ import { registryAnswers } from '../package/installed.fixture.ts';
 import { expectStepsToWork, WALKTHROUGH_LIMIT } from './reader.fixture.ts';
 import { stepsOf, WALKTHROUGHS } from './walkthrough.fixture.ts';
 
-const { lock, webService, worker } = WALKTHROUGHS;
+const { lock, webService, worker, failover } = WALKTHROUGHS;
 
-it.runIf(registryAnswers).for([lock, webService, worker])(
+it.runIf(registryAnswers).for([lock, webService, worker, failover])(
   '%s goes from red to green',
   { timeout: WALKTHROUGH_LIMIT },
   async (path, { signal }) => {

@@ -12,6 +12,7 @@ export const WALKTHROUGHS = {
   lock: 'docs/guide-lock.md',
   webService: 'docs/guide-web-service.md',
   worker: 'docs/guide-worker.md',
+  failover: 'docs/guide-failover.md',
   compose: 'docs/guide-compose.md',
 } as const;
 
