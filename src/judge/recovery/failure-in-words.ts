@@ -37,7 +37,7 @@ export const adviceOnLateness = ({ precaution, symptom, laggard }: Stuck): strin
   if (precaution) return PRECAUTIONS[precaution].advice(undefined);
   const advice =
     bugInWords(symptom, laggard).advice ??
-    'Look for what the instance waits for, such as the lease of a lock whose release was lost.';
+    'Look for the part of its work that is missing. It may use another connection that was not replaced, or wait for a lock whose release was lost.';
   return `${advice} Keep each timeout, and each pause between two attempts, well below your limit.`;
 };
 
