@@ -3,17 +3,25 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 
-const SERVICE = [...ORDER, '--setup', `node '${join(import.meta.dirname, 'database.mjs')}' setup`];
+const LOAD = [
+  '--load',
+  'curl -sf -X POST http://127.0.0.1:{listen}/',
+  '--env',
+  'PORT={listen}',
+  '--verify-sql',
+  'SELECT true',
+];
+const SETUP = ['--setup', `node '${join(import.meta.dirname, 'database.mjs')}' setup`];
 
 it.concurrent('passes a pool that leaves a killed and a frozen PostgreSQL', async () => {
-  const options = [...SERVICE, '--shard', '2/2'];
+  const options = [...SETUP, ...ORDER, '--shard', '2/2'];
   const { code, outcomes, story } = await testRecovery('postgresql', options, 'database.mjs pool');
   expect(outcomes, story).toEqual({ killed: 'recovered', frozen: 'recovered' });
   expect(code).toBe(0);
 });
 
 it.concurrent('fails a single connection to --data at its limit, and skips the unused Redis', async () => {
-  const options = [...SERVICE, '--data', 'postgresql', '--recover-within', '3s'];
+  const options = [...SETUP, ...LOAD, '--data', 'postgresql', '--recover-within', '3s'];
   const { code, outcomes, story } = await testRecovery(
     'single',
     options,

@@ -17,7 +17,7 @@ import type { Caller } from '../calls/callers.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import { HOMES, type Sessions } from '../clients/clients.ts';
-import type { CallReply } from '../clients/reply.ts';
+import { type CallReply, noReply } from '../clients/reply.ts';
 
 const PAUSE: Millis = 100;
 /** A request hangs if it takes this long, and three times as long as it did without a fault. */
@@ -97,7 +97,11 @@ export class RequestStream implements AsyncDisposable {
   #send({ index, sessions }: PreparedRequest, side: Side, limit: Millis): Promise<CallReply> {
     const signal = abortedAfter(limit, AbortSignal.any([this.#stop.signal, this.#bed.signal]));
     this.#caller.assign([index, index], sessions);
-    return this.#caller.call(HOMES[side], { side, signal });
+    // The command of a `--load` throws when it is given up.
+    return this.#caller.call(HOMES[side], { side, signal }).catch((error: unknown) => {
+      if (!signal.aborted) throw error;
+      return noReply('the test has given the request up');
+    });
   }
 
   /** While our own process stands still, an instance gets no request and cannot show its recovery. */
