@@ -3,7 +3,7 @@ import os
 import sys
 
 from order_service import serve
-from sqlalchemy import create_engine, event, make_url, text
+from sqlalchemy import create_engine, make_url, text
 
 url = make_url(os.environ["DATABASE_URL"]).set(drivername="postgresql+psycopg")
 
@@ -11,6 +11,8 @@ match sys.argv[1]:
     case "address-defaults":
         engine = create_engine(url)
     case "address-settings":
+        from sqlalchemy import event
+
         engine = create_engine(url, connect_args={"connect_timeout": 3})
 
         @event.listens_for(engine, "handle_error")

@@ -60,13 +60,16 @@ const successOf = (
   const text = [
     recoveryInWords(instances, record),
     ...oldConnectionsInWords(run),
-    ...(stall > 0 ? [`the test itself stood still for ${duration(stall)} meanwhile`] : []),
+    ...(stall > 0
+      ? [`the test itself stood still for ${duration(stall)} on this busy machine`]
+      : []),
   ].join('; ');
   if (limit === undefined) {
     const isSlow = millisToNanos(time - stall) > TIME_TO_FOLLOW;
     return { outcome: 'recovered', ...(isSlow && { isSlow }), text };
   }
-  if (time <= limit) return { outcome: 'recovered', text };
+  if (time <= limit)
+    return { outcome: 'recovered', text: `${text}; the limit is ${duration(limit)}` };
   return stall > 0
     ? { outcome: 'open', text }
     : {

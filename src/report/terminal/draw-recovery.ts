@@ -104,7 +104,7 @@ const drawLegend = (activities: readonly RecoveryActivity[], style: Style): stri
     room = (start ? room : style.width) - width;
     lines.push(`${start}${INDENT}${sign} ${style.dim(words)}`);
   }
-  const note = `At the right: the time to recover, and any failed requests.${hasBackground ? ` ${BACKGROUND_IN_WORDS}.` : ''}`;
+  const note = `At the right: the time to recover once the server was ready, and any failed requests.${hasBackground ? ` ${BACKGROUND_IN_WORDS}.` : ''}`;
   return [...lines, ...wrap(note, style.width, INDENT).map(style.dim)];
 };
 

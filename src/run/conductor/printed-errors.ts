@@ -20,7 +20,8 @@ const ERROR =
 const CLIENT_ERROR =
   /\b(?:READONLY|NOSCRIPT|CLUSTERDOWN|UNBLOCKED)\b|\bis (?:closed|offline)|(?:closed|terminated) unexpectedly|read-only transaction|unreachable|max retries|isn't writeable|\bNone of the|(?:[Ss]ocket|[Cc]onnection) timeout/;
 /** The frames and the headings of a stack trace say less than its message. */
-const PART_OF_TRACE = /^(?:\s|Emitted 'error'|During handling of|The above exception)/;
+const PART_OF_TRACE =
+  /^(?:\s|Emitted 'error'|During handling of|The above exception|\(Background on this)/;
 const PASSWORD = /(:\/\/[^\s:/@]*:)\S+(?=@)|((?:password|secret|token)["']?\s*[=:]\s*)\S+/gi;
 
 export const lastErrorIn = (output: string): string | undefined =>
