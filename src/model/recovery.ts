@@ -51,6 +51,8 @@ export interface InstanceRecovery {
   readonly failedRequests?: number;
   /** How often it exited after the fault. */
   readonly crashes: number;
+  /** The last error that it printed before its first crash. */
+  readonly crashError?: string;
   /** The last error that it printed after the fault. */
   readonly lastError?: string;
 }

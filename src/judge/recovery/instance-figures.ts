@@ -8,7 +8,8 @@ import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
 import type { InstanceRecovery } from '../../model/recovery.ts';
 import { sum } from '../../model/sum.ts';
-import { type Millis, nanosToMillis } from '../../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
+import { BUSY_DELAY, ROUND_TRIP } from '../../model/tolerances.ts';
 import { instanceInWords } from '../../model/workers.ts';
 
 const shownName = (name: string, { begin }: FailoverRecord): string =>
@@ -28,6 +29,13 @@ export const isStandby = (
   return !record.failedLoads.some(({ instance, from }) => instance === name && from > alone.at);
 };
 
+/** An error reaches the history a moment after it was printed. Later ones are the successor's. */
+const errorAt = (exitAt: Nanos, printed: FailoverRecord['printed']): string | undefined =>
+  (
+    printed.findLast(({ at }) => at <= exitAt + ROUND_TRIP) ??
+    printed.find(({ at }) => at <= exitAt + BUSY_DELAY)
+  )?.text;
+
 export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): InstanceRecovery[] =>
   [...record.comebacks].map(([name, comeback]) => {
     const { workedAt } = comeback;
@@ -45,12 +53,15 @@ export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): Ins
       ({ at }) => record.calm.from < at && at < record.faultAt,
     );
     const exits = own(record.exits).filter(({ at }) => at < (workedAt ?? waitedUntil));
+    const crashes = exitsAnyway ? [] : exits.filter(sinceFault);
+    const crashError = crashes[0] && errorAt(crashes[0].at, own(record.printed).filter(sinceFault));
     return {
       name: shownName(name, record),
       ...(workedAt !== undefined && { afterMillis: Math.round(nanosToMillis(workedAt - readyAt)) }),
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
-      crashes: exitsAnyway ? 0 : exits.filter(sinceFault).length,
+      crashes: crashes.length,
+      ...(crashError !== undefined && { crashError }),
       ...(lastError !== undefined && { lastError }),
     };
   });
@@ -70,7 +81,7 @@ const failedRequestsInWords = (instances: readonly InstanceRecovery[]): string[]
 
 export const crashesInWords = (instances: readonly InstanceRecovery[]): string[] => {
   const crashed = instances.filter(({ crashes }) => crashes > 0);
-  const error = crashed.find(({ lastError }) => lastError)?.lastError;
+  const error = crashed.find(({ crashError }) => crashError)?.crashError;
   if (crashed.length === 0) return [];
   return [`${namesOf(crashed)} crashed${error ? ` with "${error}"` : ''}, and needed a restart`];
 };

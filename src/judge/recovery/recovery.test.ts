@@ -321,6 +321,16 @@ it('does not wait for the commands that have ended the start of an instance', as
   expect((await soon(history, serves('new')))?.outcome).toBe('recovered');
 });
 
+it('does not name an error from after the restart as the cause of a crash', async () => {
+  const history = failedOver('kill');
+  history.write('c1', { type: 'rerun', code: 1 });
+  for (const text of ['terminated', 'refused']) {
+    history.write('conductor', { type: 'printed', instance: 'c1', text });
+    play(history, 1, answers(500));
+  }
+  expect((await soon(history, serves('new')))?.text).toContain('c1 crashed with "terminated"');
+});
+
 it("treats PostgreSQL's read-only error like READONLY", async () => {
   const reply = '25006 read_only_sql_transaction';
   const { recovery, precaution } = await overdue(

@@ -198,6 +198,7 @@ const recoveryResult = z.object({
       isStandby: z.exactOptional(z.literal(true)),
       failedRequests: z.exactOptional(z.number()),
       crashes: z.number(),
+      crashError: z.exactOptional(z.string()),
       lastError: z.exactOptional(z.string()),
     }),
   ),

@@ -313,13 +313,14 @@ export class Conductor implements Disposable {
 
   #recordPrintedErrors(): Disposable | undefined {
     const { plan, folder, clock } = this.#options;
-    const { begin, writer } = this.#history;
+    const { begin, writer, watch } = this.#history;
     // An error may quote the values of the user's rows, which a test of the data must not record.
     // After a failover the error is needed, and is recorded without what it quotes.
     if (!plan.workload.program || (begin.data && !begin.failover)) return undefined;
     return watchPrintedErrors(
       contenderNames(plan.story.workload.contenders),
       folder.logs,
+      watch,
       (instance, error) => {
         const text = begin.data ? withoutQuotedValues(error) : error;
         writer.append({ type: 'printed', instance, text }, clock.now());

@@ -10,6 +10,7 @@ import { serviceOutputOf } from '../../model/service.ts';
 import { every } from '../../model/ticks.ts';
 import type { Millis } from '../../model/time.ts';
 import { endOfOutput } from '../../testbed/drivers/slow-start.ts';
+import type { Watch } from '../../testbed/watch.ts';
 
 /** An instance may print thousands of errors a second, and only its last in this time is kept. */
 const INTERVAL: Millis = 500;
@@ -43,10 +44,14 @@ export const withoutQuotedValues = (error: string): string =>
 const sizeOf = (file: string): number | undefined =>
   statSync(file, { throwIfNoEntry: false })?.size;
 
-/** @param logs the folder with the output of the instances */
+/**
+ * It also looks as soon as a process has ended, before its successor can print another error.
+ * @param logs the folder with the output of the instances
+ */
 export const watchPrintedErrors = (
   instances: readonly string[],
   logs: string,
+  watch: Pick<Watch, 'onEvent'>,
   onError: (instance: string, text: string) => void,
 ): Disposable => {
   const readBytes = new Map<string, number>();
@@ -65,9 +70,13 @@ export const watchPrintedErrors = (
     }
   };
   const timer = every(INTERVAL, look);
+  const stopListening = watch.onEvent(({ type }) => {
+    if (type === 'rerun' || type === 'death') look();
+  });
   return {
     [Symbol.dispose]() {
       timer[Symbol.dispose]();
+      stopListening();
       look();
     },
   };
