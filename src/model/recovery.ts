@@ -78,6 +78,8 @@ export interface RecoveryResult extends FailoverCase {
 export interface RecoveryFacts {
   /** The failovers that this command was to play. Those without a run are unfinished. */
   readonly planned: readonly FailoverName[];
+  /** Only under `--shard`: the failovers that all parts together were to play. */
+  readonly ofAllParts?: readonly FailoverName[];
   /** The failovers that do not apply, each with the reason as a clause. */
   readonly untried: readonly { readonly failover: FailoverName; readonly why: string }[];
 }

@@ -205,6 +205,7 @@ export class TestRecord {
   leaveOutFailover(failover: FailoverName, why: string): void {
     const { planned = [], untried = [] } = this.#recovery ?? {};
     this.#recovery = {
+      ...this.#recovery,
       planned: planned.filter((id) => id !== failover),
       untried: [...untried, { failover, why }],
     };

@@ -118,12 +118,13 @@ export class RecoveryTest implements AsyncDisposable {
   }
 
   #recordPlan(all: readonly ListedFailover[], planned: FailoverName[], whyNone?: string): void {
-    const { record, display } = this.#test;
+    const { context, record, display } = this.#test;
     const untried = all.flatMap((listed) => {
       const why = 'whyNot' in listed ? listed.whyNot : whyNone;
       return why === undefined ? [] : { failover: failoverNameOf(listed), why };
     });
-    record.planRecovery({ planned, untried });
+    const ofAllParts = all.filter((listed) => !('whyNot' in listed)).map(failoverNameOf);
+    record.planRecovery({ planned, untried, ...(context.flags.shard && { ofAllParts }) });
     if (planned.length === 0) display.leaveOut('recovery');
   }
 

@@ -217,6 +217,9 @@ export const testFactsSchema = z.object({
       planned: z
         .array(failoverName)
         .describe('the failovers to play; one without a run is unfinished'),
+      ofAllParts: z.exactOptional(
+        z.array(failoverName).describe('the failovers of all parts of --shard'),
+      ),
       untried: z.array(z.object({ failover: failoverName, why: z.string() })),
     }),
   ),

@@ -142,3 +142,28 @@ it('nothing is missing where a run was skipped, or not repeated after a violatio
     expect.stringContaining('Not run: failover on redlock, trial 2'),
   ]);
 });
+
+it.each([
+  ['this release', { ofAllParts: ['killed', 'closed-db'] }, 'closed-db'],
+  ['an earlier release', {}, 'frozen'],
+] as const)(
+  'still expects the failovers of a part of %s that ended before planning them',
+  (_, ofTest, missing) => {
+    const sweep = { requests: 0, trials: 0, tried: 0 };
+    const facts = {
+      required: [],
+      ignored: [],
+      occasional: [],
+      unfinished: [],
+      isOutOfTime: true,
+      sweep,
+    };
+    const { test } = mergeParts([
+      part(1, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
+      part(2, { test: { ...facts, recovery: { planned: [], untried: [] } } }),
+      part(3, { test: { ...facts, recovery: { planned: ['killed'], untried: [], ...ofTest } } }),
+    ]);
+    expect(test?.recovery?.planned).toContain(missing);
+    expect(test?.recovery?.planned).not.toContain('silent');
+  },
+);

@@ -7,6 +7,7 @@
 
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
+import { FAILOVER_IDS, isInterruption } from '../../model/failovers.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
 import { joinedRecordings } from '../../model/recording.ts';
@@ -195,13 +196,16 @@ const joinData = (first: DataFacts, second: DataFacts): DataFacts => {
 const leastTimeOf = ({ timeNeeded, timeLimit = 0 }: TestFacts): number =>
   timeNeeded?.millis ?? timeLimit;
 
-/** Each part plays its share of the failovers. */
+/** The parts of earlier releases list no `ofAllParts`, and always shared these kinds. */
+const FORMER_FAILOVERS = FAILOVER_IDS.filter((id) => !isInterruption(id));
+
+/** Each part plays its share of the failovers. One that was left to no part counts as unfinished. */
 const joinRecoveries = (first: RecoveryFacts, second: RecoveryFacts): RecoveryFacts => {
   const byFailover = grouped([...first.untried, ...second.untried], ({ failover }) => failover);
+  const ofAllParts = first.ofAllParts ?? second.ofAllParts;
   return {
-    planned: [...new Set([...first.planned, ...second.planned])].filter(
-      (name) => !byFailover.has(name),
-    ),
+    ...(ofAllParts && { ofAllParts }),
+    planned: (ofAllParts ?? FORMER_FAILOVERS).filter((name) => !byFailover.has(name)),
     untried: [...byFailover.values()].map(([entry]) => entry),
   };
 };
