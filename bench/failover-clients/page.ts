@@ -3,13 +3,10 @@ import { CLIENTS, type Setup } from '../../src/model/clients/clients.ts';
 import { FAILOVER_IDS } from '../../src/model/failovers.ts';
 import { grouped } from '../../src/model/grouped.ts';
 import { list } from '../../src/model/phrases.ts';
-import { methodOf, paragraphs, table } from '../harness/markdown.ts';
+import { methodOf, paragraphs, table, withResults } from '../harness/markdown.ts';
 import type { Cell, Result } from './measure.ts';
 import { isSound, measuredOf, resultOf } from './remedies.ts';
 import { type Client, FORMS, type Mode, type Pair, plainVersion } from './rows.ts';
-
-const BEGIN = '<!-- failover-clients:begin -->';
-const END = '<!-- failover-clients:end -->';
 
 const HEADINGS: Record<Setup, string> = {
   managed: 'A managed Redis',
@@ -89,9 +86,5 @@ export const renderTables = (pairs: readonly Pair[], results: readonly Result[])
     ...[...grouped(pairs, ({ client }) => client)].map(([client, own]) => settingsOf(client, own)),
   );
 
-export const withTables = (page: string, tables: string): string => {
-  const start = page.indexOf(BEGIN);
-  const end = page.indexOf(END, start);
-  if (start < 0 || end < 0) throw new Error(`the guide lacks ${BEGIN}, or ${END} after it`);
-  return paragraphs(page.slice(0, start + BEGIN.length), tables, page.slice(end));
-};
+export const withTables = (page: string, tables: string): string =>
+  withResults(page, 'failover-clients', tables);

@@ -1,6 +1,6 @@
 /**
  * A program chooses its settings with one `case` for each *variant*, such as `cluster-settings`.
- * The published lines are cut from that `case`, so they cannot differ from those that ran.
+ * The guide and the reports print the body of that `case`, so they show the code that was measured.
  */
 
 /** A `case`, and the lines below it that are empty or indented further. */

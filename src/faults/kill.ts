@@ -125,7 +125,9 @@ const killActionsFor = async (
     throw new UsageError(`kill: nothing can be taken from what ${node.name} keeps on its disk`);
   }
   if (returns && !node.server.makeReadOnly) {
-    throw new UsageError(`kill: only PostgreSQL can return read-only, and ${node.name} is none`);
+    throw new UsageError(
+      `kill: only PostgreSQL can start again read-only, and ${node.name} is another kind of server`,
+    );
   }
   if (lose) await mustPersist(node, 'kill with `lose`');
   const processBefore = await node.server.process();

@@ -9,7 +9,7 @@
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
 import { patienceOf } from '../model/takeover-waits.ts';
-import { type Millis, nanosToMillis } from '../model/time.ts';
+import { type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
 import { ageAtChangeOf } from './failover/age-at-change.ts';
@@ -88,6 +88,11 @@ export class RollCallRecord {
   /** The record of the failover, if the roll call follows one. It then decides who has answered. */
   get afterFailover(): FailoverRecord | undefined {
     return this.step('begin')?.afterFailover && this.failover;
+  }
+
+  /** When the wait after a failover ended, or else the last moment of the history. */
+  get waitedUntil(): Nanos {
+    return (this.step('overdue') ?? this.step('end'))?.at ?? this.failover?.lastAt ?? 0;
   }
 
   /** Whether the experiment has begun. That stays true after its end. */

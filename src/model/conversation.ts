@@ -99,7 +99,7 @@ export interface QueryLine extends OnConnection {
    * of them concerned the lock.
    */
   readonly omitted?: number;
-  /** On Redis, this is recorded only in a run that watches a failover. */
+  /** Recorded only in a run that watches a failover. */
   readonly client?: ClientClue;
 }
 

@@ -5,7 +5,7 @@ import { CLIENTS, type ClientId } from '../model/clients/clients.ts';
 import { commandOf, type Source } from '../model/custom-lock.ts';
 import type { DependenciesLine } from '../model/recovery-advice.ts';
 import { runsInContainers } from '../model/roles.ts';
-import { manifestsIn } from './manifests.ts';
+import { type Manifest, manifestsIn } from './manifests.ts';
 import { filesInFolder, nearestOf, type ProjectFiles } from './project-files.ts';
 
 type Clients = DependenciesLine['clients'];
@@ -68,8 +68,11 @@ const LANGUAGES: readonly Language[] = [
   },
 ];
 
-const clientsOf = ({ manifest, measured, others }: Language, files: ProjectFiles): Clients =>
-  manifestsIn(files)
+const clientsOf = (
+  { manifest, measured, others }: Language,
+  manifests: readonly Manifest[],
+): Clients =>
+  manifests
     .filter(({ file }) => manifest.test(file))
     .flatMap(({ file, words }) => [
       ...Object.entries(measured)
@@ -108,8 +111,8 @@ export const clientDependenciesOf = (
   const named = LANGUAGES.filter(({ program }) =>
     words.some((word) => program.test(basename(word))),
   );
-  const near = filesNear(words, files);
+  const manifests = manifestsIn(filesNear(words, files));
   return (named.length > 0 ? named : LANGUAGES)
-    .flatMap((language) => clientsOf(language, near))
+    .flatMap((language) => clientsOf(language, manifests))
     .filter(({ name }, index, all) => all.findIndex((other) => other.name === name) === index);
 };

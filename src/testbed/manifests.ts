@@ -6,7 +6,7 @@ const MANIFEST =
   /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
 const COMMENT = /<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs;
 
-interface Manifest {
+export interface Manifest {
   readonly file: string;
   /** In lower case. Only JavaScript's list is parsed, so `celery[redis]>=5` gives two words. */
   readonly words: readonly string[];

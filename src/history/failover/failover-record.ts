@@ -14,6 +14,7 @@ import { processOf } from '../../model/incarnation.ts';
 import { sum } from '../../model/sum.ts';
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
+import { instanceInWords } from '../../model/workers.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
 import { type Moment, NEVER, type TimeSpan } from '../time-span.ts';
@@ -125,6 +126,11 @@ export class FailoverRecord {
         Math.max(0, Math.min(to, end) - Math.max(from, this.readyAt)),
       ),
     );
+  }
+
+  /** The name of an instance in a report, such as `worker-1`. */
+  shownName(instance: string): string {
+    return instanceInWords(this.begin.data?.roles ?? [], instance);
   }
 
   wasConnected(instance: string): boolean {

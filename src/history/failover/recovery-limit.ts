@@ -5,7 +5,7 @@ import { grouped } from '../../model/grouped.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { LATELY, STEADY_WORK } from '../../model/tolerances.ts';
 import type { FailoverRecord } from './failover-record.ts';
-import { HOLD, signOfCommand } from './routine.ts';
+import { HOLD, sightingsOf } from './routine.ts';
 
 /** How recent a symptom must be to count as ongoing. It is a third of the wait. */
 export const latelyIn = ({ recoverWithin }: Begin): Nanos =>
@@ -24,9 +24,7 @@ export const usualPauseOf = (name: string, record: FailoverRecord): Nanos => {
   const seen = [
     ...loads.filter(isOwn).map(({ request, at }) => ({ sign: request, at })),
     ...record.holds.filter(isOwn).map(({ at }) => ({ sign: HOLD, at })),
-    ...traffic
-      .sentBy(name, from, to)
-      .map((command) => ({ sign: signOfCommand(command, begin), at: command.at })),
+    ...sightingsOf(traffic.sentBy(name, from, to), begin),
   ];
   const bySign = grouped(seen, ({ sign }) => sign);
   const pauses = [...(record.comebacks.get(name)?.routine.signs ?? [])].flatMap((sign) => {

@@ -104,7 +104,7 @@ interface Sighting {
   readonly at: Nanos;
 }
 
-const sightingsOf = (commands: readonly Exchange[], begin: Begin): Sighting[] =>
+export const sightingsOf = (commands: readonly Exchange[], begin: Begin): Sighting[] =>
   commands.flatMap((command) => {
     const sign = signOfCommand(command, begin);
     return sign === undefined ? [] : { sign, at: command.at };

@@ -17,7 +17,6 @@ import {
 } from '../../model/recovery-activity.ts';
 import { type Nanos, nanosToMillis } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
-import { instanceInWords } from '../../model/workers.ts';
 import { type DrawnInstance, type WorkMark, workMarksOf } from './work-marks.ts';
 
 /** When the instance had worked for long enough to count as recovered. */
@@ -29,9 +28,9 @@ const provedAt = ({ workedAt = NEVER, reconnectedAt = 0 }: DrawnInstance['comeba
  * are the test's own experiment.
  */
 const stepsOf = ({ rollCall }: RunState, record: FailoverRecord) => {
-  const { faultAt, lastAt, comebacks, begin, calm } = record;
+  const { faultAt, comebacks, begin, calm } = record;
   const start = Math.max(faultAt - TIME_BEFORE_FAULT, getsStream(begin) ? calm.from : 0);
-  const waitedUntil = (rollCall.step('overdue') ?? rollCall.step('end'))?.at ?? lastAt;
+  const { waitedUntil } = rollCall;
   const end = Math.min(waitedUntil, Math.max(...[...comebacks.values()].map(provedAt)));
   const length = SHORTEST_STEP * Math.ceil((end - start) / (MOST_STEPS - 2) / SHORTEST_STEP);
   const from = faultAt - length * Math.max(1, Math.floor((faultAt - start) / length));
@@ -77,7 +76,7 @@ const lanesOf = (
   figures: readonly InstanceRecovery[],
 ): ActivityLane[] => {
   const { name, record } = drawn;
-  const instance = instanceInWords(record.begin.data?.roles ?? [], name);
+  const instance = record.shownName(name);
   const timesOf = (moments: FailoverRecord['exits']): Nanos[] =>
     moments.flatMap((moment) =>
       moment.instance === name && moment.at > record.faultAt ? moment.at : [],

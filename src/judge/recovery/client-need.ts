@@ -9,7 +9,6 @@ import type { InstanceRecovery, RecoveryResult } from '../../model/recovery.ts';
 import type { ClientNeed } from '../../model/recovery-advice.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import { TIME_TO_FOLLOW } from '../../model/tolerances.ts';
-import { instanceInWords } from '../../model/workers.ts';
 import { precautionAgainst } from './stuck-instances.ts';
 
 export interface NeedyInstance extends Laggard {
@@ -68,12 +67,11 @@ export const needyInstancesIn = (
   record: FailoverRecord,
   { outcome, isSlow, instances, limitMillis = nanosToMillis(TIME_TO_FOLLOW) }: RecoveryResult,
 ): NeedyInstance[] => {
-  const { readyAt, comebacks, begin } = record;
+  const { readyAt, comebacks } = record;
   const hasFailed = outcome !== 'recovered' && outcome !== 'open';
   const laggards = hasFailed ? laggardsIn(run) : [];
   return [...comebacks].flatMap(([name, { workedAt = readyAt }]) => {
-    const shownName = instanceInWords(begin.data?.roles ?? [], name);
-    const figures = instances.find((own) => own.name === shownName);
+    const figures = instances.find((own) => own.name === record.shownName(name));
     const laggard = laggards.find((other) => other.name === name);
     const instance =
       laggard ?? laggardsAt(readyAt + LATE_IN_OUTAGE * (workedAt - readyAt), [name], run)[0];

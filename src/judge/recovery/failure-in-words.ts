@@ -5,12 +5,11 @@ import type { RunState } from '../../history/run-state.ts';
 import { PRECAUTIONS } from '../../model/failures.ts';
 import { duration, list } from '../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
-import { instanceInWords } from '../../model/workers.ts';
 import type { Stuck } from './stuck-instances.ts';
 import { bugInWords, symptomInWords } from './symptom-in-words.ts';
 
 const namesInWords = (names: readonly string[], { record }: Laggard): string =>
-  list(names.map((name) => instanceInWords(record.begin.data?.roles ?? [], name)));
+  list(names.map((name) => record.shownName(name)));
 
 const waitInWords = ({ from, to }: Laggard): string =>
   `${Math.round(nanosToMillis(to - from) / 1_000)} s`;

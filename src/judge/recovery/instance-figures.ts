@@ -10,10 +10,6 @@ import type { InstanceRecovery } from '../../model/recovery.ts';
 import { sum } from '../../model/sum.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { BUSY_DELAY, ROUND_TRIP } from '../../model/tolerances.ts';
-import { instanceInWords } from '../../model/workers.ts';
-
-const shownName = (name: string, { begin }: FailoverRecord): string =>
-  instanceInWords(begin.data?.roles ?? [], name);
 
 /** Whether it had nothing to do until the roll call had killed its rivals. */
 export const isStandby = (
@@ -40,7 +36,7 @@ export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): Ins
   [...record.comebacks].map(([name, comeback]) => {
     const { workedAt } = comeback;
     const { readyAt } = record;
-    const waitedUntil = (rollCall.step('overdue') ?? rollCall.step('end'))?.at ?? record.lastAt;
+    const { waitedUntil } = rollCall;
     const own = <Line extends { instance: string }>(lines: readonly Line[]): Line[] =>
       lines.filter(({ instance }) => instance === name);
     const sinceFault = ({ at }: { at: number }): boolean => record.faultAt < at && at < waitedUntil;
@@ -56,7 +52,7 @@ export const figuresOf = (record: FailoverRecord, rollCall: RollCallRecord): Ins
     const crashes = exitsAnyway ? [] : exits.filter(sinceFault);
     const crashError = crashes[0] && errorAt(crashes[0].at, own(record.printed).filter(sinceFault));
     return {
-      name: shownName(name, record),
+      name: record.shownName(name),
       ...(workedAt !== undefined && { afterMillis: Math.round(nanosToMillis(workedAt - readyAt)) }),
       ...(isStandby(name, comeback, record, rollCall) && { isStandby: true }),
       ...(own(record.loads).length > 0 && { failedRequests: failedLoads.length }),
@@ -101,7 +97,7 @@ export const recoveryInWords = (
   );
   const unjudged = [...new Set(record.begin.contenders.map(processOf))]
     .filter((name) => record.wasConnected(name) && !record.comebacks.has(name))
-    .map((name) => shownName(name, record));
+    .map((name) => record.shownName(name));
   return [
     `works again after ${duration(recoveryTimeOf(instances))}`,
     ...failedRequestsInWords(instances),

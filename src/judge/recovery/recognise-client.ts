@@ -1,7 +1,7 @@
 /**
- * Says which client library a connection belongs to. What it has told the server counts first, and
- * the project's dependencies fill the gaps. A job queue is named only for a connection that has
- * used its keys, since the application may also use the queue's driver directly.
+ * Says which client library a connection belongs to. The name that it sends to the server counts
+ * first. The project's dependencies fill the gaps. A job queue is named only for a connection that
+ * has used its keys, since the application may also use the queue's driver directly.
  */
 
 import { CLIENTS, type ClientId } from '../../model/clients/clients.ts';
@@ -52,17 +52,17 @@ const queueOf = (
 };
 
 const poolOf = (dependencies: Dependencies): Candidate => {
-  const told = `the connection calls itself "${JDBC_DRIVER}"`;
+  const evidence = `the connection calls itself "${JDBC_DRIVER}"`;
   const listed = dependencies.find(({ name }) => name === 'hikaricp');
   if (listed)
     return candidate(
       'hikaricp',
-      `${told}, and ${listed.file} brings this pool`,
+      `${evidence}, and ${listed.file} has this pool among its dependencies`,
       dependencies.length === 1,
     );
   return dependencies.length > 0
-    ? candidate(JDBC_DRIVER, told, true)
-    : candidate('hikaricp', told, false);
+    ? candidate(JDBC_DRIVER, evidence, true)
+    : candidate('hikaricp', evidence, false);
 };
 
 /**
@@ -77,8 +77,11 @@ export const recogniseClient = (clue: ClientClue, dependencies: Dependencies): C
   const queues = queue ? [queue] : [];
   if (library === JDBC_DRIVER) return [poolOf(dependencies)];
   if (library !== undefined) {
-    const told = version === undefined ? library : `${library} ${version}`;
-    return [...queues, candidate(library, `the connection calls itself "${told}"`, !queue)];
+    const nameWithVersion = version === undefined ? library : `${library} ${version}`;
+    return [
+      ...queues,
+      candidate(library, `the connection calls itself "${nameWithVersion}"`, !queue),
+    ];
   }
   const drivers = dependencies.filter(({ name }) => !Object.hasOwn(DRIVERS, name));
   const isOnlyOne = drivers.length === 1 && !queue;

@@ -74,7 +74,7 @@ const successOf = (
     ? { outcome: 'open', text }
     : {
         outcome: 'recovered',
-        text: `${text}; the time beyond the limit may have been a wait for work`,
+        text: `${text}; that is above the limit, but the instance may only have been waiting for its next request or job`,
       };
 };
 

@@ -8,7 +8,6 @@ import type { ProofLine } from '../../model/duty.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { span } from '../../model/phrases.ts';
 import type { Finding } from '../../model/verdict.ts';
-import { instanceInWords } from '../../model/workers.ts';
 import { exchangeLine, faultLine, findingOf } from '../duties/proof.ts';
 import type { Stuck } from './stuck-instances.ts';
 import { bugInWords } from './symptom-in-words.ts';
@@ -55,19 +54,18 @@ const ownTryOf = (
 export const stuckFinding = (stuck: Stuck, clause: string, run: RunState): Finding => {
   const { laggard, names, symptom, restart, precaution } = stuck;
   const { name, record } = laggard;
-  const shownName = (instance: string) => instanceInWords(run.begin.data?.roles ?? [], instance);
   const cure =
     restart &&
-    ` After a restart, ${shownName(name)} worked within ${span(restart.step.at, restart.firstWork.at)}.`;
+    ` After a restart, ${record.shownName(name)} worked within ${span(restart.step.at, restart.firstWork.at)}.`;
   const proof = [
     ...run.faults.all.map(faultLine),
     ...record.promotions.flatMap((step) => lineAt(step, step.node ?? '', 'becomes the primary')),
     ...commandLineOf(stuck),
     ...lastWordsOf(laggard),
     ...ownTryOf(laggard, run),
-    ...lineAt(restart?.step, 'test', `heals the servers, and restarts ${shownName(name)}`),
+    ...lineAt(restart?.step, 'test', `heals the servers, and restarts ${record.shownName(name)}`),
     ...lineAt(restart?.firstWork, name, 'works again'),
-  ].map((line) => ({ ...line, actor: shownName(line.actor) }));
+  ].map((line) => ({ ...line, actor: record.shownName(line.actor) }));
   const finding = findingOf(
     {
       name: 'liveness:hung-instance',

@@ -147,7 +147,7 @@ export class RollCall {
     for (const node of workingNodes) {
       const answers = instances.map((name) => this.#options.serves(node, name));
       if ((await Promise.all(answers)).includes(false)) {
-        return `${node} did not work for the test itself afterwards`;
+        return `${node} did not accept the test's own query after the fault`;
       }
     }
     return undefined;

@@ -53,6 +53,8 @@ export interface ProtocolOptions {
   readonly topicOf: (statement: SqlStatement) => Topic;
   /** Only the first query of each shape lists the errors that a fault could inject into it. */
   readonly seenShapes: Set<string>;
+  /** Only such a run names the client library, so no other searches each message for that. */
+  readonly watchesFailover?: boolean;
 }
 
 /** A query that awaits its reply. */
@@ -160,7 +162,7 @@ export class PostgresProtocol implements Protocol {
       message;
       message = input.peekMessage(this.#hasStarted)
     ) {
-      this.#clientClue ??= clientClueIn(message);
+      if (this.#options.watchesFailover) this.#clientClue ??= clientClueIn(message);
       const mustSend = this.#hasStarted
         ? this.#readClientMessage(message)
         : this.#readStartup(message);

@@ -82,6 +82,7 @@ export const openPostgresProxy: OpenKindProxy = ({ servers, keys, clock, write }
     protocol: (connection) =>
       new PostgresProtocol(connection, {
         sessions: sessionsOn.get(connection.node) as Sessions,
+        watchesFailover: keys.watchesFailover,
         ...shared,
       }),
     watch: {
