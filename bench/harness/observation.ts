@@ -55,7 +55,7 @@ export const testSchema = z.object({
   }),
 });
 
-const ANNOUNCEMENT = /Bug after <?([\d.]+) (m?s): .* \(([\w:-]+)\)\.$/gm;
+const ANNOUNCEMENT = /Bug after <?([\d.]+) (m?s): .* \(([\w:-]+)\)\.(?: Its proof|$)/gm;
 
 /** The bugs that `test` has announced so far. */
 export const announcedIn = (progress: string): Omit<Find, 'scenario'>[] =>

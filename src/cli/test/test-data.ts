@@ -190,7 +190,7 @@ export const testData = async (
     shard: flags.shard,
     isRacesOnly: flags.racesOnly,
     only: flags.only,
-    onSighting: (sighting) => record.announceSighting(sighting),
+    onWarning: (warning, proof) => record.announceWarning(warning, proof),
     onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),
     acceptance: baseline && {
       entries: baseline.entries,

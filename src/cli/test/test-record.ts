@@ -10,6 +10,7 @@ import { askedByTrial } from '../../model/asked-by.ts';
 import { failsOccasionally } from '../../model/expectation.ts';
 import type { FailoverName } from '../../model/failovers.ts';
 import { checkOf, ROLL_CALL_BREACHES } from '../../model/failures.ts';
+import type { Occurrence } from '../../model/occurrence.ts';
 import { duration } from '../../model/phrases.ts';
 import { isChosen, type QuestionId } from '../../model/question.ts';
 import { RECOVERY_PREFIX, type RecoveryFacts } from '../../model/recovery.ts';
@@ -17,7 +18,6 @@ import {
   ALL_SCENARIOS,
   DATA_PREFIX,
   type DataFacts,
-  failureInWords,
   SWEEP_PREFIX,
   type TestFacts,
   type TimeNeeded,
@@ -28,7 +28,6 @@ import type { RunResult } from '../../model/verdict.ts';
 import { isOnlyOverlap } from '../../report/scorecard/data-answers.ts';
 import { writeResult } from '../../run/conductor/execute.ts';
 import { FIRST_ACQUIRE } from '../../testbed/drivers/connect.ts';
-import type { Sighting } from '../../workloads/data/sweep/sightings.ts';
 import type { Find } from '../../workloads/lock/hunt/investigate.ts';
 import type { HuntTally } from '../../workloads/lock/hunt/tally.ts';
 import type { CommandRuns } from '../output/run-output.ts';
@@ -226,11 +225,10 @@ export class TestRecord {
     this.#data = { requests: 0, faults: {}, replayOptions: [] };
   }
 
-  /** Tells the user of a failed check at once, although it has yet to be confirmed. */
-  announceSighting(sighting: Sighting): void {
-    const { clock, say } = this.#context;
-    const time = duration(nanosToMillis(clock.now()));
-    say(`Seen after ${time}: ${failureInWords(sighting)}. Repeating the trial ${sighting.trial}.`);
+  announceWarning({ id, breach }: Occurrence, { folder }: RunResult): void {
+    if (this.#findingIds.has(id)) return;
+    this.#findingIds.add(id);
+    this.#sayFinding('Warning', `${breach.label?.title} (${id})`, folder);
   }
 
   addDataFind(result: RunResult, trial: string, isAccepted?: boolean): void {
@@ -326,8 +324,15 @@ export class TestRecord {
     };
   }
 
-  #announce(result: RunResult): void {
+  #sayFinding(level: 'Bug' | 'Warning', what: string, folder: string): void {
     const { clock, say } = this.#context;
+    const time = duration(nanosToMillis(clock.now()));
+    say(
+      `${level} after ${time}: ${what}. Its proof: npx redlock-chaos report ${relative('.', folder)}`,
+    );
+  }
+
+  #announce(result: RunResult): void {
     for (const { name, title, breach } of bugsOf(result)) {
       // Many findings about the data have the same name, so only the id identifies such a finding.
       const isKnown = breach?.label ? this.#findingIds.has(breach.label.id) : this.bugs.has(name);
@@ -338,8 +343,7 @@ export class TestRecord {
       if (breach?.label) this.#findingIds.add(breach.label.id);
       if (this.rules.ignored.includes(name)) continue;
       this.failingBugs.add(name);
-      say(`Bug after ${duration(nanosToMillis(clock.now()))}: ${title} (${name}).`);
-      say(`  Its proof: npx redlock-chaos report ${relative('.', result.folder)}`);
+      this.#sayFinding('Bug', `${title} (${name})`, result.folder);
     }
   }
 }

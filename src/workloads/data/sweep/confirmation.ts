@@ -1,5 +1,5 @@
 /**
- * Decides whether a failed trial shows a bug. The failure is announced and saved at once. It is a
+ * Decides whether a failed trial shows a bug. The failure is saved at once. It is a
  * bug if the trial fails again, while the same calls pass one after the other from the same data.
  * Otherwise it was seen once.
  */
@@ -14,7 +14,7 @@ import { REPLIES } from '../serial/difference.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { DataSuspicion, Failure, PlayedBatch, Replayed } from './played-batch.ts';
-import type { Sighting, Sightings } from './sightings.ts';
+import type { Sightings } from './sightings.ts';
 
 /** A suspected bug must show again in one of this many repeats. */
 const REPEATS = 3;
@@ -32,7 +32,6 @@ export interface Confirmed {
 
 interface ConfirmationOptions {
   readonly sightings: Sightings;
-  readonly onSighting: (sighting: Sighting) => void;
   /** Replaces the outcome of a trial. */
   readonly record: (dataCase: DataCase, outcome: TrialOutcome) => void;
   readonly signal: AbortSignal;
@@ -58,10 +57,9 @@ export class Confirmation {
       ...(isSerial && { isSerial }),
       ...(race?.names && { requests: [...new Set(race.names)] }),
     };
-    return this.#options.sightings.add(findingOf(this.#suspicion), sighting, () => {
-      this.#options.onSighting(sighting);
-      return this.#batch.runs[0].saveExcerpt(blamed, { about: [step], isUnconfirmed: true });
-    });
+    return this.#options.sightings.add(findingOf(this.#suspicion), sighting, () =>
+      this.#batch.runs[0].saveExcerpt(blamed, { about: [step], isUnconfirmed: true }),
+    );
   }
 
   /**

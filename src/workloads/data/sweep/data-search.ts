@@ -19,15 +19,12 @@ import { Confirmation } from './confirmation.ts';
 import type { LiveRuns } from './live-runs.ts';
 import { type DataSuspicion, type Failure, PlayedBatch } from './played-batch.ts';
 import { Prover, type ProverOptions } from './prover.ts';
-import { type Sighting, Sightings } from './sightings.ts';
+import { Sightings } from './sightings.ts';
 
 export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'record'> {
   readonly service: DataService;
 
   readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun'>;
-
-  /** A check has failed, and that is yet to be confirmed. */
-  readonly onSighting: (sighting: Sighting) => void;
 }
 
 /**
@@ -165,11 +162,10 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   }
 
   #confirmationOf(suspicion: DataSuspicion, batch: PlayedBatch): Confirmation {
-    const { onSighting, signal } = this.#options;
+    const { signal } = this.#options;
     return new Confirmation(suspicion, batch, {
       sightings: this.#sightings,
       record: (dataCase, outcome) => this.#record(dataCase, outcome),
-      onSighting,
       signal,
     });
   }

@@ -39,7 +39,7 @@ const sweepWith = async (play: Play, options: Partial<DataSweepOptions> = {}) =>
     ignored: [],
     signal: new AbortController().signal,
     onInternalError: (error) => expect.unreachable(error.message),
-    onSighting() {},
+    onWarning() {},
     onFind: (_, trial) => finds.push(trial),
     ...options,
   });
@@ -162,18 +162,17 @@ describe('a correct service', () => {
 });
 
 describe('a failure', () => {
-  it('is announced at once, then repeated on the same run, and then made in turn', async () => {
+  it('is repeated on the same run, and then made in turn', async () => {
     const events: string[] = [];
     const { played } = await sweepWith(
       (trial, name) => {
         events.push(trial.inTurn?.join(' then ') ?? name);
         return racy(trial, name);
       },
-      { onSighting: () => events.push('seen'), onFind: () => events.push('proved') },
+      { onFind: () => events.push('proved') },
     );
     expect(events.slice(events.indexOf(SUSPECT), events.indexOf('proved'))).toEqual([
       SUSPECT,
-      'seen',
       SUSPECT,
       'c1 then c2',
       'c2 then c1',

@@ -53,14 +53,16 @@ export class Occurrences {
   }
 
   get all(): Occurrence[] {
-    const warnings = [...this.#warnings.values()].map((warning) => {
-      const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
-        ({ finding, columns }) =>
-          finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
-      );
-      return this.#withAcceptance(warning, entry);
-    });
+    const warnings = [...this.#warnings.values()].map((warning) => this.#asReported(warning));
     return [...this.#bugs, ...warnings];
+  }
+
+  #asReported(warning: Occurrence): Occurrence {
+    const entry = entriesOfPair(this.#acceptance.entries, warning.pair).find(
+      ({ finding, columns }) =>
+        finding === warning.id && unknownColumns(columns, warning.columns).length === 0,
+    );
+    return this.#withAcceptance(warning, entry);
   }
 
   /**
@@ -161,22 +163,24 @@ export class Occurrences {
     { id, text, harm }: TrialWarning,
     pair: string,
     save: () => Promise<RunResult>,
-  ): Promise<void> {
+  ): Promise<Occurrence | undefined> {
     const name = `${id} ${pair}`;
     const proof = this.#warnings.get(name) ?? proofIn(await save(), id);
-    if (!proof) return;
+    if (!proof) return undefined;
     const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
     // A warning without harm is about a failed request. Either of the two can fail, and one note is
     // enough for both.
     const isAlreadyNoted = notes.some(
       (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
     );
-    this.#warnings.set(name, {
+    const warning: Occurrence = {
       ...proof,
       level: 'warning',
       pair,
       columns: [...new Set([...columns, ...harm])],
       notes: isAlreadyNoted ? notes : [...notes, text],
-    });
+    };
+    this.#warnings.set(name, warning);
+    return this.#asReported(warning);
   }
 }

@@ -1,7 +1,7 @@
 /** Turns a confirmed failure or a warning into occurrences, each with a saved proof. */
 
 import type { CallProfile } from '../../../model/data.ts';
-import { pairOf } from '../../../model/occurrence.ts';
+import { type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { findingOf, type Suspicion } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -25,6 +25,8 @@ export interface ProverOptions {
   readonly record: (dataCase: DataCase, outcome: TrialOutcome) => void;
   /** Gets the run that proves a bug, and the name of its trial. */
   readonly onFind: (result: RunResult, trialName: string, isAccepted: boolean) => void;
+  /** Gets a warning when a pair first shows it, unless the baseline accepts it. */
+  readonly onWarning: (warning: Occurrence, proof: RunResult) => void;
   readonly acceptance?: Acceptance | undefined;
 }
 
@@ -55,14 +57,16 @@ export class Prover {
   async keepWarnings(dataCase: DataCase, outcome: PlayedTrial, batch: PlayedBatch): Promise<void> {
     const { warnings = [] } = outcome.result === 'holds' ? outcome : {};
     for (const warning of warnings) {
-      await this.occurrences.addWarning(warning, pairOf(outcome.race?.names), async () => {
+      const pair = pairOf(outcome.race?.names);
+      let proof: RunResult | undefined;
+      const found = await this.occurrences.addWarning(warning, pair, async () => {
         const { failed } = warning;
         const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
-        return batch.runs[0].saveExcerpt(dataCase, {
-          about: [outcome.step],
-          ...(code && { code }),
-        });
+        const subject = { about: [outcome.step], ...(code && { code }) };
+        proof = await batch.runs[0].saveExcerpt(dataCase, subject);
+        return proof;
       });
+      if (proof && found && found.accepted === undefined) this.#options.onWarning(found, proof);
     }
   }
 

@@ -13,7 +13,7 @@ import { proofIn } from './occurrences.ts';
 /** An invariant that fails at random could otherwise leave a folder for every trial. */
 const MOST_OF_ONE_BUG = 3;
 
-export type Sighting = Omit<SeenOnce, 'why' | 'folder'>;
+type Sighting = Omit<SeenOnce, 'why' | 'folder'>;
 
 export class Sightings {
   /** By the name of the trial. `bug` identifies the finding that the failure would become. */
