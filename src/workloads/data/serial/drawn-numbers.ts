@@ -40,10 +40,8 @@ export const isCounter = ({ row, column, value, old }: Cell): boolean =>
 /** Reads the one number in which texts such as `INV-2030-007` differ, or else their last number. */
 const numberReaderOf = (texts: readonly string[]): ((text: string) => number) | undefined => {
   const numbersIn = (text: string): string[] => text.match(/\d+/g) ?? [];
-  const first = numbersIn(texts[0] ?? '');
-  const moving = [...first.keys()].filter((at) =>
-    texts.some((text) => numbersIn(text)[at] !== first[at]),
-  );
+  const [first = [], ...others] = [...new Set(texts)].map(numbersIn);
+  const moving = [...first.keys()].filter((at) => others.some((other) => other[at] !== first[at]));
   const forms = new Set(texts.map((text) => text.replaceAll(/\d+/g, '0')));
   if (forms.size > 1 || first.length === 0 || moving.length > 1) return undefined;
   return (text) => Number(numbersIn(text).at(moving[0] ?? -1));

@@ -14,11 +14,26 @@ import { type Result, shapesOf } from './comparison.ts';
 import { type Cell, cellsOf, isCounter } from './drawn-numbers.ts';
 import type { ObservedCall } from './observation.ts';
 
-const numbersOf = (result: Result): Cell[] =>
-  cellsOf(result).filter(({ value }) => /^\d+$/.test(value));
+/** A cache, because every column of a trial is looked up in every sample. */
+const numbersByResult = new WeakMap<Result, ReadonlyMap<string, readonly [Cell, ...Cell[]]>>();
+
+/** The cells that have a whole number, by their column. */
+const numbersOf = (result: Result) => {
+  const numbers =
+    numbersByResult.get(result) ??
+    grouped(
+      cellsOf(result).filter(({ value }) => /^\d+$/.test(value)),
+      ({ name }) => name,
+    );
+  numbersByResult.set(result, numbers);
+  return numbers;
+};
+
+const cellsIn = (result: Result, column: string): readonly Cell[] =>
+  numbersOf(result).get(column) ?? [];
 
 const valuesIn = (result: Result, column: string): number[] =>
-  numbersOf(result).flatMap(({ name, value }) => (name === column ? Number(value) : []));
+  cellsIn(result, column).map(({ value }) => Number(value));
 
 /** A request may change more rows than a function can take as arguments. */
 const highestOf = (values: readonly number[]): number =>
@@ -27,8 +42,7 @@ const highestOf = (values: readonly number[]): number =>
 /** Whether each call in turn raises the column by one at most. */
 const countsCalls = (column: string, samples: readonly Result[]): boolean =>
   samples.every((sample) =>
-    numbersOf(sample)
-      .filter(({ name }) => name === column)
+    cellsIn(sample, column)
       .map(({ value, old }) => Number(value) - Number(old ?? 0))
       .every((step) => step >= 1 && step <= sample.calls.length),
   );
@@ -46,7 +60,7 @@ const countersBehind = ({ name, row }: Cell, samples: readonly Result[]): string
     );
   return successes
     .slice(0, 1)
-    .flatMap(numbersOf)
+    .flatMap((sample) => [...numbersOf(sample).values()].flat())
     .filter((cell) => isCounter(cell) && cell.row.table !== row.table)
     .map((cell) => cell.name)
     .filter((counter) => countsCalls(counter, samples) && isCopied(counter));
@@ -107,7 +121,7 @@ const maySkipIn = (
 /** Finds the columns in which the trial has a later token than the sample. */
 export const tokenGapsIn = (comparison: Comparison): TokenGap[] => {
   const { trial, sample, samples } = comparison;
-  return [...grouped(numbersOf(trial), ({ name }) => name)].flatMap(([column, [cell]]) => {
+  return [...numbersOf(trial)].flatMap(([column, [cell]]) => {
     const inTurn = valuesIn(sample, column);
     const gap = highestOf(valuesIn(trial, column)) - highestOf(inTurn);
     if (inTurn.length === 0 || gap <= 0) return [];
