@@ -72,6 +72,7 @@ const recordedPair = z.object({
   pair: z.tuple([position, position]),
   requests: z.tuple([requestLocator, requestLocator]),
   state: stateLocator,
+  isRoutine: z.literal(true).optional(),
 });
 
 const profileOfOneRequest = z.object({

@@ -44,6 +44,8 @@ export interface RecordedPair {
   readonly pair: Pair;
   readonly requests: readonly [RequestLocator, RequestLocator];
   readonly state: StateLocator;
+  /** One of them only makes the writes that come with any request, so the pair is raced last. */
+  readonly isRoutine?: true;
 }
 
 export interface RouteLeftOut {

@@ -200,8 +200,11 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
       isPlain(first) && hasIdleRun?.() ? 0 : this.#options.startTime;
     const { mostRuns = Number.POSITIVE_INFINITY } = this.#options;
     const groups = this.#groupWaitingTrials();
+    // A run that stays up comes back for the trials that were added after its batch began.
+    const comesBackFor = (trial: Trial, { current }: Batch<Trial>): boolean =>
+      hasIdleRun !== undefined && current !== undefined && canShare(current, trial);
     const batchesOn = ([first]: (typeof groups)[number]) =>
-      this.#batches.filter((batch) => batch.canTake(first));
+      this.#batches.filter((batch) => batch.canTake(first) || comesBackFor(first, batch));
     return groups
       .map((trials) => {
         const batches = batchesOn(trials);

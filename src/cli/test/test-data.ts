@@ -21,11 +21,9 @@ import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import type { TestWork } from '../../report/terminal/test-progress.ts';
 import { withProfile } from '../../workloads/data/data-service.ts';
-import type { Recordings } from '../../workloads/data/recording/recordings.ts';
 import { DataSweep } from '../../workloads/data/sweep/data-sweep.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
 import { LiveRuns } from '../../workloads/data/sweep/live-runs.ts';
-import { hasPairsLeft, raceFurtherPairs } from '../../workloads/data/sweep/race-recording.ts';
 import { withLateWritesJoined } from '../../workloads/data/trials/late-writes.ts';
 import type { LearnedData } from '../run/data-preflight.ts';
 import { concurrencyOf, type RunFlags } from '../run-flags.ts';
@@ -103,23 +101,9 @@ const workOf = (sweep: DataSweep, part: 'races' | 'faults'): TestWork[] =>
     .filter(({ fault }) => (fault === 'race') === (part === 'races'))
     .map(({ fault, ...work }) => ({ ...work, situations: DATA_FAULTS[fault] }));
 
-/**
- * Adds an estimate for the pairs of recorded requests that are yet to be found. Each should take as
- * long as the average pair so far.
- */
-const withLikelyPairs = (
-  work: TestWork[],
-  { pairCount }: DataSweep,
-  recordings: Recordings | undefined,
-): TestWork[] => {
-  const likelyPairCount = recordings?.search.likelyPairsLeft ?? 0;
-  if (likelyPairCount === 0 || pairCount === 0) return work;
-  const timePerPair = work.reduce((sum, { usual }) => sum + usual, 0) / pairCount;
-  return [
-    ...work,
-    { usual: likelyPairCount * timePerPair, state: 'waiting', situations: DATA_FAULTS.race },
-  ];
-};
+/** Adds an estimate for the pairs of recorded requests that are yet to be found. */
+const withLikelyPairs = (work: TestWork[], { timeOfLaterPairs: usual }: DataSweep): TestWork[] =>
+  usual > 0 ? [...work, { usual, state: 'waiting', situations: DATA_FAULTS.race }] : work;
 
 interface DataTestSettings {
   /** Also aborts at the time limit. */
@@ -184,6 +168,8 @@ export const testData = async (
     service,
     runs,
     profile: learnedProfile,
+    serialChecks,
+    pairSearch: recordings?.search,
     ignored: record.rules.ignored,
     onInternalError,
     signal: trialSignal,
@@ -203,17 +189,9 @@ export const testData = async (
     ]),
   );
   display.follow('races', () => ({
-    work: withLikelyPairs(workOf(sweep, 'races'), sweep, recordings),
+    work: withLikelyPairs(workOf(sweep, 'races'), sweep),
     isPlanned: true,
   }));
-  const race = async (): Promise<void> => {
-    await sweep.race();
-    if (!hasPairsLeft({ recordings }) || trialSignal.aborted) return;
-    context.say(
-      'Each recorded request has been raced with itself. Pairs of two different ones come next.',
-    );
-    await raceFurtherPairs(sweep, runs, { recordings, serialChecks }, trialSignal);
-  };
   const skipLock = (reason: string, lockError?: string): void => {
     record.skipLock(reason, lockError);
     display.leaveOut('scenarios', 'queries');
@@ -223,7 +201,7 @@ export const testData = async (
   };
   if (flags.racesOnly) {
     skipLock(RACES_ONLY);
-    return await race();
+    return await sweep.race();
   }
   display.follow('faults', () => ({ work: workOf(sweep, 'faults'), isPlanned: false }));
   // If the lock cannot be tested, that is recorded before the races. Otherwise a test that runs out
@@ -233,7 +211,7 @@ export const testData = async (
   const whyLockIsUntestable = hasSeveralRoles ? NEEDS_ONE_ROLE : missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
-  await race();
+  await sweep.race();
   phases.beginFaults();
   const coveredSituations = await sweep.planFaults();
   if (signal.aborted) return;

@@ -159,7 +159,6 @@ class Instances implements AsyncDisposable {
 
   async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
     const { profile } = learned;
-    this.#calls?.[Symbol.dispose]();
     this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profilesIn(profile));
     return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
   }
@@ -192,8 +191,8 @@ const runnerOf = (
     (await playerFor(step)).play(step, trial);
   const adopt = (profile: CallProfile): void => {
     learned = { saved: undefined, ...learned, profile };
-    player = undefined;
     bed.options = withRecordedRoutes(bed.options, profile);
+    player?.adopt(profile);
     bed.write({ type: 'call-profile', profile });
   };
   if (knownProfile) adopt(knownProfile);

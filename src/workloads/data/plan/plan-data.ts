@@ -31,6 +31,17 @@ export const LEARNING: PlannedTrial = {
 };
 
 /**
+ * Looks for further pairs of recorded requests. It waits in the queue like a trial, so that one run
+ * searches while the others go on racing.
+ */
+export const PAIR_SEARCH: DataCase = {
+  name: 'search-for-pairs',
+  trial: { phase: 'working', data: { fault: 'race' } },
+};
+
+export const isPairSearch = ({ name }: DataCase): boolean => name === PAIR_SEARCH.name;
+
+/**
  * Only a failover needs all the servers of `--on`. Other trials run on a single server of that
  * kind, if there is such a topology.
  */

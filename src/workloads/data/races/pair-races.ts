@@ -57,15 +57,21 @@ const withoutFalseRefusal = (
   return { ...outcome, race: rest };
 };
 
+interface Conclusions extends Pick<PairRaces, 'cases' | 'leftOut' | 'headway'> {
+  readonly covered: ReadonlyMap<Side, Walk['covered']>;
+}
+
 export class PairRaces {
   /** The sides whose calls are held back. */
   readonly sides: readonly Side[];
   /** The races that need fresh instances. They depend on no other race. */
   readonly fresh: readonly DataCase[];
   readonly #options: PairRacesOptions;
-  readonly #walks: readonly { readonly side: Side; readonly walk: Walk }[];
+  #walks: readonly { readonly side: Side; readonly walk: Walk }[];
   readonly #racesWithoutCause: readonly DataCase[];
   readonly #freshLeftOut: number;
+  /** What the traces have shown, once no further race is to be chosen. */
+  #final: Conclusions | undefined;
 
   constructor(options: PairRacesOptions) {
     const { pair, service } = options;
@@ -143,6 +149,7 @@ export class PairRaces {
 
   /** The races that are known to be needed. The list grows as the walks go on. */
   get cases(): DataCase[] {
+    if (this.#final) return this.#final.cases;
     return [
       ...this.#racesOfWalks,
       ...this.#racesWithinStatements,
@@ -154,10 +161,12 @@ export class PairRaces {
 
   /** How many places get no race, because there are too many. */
   get leftOut(): number {
+    if (this.#final) return this.#final.leftOut;
     return this.#walks.reduce((sum, { walk }) => sum + walk.leftOut, this.#freshLeftOut);
   }
 
   get headway(): { races: number; placesPassed: number; placesAhead: number } {
+    if (this.#final) return this.#final.headway;
     const places = this.#walks.reduce((sum, { walk }) => sum + walk.stops.length, 0);
     const placesAhead = this.#walks.reduce((sum, { walk }) => sum + walk.placesAhead, 0);
     const races = this.#racesOfWalks.filter((race) => !this.#isUnplayed(race)).length;
@@ -183,7 +192,26 @@ export class PairRaces {
     return mistakesIn(this.#walks.map(({ walk }) => walk));
   }
 
+  /**
+   * Keeps the conclusions of the walks, and drops the walks themselves.
+   * @returns the races whose traces are needed no more
+   */
+  finish(): DataCase[] {
+    const { cases, leftOut, headway } = this;
+    const withoutTraces = (side: Side): Walk['covered'] =>
+      this.coveredOn(side).map((one) => ({
+        ...one,
+        outcome: { ...one.outcome, trace: undefined },
+      }));
+    const covered = new Map(this.sides.map((side) => [side, withoutTraces(side)]));
+    const stops = this.#walks.flatMap(({ walk }) => walk.stops);
+    this.#final = { cases, leftOut, headway, covered };
+    this.#walks = [];
+    return [...cases, ...stops.map(({ race }) => race)];
+  }
+
   coveredOn(heldSide: Side): Walk['covered'] {
+    if (this.#final) return this.#final.covered.get(heldSide) ?? [];
     return this.#walks
       .filter(({ side }) => side === heldSide)
       .flatMap(({ walk }) =>

@@ -1,6 +1,7 @@
 /** Turns a recording into the profile from which the trials are planned, and later extends that. */
 
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
+import type { RouteLeftOut } from '../../../model/recording.ts';
 import { StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
@@ -14,6 +15,7 @@ import {
   withJobs,
 } from '../learn/learn-calls.ts';
 import { checkDatabaseIsUsed } from '../learn/unused-database.ts';
+import { PAIR_SEARCH } from '../plan/plan-data.ts';
 import { candidatesAmong } from './candidate-pairs.ts';
 import { ReplayCheck } from './check-replays.ts';
 import { groupsOf } from './groups.ts';
@@ -65,9 +67,15 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
   const finder = new PairFinder(replayer, plan);
   for (const variant of [...plan.variants]) await finder.addRepeat(variant);
   for (const group of replayed) await finder.addLimit(group);
-  const routes = routesOf(variants);
+  const routes = routesOf(plan.variants);
+  const pageViews = [...plan.standIns].map(
+    ([{ request }, standIn]): RouteLeftOut => ({
+      route: request.route,
+      why: words.writesLike(standIn.request.route),
+    }),
+  );
   const leftOut = [
-    ...[...checked.leftOut, ...refused].filter(
+    ...[...checked.leftOut, ...refused, ...pageViews].filter(
       ({ route, isBroken }) => isBroken || !routes.includes(route),
     ),
     ...overLimit,
@@ -150,7 +158,7 @@ export const withMorePairs = async (
     known.some(({ recorded }) => recorded?.isSticky),
   );
   calls.addBusyTime(busySince);
-  const replayer = new Replayer({ bed, calls, step: 'search-for-pairs', recording });
+  const replayer = new Replayer({ bed, calls, step: PAIR_SEARCH.name, recording });
   replayer.remembered = remembered;
   const { search } = recordings;
   const stillReplays = await search.advance(replayer, (route, why) =>

@@ -8,10 +8,11 @@
 import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
+import type { DataBed } from '../calls/data-bed.ts';
 import { type Candidate, lookAlike, type Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
 import { haveSameItems, type RacePlan } from './race-plan.ts';
-import { locatorOf } from './recording.ts';
+import { locatorOf, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
   locatorOfState,
@@ -33,7 +34,15 @@ interface Working extends RequestOnData, Member {
 
 export type Fate = 'raced' | 'unrelated' | 'without-data';
 
+/**
+ * For each run, the replay of each host on its own data, which serves all of its guests. Runs
+ * cannot share these, because the answers to queries can be compared only within one run.
+ */
+const hostsByRun = new WeakMap<DataBed, Map<RecordedRequest, Working>>();
+
 export class PairFinder {
+  /** The variants whose latest replay has not done its work. */
+  readonly failing = new Set<Variant>();
   readonly #replayer: Replayer;
   readonly #plan: RacePlan;
   #views: readonly string[] | undefined;
@@ -59,9 +68,23 @@ export class PairFinder {
     );
     const writes = essentialAmong(this.#replayer.writtenBy(working, replay));
     const hasWritten = ofWork.length > 0 && writes.some((name) => recorded.writes.includes(name));
-    return hasWritten && hasUsualAnswer(replay.reply, recorded)
-      ? { ...working, replay, writes }
-      : undefined;
+    if (!hasWritten || !hasUsualAnswer(replay.reply, recorded)) {
+      this.failing.add(variant);
+      return undefined;
+    }
+    this.failing.delete(variant);
+    return { ...working, replay, writes };
+  }
+
+  async #tryAsHost(host: Member): Promise<Working | undefined> {
+    const { request, variant } = host;
+    const { bed } = this.#replayer;
+    const hosts = hostsByRun.get(bed) ?? new Map<RecordedRequest, Working>();
+    const known = hosts.get(request);
+    if (known?.variant === variant) return known;
+    const working = await this.#tryOn({ moment: 'before', request }, host);
+    if (working) hostsByRun.set(bed, hosts.set(request, working));
+    return working;
   }
 
   /** On other data, a request may send other queries, and then needs a profile of its own. */
@@ -80,7 +103,10 @@ export class PairFinder {
       ...variant.profile.recorded,
       writes,
     });
-    if (typeof learned === 'string') return undefined;
+    if (typeof learned === 'string') {
+      this.failing.add(variant);
+      return undefined;
+    }
     this.#plan.addVariant(learned);
     return learned;
   }
@@ -112,7 +138,11 @@ export class PairFinder {
       const working = await this.#tryOn({ moment: 'before', request }, { request, variant });
       if (
         !working ||
-        !this.#replayer.whyBroken(working, await this.#replayer.sendNext(working), recorded)
+        !this.#replayer.whyBroken(
+          working,
+          await this.#replayer.sendAfter(working.replay, working),
+          recorded,
+        )
       )
         continue;
       const learned = await this.#replayer.learn(working, working.replay, recorded);
@@ -125,12 +155,8 @@ export class PairFinder {
     }
   }
 
-  /**
-   * Call it when the writer has just been replayed, since the other request is sent on the data
-   * that it has left.
-   */
   async #mayInfluence(writer: Working, other: Working): Promise<boolean> {
-    const after = await this.#replayer.sendNext(other);
+    const after = await this.#replayer.sendAfter(writer.replay, other);
     // The writer's routine writes do not count here. They are covered by one page view, which is
     // raced with every request.
     const routine = this.#plan.sideWritesOf(writer.variant);
@@ -145,22 +171,19 @@ export class PairFinder {
   }
 
   /** Whether the guest still writes something after the host that a repeat of the host does not. */
-  async #isOtherRequest(host: RequestOnData, guest: RequestOnData): Promise<boolean> {
-    const writesAfterHost = async (next: RequestOnData): Promise<string[]> => {
-      await this.#replayer.replay(host);
-      return lastingWrites((await this.#replayer.sendNext(next)).queries).map(signatureOf);
-    };
+  async #isOtherRequest(host: Working, guest: Working): Promise<boolean> {
+    const writesAfterHost = async (next: Working): Promise<string[]> =>
+      lastingWrites((await this.#replayer.sendAfter(host.replay, next)).queries).map(signatureOf);
     return missingFrom(await writesAfterHost(host), await writesAfterHost(guest)).length > 0;
   }
 
   async #addPair(host: Member, ofGuest: Working): Promise<Fate> {
     const { state } = ofGuest;
-    const ofHost = await this.#tryOn(state, host);
+    const ofHost = await this.#tryAsHost(host);
     if (!ofHost) return 'without-data';
-    if (!(await this.#mayInfluence(ofHost, ofGuest))) {
-      await this.#replayer.replay(ofGuest);
-      if (!(await this.#mayInfluence(ofGuest, ofHost))) return 'unrelated';
-    }
+    const areRelated =
+      (await this.#mayInfluence(ofHost, ofGuest)) || (await this.#mayInfluence(ofGuest, ofHost));
+    if (!areRelated) return 'unrelated';
     const isRepeat =
       lookAlike(host.request, ofGuest.request) && !(await this.#isOtherRequest(ofHost, ofGuest));
     if (isRepeat) return 'unrelated';

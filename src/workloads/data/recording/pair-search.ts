@@ -1,7 +1,6 @@
 /**
  * Looks for the pairs of two different recorded requests. That takes several replays for each, so
- * it begins only when every request has been raced with itself, and hands over a few pairs at a
- * time.
+ * it comes after the races of each request with itself, and hands over a few pairs at a time.
  */
 
 import { pairOf } from '../../../model/occurrence.ts';
@@ -13,8 +12,11 @@ import type { RacePlan } from './race-plan.ts';
 import type { Replayer, Variant } from './replayer.ts';
 
 const MOST_PAIRS_TRIED = 1_000;
-/** The runs wait for each other after a portion, so it must not be too small. */
-const PORTION = { raced: 12, tried: 60 };
+/**
+ * A portion is small, since other runs may be waiting for it. But each run writes the whole profile
+ * into its history after a portion, so a portion is at least a `share` of the pairs so far.
+ */
+const PORTION = { raced: 4, share: 0.15, tried: 60 };
 
 /** The candidates for one pair. */
 type Choice = readonly Candidate[];
@@ -71,15 +73,16 @@ export class PairSearch {
     const fates = new Map<Choice, Fate>();
     const choicesWith = (wanted: Fate): Choice[] =>
       [...fates.keys()].filter((choice) => fates.get(choice) === wanted);
+    const size = Math.max(PORTION.raced, PORTION.share * this.#countOf('raced'));
     for (const choice of this.#waiting.slice(0, PORTION.tried)) {
-      if (choicesWith('raced').length < PORTION.raced)
-        fates.set(choice, await finder.addAny(choice));
+      if (choicesWith('raced').length < size) fates.set(choice, await finder.addAny(choice));
     }
     // A request whose token has expired works on no data at all. So if a pair has found no data,
     // check that its requests still work on their own.
     const failed = choicesWith('without-data');
     let stillReplays = true;
     for (const variant of new Set(failed.flatMap(variantsIn))) {
+      if (!finder.failing.has(variant)) continue;
       const why = replayer.whyBroken(
         variant,
         await replayer.replay(variant),

@@ -2,7 +2,9 @@
 
 import { missingFrom } from '../../../history/call-queries.ts';
 import type { Pair } from '../../../model/app-request.ts';
+import type { CallQuery } from '../../../model/data.ts';
 import type { RecordedPair } from '../../../model/recording.ts';
+import { touchesAny } from '../plan/plan-data.ts';
 import { isPageView, routineWritesOf } from './candidate-pairs.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { Variant } from './replayer.ts';
@@ -10,7 +12,25 @@ import type { Variant } from './replayer.ts';
 export const haveSameItems = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && missingFrom(one, other).length === 0;
 
+/**
+ * The queries that decide how a request races with itself: all up to its last write, except for
+ * plain reads of data that it does not write.
+ */
+const racingQueriesOf = ({ profile: { requests: places, access } }: Variant): string => {
+  const isApart = (place: CallQuery): boolean =>
+    place.role === 'read' &&
+    access !== undefined &&
+    !access.isOpen &&
+    !touchesAny(place, access.writes);
+  return places
+    .slice(0, places.findLastIndex(({ writes }) => writes) + 1)
+    .flatMap((place) => (isApart(place) ? [] : `${place.shape} ${place.touches}`))
+    .join();
+};
+
 export class RacePlan {
+  /** The page views that are not raced, each with the one that makes its writes in the same way. */
+  readonly standIns = new Map<Variant, Variant>();
   /** A variant keeps its position, by which trials name it. */
   readonly variants: Variant[] = [];
   readonly #pairs: RecordedPair[] = [];
@@ -29,7 +49,13 @@ export class RacePlan {
       const isKnown = this.variantsOf(variant.request).some((known) =>
         haveSameItems(queriesOf(known), queriesOf(variant)),
       );
-      if (!isKnown) this.addWithItself(variant);
+      const standIn =
+        this.isPageView(variant) &&
+        this.variants.find(
+          (known) => this.isPageView(known) && racingQueriesOf(known) === racingQueriesOf(variant),
+        );
+      if (standIn) this.standIns.set(variant, standIn);
+      else if (!isKnown) this.addWithItself(variant);
     }
   }
 
@@ -45,7 +71,7 @@ export class RacePlan {
     const rankOfVariant = (position: number): number => {
       const variant = this.variants[position] as Variant;
       if (this.variantsOf(variant.request)[0] !== variant) return 2;
-      return this.isPageView(variant) || variant.writeShapes.every(isCommon) ? 1 : 0;
+      return variant.writeShapes.every(isCommon) ? 1 : 0;
     };
     const rankOf = ({ pair }: RecordedPair): number => rankOfVariant(pair[0]);
     return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
@@ -64,10 +90,15 @@ export class RacePlan {
     return missingFrom(this.#routine, writeShapes).length > 0 ? this.#routine : [];
   }
 
+  #add(recorded: RecordedPair): void {
+    const isRoutine = recorded.pair.some((at) => this.isPageView(this.variants[at] as Variant));
+    this.#pairs.push({ ...recorded, ...(isRoutine && { isRoutine }) });
+  }
+
   addWithItself(variant: Variant): void {
     const { request, state } = variant.profile.recorded;
     const position = this.variants.push(variant) - 1;
-    this.#pairs.push({ pair: [position, position], requests: [request, request], state });
+    this.#add({ pair: [position, position], requests: [request, request], state });
   }
 
   /** A further variant is raced with itself only if it has a write that is new for its route. */
@@ -87,6 +118,6 @@ export class RacePlan {
     const isTaken =
       one === other || this.#pairs.some(({ pair }) => pair.includes(one) && pair.includes(other));
     const pair: Pair = [one, isTaken ? this.variants.push(second) - 1 : other];
-    this.#pairs.push({ ...meeting, pair });
+    this.#add({ ...meeting, pair });
   }
 }

@@ -22,6 +22,9 @@ export const TRIES_LOOPBACK_IP =
 export const failedWhenRecorded = (status: number | undefined): string =>
   `your client got ${status === undefined ? 'no reply' : `status ${status}`}`;
 
+export const writesLike = (route: string): string =>
+  `only the same writes as in ${route}, which is raced`;
+
 export const clientFailed = (how: string): string =>
   `Your client failed (${how}), so it may not have sent all its requests. The test raced the requests that it did send.`;
 

@@ -24,6 +24,8 @@ const LIMIT_AFTER_WAIT: Millis = 10_000;
 export interface Replay extends FinishedCall, Activity {
   /** The former text of each row that it has changed or removed, with its table. */
   readonly oldRows: ReadonlyMap<string, string>;
+  /** The data that it has left. */
+  readonly after: SavedData;
 }
 
 interface SendAloneOptions extends PlannedCall {
@@ -56,7 +58,8 @@ export const sendAlone = async (
   if (await bed.until(() => call.returned() !== undefined, limit)) await afterReply?.(call);
   else call.abandon();
   await calls.finish(call);
-  const changes = bed.stores.changesBetween(before, await bed.stores.save(before));
+  const after = await bed.stores.save(before);
+  const changes = bed.stores.changesBetween(before, after);
   const oldRows = changes.flatMap(({ table, removed }) =>
     removed.map((row) => [textOfRow(row), plainName(table)] as const),
   );
@@ -64,6 +67,7 @@ export const sendAlone = async (
     ...(await calls.summaryOf(call)),
     tables: changes.map(({ table }) => plainName(table)),
     oldRows: new Map(oldRows),
+    after,
   };
 };
 

@@ -119,21 +119,19 @@ export class Replayer {
     return replay;
   }
 
-  #restore(sending: RequestOnData): Promise<void> {
-    return this.bed.stores.restore(
-      this.#dataOf(sending),
-      (name) => !this.remembered.includes(name),
-    );
+  #restore(data: SavedData): Promise<void> {
+    return this.bed.stores.restore(data, (name) => !this.remembered.includes(name));
   }
 
   /** @throws StoreError */
   async replay(sending: RequestOnData, instance: string = VICTIM): Promise<Replay> {
-    await this.#restore(sending);
+    await this.#restore(this.#dataOf(sending));
     return this.#send(sending, instance);
   }
 
-  /** Sends a request on the data that the previous one has left. */
-  sendNext(sending: RequestOnData): Promise<Replay> {
+  /** Sends a request on the data that an earlier replay has left. */
+  async sendAfter(earlier: Replay, sending: RequestOnData): Promise<Replay> {
+    await this.#restore(earlier.after);
     return this.#send(sending, VICTIM);
   }
 
@@ -143,7 +141,7 @@ export class Replayer {
    */
   async watch(sending: RequestOnData): Promise<{ replay: Replay; rhythm: Rhythm | undefined }> {
     const { rhythms } = this.#options.calls;
-    await this.#restore(sending);
+    await this.#restore(this.#dataOf(sending));
     const replay = await this.#send(sending, VICTIM, async (call) => {
       const rhythm = await learnRhythm(this.bed, this.#options.calls, call);
       rhythms[0] = { ...this.background, ...rhythm, gap: 0, isAsync: false };

@@ -39,6 +39,8 @@ export interface Sample {
   readonly order: SerialOrder;
   /** Equal for samples that should have the same result. */
   readonly kind: string;
+  /** It is a copy of another sample, with the two sides swapped. */
+  readonly isMirrored?: true;
 }
 
 /** Samples of the same order have differed, even after all that varies anyway was left out. */
@@ -60,6 +62,8 @@ export interface KeyRules {
 
 interface Setting {
   readonly pair: Pair;
+  /** Groups of repeats from other pairs. They only show which values vary. */
+  readonly borrowed: readonly (readonly Sample[])[];
   readonly ignored: readonly string[];
   readonly keys: KeyRules;
   /** What background jobs have written in each watch. */
@@ -129,14 +133,14 @@ const lockKeysIn = ({ calls, keys = [] }: Observation): string[] =>
 
 /** Returns a function that lists all that the calls of an observation have done themselves. */
 const effectsReader = (groups: readonly (readonly Sample[])[], setting: Setting) => {
-  const { pair, ignored, watches } = setting;
+  const { ignored, watches } = setting;
   const withoutJobs = withoutJobsOf(
     watches,
     groups.map((group) => group.map(({ observation }) => rowChangesOf(observation.changes))),
   );
   const lockKeys = groups.flat().flatMap(({ observation }) => lockKeysIn(observation));
   const patterns = [...new Set([...setting.keys.ofBackground, ...lockKeys])];
-  return (observation: Observation) => {
+  return (observation: Observation, pair = setting.pair) => {
     const { calls, changes, keys = [], prepared = [] } = observation;
     const patternOf = ({ key }: KeyChange) => patternAmong(patterns, key);
     const ownKeys = keys.filter((change) => patternOf(change) === undefined);
@@ -173,7 +177,7 @@ const isSerial = ({ order }: SampleResult): boolean => !order.turns && !order.la
 
 export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): Reference => {
   const refusals = refusalsLearnedFrom(
-    rawSamples.map(({ observation }) => observation),
+    rawSamples.flatMap(({ observation, isMirrored }) => (isMirrored ? [] : observation)),
     setting.pair[0] === setting.pair[1],
   );
   const samples = rawSamples.map(({ observation, ...sample }) => ({
@@ -183,11 +187,14 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   const groups = [
     ...grouped(samples, ({ kind, observation }) => `${kind} ${outcomesOf(observation)}`).values(),
   ];
-  const effectsOf = effectsReader(groups, setting);
+  const effectsOf = effectsReader([...groups, ...setting.borrowed], setting);
   const repeats = groups.map((group) =>
     group.map((sample) => ({ ...sample, ...effectsOf(sample.observation) })),
   );
-  const agreement = agreementOf(repeats, setting.period());
+  const borrowed = setting.borrowed.map((group) =>
+    group.map(({ observation, order }) => effectsOf(observation, order.pair)),
+  );
+  const agreement = agreementOf([...repeats, ...borrowed], setting.period());
   const factsOf = (effects: Effects): Facts => agreement.factsOf(effects, setting.period());
   const results = repeats.flat().map((repeat): SampleResult => {
     const { order, kind, observation } = repeat;

@@ -70,7 +70,10 @@ export class Sampler {
       side,
       instance: onlyInstance ?? instance,
     }));
-    return ordersOf(planned, samples.clientsOf(pair)).map((order) => ({ pair, calls: order }));
+    const orders = ordersOf(planned, samples.clientsOf(pair));
+    // Two calls of one recorded request have two orders, of which each is the other's mirror image.
+    const distinct = samples.isSymmetric(pair) && calls.length === 2 ? orders.slice(0, 1) : orders;
+    return distinct.map((order) => ({ pair, calls: order }));
   }
 
   #countOf(order: SerialOrder): number {
@@ -128,10 +131,10 @@ export class Sampler {
 
   /**
    * Plays each order of these calls that has no sample yet. Before the first trial of a pair it
-   * plays them twice, to learn which values vary.
+   * plays them twice, to learn which values vary, unless other pairs have shown that.
    */
   async prepare(calls: readonly PlannedCall[], isFirstTrial: boolean): Promise<void> {
-    const { requests, samples } = this.#options;
+    const { pair, requests, samples } = this.#options;
     while (this.#backgroundCycle > 0 && samples.watches < SAMPLES_OF_ORDER) {
       await this.#watchJobs(this.#backgroundCycle);
     }
@@ -144,10 +147,21 @@ export class Sampler {
       })),
     );
     for (const order of orders) await this.#playUntil(1, order);
+    const ordersToRepeat = isFirstTrial && !samples.borrowRepeats(pair) ? orders : [];
     // Only a second preparation shows which values, such as ids, come from the preparation.
-    const ordersToRepeat = isFirstTrial ? orders : [];
     for (const [index, order] of ordersToRepeat.entries()) {
       await this.#playUntil(SAMPLES_OF_ORDER, order, index === 0 ? { isPreparedAnew: true } : {});
+    }
+    await this.examineIrregularities();
+    if (ordersToRepeat.length > 0) samples.lendRepeats(pair);
+  }
+
+  /** Sees to it that each order of these calls has been played in two different seconds. */
+  async complete(calls: readonly PlannedCall[]): Promise<void> {
+    for (const order of this.#ordersOf(calls)) {
+      const times = this.#options.samples.timesOf(order);
+      if (Math.max(...times) - Math.min(...times) >= ANOTHER_SECOND) continue;
+      for (const repeat of this.#repeatsOf(order, times.length + 1)) await repeat;
     }
     await this.examineIrregularities();
   }

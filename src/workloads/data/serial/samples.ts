@@ -4,11 +4,21 @@
  */
 
 import type { Pair } from '../../../model/app-request.ts';
-import { appRequestsOf, type ServiceOptions } from '../../../model/service.ts';
+import { appRequestsOf, recordsClient, type ServiceOptions } from '../../../model/service.ts';
 import { type RowChange, rowChangesOf, tablesOf } from '../facts/row-changes.ts';
 import type { ClientOf } from './comparison.ts';
 import type { Observation, PlannedCall, SerialOrder } from './observation.ts';
 import { type KeyRules, type Reference, referenceFrom, type Sample } from './reference.ts';
+import { SharedRepeats } from './shared-repeats.ts';
+
+type TimedSample = Sample & { readonly at: number };
+
+const withSidesSwapped = <Whole extends { readonly calls: readonly PlannedCall[] }>(
+  whole: Whole,
+): Whole => ({
+  ...whole,
+  calls: whole.calls.map((call) => ({ ...call, side: call.side === 1 ? 2 : 1 })),
+});
 
 export class Samples {
   readonly #options: ServiceOptions;
@@ -16,7 +26,11 @@ export class Samples {
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #began: number;
-  #samples: (Sample & { readonly at: number })[] = [];
+  /** By the pair. */
+  readonly #samples = new Map<string, TimedSample[]>();
+  readonly #shared = new SharedRepeats();
+  /** By the pair, the repeats that it has taken over from other pairs. */
+  readonly #borrowed = new Map<string, readonly (readonly Sample[])[]>();
   /** What background jobs have written in each watch. */
   readonly #watches: RowChange[][] = [];
   /** By the pair. An entry is dropped whenever something is added to its samples. */
@@ -52,6 +66,15 @@ export class Samples {
       'command' in (requests[side - 1] ?? {}) ? `${side} ${instance}` : `${side}`;
   }
 
+  /** Whether both sides send the very same bytes, so that a sample also stands for its mirror image. */
+  isSymmetric([first, second]: Pair): boolean {
+    return first === second && recordsClient(this.#options);
+  }
+
+  #samplesOf(pair: Pair): TimedSample[] {
+    return this.#samples.get(pair.join()) ?? [];
+  }
+
   #kindOf(
     { pair, turns = [], lateJob, idleFor, isIdleAtEnd }: SerialOrder,
     calls: readonly PlannedCall[],
@@ -72,19 +95,32 @@ export class Samples {
   /** When this order has been played. */
   timesOf(order: SerialOrder): number[] {
     const kind = this.#kindOf(order, order.calls);
-    return this.#samples.filter((sample) => sample.kind === kind).map(({ at }) => at);
+    return this.#samplesOf(order.pair)
+      .filter((sample) => sample.kind === kind)
+      .map(({ at }) => at);
   }
 
   countOf(order: SerialOrder): number {
     return this.timesOf(order).length;
   }
 
+  #addSample(sample: Omit<Sample, 'kind'>): void {
+    const { order, observation } = sample;
+    const timed = { ...sample, kind: this.#kindOf(order, observation.calls), at: this.#now() };
+    this.#samples.set(order.pair.join(), [...this.#samplesOf(order.pair), timed]);
+  }
+
   add(order: SerialOrder, observations: readonly Observation[]): void {
     this.#references.delete(order.pair.join());
     for (const observation of observations) {
       if (observation.calls.length > 0) {
-        const kind = this.#kindOf(order, observation.calls);
-        this.#samples.push({ observation, order, kind, at: this.#now() });
+        this.#addSample({ observation, order });
+        if (!this.isSymmetric(order.pair)) continue;
+        this.#addSample({
+          observation: withSidesSwapped(observation),
+          order: withSidesSwapped(order),
+          isMirrored: true,
+        });
       } else {
         this.#watches.push(rowChangesOf(observation.changes, this.#options.ignoredData));
         this.#references.clear();
@@ -94,27 +130,45 @@ export class Samples {
 
   forget(pair: Pair): void {
     this.#references.delete(pair.join());
-    this.#samples = this.#samples.filter(({ order }) => order.pair.join() !== pair.join());
+    this.#samples.delete(pair.join());
+    this.#borrowed.delete(pair.join());
+  }
+
+  /** Call it when the orders of a pair have been repeated, so that later pairs can learn from it. */
+  lendRepeats(pair: Pair): void {
+    const areHttp = pair.every(
+      (index) => !('command' in (appRequestsOf(this.#options)[index] ?? {})),
+    );
+    if (areHttp && this.referenceOf(pair).irregularities.length === 0) {
+      this.#shared.add(this.#samplesOf(pair));
+    }
+  }
+
+  /** @returns whether the repeats of other pairs show what varies in the orders of this one */
+  borrowRepeats(pair: Pair): boolean {
+    const repeats = pair[0] !== pair[1] && this.#shared.repeatsFor(this.#samplesOf(pair));
+    if (!repeats) return false;
+    this.#borrowed.set(pair.join(), repeats);
+    this.#references.delete(pair.join());
+    return true;
   }
 
   /**
    * A column may be random for one request, and a counter for another. So only the samples of this
-   * pair say what varies.
+   * pair's own requests say what varies.
    */
   referenceOf(pair: Pair): Reference {
     const reference =
       this.#references.get(pair.join()) ??
-      referenceFrom(
-        this.#samples.filter(({ order }) => order.pair.join() === pair.join()),
-        {
-          pair,
-          ignored: this.#options.ignoredData ?? [],
-          keys: this.#keys,
-          watches: this.#watches,
-          clientOf: this.clientsOf(pair),
-          period: () => ({ from: this.#began, to: this.#now() }),
-        },
-      );
+      referenceFrom(this.#samplesOf(pair), {
+        pair,
+        borrowed: this.#borrowed.get(pair.join()) ?? [],
+        ignored: this.#options.ignoredData ?? [],
+        keys: this.#keys,
+        watches: this.#watches,
+        clientOf: this.clientsOf(pair),
+        period: () => ({ from: this.#began, to: this.#now() }),
+      });
     this.#references.set(pair.join(), reference);
     return reference;
   }

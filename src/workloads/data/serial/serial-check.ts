@@ -33,6 +33,7 @@ import {
 } from '../../../model/service.ts';
 import { NO_SERIAL_FACTS, type SerialFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
+import { withRecordedRoutes } from '../data-service.ts';
 import { listOfFacts } from '../facts/facts.ts';
 import { withCommittedCalls } from './committed-calls.ts';
 import type { Mismatch } from './comparison.ts';
@@ -82,6 +83,8 @@ export interface EndedTrial {
   /** What was held back is a call to the work address, or its answer. */
   readonly hitsWork?: boolean;
   readonly isProbe?: boolean | undefined;
+  /** What goes wrong through the mistakes that this race has made, and that are proved already. */
+  readonly provedHarm?: readonly string[] | undefined;
   /** The proxy has seen no write that a background job could have made. */
   readonly hasOnlyUsualWrites?: boolean;
   /** In milliseconds since 1970. */
@@ -98,6 +101,8 @@ export class SerialCheck {
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #samples: Samples;
+  /** Those of a recording become more during the test. */
+  #requests: readonly AppRequest[];
   /** The kinds of mismatch that no experiment has explained. */
   readonly #unexplained = new Map<string, Sighting>();
   /** The kinds of mismatch for which the slowest experiments have been made. */
@@ -113,12 +118,13 @@ export class SerialCheck {
 
   constructor(options: ServiceOptions, keys: KeyRules, now: () => number) {
     this.#options = options;
+    this.#requests = appRequestsOf(options);
     this.#now = now;
     this.#samples = new Samples(options, keys, now);
   }
 
   #requestsOf(pair: Pair): AppRequest[] {
-    return pair.flatMap((index) => appRequestsOf(this.#options)[index] ?? []);
+    return pair.flatMap((index) => this.#requests[index] ?? []);
   }
 
   #samplerOf(pair: Pair, profile: CallProfile, play: PlayOrder): Sampler {
@@ -139,10 +145,13 @@ export class SerialCheck {
     profile: CallProfile,
     play: PlayOrder,
   ): Promise<void> {
+    if (Math.max(...pair) >= this.#requests.length) {
+      this.#requests = appRequestsOf(withRecordedRoutes(this.#options, profile));
+    }
     return this.#samplerOf(pair, profile, play).prepare(calls, !this.#roundCounts.has(pair.join()));
   }
 
-  /** Call it if the requests of a pair no longer do what its samples show. */
+  /** Call it if the requests of a pair no longer do what its samples show, or it is done. */
   forget(pair: Pair): void {
     this.#samples.forget(pair);
     this.#roundCounts.delete(pair.join());
@@ -186,6 +195,12 @@ export class SerialCheck {
     const mismatch = mismatchIn(evidence);
     const isHarmFullyExamined = counts.length > 0 && Math.min(...counts) >= 2;
     if (!mismatch || isHarmFullyExamined) return atFirstSight;
+    const { harm = [] } = atFirstSight;
+    if (harm.length > 0 && harm.every((name) => trial.provedHarm?.includes(name))) {
+      // Probes follow, and are judged at first sight. So the samples must show what varies.
+      await this.#samplerOf(pair, profile, play).complete(first.calls);
+      return answerOn(this.#evidenceOf(trial, profile, first));
+    }
     const answer = await this.#examine(trial, { first, mismatch }, profile, play);
     for (const name of harmKeysOf(answer)) {
       this.#harmCounts.set(name, (this.#harmCounts.get(name) ?? 0) + 1);

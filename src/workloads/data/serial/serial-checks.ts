@@ -3,8 +3,10 @@
  * in every run. Runs can share a check only if their trials begin with the same data.
  */
 
+import type { Pair } from '../../../model/app-request.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
+import { ProvedMistakes } from '../races/proved-mistakes.ts';
 import { Lifetimes } from './lifetimes.ts';
 import type { Observation, SerialOrder } from './observation.ts';
 import { RepeatCheck } from './repeat-check.ts';
@@ -20,6 +22,7 @@ export class SerialChecks {
   /** For a run whose data cannot be restored, which cannot play the orders itself. */
   readonly playOnFreshServers: PlayOnFreshServers;
   readonly lifetimes = new Lifetimes();
+  readonly mistakes = new ProvedMistakes();
   readonly #options: ServiceOptions;
   readonly #checks = new Map<unknown, SerialCheck>();
   #repeatCheck: RepeatCheck | undefined;
@@ -35,9 +38,9 @@ export class SerialChecks {
     return this.#repeatCheck;
   }
 
-  /** Call it when the test has got further requests, which the checks so far do not know. */
-  clear(): void {
-    this.#checks.clear();
+  /** Frees the samples of a pair that needs no further trial. */
+  forget(pair: Pair): void {
+    for (const check of this.#checks.values()) check.forget(pair);
   }
 
   /**

@@ -1,5 +1,6 @@
 /** Tells the search how to play and confirm the trials of the data. */
 
+import type { CallProfile } from '../../../model/data.ts';
 import type { Occurrence } from '../../../model/occurrence.ts';
 import { joinedSerialFacts, NO_SERIAL_FACTS, type SeenOnce } from '../../../model/test-facts.ts';
 import {
@@ -11,9 +12,11 @@ import {
 } from '../../../search/search.ts';
 import type { DataService } from '../data-service.ts';
 import { pairNameOf } from '../plan/pairs.ts';
-import type { DataCase } from '../plan/plan-data.ts';
+import { type DataCase, isPairSearch } from '../plan/plan-data.ts';
 import { rivalHoldsAfter } from '../plan/plan-rival-holds.ts';
 import type { PairRaces } from '../races/pair-races.ts';
+import { ProvedMistakes } from '../races/proved-mistakes.ts';
+import type { SerialChecks } from '../serial/serial-checks.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { Confirmation } from './confirmation.ts';
 import type { LiveRuns } from './live-runs.ts';
@@ -21,10 +24,23 @@ import { type DataSuspicion, type Failure, PlayedBatch } from './played-batch.ts
 import { Prover, type ProverOptions } from './prover.ts';
 import { Sightings } from './sightings.ts';
 
-export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'record'> {
+export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'record' | 'mistakes'> {
   readonly service: DataService;
 
-  readonly runs: Pick<LiveRuns, 'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun'>;
+  readonly runs: Pick<
+    LiveRuns,
+    'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun' | 'findPairs'
+  >;
+  readonly serialChecks?: SerialChecks | undefined;
+}
+
+/** What the search needs of the sweep's pairs. */
+interface SweptPairs {
+  readonly racesOf: (dataCase: DataCase) => PairRaces;
+  /** Takes a profile with further pairs, and returns the trials that are to be queued for them. */
+  readonly extend: (profile: CallProfile) => DataCase[];
+  /** Frees the memory of this trial's pair, if all its races have their answers. */
+  readonly retire: (dataCase: DataCase) => void;
 }
 
 /**
@@ -53,15 +69,15 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   readonly #options: DataSearchOptions;
   readonly #sightings = new Sightings();
   readonly #prover: Prover;
-  readonly #racesOf: (dataCase: DataCase) => PairRaces;
+  readonly #pairs: SweptPairs;
 
-  /** @param racesOf gives the races of a trial's pair */
-  constructor(options: DataSearchOptions, racesOf: (dataCase: DataCase) => PairRaces) {
-    this.#racesOf = racesOf;
+  constructor(options: DataSearchOptions, pairs: SweptPairs) {
+    this.#pairs = pairs;
     this.#options = options;
     this.#prover = new Prover({
       ...options,
-      racesOf,
+      racesOf: pairs.racesOf,
+      mistakes: options.serialChecks?.mistakes ?? new ProvedMistakes(),
       record: (dataCase, outcome) => this.#record(dataCase, outcome),
     });
   }
@@ -84,6 +100,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
    * of requests does not survive a fault in one role.
    */
   groupOf(dataCase: DataCase): string {
+    if (isPairSearch(dataCase)) return dataCase.name;
     const { fault } = dataCase.trial.data;
     return `${fault} ${subjectOf(dataCase, fault === 'race')}`;
   }
@@ -97,7 +114,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
   #trialAfter(dataCase: DataCase): DataCase | undefined {
     const { fault, at } = dataCase.trial.data;
     if (fault !== 'race') return rivalHoldsAfter(dataCase, this.outcomes.get(dataCase.name))[0];
-    return at?.isFirstOnly ? undefined : this.#racesOf(dataCase).next;
+    return at?.isFirstOnly ? undefined : this.#pairs.racesOf(dataCase).next;
   }
 
   /**
@@ -112,7 +129,8 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       if (!dataCase) return true;
       onStep?.(dataCase.name);
       const outcome = await run.play(dataCase);
-      batch.outcomes.set(dataCase, outcome);
+      // A batch may play many pairs, and must not keep their traces in memory.
+      batch.outcomes.set(dataCase, { ...outcome, trace: undefined });
       this.#record(dataCase, outcome);
       await this.#prover.keepWarnings(dataCase, outcome, batch);
       const goesOn = outcome.result !== 'broken' && run.isReusable && !signal.aborted;
@@ -121,7 +139,13 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
     for (const dataCase of cases) {
       // Another run may have taken the trial meanwhile.
       if ((await isWanted?.(dataCase.name, '')) === false) continue;
+      if (isPairSearch(dataCase)) {
+        const profile = await runs.findPairs(run);
+        batch.search = { task: dataCase, trials: profile && this.#pairs.extend(profile) };
+        break;
+      }
       if (!(await playFrom(dataCase))) break;
+      this.#pairs.retire(dataCase);
     }
     return batch;
   }
@@ -138,19 +162,24 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       : suspicion;
   }
 
-  followUpsOf({ outcomes, undecidedProbes }: PlayedBatch): DataCase[] {
+  followUpsOf({ outcomes, undecidedProbes, search }: PlayedBatch): readonly DataCase[] {
+    if (search) return search.trials ?? [];
     const last = [...outcomes.keys()].at(-1);
+    if (last) this.#pairs.retire(last);
     const next = last && this.#trialAfter(last);
     return [...(next ? [next] : []), ...undecidedProbes];
   }
 
-  async outcomeOf({ outcomes }: PlayedBatch): Promise<BatchOutcome<DataCase, DataSuspicion>> {
+  async outcomeOf({
+    outcomes,
+    search,
+  }: PlayedBatch): Promise<BatchOutcome<DataCase, DataSuspicion>> {
     const casesWith = (...results: TrialOutcome['result'][]): DataCase[] =>
       [...outcomes].flatMap(([dataCase, { result }]) => (results.includes(result) ? dataCase : []));
     return {
       judged: casesWith('holds', 'broken'),
       absent: casesWith('absent', 'unfinished-job'),
-      failed: casesWith('open'),
+      failed: [...casesWith('open'), ...(search && !search.trials ? [search.task] : [])],
       unreached: [],
       whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
       suspicions: [...outcomes].flatMap(([blamed, failure]) =>

@@ -19,13 +19,14 @@ import {
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
+import { sum } from '../../../model/sum.ts';
 import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
 import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import { type RoundOptions, Search } from '../../../search/search.ts';
 import { withProfile } from '../data-service.ts';
 import { pairNameOf, pairsOf } from '../plan/pairs.ts';
-import type { DataCase } from '../plan/plan-data.ts';
+import { type DataCase, isPairSearch, PAIR_SEARCH } from '../plan/plan-data.ts';
 import {
   type FaultPlan,
   hasTrials,
@@ -36,6 +37,7 @@ import {
 } from '../plan/plan-faults.ts';
 import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeover.ts';
 import { likelyRacesOf } from '../races/forecast.ts';
+import type { PairSearch } from '../recording/pair-search.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
 import { PairSweep, type RoleFault, talliesOf, workersAmong } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
@@ -45,6 +47,8 @@ import { timeOfTrial } from './trial-time.ts';
 
 export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfile'> {
   readonly profile: CallProfile;
+  /** Undefined unless a client is recorded, whose mixed pairs are found during the races. */
+  readonly pairSearch?: Pick<PairSearch, 'likelyPairsLeft'> | undefined;
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
   readonly shard?: ShardPart | undefined;
@@ -66,6 +70,8 @@ export class DataSweep {
   readonly #whyNoAnswerByTrial = new Map<string, string | undefined>();
   /** Why the latest trial without an answer has none. */
   #latestDoubt: string | undefined;
+  /** The first race of each pair stands for all in the queue, and has their estimated time. */
+  readonly #pairTimes = new Map<DataCase, Millis>();
   /** By the position of the request. */
   readonly #takeovers = new Map<number, Takeover>();
   /** Whether a run that has finished its trials may get more, and so is worth keeping. */
@@ -77,7 +83,11 @@ export class DataSweep {
     this.#options = options;
     this.#rules = new DataSearchRules(
       { ...options, currentProfile: () => this.#options.profile },
-      (dataCase) => this.#pairOf(dataCase).races,
+      {
+        racesOf: (dataCase) => this.#pairOf(dataCase).races,
+        extend: (extended) => this.#extend(extended),
+        retire: (dataCase) => this.#retire(this.#pairOf(dataCase)),
+      },
     );
     this.#faults = options.isRacesOnly
       ? []
@@ -178,8 +188,10 @@ export class DataSweep {
     );
   }
 
-  get pairCount(): number {
-    return this.#pairs.length;
+  /** An estimate for the pairs of recorded requests that are yet to be found. */
+  get timeOfLaterPairs(): Millis {
+    const timePerPair = sum([...this.#pairTimes.values()]) / Math.max(1, this.#pairTimes.size);
+    return (this.#options.pairSearch?.likelyPairsLeft ?? 0) * timePerPair;
   }
 
   get #selfPairs(): PairSweep[] {
@@ -195,22 +207,30 @@ export class DataSweep {
    * shortest pairs before the others. A test that is cut short has then done the most useful part.
    */
   async race(): Promise<void> {
+    const { profile } = this.#options;
+    // The pairs of a recording are sorted already, with the most promising first.
+    if (profile.recordedPairs) {
+      await this.#tryRaces(this.#withPairSearch(this.#pairs));
+      return await this.#racePairs(this.#pairs.filter(({ isRoutine }) => isRoutine));
+    }
     // Pairs of a similar size keep the user's order, and so do their findings.
     const sizeOf = ({ races }: PairSweep): number => Math.floor(races.headway.placesAhead / 10);
-    // The pairs of a recording are sorted already, with the most promising first.
     const groups = [this.#selfPairs, this.#mixedPairs].map((pairs) =>
-      this.#options.profile.recordedPairs
-        ? pairs
-        : pairs.toSorted((pair, other) => sizeOf(pair) - sizeOf(other)),
+      pairs.toSorted((pair, other) => sizeOf(pair) - sizeOf(other)),
     );
     // The search's queue keeps trials in order only if they can share a run. Otherwise the second
     // group must wait until the first is done.
-    const canShareRuns = profilesIn(this.#options.profile).every(({ restores }) => restores);
+    const canShareRuns = profilesIn(profile).every(({ restores }) => restores);
     for (const pairs of canShareRuns ? [groups.flat()] : groups) await this.#racePairs(pairs);
   }
 
-  /** Races the pairs by which the profile of a recording has been extended. */
-  async raceFurther(profile: CallProfile): Promise<void> {
+  /** The first races of these recorded pairs, and the search for more. Routine writes must wait. */
+  #withPairSearch(pairs: readonly PairSweep[]): DataCase[] {
+    const races = this.#firstRacesOf(pairs.filter(({ isRoutine }) => !isRoutine));
+    return this.#options.pairSearch?.likelyPairsLeft ? [...races, PAIR_SEARCH] : races;
+  }
+
+  #extend(profile: CallProfile): DataCase[] {
     const known = pairsOf(this.#options.profile).raced.map(pairNameOf);
     this.#options = {
       ...this.#options,
@@ -221,28 +241,45 @@ export class DataSweep {
       .raced.filter((pair) => !known.includes(pairNameOf(pair)))
       .map((pair) => this.#sweepOf(pair));
     this.#pairs.push(...pairs);
-    await this.#racePairs(pairs);
+    return this.#withPairSearch(pairs);
   }
 
-  #timeOfRaces(pair: PairSweep): Millis {
-    // The serial orders and the repeats of a pair take about as long again as its races.
-    return 2 * likelyRacesOf([pair.races]).reduce((sum, race) => sum + this.#timeOf(race), 0);
+  #retire(pair: PairSweep): void {
+    if (!pair.isRaced) return;
+    const { outcomes } = this.#rules;
+    for (const { name } of pair.races.finish()) {
+      const outcome = outcomes.get(name);
+      if (outcome?.trace) outcomes.set(name, { ...outcome, trace: undefined });
+    }
+    const mayGetFaults = this.#faults.length > 0 && (pair.isSelf || pair.profile.locks);
+    if (!mayGetFaults) this.#options.serialChecks?.forget(pair.pair);
+  }
+
+  /** Only the first race of a pair is queued, and the others follow it. */
+  #firstRacesOf(pairs: readonly PairSweep[]): DataCase[] {
+    return pairs.flatMap(({ races }) => {
+      const { next } = races;
+      if (next) this.#pairTimes.set(next, sum(likelyRacesOf([races]).map(this.#timeOf)));
+      return next ?? [];
+    });
+  }
+
+  #tryRaces(races: readonly DataCase[]): Promise<void> {
+    // A sticky request needs the sessions in the memory of the first run, so no other run may start.
+    const isSticky = profilesIn(this.#options.profile).some(({ recorded }) => recorded?.isSticky);
+    return this.#tryAll(races, {
+      mostRuns: isSticky ? 1 : Number(process.env['RUNS'] ?? availableParallelism()),
+      timeOf: (race) => {
+        const ofPairs = isPairSearch(race) ? this.timeOfLaterPairs : this.#pairTimes.get(race);
+        // The serial orders and the repeats of a pair take about as long again as its races.
+        return ofPairs === undefined ? this.#timeOf(race) : 2 * ofPairs;
+      },
+    });
   }
 
   async #racePairs(pairs: readonly PairSweep[]): Promise<void> {
-    // Only the first race of a pair is queued, and the others follow it. So it gets the estimated
-    // time of them all.
-    const times = new Map(pairs.map((pair) => [pair.races.next, this.#timeOfRaces(pair)]));
-    // A sticky pair needs the sessions in the memory of the first run, so no other run may start.
-    const mostRuns = this.#pairs.some(({ isSticky }) => isSticky) ? 1 : availableParallelism();
-    await this.#tryAll(
-      [...times.keys()].filter((race) => race !== undefined),
-      { mostRuns, timeOf: (race) => times.get(race) ?? this.#timeOf(race) },
-    );
-    await this.#tryAll(
-      pairs.flatMap(({ races }) => races.fresh),
-      { mostRuns },
-    );
+    await this.#tryRaces(this.#firstRacesOf(pairs));
+    await this.#tryRaces(pairs.flatMap(({ races }) => races.fresh));
   }
 
   /**

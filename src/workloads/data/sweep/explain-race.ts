@@ -22,8 +22,11 @@ interface Experiments<Played> {
   readonly play: (race: DataCase) => Promise<Played>;
   /** Keeps the outcome of a probe for the walks. */
   readonly record: (race: DataCase, outcome: Played) => void;
-  /** Whether the baseline accepts this harm of a race, which then needs no further proof. */
-  readonly isAccepted?: (played: Played, harm: readonly string[]) => boolean;
+  /**
+   * Whether the baseline accepts this harm of a race, or another pair has proved its mistake. It
+   * then needs no further proof.
+   */
+  readonly isKnown?: (played: Played, harm: readonly string[], race: DataCase) => boolean;
   readonly signal: AbortSignal;
 }
 
@@ -36,14 +39,14 @@ interface Experiments<Played> {
 const proveMistake = async <Played extends TrialOutcome>(
   { proof: race, control, harm }: RaceMistake,
   confirmedHarm: readonly string[],
-  { play, isAccepted, signal }: Experiments<Played>,
+  { play, isKnown, signal }: Experiments<Played>,
 ): Promise<RaceProof<Played>[]> => {
   const harmShownBy = (played: Played): string[] =>
     harm.filter((name) => harmIn(played)?.includes(name));
   if (signal.aborted) return [];
   const firstOutcome = await play(race);
   if (harmShownBy(firstOutcome).length === 0) return [];
-  if (isAccepted?.(firstOutcome, harmShownBy(firstOutcome)))
+  if (isKnown?.(firstOutcome, harmShownBy(firstOutcome), race))
     return [{ race, played: firstOutcome, harm: harmShownBy(firstOutcome) }];
   const controlOutcome = await play(probeOf(control));
   if (signal.aborted || !harmIn(controlOutcome) || harmShownBy(controlOutcome).length > 0)

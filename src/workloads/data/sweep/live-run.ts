@@ -204,6 +204,7 @@ export class LiveRun {
   }
 
   adopt(profile: CallProfile): void {
+    if (profile === this.#service.profile) return;
     this.#service = withProfile(this.#service, profile);
     if (this.#end) this.#directed?.adopt(profile);
   }

@@ -13,11 +13,6 @@ import type { Admit } from '../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
 
-const CASE_THAT_FITS_ANY_RUN: DataCase = {
-  name: 'on-any-run',
-  trial: { phase: 'working', data: { fault: 'race' } },
-};
-
 interface LiveRunsOptions {
   /**
    * The run that has learned the calls. It has no slot at first, since it began before any other
@@ -86,7 +81,7 @@ export class LiveRuns implements AsyncDisposable {
     const index = this.#idle.findIndex((run) => run.canPlay(dataCase));
     const [idle] = index === -1 ? [] : this.#idle.splice(index, 1);
     if (this.#keptSlots.length > this.#idle.length) this.#keptSlots.pop()?.[Symbol.dispose]();
-    if (idle) return idle;
+    if (idle) return this.#upToDate(idle);
     // The caller's slot may be that of an idle run. That run must then end before a new one starts.
     if (this.#idle.length > this.#keptSlots.length) await this.#idle.pop()?.discard();
     // A first run that could not be reused, as when its history is full, may still be up.
@@ -104,19 +99,19 @@ export class LiveRuns implements AsyncDisposable {
     }
   }
 
+  #upToDate(run: LiveRun): LiveRun {
+    if (this.#extendedProfile) run.adopt(this.#extendedProfile);
+    return run;
+  }
+
   /**
-   * Lets one run look for further pairs of a recording, and tells the others. No batch may be under
-   * way.
-   * @returns the extended profile, or undefined if that run has failed
+   * Lets this run look for further pairs of a recording. The others learn of those when they are
+   * taken next.
+   * @returns the extended profile, or undefined if the run has failed
    */
-  async findPairs(): Promise<CallProfile | undefined> {
-    using _ = await this.admit();
-    const run = await this.take(CASE_THAT_FITS_ANY_RUN);
-    const profile = await run.findPairs();
-    await this.giveBack([run], true);
-    if (!profile) return undefined;
-    this.#extendedProfile = profile;
-    for (const idle of this.#idle) idle.adopt(profile);
+  async findPairs(run: LiveRun): Promise<CallProfile | undefined> {
+    const profile = await this.#upToDate(run).findPairs();
+    this.#extendedProfile = profile ?? this.#extendedProfile;
     return profile;
   }
 

@@ -87,6 +87,14 @@ export class PairSweep {
     return this.pair[0] === this.pair[1];
   }
 
+  /** Whether one of its requests is a page view, which makes only routine writes. */
+  get isRoutine(): boolean {
+    const { recordedPairs = [] } = this.#options.profile;
+    return recordedPairs.some(
+      ({ pair, isRoutine }) => isRoutine && pair.join() === this.pair.join(),
+    );
+  }
+
   get isSticky(): boolean {
     return isStickyPair(this.#options.profile, this.pair);
   }

@@ -29,6 +29,8 @@ export class PlayedBatch {
    * if the search of their pair goes on.
    */
   readonly undecidedProbes: DataCase[] = [];
+  /** Set if the batch has searched for pairs. `trials` is undefined if that has failed. */
+  search: { readonly task: DataCase; readonly trials: readonly DataCase[] | undefined } | undefined;
   readonly #takeRun: (dataCase: DataCase) => Promise<LiveRun>;
 
   constructor(run: LiveRun, takeRun: (dataCase: DataCase) => Promise<LiveRun>) {

@@ -6,6 +6,7 @@ import type { RunResult } from '../../../model/verdict.ts';
 import { findingOf, type Suspicion } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { PairRaces } from '../races/pair-races.ts';
+import type { ProvedMistakes } from '../races/proved-mistakes.ts';
 import { harmIn } from '../races/windows.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import type { Confirmed } from './confirmation.ts';
@@ -27,6 +28,7 @@ export interface ProverOptions {
   readonly onFind: (result: RunResult, trialName: string, isAccepted: boolean) => void;
   /** Gets a warning when a pair first shows it, unless the baseline accepts it. */
   readonly onWarning: (warning: Occurrence, proof: RunResult) => void;
+  readonly mistakes: ProvedMistakes;
   readonly acceptance?: Acceptance | undefined;
 }
 
@@ -109,6 +111,9 @@ export class Prover {
     this.#explainedPairs.add(races);
     const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
       this.occurrences.entryFor({ ...played, bug, harm }) !== undefined;
+    const { mistakes } = this.#options;
+    const isProved = ({ trace }: Replayed, harm: readonly string[], { trial }: DataCase): boolean =>
+      mistakes.harmShownBy(trace, trial.data.cause).some((name) => harm.includes(name));
     const causes = explainRace(races, confirmed.harm, {
       play: (race) => batch.playAgain(race),
       record: (race, outcome) => {
@@ -116,11 +121,14 @@ export class Prover {
         if (!harmIn(outcome) && outcome.result !== 'absent') batch.undecidedProbes.push(race);
         else if (outcome.result === 'broken') failedRaces.push({ race, outcome });
       },
-      isAccepted,
+      isKnown: (played, harm, race) => isAccepted(played, harm) || isProved(played, harm, race),
       signal: this.#options.signal,
     });
     for await (const { race, played, harm } of causes) {
-      const details = isAccepted(played, harm) ? {} : await this.#details.ofRace(race, batch);
+      const details = isAccepted(played, harm)
+        ? {}
+        : await this.#details.ofRace(race, batch, { isProved: isProved(played, harm, race) });
+      if (!isAccepted(played, harm)) mistakes.add(played.trace, race.trial.data.cause, harm);
       await this.#report(
         suspicion,
         { ...confirmed, dataCase: race, failures: [played] },

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { CallProfile } from '../../../model/data.ts';
+import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
 import { locateCode, type QueryOfTrial } from '../code-lines/locate-code.ts';
 import { type DataCase, inTurnOf, probeOf } from '../plan/plan-data.ts';
@@ -70,7 +70,11 @@ export class DetailFinder {
     batch: PlayedBatch,
   ): Promise<CodeLocation | undefined> {
     const { currentProfile, signal } = this.#options;
-    const name = `${race.trial.data.pair?.[query.side - 1]} ${query.position}`;
+    const index = race.trial.data.pair?.[query.side - 1] ?? 0;
+    const { recorded, requests: places = [] } = profilesIn(currentProfile())[index] ?? {};
+    // The variants of a route share a line if they have sent the same queries up to that point.
+    const shapes = places.slice(0, query.position + 1).map(({ shape }) => shape);
+    const name = `${recorded?.request.route ?? index} ${shapes}`;
     // One call without a fault is enough, so a failover's trial needs no fresh servers for this.
     const code =
       this.#locations.get(name) ??
@@ -81,7 +85,12 @@ export class DetailFinder {
     return code;
   }
 
-  async ofRace(race: DataCase, batch: PlayedBatch): Promise<RaceDetails> {
+  /** With `isProved`, another pair has shown the same mistake, and has tried it in one instance. */
+  async ofRace(
+    race: DataCase,
+    batch: PlayedBatch,
+    { isProved }: { readonly isProved: boolean },
+  ): Promise<RaceDetails> {
     const { currentProfile, signal } = this.#options;
     const { cause, at, heldSide: side = 1 } = race.trial.data;
     const notes = notesOnRecording(currentProfile(), race);
@@ -89,7 +98,9 @@ export class DetailFinder {
     // The test cannot choose which instance gets a job, and a loop makes only one call at a time.
     const mayShareInstance = !at?.worker && !currentProfile().loop && !signal.aborted;
     const passesInOneInstance =
-      mayShareInstance && (await batch.playAgain(inOneInstance(race))).result === 'holds';
+      mayShareInstance &&
+      !isProved &&
+      (await batch.playAgain(inOneInstance(race))).result === 'holds';
     return {
       code: await this.codeOf(race, { side, position: cause.read ?? cause.opensWith }, batch),
       notes: passesInOneInstance ? [ONLY_ACROSS_INSTANCES, ...notes] : notes,

@@ -4,7 +4,8 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import { doesWorkOf, isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import type { Exchange } from '../../../history/traffic.ts';
 import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { type CallProfile, isStickyPair, profilesIn } from '../../../model/data.ts';
 import type { RecordedCall, RequestLocator } from '../../../model/recording.ts';
@@ -45,33 +46,55 @@ type RecordedProfile = CallProfile & { readonly recorded: RecordedCall };
  * Whether a call got its usual answer, and web made its usual writes. It is web that checks a
  * token, so the writes of workers do not count.
  */
-const hasWorked = (call: AppCall, { requests: places, recorded }: RecordedProfile): boolean => {
+const hasWorked = (call: AppCall, profile: RecordedProfile): boolean => {
+  const { requests: places, recorded, first } = profile;
+  if (!hasUsualAnswer(call.returned()?.reply ?? {}, recorded)) return false;
+  if (doesWorkOf(first, call.signatures())) return true;
   const written = lastingWrites(call.possibleQueries()).map(({ shape }) => shape);
   const webWrites = usualWritesOf(places, undefined);
   const dataWrites = webWrites.filter(({ touches }) =>
     touches?.some((name) => recorded.writes.includes(name)),
   );
-  return (
-    hasUsualAnswer(call.returned()?.reply ?? {}, recorded) &&
-    (dataWrites.length > 0 ? dataWrites : webWrites).every(({ shape, followedBy = shape }) =>
-      written.includes(followedBy),
-    )
+  return (dataWrites.length > 0 ? dataWrites : webWrites).every(({ shape, followedBy = shape }) =>
+    written.includes(followedBy),
   );
 };
 
+/** Writes to caches and queues are left out, since they vary anyway. */
+const sqlWritesIn = (queries: readonly Exchange[]): string[] =>
+  lastingWrites(queries).filter(isSqlWork).map(signatureOf);
+
+/** Equal for two calls of one request that have sent the same queries, and got the same status. */
+const courseOf = (call: AppCall): string =>
+  [call.requestIndex, call.returned()?.reply.inShort, ...call.signatures()].join();
+
 export class RecordedRounds {
-  readonly #options: RecordedRoundsOptions;
+  #options: RecordedRoundsOptions;
   #recording: Recording | undefined;
   /** The signatures of the writes that the requests of each pair have made when they were alone. */
   readonly #knownWrites = new Map<string, Set<string>>();
+  /**
+   * The unusual courses that calls of the latest pair have taken, after which their request still
+   * worked alone. It was the other request that caused those, so they raise no further doubt.
+   */
+  #cleared = { pair: '', courses: new Set<string>() };
 
   constructor(options: RecordedRoundsOptions) {
     this.#options = options;
   }
 
-  /** Undefined until a pair has been started or checked. */
-  get recording(): Recording | undefined {
+  /** The run's recording. If it has none yet, this pair decides whether the client must run. */
+  async recordingFor(pair: Pair): Promise<Recording> {
+    const { bed, calls, profile, recordings } = this.#options;
+    if (!this.#recording) {
+      await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
+      this.#recording = (await recordings.forRun(bed, isStickyPair(profile, pair))).recording;
+    }
     return this.#recording;
+  }
+
+  adopt(profile: CallProfile): void {
+    this.#options = { ...this.#options, profile };
   }
 
   #profileAt(index: number | undefined) {
@@ -97,11 +120,8 @@ export class RecordedRounds {
    * @throws BrokenReplayError, StoreError
    */
   async start(pair: Pair) {
-    const { bed, calls, profile, recordings } = this.#options;
-    if (!this.#recording) {
-      await Promise.all(bed.instances.map((instance) => calls.caller.ready(instance)));
-      this.#recording = (await recordings.forRun(bed, isStickyPair(profile, pair))).recording;
-    }
+    const { bed, calls, profile } = this.#options;
+    await this.recordingFor(pair);
     // A warm-up pairs a request with itself, and that pair may not be planned. It then uses the
     // request and the data with which the profile was learned.
     const { recorded } = this.#profileAt(pair[0]);
@@ -119,7 +139,7 @@ export class RecordedRounds {
 
   /**
    * Sends one side's request alone, and throws if it no longer does its work.
-   * @returns the signatures of its SQL writes. Writes to caches and queues vary anyway.
+   * @returns the signatures of its SQL writes
    */
   async #replay(step: string, pair: Pair, side: Side, tries = TRIES): Promise<string[]> {
     const { bed, calls } = this.#options;
@@ -148,27 +168,86 @@ export class RecordedRounds {
       message: request.message,
       now: bed.wallClock(),
     });
-    if (why === undefined) return lastingWrites(replay.queries).filter(isSqlWork).map(signatureOf);
+    if (why === undefined) return sqlWritesIn(replay.queries);
     if (tries === 1) throw this.#recordBreak(request.route, why);
     return this.#replay(step, pair, side, tries - 1);
   }
 
-  /**
-   * Sends each request of a pair alone.
-   * @returns whether one has begun to make a further write, as when it renews an ageing session
-   * @throws BrokenReplayError
-   */
-  async check(step: string, pair: Pair): Promise<boolean> {
+  #knownWritesOf(pair: Pair): Set<string> {
     const known =
       this.#knownWrites.get(pair.join()) ??
       new Set(pair.flatMap((index) => this.#profileAt(index).first));
+    this.#knownWrites.set(pair.join(), known);
+    return known;
+  }
+
+  /**
+   * Sends those requests of a pair alone that are in doubt.
+   * @returns whether one has begun to make a further write, as when it renews an ageing session
+   */
+  async #check(step: string, pair: Pair, isInDoubt: (index: number) => boolean): Promise<boolean> {
+    const known = this.#knownWritesOf(pair);
     const { size } = known;
-    const distinctRequests = new Set(pair).size;
-    for (const side of SIDES.slice(0, distinctRequests)) {
+    for (const index of [...new Set(pair)].filter(isInDoubt)) {
+      const side = SIDES[pair.indexOf(index)] as Side;
       for (const write of await this.#replay(`${step}-alone`, pair, side)) known.add(write);
     }
-    this.#knownWrites.set(pair.join(), known);
     return known.size > size;
+  }
+
+  /**
+   * Sends each request alone, unless this run has seen the pair at work.
+   * @returns whether one has begun to make a further write
+   * @throws BrokenReplayError
+   */
+  async checkIfNew(step: string, pair: Pair): Promise<boolean> {
+    return !this.#knownWrites.has(pair.join()) && this.#check(step, pair, () => true);
+  }
+
+  /**
+   * The first call of a serial order is alone, so it shows whether its request still works.
+   * @throws BrokenReplayError
+   */
+  async checkOrder(step: string, pair: Pair, [first]: readonly AppCall[]): Promise<void> {
+    if (!first) return;
+    const { requestIndex } = first;
+    const hasFailed = !hasWorked(first, this.#profileAt(requestIndex));
+    await this.#check(step, pair, (index) => hasFailed && index === requestIndex);
+  }
+
+  /**
+   * Sends each request alone whose calls in a trial do not show that it still works as it did.
+   * @param mayBeReported every call must then show that, and must have made no further write
+   * @returns whether one has begun to make a further write
+   * @throws BrokenReplayError
+   */
+  async checkTrial(
+    step: string,
+    pair: Pair,
+    made: readonly AppCall[],
+    mayBeReported: boolean,
+  ): Promise<boolean> {
+    if (this.#cleared.pair !== pair.join())
+      this.#cleared = { pair: pair.join(), courses: new Set() };
+    const { courses } = this.#cleared;
+    const known = this.#knownWritesOf(pair);
+    const hasNewWrite = (call: AppCall): boolean =>
+      sqlWritesIn(call.queries()).some((write) => !known.has(write));
+    const isSound = (call: AppCall): boolean =>
+      courses.has(courseOf(call)) ||
+      (hasWorked(call, this.#profileAt(call.requestIndex)) &&
+        !(mayBeReported && hasNewWrite(call)));
+    const doubted = pair.filter((index) => {
+      const calls = made.filter(({ requestIndex }) => requestIndex === index);
+      return !calls.some(isSound) || (mayBeReported && !calls.every(isSound));
+    });
+    // A refusal without any query is never cleared, since an expired token looks just the same.
+    const toClear = made
+      .filter((call) => doubted.includes(call.requestIndex) && call.queries().length > 0)
+      .map(courseOf);
+    const hasAged = await this.#check(step, pair, (index) => doubted.includes(index));
+    for (const course of toClear) courses.add(course);
+    return hasAged;
   }
 
   /**
@@ -178,16 +257,5 @@ export class RecordedRounds {
   noteTrial(pair: Pair): void {
     for (const index of pair)
       this.#options.recordings.noteTrial(this.#profileAt(index).recorded.request.route);
-  }
-
-  isChecked(pair: Pair): boolean {
-    return this.#knownWrites.has(pair.join());
-  }
-
-  /** Whether these calls show by themselves that each request of the pair still works. */
-  haveWorked(pair: Pair, made: readonly AppCall[]): boolean {
-    return pair.every((index) =>
-      made.some((call) => call.requestIndex === index && hasWorked(call, this.#profileAt(index))),
-    );
   }
 }

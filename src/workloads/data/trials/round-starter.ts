@@ -46,6 +46,10 @@ export interface SharedByRuns {
   readonly recordings?: Recordings | undefined;
 }
 
+/** One warm-up serves all variants of a recorded route that write the same tables. */
+const workOf = ({ recorded }: CallProfile, index: number): string =>
+  recorded ? `${recorded.request.route} ${recorded.writes}` : `${index}`;
+
 export class RoundStarter {
   /** The data is never restored, and no instance is warmed up. The run plays only one trial. */
   readonly isCold: boolean;
@@ -55,13 +59,13 @@ export class RoundStarter {
   readonly recorded: RecordedRounds | undefined;
   readonly #bed: DataBed;
   readonly calls: Calls;
-  readonly #profile: CallProfile;
+  #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   /**
    * For each instance, the requests that it has handled. An entry is stale once its `life` differs
    * from what `#lifeOf` gives.
    */
-  readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<number> }>();
+  readonly #warm = new Map<string, { readonly life: number; readonly requests: Set<string> }>();
   #saved: SavedData | undefined;
   readonly #knownStates: readonly PreparedState[];
   readonly #lifetimes: Lifetimes;
@@ -102,9 +106,18 @@ export class RoundStarter {
     for (const instance of warmedByLearning) {
       this.#warm.set(instance, {
         life: this.#lifeOf(instance),
-        requests: new Set(profiles.keys()),
+        requests: new Set(profiles.map(workOf)),
       });
     }
+  }
+
+  /** Goes on with the further requests and pairs of a recording. The instances stay warm. */
+  adopt(profile: CallProfile): void {
+    this.#profile = profile;
+    this.recorded?.adopt(profile);
+    this.calls.rhythms.push(...profilesIn(profile).slice(this.calls.rhythms.length));
+    // The search for those pairs may have used this run, and its writes were no late ones.
+    this.idleSince = undefined;
   }
 
   /**
@@ -161,8 +174,10 @@ export class RoundStarter {
   async #warmUp(step: string, instance: string, index: number): Promise<void> {
     const calls = this.calls;
     const known = this.#warm.get(instance);
-    const requests = known?.life === this.#lifeOf(instance) ? known.requests : new Set<number>();
-    if (requests.has(index)) return;
+    const requests = known?.life === this.#lifeOf(instance) ? known.requests : new Set<string>();
+    const profile = profilesIn(this.#profile)[index] ?? this.#profile;
+    const work = workOf(profile, index);
+    if (requests.has(work)) return;
 
     const makeWarmUpCall = async (): Promise<WarmUp> => {
       await this.#prepare({
@@ -172,8 +187,7 @@ export class RoundStarter {
         waitsFor: 0,
       });
       const call = await calls.make(step, instance);
-      const usualWork = profilesIn(this.#profile)[index]?.first ?? [];
-      if (doesWorkOf(usualWork, call.signatures())) return 'worked';
+      if (doesWorkOf(profile.first, call.signatures())) return 'worked';
       return call.returned()?.reply.outcome === 'unknown' ? 'failed' : 'differed';
     };
     // The first call after a restart of a server may meet a dead connection.
@@ -188,7 +202,7 @@ export class RoundStarter {
       }
     }
     // The instance's life is read again, since a program may end after each round of its loop.
-    this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(index) });
+    this.#warm.set(instance, { life: this.#lifeOf(instance), requests: requests.add(work) });
   }
 
   /**

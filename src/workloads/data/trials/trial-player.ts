@@ -82,6 +82,9 @@ const outcomeWithout = (at: CallQuery | undefined): TrialOutcome => {
   return { result: mayBeMissing ? 'absent' : 'open', why };
 };
 
+const isPlainPass = (outcome: TrialOutcome): boolean =>
+  outcome.result === 'holds' && !outcome.warnings && !outcome.serial?.unjudged.length;
+
 const outcomeOfError = (error: unknown, race: RaceLine | undefined): TrialOutcome => {
   if (error instanceof PreparationError || error instanceof StateError) {
     return { result: 'open', why: error.message };
@@ -99,11 +102,11 @@ const outcomeOfError = (error: unknown, race: RaceLine | undefined): TrialOutcom
 export class TrialPlayer {
   readonly queryFailer: QueryFailer;
   readonly #bed: DataBed;
-  readonly #profile: CallProfile;
+  #profile: CallProfile;
   readonly #nemesis: TrialsOptions;
   readonly #starter: RoundStarter;
   readonly #serialChecks: SerialChecks | undefined;
-  readonly #repeatCheck: RepeatCheck;
+  #repeatCheck: RepeatCheck;
   /** The calls of earlier rounds, on data that is never restored. */
   #earlierCalls: readonly PlannedCall[] = [];
   #currentRound: Round | undefined;
@@ -128,6 +131,13 @@ export class TrialPlayer {
         : new RepeatCheck(bed.options, learned.profile);
   }
 
+  /** Goes on with the further requests and pairs of a recording. */
+  adopt(profile: CallProfile): void {
+    this.#profile = profile;
+    this.#starter.adopt(profile);
+    this.#repeatCheck = new RepeatCheck(this.#bed.options, profile);
+  }
+
   /** Plays a serial order on this run's servers. */
   async observe(step: string, order: SerialOrder): Promise<Observation[]> {
     const script = scriptOfOrder(order);
@@ -139,6 +149,7 @@ export class TrialPlayer {
     });
     await playScript(script, round);
     this.#starter.idleSince = this.#bed.now;
+    await this.#starter.recorded?.checkOrder(step, order.pair, round.made);
     return round.observations;
   }
 
@@ -148,10 +159,10 @@ export class TrialPlayer {
       : this.observe(`${step}-serial`, order);
   }
 
-  async #serialCheck(): Promise<SerialCheck | undefined> {
+  async #serialCheck(pair: Pair): Promise<SerialCheck | undefined> {
     const bed = this.#bed;
     if (this.#check || !bed.options.verifySerial) return this.#check;
-    const data = this.#starter.recorded?.recording ?? (await this.#starter.fingerprint());
+    const data = await (this.#starter.recorded?.recordingFor(pair) ?? this.#starter.fingerprint());
     const sent = bed.instances.flatMap((instance) => bed.sentBy(instance, 0));
     const keys = {
       areData: bed.comparedData.areKeysData,
@@ -173,16 +184,29 @@ export class TrialPlayer {
       topology: this.#nemesis.begin.topology as TopologyKind,
     });
     try {
-      if (this.#starter.recorded?.isChecked(pair) === false) await this.#checkReplays(step, pair);
-      const check = data.inTurn ? undefined : await this.#serialCheck();
+      const { recorded } = this.#starter;
+      const check = data.inTurn ? undefined : await this.#serialCheck(pair);
+      // An instance may stay broken after a fault, and that must not discredit a failure. So the
+      // requests are checked before it.
+      const hasFault = data.fault !== 'race';
+      if (hasFault && (await recorded?.checkIfNew(step, pair))) check?.forget(pair);
       await check?.prepare(pair, plannedCallsOf(script), this.#profile, (order) =>
         this.#playOrder(step, order),
       );
       const outcome = await this.#playRounds({ step, data, script, check });
-      if (this.#doubtsReplays(data, outcome) && (await this.#checkReplays(step, pair))) {
+      const hasAged =
+        !(hasFault && outcome.result === 'broken') &&
+        (await recorded?.checkTrial(
+          step,
+          pair,
+          this.#currentRound?.made ?? [],
+          !isPlainPass(outcome) && !data.isProbe,
+        ));
+      if (hasAged) {
+        this.#check?.forget(pair);
         return { result: 'open', why: HAS_AGED };
       }
-      this.#starter.recorded?.noteTrial(pair);
+      recorded?.noteTrial(pair);
       // A background job may act on prepared rows once they are old, so the repeat gets new ones.
       const isSuspect = outcome.result === 'broken' && !data.isProbe;
       if (isSuspect && polledTablesOf(this.#profile).length > 0) this.#starter.renew();
@@ -192,30 +216,6 @@ export class TrialPlayer {
     } finally {
       this.#currentRound = undefined;
     }
-  }
-
-  /** Whether the outcome may be due to a recorded request that no longer does what it did. */
-  #doubtsReplays(
-    { fault, isProbe, pair = ONLY_PAIR }: ActiveTrial['data'],
-    outcome: TrialOutcome,
-  ): boolean {
-    const { recorded } = this.#starter;
-    // An instance may stay broken after a fault, and that must not discredit the failure.
-    if (!recorded || (fault !== 'race' && outcome.result === 'broken')) return false;
-    const isPlainPass =
-      outcome.result === 'holds' && !outcome.warnings && !outcome.serial?.unjudged.length;
-    const mayBeReported = !isPlainPass && !isProbe;
-    return mayBeReported || !recorded.haveWorked(pair, this.#currentRound?.made ?? []);
-  }
-
-  /**
-   * Sends each recorded request of the pair alone.
-   * @returns whether one of them now writes more, so that the pair needs new serial orders
-   */
-  async #checkReplays(step: string, pair: Pair): Promise<boolean> {
-    const hasChanged = (await this.#starter.recorded?.check(step, pair)) === true;
-    if (hasChanged) (await this.#serialCheck())?.forget(pair);
-    return hasChanged;
   }
 
   async #playRounds(playing: ActiveTrial): Promise<TrialOutcome> {
@@ -320,6 +320,7 @@ export class TrialPlayer {
         worker: data.at?.worker,
         beganAt,
         isProbe: data.isProbe,
+        provedHarm: this.#serialChecks?.mistakes.harmShownBy(round.trace, data.cause),
         hasOnlyUsualWrites: hasOnlyUsualWrites(
           bed,
           round.made,
