@@ -5,6 +5,7 @@
  * Nothing needs to be known of the service's lock for this.
  */
 
+import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
@@ -31,8 +32,10 @@ import { type Recordings, recordingsFor } from '../../workloads/data/recording/r
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
+import { SpareRun } from '../../workloads/data/sweep/spare-run.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
+import { concurrencyOf } from '../run-flags.ts';
 import { seedIn } from '../selection/cells.ts';
 import type { Selection } from '../selection/selection.ts';
 import { deploymentOf } from './prepare-runs.ts';
@@ -47,6 +50,7 @@ export interface LearnedData extends AsyncDisposable {
   readonly result: RunResult;
   /** Its servers and instances are still up, so that trials can use them. */
   readonly firstRun: LiveRun;
+  readonly spareRun: SpareRun;
   /** When its instances were ready, on the clock of the command. */
   readonly readyAt: Millis;
   /** Makes further runs of the data. */
@@ -151,24 +155,42 @@ const learnData = async (
     recordingTerminalOf(context, stopClock),
     flags.shard,
   );
+  const common = {
+    serialChecks,
+    recordings,
+    onWarning: (warning: string) => warnings.add(warning),
+  };
+  const spareRun = new SpareRun((unwanted) =>
+    LiveRun.start(runner, service, {
+      ...common,
+      seed: `${seed}-d0`,
+      signal: AbortSignal.any([signal, unwanted]),
+      isSpare: true,
+    }),
+  );
+  const hasRoomForTwo =
+    availableParallelism() > 1 && concurrencyOf(flags)(deployment.mode).least > 1;
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
       signal,
       learns: requestIndex,
-      serialChecks,
-      recordings,
+      ...common,
       onDoing: statusLine.doing,
-      onWarning: (warning) => warnings.add(warning),
+      onLearning: (requestCount) => hasRoomForTwo && spareRun.startFor(requestCount),
     });
   const profileOf = async (run: LiveRun): Promise<CallProfile> => {
     signal.throwIfAborted();
     return run.profile ?? throwFailureOf(await run.keep(), context);
   };
   const began = nanosToMillis(context.clock.now());
-  const firstRun = await startRun(0);
+  const firstRun = await startRun(0).catch(async (error: unknown) => {
+    await spareRun[Symbol.asyncDispose]();
+    throw error;
+  });
   const close = async (): Promise<void> => {
     using _ = runner;
+    await using _spare = spareRun;
     await firstRun.discard();
   };
   try {
@@ -197,6 +219,7 @@ const learnData = async (
       result,
       deployment,
       warnings,
+      spareRun,
     };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };

@@ -119,6 +119,7 @@ export const testData = async (
     result,
     deployment,
     firstRun,
+    spareRun,
     runner,
     serialChecks,
     recordings,
@@ -141,7 +142,9 @@ export const testData = async (
   // The trials reuse the servers of the first run if the data can be restored there. Otherwise each
   // trial needs fresh servers.
   const canRestoreData = profilesIn(learnedProfile).some((profile) => profile.restores);
-  if (!canTellCallsApart || !canRestoreData) await firstRun.discard();
+  if (!canTellCallsApart || !canRestoreData) {
+    await Promise.all([firstRun.discard(), spareRun[Symbol.asyncDispose]()]);
+  }
   if (!canTellCallsApart) {
     refuseRacesOnly(flags);
     display.leaveOut('races', 'faults');
@@ -152,6 +155,7 @@ export const testData = async (
   const trialSignal = AbortSignal.any([signal, record.signal]);
   await using runs = new LiveRuns({
     first: firstRun,
+    spare: { run: spareRun, profile: learnedProfile },
     admit: scheduler.admit,
     start: (dataCase, number, latestProfile = learnedProfile) =>
       LiveRun.start(runner, withProfile(service, latestProfile), {

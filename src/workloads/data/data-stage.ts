@@ -33,7 +33,8 @@ import { TrialPlayer } from './trials/trial-player.ts';
 
 /** What a run offers to its director. */
 export interface DirectedRun {
-  readonly profile: CallProfile;
+  /** Undefined in a spare run, which gets it through `adopt`. */
+  readonly profile: CallProfile | undefined;
   /** How long the run took to start its servers and instances. */
   readonly startTime: Millis;
   /** @param step the trial's name in the run's history, which must be unique in the run */
@@ -56,6 +57,10 @@ export interface Director {
   readonly onWarning: (warning: string) => void;
   /** The position of the `--request` to learn first, if the calls are not known. Default: 0. */
   readonly learns?: number | undefined;
+  /** Gets the number of requests that the run is about to learn. */
+  readonly onLearning?: ((requestCount: number) => void) | undefined;
+  /** Another run is learning the calls, so this one only starts its instances. */
+  readonly isSpare?: true | undefined;
 }
 
 /** What connects a run with the other runs of its command. */
@@ -81,19 +86,19 @@ const milestoneOf = (outcome: TrialOutcome): ['settled' | 'missed' | 'stuck', st
 /** Starts the instances of one run when they are first needed, and owns their `Caller`. */
 class Instances implements AsyncDisposable {
   readonly #bed: DataBed;
-  readonly #shared: SharedByRuns;
+  readonly #shared: RunCompany;
   #caller: Caller | undefined;
   #calls: Calls | undefined;
   /** How long the run took until all instances were ready. */
   startTime: Millis = 0;
 
-  constructor(bed: DataBed, shared: SharedByRuns) {
+  constructor(bed: DataBed, shared: RunCompany) {
     this.#shared = shared;
     this.#bed = bed;
   }
 
   /** @param loop the query with which a self-driven application begins each round */
-  async #start(loop?: CallQuery): Promise<Caller> {
+  async start(loop?: CallQuery): Promise<Caller> {
     if (this.#caller) return this.#caller;
     const bed = this.#bed;
     const caller = await (loop ? loopCaller(bed, loop) : requestCaller(bed));
@@ -139,13 +144,14 @@ class Instances implements AsyncDisposable {
    */
   async #learnRequests(step: string, index: number | undefined) {
     const bed = this.#bed;
-    const caller = await this.#start();
+    const caller = await this.start();
     const deafRoleTraits = await learnDeafRoles(bed, { mayEnd: true });
     const restarted = bed.instances.filter((instance) => bed.lifeOf(instance) > 0);
     await Promise.all(restarted.map((instance) => caller.ready(instance)));
-    const { recordings } = this.#shared;
+    const { recordings, director } = this.#shared;
+    if (!recordings) director?.onLearning?.(appRequestsOf(bed.options).length);
     const learned = await (recordings
-      ? learnRecording(bed, caller, step, recordings)
+      ? learnRecording(bed, caller, step, { recordings, onLearning: director?.onLearning })
       : learnCalls(bed, caller, step, index));
 
     return { learned, deaf: deafRoleTraits };
@@ -154,12 +160,12 @@ class Instances implements AsyncDisposable {
   async findPairs(profile: CallProfile): Promise<Extension> {
     const { recordings } = this.#shared;
     if (!recordings) throw new Error('only a recording has further pairs');
-    return withMorePairs(this.#bed, await this.#start(), profile, recordings);
+    return withMorePairs(this.#bed, await this.start(), profile, recordings);
   }
 
   async playerFor(learned: Learned, nemesis: TrialsOptions): Promise<TrialPlayer> {
     const { profile } = learned;
-    this.#calls = new Calls(this.#bed, await this.#start(profile.loop), profilesIn(profile));
+    this.#calls = new Calls(this.#bed, await this.start(profile.loop), profilesIn(profile));
     return new TrialPlayer({ bed: this.#bed, calls: this.#calls }, learned, nemesis, this.#shared);
   }
 
@@ -205,14 +211,16 @@ const runnerOf = (
         nemesis.log.milestone(step, ...milestoneOf(outcome));
         return !('spoilsRun' in outcome);
       }
-      if (!knownProfile || !director) {
+      if (director?.isSpare) {
+        await instances.start();
+      } else if (!knownProfile || !director) {
         learned = await instances.learn(step, director?.learns);
         if (learned) adopt(learned.profile);
       }
-      if (learned) {
+      if (learned || director?.isSpare) {
         await director?.direct(
           {
-            profile: learned.profile,
+            profile: learned?.profile,
             get startTime() {
               return instances.startTime;
             },

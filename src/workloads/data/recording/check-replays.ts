@@ -224,9 +224,10 @@ export class ReplayCheck {
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
-    // The first group is always watched, because that shows the background.
-    for (const group of groups)
-      await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
+    for (const group of groups) {
+      const showsBackground = group === groups[0] && this.#recording.mayHaveBackground;
+      await this.#attempt(group, group[0], showsBackground || this.#mayLeaveWork(group[0]));
+    }
     await this.#watchBeforeMissingWrites();
     const replayed: ReplayedGroup[] = [];
     const leftOut: RouteLeftOut[] = [];

@@ -99,6 +99,12 @@ const profilesOf = (
     variants.map(({ profile }) => ({ ...profile, remembered: replayer.remembered })),
   );
 
+interface LearningOptions {
+  readonly recordings: Recordings;
+  /** Gets the number of recorded routes, as soon as the client has ended. */
+  readonly onLearning: ((requestCount: number) => void) | undefined;
+}
+
 /**
  * Call this when all instances are ready.
  * @returns undefined if an invariant fails although the requests came one after the other
@@ -108,12 +114,12 @@ export const learnRecording = async (
   bed: DataBed,
   caller: Caller,
   step: string,
-  recordings: Recordings,
+  { recordings, onLearning }: LearningOptions,
 ): Promise<Learned | undefined> => {
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
   await endOfLoadingAll(bed);
   await checkData(bed, step);
-  const { recording, busySince } = await recordings.forRun(bed, true);
+  const { recording, busySince } = await recordings.forRun(bed, true, onLearning);
   calls.addBusyTime(busySince);
   await checkDatabaseIsUsed(bed);
   if (await bed.invariants.verify(step, 'turns')) return undefined;

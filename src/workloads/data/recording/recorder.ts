@@ -34,6 +34,9 @@ export interface RecordingTerminal {
   awaitUser(url: string, signal: AbortSignal): Promise<void>;
 }
 
+/** Gets the number of routes that may have changed data. */
+export type OnClientEnd = (routeCount: number) => void;
+
 /** Why a request cannot be raced, whatever it has written. */
 const whyUnfit = ({
   head,
@@ -143,7 +146,7 @@ class Recorder {
     return typeof end === 'number' ? `exit code ${end}` : end;
   }
 
-  async #watchClient(saved: SavedData) {
+  async #watchClient(saved: SavedData, onClientEnd: OnClientEnd | undefined) {
     const bed = this.#bed;
     const stop = new AbortController();
     const signal = AbortSignal.any([bed.signal, stop.signal]);
@@ -165,6 +168,7 @@ class Recorder {
       );
     });
     const failure = await this.#runClient(proxy.port, signal);
+    onClientEnd?.(new Set(this.#list.requests.map(({ route }) => route)).size);
     // The last request may have left work behind.
     await pause(bed.invariants.settle, signal);
     const end = await proxy.finish();
@@ -172,10 +176,11 @@ class Recorder {
     return { failure, end, strays: withoutBackground(proxy.strays, this.#jobs.background) };
   }
 
-  async record(saved: SavedData): Promise<Recording> {
+  async record(saved: SavedData, onClientEnd: OnClientEnd | undefined): Promise<Recording> {
     const bed = this.#bed;
     const life = bed.lifeOf(VICTIM);
-    const { failure, end, strays } = await this.#watchClient(saved);
+    const began = bed.now;
+    const { failure, end, strays } = await this.#watchClient(saved, onClientEnd);
     if (bed.lifeOf(VICTIM) > life) this.#terminal.say(words.INSTANCE_ENDED);
     const { requests, leftOut, unusedPatterns } = this.#list;
     if (this.#counts.requests === 0) {
@@ -184,16 +189,26 @@ class Recorder {
     if (this.#mayNeedOtherHost(failure !== undefined)) {
       this.#terminal.say(words.TRIES_LOOPBACK_IP);
       await bed.stores.restore(saved);
-      return await new Recorder(bed, this.#terminal, this.#jobs, LOOPBACK_IP).record(saved);
+      return await new Recorder(bed, this.#terminal, this.#jobs, LOOPBACK_IP).record(
+        saved,
+        onClientEnd,
+      );
     }
     if (failure !== undefined) bed.warn(words.clientFailed(failure));
     if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);
     for (const pattern of unusedPatterns)
       bed.warn(`No recorded request matches the route "${pattern}".`);
+    const idleInstances = bed.instances.filter((instance) => instance !== VICTIM);
+    const ownQueries = [
+      this.#jobs.background.background,
+      strays,
+      bed.queriesOf(idleInstances, began),
+    ];
     return {
       requests,
       leftOut,
       strays,
+      mayHaveBackground: ownQueries.some(({ length }) => length > 0),
       end,
       counts: this.#counts,
       generators: await bed.stores.generators(),
@@ -210,8 +225,9 @@ export const recordClient = async (
   bed: DataBed,
   jobs: JobFollower,
   terminal: RecordingTerminal,
+  onClientEnd?: OnClientEnd,
 ): Promise<Recording> => {
   const saved = await bed.stores.save().catch(asStoreError);
   if (saved instanceof StoreError) throw words.noRestoreError(saved);
-  return new Recorder(bed, terminal, jobs, hostForClient(bed)).record(saved);
+  return new Recorder(bed, terminal, jobs, hostForClient(bed)).record(saved, onClientEnd);
 };

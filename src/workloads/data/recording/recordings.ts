@@ -19,7 +19,7 @@ import type { Candidates } from './candidate-pairs.ts';
 import { JobFollower } from './job-follower.ts';
 import { PairSearch } from './pair-search.ts';
 import type { RacePlan } from './race-plan.ts';
-import { type RecordingTerminal, recordClient } from './recorder.ts';
+import { type OnClientEnd, type RecordingTerminal, recordClient } from './recorder.ts';
 import type { Recording } from './recording.ts';
 import { runPrepare } from './run-client.ts';
 import { TurnQueue } from './turn-queue.ts';
@@ -80,7 +80,11 @@ export class Recordings {
     );
   }
 
-  async #provide(bed: DataBed, needsSessions: boolean): Promise<RecordingOfRun> {
+  async #provide(
+    bed: DataBed,
+    needsSessions: boolean,
+    onClientEnd?: OnClientEnd,
+  ): Promise<RecordingOfRun> {
     await endOfLoadingAll(bed);
     using _ = await this.#turns.take();
     const recording = this.#usable;
@@ -94,7 +98,7 @@ export class Recordings {
     await runPrepare(bed);
     const jobs = await JobFollower.start(bed);
     const busySince = bed.now;
-    this.#usable = await recordClient(bed, jobs, this.#terminal);
+    this.#usable = await recordClient(bed, jobs, this.#terminal, onClientEnd);
     return { recording: this.#usable, busySince };
   }
 
@@ -103,8 +107,12 @@ export class Recordings {
    * @param needsSessions the run's first instance must have served the client itself
    * @throws UsageError
    */
-  async forRun(bed: DataBed, needsSessions: boolean): Promise<RecordingOfRun> {
-    const ofRun = this.#ofRuns.get(bed) ?? (await this.#provide(bed, needsSessions));
+  async forRun(
+    bed: DataBed,
+    needsSessions: boolean,
+    onClientEnd?: OnClientEnd,
+  ): Promise<RecordingOfRun> {
+    const ofRun = this.#ofRuns.get(bed) ?? (await this.#provide(bed, needsSessions, onClientEnd));
     this.#ofRuns.set(bed, ofRun);
     return ofRun;
   }

@@ -34,7 +34,7 @@ const SCENARIO = 'data';
 const MOST_BYTES_TO_REUSE = MOST_PROXY_BYTES_OF_DATA / 2;
 const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
-interface LiveRunOptions extends Pick<Director, 'onWarning' | 'learns'>, SharedByRuns {
+interface LiveRunOptions extends Omit<Director, 'direct'>, SharedByRuns {
   /** The first trial, which decides the servers. The first run of a test has none. */
   readonly dataCase?: DataCase;
   readonly seed: string;
@@ -83,7 +83,7 @@ export class LiveRun {
   }
 
   #execute(onReady: () => void): Promise<RunResult | undefined> {
-    const { dataCase, seed, signal, onDoing, onWarning, learns, serialChecks, recordings } =
+    const { dataCase, seed, signal, onDoing, serialChecks, recordings, ...director } =
       this.#options;
     const direct = (directed: DirectedRun, runSignal: AbortSignal) =>
       new Promise<void>((resolve, reject) => {
@@ -109,7 +109,7 @@ export class LiveRun {
       story: storyOfCases([LEARNING, ...(dataCase ? [dataCase] : [])], this.#service),
       isWanted: async (step) => step === LEARNING.name,
       workload: dataWorkload(this.#service, {
-        director: { direct, onWarning, learns },
+        director: { ...director, direct },
         serialChecks,
         recordings,
       }),

@@ -12,6 +12,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { Admit } from '../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
+import type { SpareRun } from './spare-run.ts';
 
 interface LiveRunsOptions {
   /**
@@ -19,6 +20,8 @@ interface LiveRunsOptions {
    * run.
    */
   readonly first: LiveRun;
+  /** A run that may have been started ahead, with the profile that it lacks. It has no slot either. */
+  readonly spare?: { readonly run: SpareRun; readonly profile: CallProfile } | undefined;
   /** Waits for a slot of the command's scheduler. */
   readonly admit: Admit;
   /** Starts a run for this trial. `number` counts the runs. */
@@ -54,7 +57,7 @@ export class LiveRuns implements AsyncDisposable {
   }
 
   get hasIdleRun(): boolean {
-    return this.#idle.some(({ isReusable }) => isReusable);
+    return this.#options.spare?.run.isAvailable || this.#idle.some(({ isReusable }) => isReusable);
   }
 
   /** Waits for a slot for a batch: the slot of an idle run, or else a new one. */
@@ -86,9 +89,23 @@ export class LiveRuns implements AsyncDisposable {
     if (this.#idle.length > this.#keptSlots.length) await this.#idle.pop()?.discard();
     // A first run that could not be reused, as when its history is full, may still be up.
     if (!this.#wasFirstIdle) await this.#options.first.close();
-    const run = await this.#options.start(dataCase, this.#all.length, this.#extendedProfile);
+    const run =
+      (await this.#spareFor(dataCase)) ??
+      (await this.#options.start(dataCase, this.#all.length, this.#extendedProfile));
     this.#all.push(run);
     return run;
+  }
+
+  /** If the spare run cannot play this trial, it makes way for one that can. */
+  async #spareFor(dataCase: DataCase): Promise<LiveRun | undefined> {
+    const { spare } = this.#options;
+    const run = await spare?.run.take();
+    if (spare && run?.canPlay(dataCase)) {
+      run.adopt(this.#extendedProfile ?? spare.profile);
+      return run;
+    }
+    await run?.discard();
+    return undefined;
   }
 
   /** @param isWanted whether more trials may follow, for which a run is worth keeping */
@@ -117,6 +134,7 @@ export class LiveRuns implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#idle.length = 0;
+    await using _ = this.#options.spare?.run;
     // Errors are ignored here, since a run that has failed has reported that to its batch.
     await Promise.allSettled(this.#all.map((run) => run.discard()));
     for (const slot of this.#keptSlots.splice(0)) slot[Symbol.dispose]();
