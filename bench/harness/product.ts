@@ -54,6 +54,8 @@ export interface Invocation {
   readonly folder: string;
   /** Where the command runs, and so keeps its runs. Default: `folder`. */
   readonly cwd?: string;
+  /** The program of another build. */
+  readonly cli?: string | undefined;
   /** Interrupts the command once its progress shows this. */
   readonly hasSeenEnough?: (progress: string) => boolean;
   readonly signal: AbortSignal;
@@ -63,6 +65,7 @@ export const invoke = async ({
   args,
   folder,
   cwd = folder,
+  cli = CLI,
   hasSeenEnough,
   signal,
 }: Invocation): Promise<{ stdout: string; stderr: string; exitCode: number }> => {
@@ -71,7 +74,7 @@ export const invoke = async ({
   mkdirSync(folder, { recursive: true });
   // In its own process group, it gets only one SIGINT. A second would skip the removal of its
   // servers.
-  const child = spawn(process.execPath, [CLI, ...args], {
+  const child = spawn(process.execPath, [cli, ...args], {
     cwd,
     env,
     detached: true,
