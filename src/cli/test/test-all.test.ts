@@ -13,7 +13,6 @@ import { reported } from '../../report/reported.fixture.ts';
 import { check } from '../../report/result.fixture.ts';
 import { scorecardOf } from '../../report/scorecard/scorecard.ts';
 import { renderConclusion } from '../../report/terminal/conclusion.ts';
-
 import type { StoryRunner } from '../../search/story-runner.ts';
 import { SERVICE } from '../../workloads/data/service.fixture.ts';
 import {
@@ -25,6 +24,7 @@ import {
   RUN_FAILS,
 } from '../../workloads/data/sweep/fake-runs.fixture.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
+import { SpareRun } from '../../workloads/data/sweep/spare-run.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import * as lockPreflight from '../run/choose-runs.ts';
 import * as dataPreflight from '../run/data-preflight.ts';
@@ -59,6 +59,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => 
     service: SERVICE,
     profile: calls,
     result: { ...PREFLIGHT, ...FIRST_RUN },
+    spareRun: new SpareRun(() => expect.unreachable()),
     firstRun,
     readyAt: 0,
     runner: {} as StoryRunner,

@@ -22,7 +22,7 @@ const PLAIN_ROUNDS = { least: 3, most: 10 };
  * A test of several `--request`s plays fewer rounds, since it has many pairs, and races with a held
  * query find more.
  */
-const PLAIN_ROUNDS_OF_PAIR = 2;
+const PLAIN_ROUNDS_OF_PAIR = { self: 2, mixed: 1 };
 
 /** Two calls begin at once and nothing is held back, as with two `curl` commands. */
 export const plainRaces = (
@@ -40,7 +40,7 @@ export const plainRaces = (
   const roundsThatFit = Math.round(PLAIN_TIME / (callTime + ROUND_OVERHEAD));
   const rounds =
     appRequestsOf(options).length > 1
-      ? PLAIN_ROUNDS_OF_PAIR
+      ? PLAIN_ROUNDS_OF_PAIR[isPairedWithItself ? 'self' : 'mixed']
       : Math.min(PLAIN_ROUNDS.most, Math.max(PLAIN_ROUNDS.least, roundsThatFit));
   const twoInstances = caseOf({ fault: 'race', rounds }, profile);
   // An instance that works in a loop makes one call at a time.

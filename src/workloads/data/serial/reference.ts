@@ -187,7 +187,7 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   const groups = [
     ...grouped(samples, ({ kind, observation }) => `${kind} ${outcomesOf(observation)}`).values(),
   ];
-  const effectsOf = effectsReader([...groups, ...setting.borrowed], setting);
+  const effectsOf = effectsReader(groups, setting);
   const repeats = groups.map((group) =>
     group.map((sample) => ({ ...sample, ...effectsOf(sample.observation) })),
   );

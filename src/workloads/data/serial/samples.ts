@@ -146,7 +146,9 @@ export class Samples {
 
   /** @returns whether the repeats of other pairs show what varies in the orders of this one */
   borrowRepeats(pair: Pair): boolean {
-    const repeats = pair[0] !== pair[1] && this.#shared.repeatsFor(this.#samplesOf(pair));
+    // Only a pair's own repeats tell its rows from those of a background job.
+    if (pair[0] === pair[1] || this.tablesOfJobs.length > 0) return false;
+    const repeats = this.#shared.repeatsFor(this.#samplesOf(pair));
     if (!repeats) return false;
     this.#borrowed.set(pair.join(), repeats);
     this.#references.delete(pair.join());

@@ -73,6 +73,8 @@ export class RecordedRounds {
   #recording: Recording | undefined;
   /** The signatures of the writes that the requests of each pair have made when they were alone. */
   readonly #knownWrites = new Map<string, Set<string>>();
+  /** The requests that this run has sent alone, each as its pair and its position. */
+  readonly #sentAlone = new Set<string>();
   /**
    * The unusual courses that calls of the latest pair have taken, after which their request still
    * worked alone. It was the other request that caused those, so they raise no further doubt.
@@ -191,28 +193,39 @@ export class RecordedRounds {
     for (const index of [...new Set(pair)].filter(isInDoubt)) {
       const side = SIDES[pair.indexOf(index)] as Side;
       for (const write of await this.#replay(`${step}-alone`, pair, side)) known.add(write);
+      this.#sentAlone.add(`${pair} ${index}`);
     }
     return known.size > size;
   }
 
   /**
-   * Sends each request alone, unless this run has seen the pair at work.
+   * Sends each request alone, unless this run has done so for the pair.
    * @returns whether one has begun to make a further write
    * @throws BrokenReplayError
    */
-  async checkIfNew(step: string, pair: Pair): Promise<boolean> {
-    return !this.#knownWrites.has(pair.join()) && this.#check(step, pair, () => true);
+  checkIfNew(step: string, pair: Pair): Promise<boolean> {
+    return this.#check(step, pair, (index) => !this.#sentAlone.has(`${pair} ${index}`));
   }
 
   /**
-   * The first call of a serial order is alone, so it shows whether its request still works.
+   * The first call of a serial order is alone, and so shows whether its request still works.
+   * @param isBeforeTrial the order is no later experiment, so its writes are those of the samples
    * @throws BrokenReplayError
    */
-  async checkOrder(step: string, pair: Pair, [first]: readonly AppCall[]): Promise<void> {
+  async checkOrder(
+    step: string,
+    pair: Pair,
+    [first]: readonly AppCall[],
+    isBeforeTrial: boolean,
+  ): Promise<void> {
     if (!first) return;
     const { requestIndex } = first;
-    const hasFailed = !hasWorked(first, this.#profileAt(requestIndex));
-    await this.#check(step, pair, (index) => hasFailed && index === requestIndex);
+    if (!hasWorked(first, this.#profileAt(requestIndex))) {
+      await this.#check(step, pair, (index) => index === requestIndex);
+    } else if (isBeforeTrial && !this.#sentAlone.has(`${pair} ${requestIndex}`)) {
+      this.#sentAlone.add(`${pair} ${requestIndex}`);
+      for (const write of sqlWritesIn(first.queries())) this.#knownWritesOf(pair).add(write);
+    }
   }
 
   /**

@@ -149,7 +149,7 @@ export class TrialPlayer {
     });
     await playScript(script, round);
     this.#starter.idleSince = this.#bed.now;
-    await this.#starter.recorded?.checkOrder(step, order.pair, round.made);
+    await this.#starter.recorded?.checkOrder(step, order.pair, round.made, !this.#currentRound);
     return round.observations;
   }
 
