@@ -4,8 +4,10 @@
  * that the store can treat them alike. A part is compared by a checksum, and written whole.
  */
 
-import type { Client, QueryResult } from 'pg';
+import type { Client } from 'pg';
+import type { Catalog } from './catalog.ts';
 import type { Relation } from './relations.ts';
+import type { Session } from './session.ts';
 
 export interface Part {
   /** The name with its schema, as SQL. */
@@ -35,7 +37,7 @@ const viewPart = ({ id, name, isPopulated }: Relation): Part => ({
     ),
 });
 
-const LARGE_OBJECTS: Part = {
+export const LARGE_OBJECTS: Part = {
   id: 'pg_largeobject',
   name: 'pg_largeobject',
   isView: false,
@@ -53,23 +55,17 @@ const LARGE_OBJECTS: Part = {
  * The views come last, as they are computed from the other data. A view is usually newer than the
  * views that it reads, so they are refreshed in the order of their creation.
  */
-export const partsOf = (relations: readonly Relation[]): Part[] => [
-  LARGE_OBJECTS,
+export const partsOf = ({
+  relations,
+  hasLargeObjects,
+}: Pick<Catalog, 'relations' | 'hasLargeObjects'>): Part[] => [
+  ...(hasLargeObjects ? [LARGE_OBJECTS] : []),
   ...relations.filter(({ isView }) => isView).map(viewPart),
 ];
 
-/** Runs several queries in one round trip, and returns the rows of each. */
-export const queryEach = async (
-  client: Client,
-  queries: readonly string[],
-): Promise<string[][][]> => {
-  if (queries.length === 0) return [];
-  // The client gives a list of results only if there are several.
-  const results: QueryResult | QueryResult[] = await client.query({
-    text: queries.join(';\n'),
-    rowMode: 'array',
-  });
-  return [results].flat().map(({ rows }) => rows);
+export const rowsOfPart = async (session: Session, { read }: Part): Promise<string[]> => {
+  const rows = await session.query<{ line: string }>(`select line from (${read}) lines (line)`);
+  return rows.map(({ line }) => line);
 };
 
 interface Checksums {
@@ -78,15 +74,17 @@ interface Checksums {
   readonly rowCount: number;
 }
 
-export const checksumsOf = async (client: Client, parts: readonly Part[]): Promise<Checksums> => {
-  const results = await queryEach(
-    client,
-    parts.map(
-      ({ read }) => `select count(*), sum(hashtextextended(line, 0)) from (${read}) lines (line)`,
-    ),
+export const checksumsOf = async (session: Session, parts: readonly Part[]): Promise<Checksums> => {
+  const sums = await Promise.all(
+    parts.map(async ({ id, read }) => {
+      const [row] = await session.query<{ count: string; sum: string | null }>(
+        `select count(*), sum(hashtextextended(line, 0)) from (${read}) lines (line)`,
+      );
+      return { id, ...row };
+    }),
   );
   return {
-    byPart: new Map(parts.map(({ id }, index) => [id, String(results[index])])),
-    rowCount: results.reduce((sum, [row]) => sum + Number(row?.[0]), 0),
+    byPart: new Map(sums.map(({ id, count, sum }) => [id, `${count},${sum}`])),
+    rowCount: sums.reduce((total, { count }) => total + Number(count), 0),
   };
 };

@@ -9,141 +9,125 @@
  * out.
  */
 
-import { createHash } from 'node:crypto';
-import type { Client } from 'pg';
 import { checkSize } from '../../store.ts';
-import { type Relation, relationsOf } from './relations.ts';
+import { CATALOG_STAMP, type Catalog, readCatalog } from './catalog.ts';
+import { isNextMoment, isSameMoment, MOMENT, type Moment, oldestOpenXidAt } from './moment.ts';
+import type { Relation } from './relations.ts';
+import { quoted } from './schema.ts';
+import { type Prepared, prepared, type Session } from './session.ts';
 import { type Scan, TableReader } from './table-reader.ts';
-import type { DatabaseState, TableState } from './table-state.ts';
+import { type DatabaseState, type TableState, totalRowCountOf } from './table-state.ts';
 
-/** The user's objects have oids from this one on. */
-const FIRST_USER_OID = 16_384;
-
-/**
- * SQL for a text that changes whenever one of these rows of the catalog does, since each write
- * gives a row a new `xmin`.
- */
-const stampOf = (rows: string): string =>
-  `(select count(*) || ':' || coalesce(sum(xmin::text::bigint), 0) from ${rows})`;
-
-const CATALOG_STAMP = `concat_ws(' ', pg_postmaster_start_time(),
-  ${stampOf('pg_namespace')},
-  ${stampOf(`pg_class where oid >= ${FIRST_USER_OID}`)},
-  ${stampOf(`pg_constraint where oid >= ${FIRST_USER_OID}`)},
-  ${stampOf(`pg_attribute where attrelid >= ${FIRST_USER_OID} and attnum > 0`)})`;
-
-/**
- * A text that changes whenever the mirror must be read again from scratch:
- * - After a crash or a promotion, the numbers of lost transactions are used again. A crash of one
- *   backend leaves the server's start time as it is, but resets its statistics.
- * - A changed enum or composite type changes the texts of rows without new versions.
- */
-const EPOCH = `concat_ws(' ', pg_postmaster_start_time(), pg_stat_get_bgwriter_stat_reset_time(),
-  ${stampOf('pg_enum')},
-  ${stampOf("pg_attribute where attrelid = any (array(select oid from pg_class where relkind = 'c'))")})`;
-
-const MOMENT = `select txid_current_snapshot()::text as snapshot, ${EPOCH} as epoch,
-  current_setting('server_version_num')::int as "serverVersion"`;
-
-interface Moment {
-  /** Such as `740:745:742`. It begins with the oldest transaction that has not ended. */
-  readonly snapshot: string;
-  readonly epoch: string;
-  readonly serverVersion: number;
+/** A database at one moment. */
+export interface Reading {
+  readonly moment: Moment;
+  readonly catalog: Catalog;
+  readonly tables: DatabaseState;
 }
 
+const STAMPED_MOMENT = prepared(`select *, ${CATALOG_STAMP} as stamp from (${MOMENT}) moment`);
+
 /**
- * `$1` is the age of the oldest transaction that was open at the previous update. Without a
- * previous update it is null, and no version is listed.
+ * `$1` is the oldest transaction that was open at the previous update. Without a previous update it
+ * is null, and no version is listed.
  */
 const scanSql = ({ id }: Relation, index: number): string =>
-  `select ${index}, pg_relation_filenode('${id.replaceAll("'", "''")}'), count(*)::float8,
-    string_agg(ctid::text || xmin::text, ' ') filter (where age(xmin) <= $1) from only ${id}`;
+  `select ${index} as index, pg_relation_filenode(${quoted(id)}) as file, count(*)::float8 as count,
+    string_agg(ctid::text || xmin::text, ' ') filter (where age(xmin) <= age($1::xid)) as versions
+    from only ${id}`;
 
-interface TableScan extends Scan {
-  readonly relation: Relation;
-  /** Changes if the rows have moved or have other columns, as after VACUUM FULL or ALTER TABLE. */
-  readonly layout: string;
+interface ScanRow {
+  readonly index: number;
+  readonly file: number;
+  readonly count: number;
+  readonly versions: string | null;
 }
 
-/**
- * Planning the scan takes longer than running it, so it is prepared. Behind PgBouncer, each
- * transaction may get another session, so the server is asked whether it has the statement.
- */
+type TableScan = Scan & Pick<TableState, 'relation' | 'layout'>;
+
+const scanStatements = new WeakMap<Catalog, Prepared>();
+
 const scanTables = async (
-  client: Client,
-  tables: readonly Relation[],
-  previousMoment: Moment | undefined,
+  session: Session,
+  catalog: Catalog,
+  since: Moment | undefined,
 ): Promise<TableScan[]> => {
+  const tables = catalog.relations.filter(({ isView }) => !isView);
   if (tables.length === 0) return [];
-  const sql = tables.map(scanSql).join(' union all ');
-  const name = `redlock_chaos_${createHash('sha256').update(sql).digest('hex').slice(0, 32)}`;
-  // A snapshot has 64-bit transaction ids, and the type `xid` has only their lower 32 bits.
-  const oldestOpenXid =
-    previousMoment && String(Number.parseInt(previousMoment.snapshot, 10) % 2 ** 32);
-  const { rows: found } = await client.query<{ age: number | null; isPrepared: boolean }>(
-    'select age($1::xid), exists (select from pg_prepared_statements where name = $2) as "isPrepared"',
-    [oldestOpenXid, name],
-  );
-  if (!found[0]?.isPrepared) await client.query(`prepare ${name} (int) as ${sql}`);
-  const { rows } = await client.query<[number, number, number, string | null]>({
-    text: `execute ${name} (${found[0]?.age ?? 'null'})`,
-    rowMode: 'array',
-  });
-  return rows.map(([index, file, rowCount, versions]) => {
+  const statement =
+    scanStatements.get(catalog) ?? prepared(tables.map(scanSql).join(' union all '));
+  scanStatements.set(catalog, statement);
+  const rows = await session.execute<ScanRow>(statement, since ? quoted(oldestOpenXidAt(since)) : 'null');
+  return rows.map(({ index, file, count, versions }) => {
     const relation = tables[index] as Relation;
-    const recent = [...(versions ?? '').matchAll(/(\(.*?\))(\d+)/g)].map(
+    const recent = [...(versions?.matchAll(/(\(.*?\))(\d+)/g) ?? [])].map(
       ([, ctid = '', xmin = '']) => ({ ctid, xmin }),
     );
-    return { relation, layout: `${file} ${relation.columnsVersion}`, rowCount, recent };
+    const layout = `${file} ${relation.columnsVersion} ${catalog.typesVersion}`;
+    return { relation, layout, rowCount: count, recent };
   });
 };
 
-type MirroredTables = ReadonlyMap<string, TableState & Pick<TableScan, 'layout'>>;
-
 export class Mirror {
-  #catalog: { readonly stamp: unknown; readonly relations: readonly Relation[] } | undefined;
-  #latest: { moment: Moment; tables: MirroredTables; rowCount: number } | undefined;
+  #latest: Reading | undefined;
+  /** The tables as a transaction of ours has left them, which has ended after `#latest`. */
+  #ownWrite: DatabaseState | undefined;
 
-  /** The tables and materialized views. They are listed again only if the catalog has changed. */
-  async relations(client: Client): Promise<readonly Relation[]> {
-    const stamp: unknown = (await client.query(`select ${CATALOG_STAMP} as stamp`)).rows[0]?.stamp;
-    if (!this.#catalog || this.#catalog.stamp !== stamp) {
-      this.#catalog = { stamp, relations: await relationsOf(client) };
-    }
-    return this.#catalog.relations;
+  get moment(): Moment | undefined {
+    return this.#latest?.moment;
   }
 
   /**
-   * The rows of all tables. `client` must be in a transaction at the level REPEATABLE READ that has
-   * not written anything.
+   * The database at the current moment, if that is known without asking the server.
    * @throws UnrestorableData if there are too many rows, unless `anySize` is set
    */
-  async read(client: Client, { anySize = false } = {}): Promise<DatabaseState> {
-    const moment = (await client.query<Moment>(MOMENT)).rows[0] as Moment;
-    const latest = this.#latest;
-    const previousMoment = latest?.moment.epoch === moment.epoch ? latest.moment : undefined;
-    if (latest && previousMoment?.snapshot === moment.snapshot) {
-      if (!anySize) checkSize(latest.rowCount, 'rows');
-      return latest.tables;
+  at(moment: Moment | undefined, { anySize = false } = {}): Reading | undefined {
+    if (!this.#latest || !moment) return undefined;
+    // If only one transaction has ended, it was ours.
+    if (this.#ownWrite && isNextMoment(this.#latest.moment, moment)) {
+      this.#latest = { ...this.#latest, moment, tables: this.#ownWrite };
     }
-    const relations = (await this.relations(client)).filter(({ isView }) => !isView);
-    const scans = await scanTables(client, relations, previousMoment);
+    this.#ownWrite = undefined;
+    const latest = this.#latest;
+    if (!isSameMoment(latest.moment, moment)) return undefined;
+    if (!anySize) checkSize(totalRowCountOf(latest.tables), 'rows');
+    return latest;
+  }
+
+  /** Call it after the commit of a transaction that has seen the latest reading, and written rows. */
+  noteOwnWrite(tables: DatabaseState): void {
+    this.#ownWrite = tables;
+  }
+
+  /**
+   * `session` must be in a transaction at the level REPEATABLE READ that has not written anything.
+   * @throws UnrestorableData if there are too many rows, unless `anySize` is set
+   */
+  async read(session: Session, { anySize = false } = {}): Promise<Reading> {
+    const [row] = await session.execute(STAMPED_MOMENT);
+    const { stamp, ...moment } = row as Moment & { stamp: string };
+    const unchanged = this.at(moment, { anySize });
+    if (unchanged) return unchanged;
+
+    const latest = this.#latest;
+    const previous = latest?.moment.life === moment.life ? latest : undefined;
+    const catalog =
+      previous?.catalog.stamp === stamp ? previous.catalog : await readCatalog(session, stamp);
+    const scans = await scanTables(session, catalog, previous?.moment);
     const rowCount = scans.reduce((sum, scan) => sum + scan.rowCount, 0);
     if (!anySize) checkSize(rowCount, 'rows');
 
-    const reader = new TableReader(client, moment.serverVersion);
-    const tables = new Map<string, TableState & Pick<TableScan, 'layout'>>();
-    for (const scan of scans) {
+    const reader = new TableReader(session, catalog.serverVersion);
+    const tables = scans.map(async (scan): Promise<[string, TableState]> => {
       const { relation, layout } = scan;
       const earlier = latest?.tables.get(relation.id);
       const chunks =
-        previousMoment && earlier?.layout === layout
+        previous && earlier?.layout === layout
           ? await reader.readChanges(relation.id, earlier.chunks, scan)
           : await reader.readAll(relation.id, earlier?.chunks);
-      tables.set(relation.id, { relation, layout, chunks });
-    }
-    this.#latest = { moment, tables, rowCount };
-    return tables;
+      return [relation.id, { relation, layout, chunks }];
+    });
+    this.#latest = { moment, catalog, tables: new Map(await Promise.all(tables)) };
+    return this.#latest;
   }
 }

@@ -3,11 +3,13 @@
  * one would keep the application from dropping that database, or from using it as a template.
  */
 
-import type { Client } from 'pg';
 import { within } from '../../../model/deadline.ts';
 import type { OtherTables } from '../../other-databases.ts';
 import { STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
-import { Mirror } from './mirror.ts';
+import { OTHER_DATABASES } from './catalog.ts';
+import { Mirror, type Reading } from './mirror.ts';
+import { isSameMoment, type Moment } from './moment.ts';
+import { Session } from './session.ts';
 import { MAINTENANCE, type StoreTarget, withNewClient } from './store-connection.ts';
 import type { DatabaseState, TableState } from './table-state.ts';
 import { withSnapshot } from './transaction.ts';
@@ -15,10 +17,10 @@ import { withSnapshot } from './transaction.ts';
 /** The code of the error for a database that does not exist. */
 const NO_DATABASE = '3D000';
 
-const OTHER_DATABASES = `select oid, datname as name,
+const DATABASES = `select oid, datname as name,
     case when datname = '${MAINTENANCE}' and has_database_privilege(oid, 'connect')
       then pg_database_size(oid) end as size
-  from pg_database where not datistemplate and datname <> current_database() order by datname`;
+  from ${OTHER_DATABASES} order by datname`;
 
 interface Database {
   readonly oid: number;
@@ -26,9 +28,6 @@ interface Database {
   /** In bytes. It is only measured for the maintenance database, `postgres`. */
   readonly size: string | null;
 }
-
-export const listOtherDatabases = async (client: Client): Promise<Database[]> =>
-  (await client.query<Database>(OTHER_DATABASES)).rows;
 
 export class OtherDatabases {
   readonly unread = new Set<string>();
@@ -46,6 +45,7 @@ export class OtherDatabases {
    * nearly every server.
    */
   #emptyMaintenanceSize: string | undefined;
+  #listed: { readonly moment: Moment; readonly databases: readonly Database[] } | undefined;
 
   constructor(target: StoreTarget) {
     this.#target = target;
@@ -53,48 +53,65 @@ export class OtherDatabases {
 
   /**
    * A database that cannot be read is undefined in the result, and is added to `unread`. The
-   * databases are read in turn, so that only one connection is needed.
+   * databases are read in turn, so that only one connection is needed. `main` is a current reading
+   * of the main database, to which `session` is connected.
    */
-  async read(databases: readonly Database[]): Promise<OtherTables<TableState>> {
+  async read(session: Session, main: Reading): Promise<OtherTables<TableState>> {
+    const databases = await this.#list(session, main);
     for (const oid of this.#mirrors.keys()) {
       if (!databases.some((database) => database.oid === oid)) this.#mirrors.delete(oid);
     }
     const states = new Map<string, DatabaseState | undefined>();
     for (const database of databases) {
-      const tables = await this.#tablesOf(database);
+      const tables = await this.#tablesOf(database, main.moment);
       if (!tables) this.unread.add(database.name);
       states.set(database.name, tables);
     }
     return states;
   }
 
-  /** Whether some of the data may be outside the main database, to which `client` is connected. */
-  async mayHaveData(client: Client): Promise<boolean> {
-    const databases = await listOtherDatabases(client);
+  /** Whether some of the data may be outside the main database. */
+  async mayHaveData(session: Session, main?: Reading): Promise<boolean> {
+    const databases = await (main ? this.#list(session, main) : session.query<Database>(DATABASES));
     if (databases.some(({ name }) => name !== MAINTENANCE)) return true;
     const [maintenance] = databases;
     if (!maintenance) return false;
-    const tables = await this.#tablesOf(maintenance);
+    const tables = await this.#tablesOf(maintenance, main?.moment);
     // A maintenance database that could not be read counts only if it had too many rows.
     return tables ? tables.size > 0 : this.#tooLarge.has(maintenance.oid);
   }
 
   /** @throws UnrestorableData if the other databases may have data, since they are not restored */
-  async checkUnused(client: Client): Promise<void> {
-    if (await this.mayHaveData(client)) throw new UnrestorableData('a second PostgreSQL database');
+  async checkUnused(session: Session, main: Reading): Promise<void> {
+    if (await this.mayHaveData(session, main))
+      throw new UnrestorableData('a second PostgreSQL database');
   }
 
-  async #tablesOf({ oid, name, size }: Database): Promise<DatabaseState | undefined> {
+  async #list(session: Session, { catalog, moment }: Reading): Promise<readonly Database[]> {
+    if (!catalog.hasOtherDatabases) return [];
+    if (!this.#listed || !isSameMoment(this.#listed.moment, moment)) {
+      this.#listed = { moment, databases: await session.query<Database>(DATABASES) };
+    }
+    return this.#listed.databases;
+  }
+
+  async #tablesOf(
+    { oid, name, size }: Database,
+    moment: Moment | undefined,
+  ): Promise<DatabaseState | undefined> {
     if (size === this.#emptyMaintenanceSize) return new Map();
     if (this.#tooLarge.has(oid)) return undefined;
     const mirror = this.#mirrors.get(oid) ?? new Mirror();
     this.#mirrors.set(oid, mirror);
     try {
-      const tables = await withNewClient({ ...this.#target, database: name }, (client) => {
-        const reading = withSnapshot(client, () => mirror.read(client));
-        // PgBouncer lets a query wait for minutes if it gets no connection to the database.
-        return within(STATEMENT_LIMIT, name, reading);
-      });
+      const { tables } =
+        mirror.at(moment) ??
+        (await withNewClient({ ...this.#target, database: name }, (client) => {
+          const session = new Session(client);
+          const reading = withSnapshot(session, () => mirror.read(session));
+          // PgBouncer lets a query wait for minutes if it gets no connection to the database.
+          return within(STATEMENT_LIMIT, name, reading);
+        }));
       if (size !== null) this.#emptyMaintenanceSize = tables.size === 0 ? size : undefined;
       return tables;
     } catch (error) {

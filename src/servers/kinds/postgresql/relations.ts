@@ -1,7 +1,7 @@
 /** Lists the tables and materialized views that hold an application's data in PostgreSQL. */
 
-import type { Client } from 'pg';
-import { ID_TABLE, UnrestorableData } from '../../store.ts';
+import { ID_TABLE } from '../../store.ts';
+import type { Session } from './session.ts';
 
 /** Leaves out the schemas of the server and of the built-in locks. */
 export const USERS_RELATIONS = `pg_class c join pg_namespace n
@@ -18,12 +18,6 @@ export const MANAGING_EXTENSIONS = `select e.oid, extname as name from pg_extens
     select from pg_depend join pg_attribute on attrelid = objid join pg_class on pg_class.oid = objid
     where classid = 'pg_class'::regclass and refobjid = e.oid and deptype = 'e'
       and relkind = 'r' and atttypid = 'regclass'::regtype)`;
-
-/** @throws UnrestorableData if an extension manages tables */
-export const checkExtensions = async (client: Client): Promise<void> => {
-  const [extension] = (await client.query<{ name: string }>(MANAGING_EXTENSIONS)).rows;
-  if (extension) throw new UnrestorableData(`the extension ${extension.name}`);
-};
 
 export interface Column {
   readonly name: string;
@@ -87,8 +81,7 @@ const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
  * In the order of their creation. Tables that generate ids and the catalogues of extensions are
  * left out.
  */
-export const relationsOf = async (client: Client): Promise<Relation[]> =>
-  (await client.query<Relation>(RELATIONS)).rows;
+export const relationsOf = (session: Session): Promise<Relation[]> => session.query(RELATIONS);
 
 /**
  * Finds the relations on which a statement may touch other tables than it names. That includes the
@@ -105,5 +98,5 @@ const INDIRECT_NAMES = `with indirect (oid) as (
   select distinct lower(relname) as name from ${USERS_RELATIONS}
   where c.oid in (select oid from indirect union select pg_partition_ancestors(oid)::oid from indirect)`;
 
-export const indirectNames = async (client: Client): Promise<string[]> =>
-  (await client.query<{ name: string }>(INDIRECT_NAMES)).rows.map(({ name }) => name);
+export const indirectNames = async (session: Session): Promise<string[]> =>
+  (await session.query<{ name: string }>(INDIRECT_NAMES)).map(({ name }) => name);

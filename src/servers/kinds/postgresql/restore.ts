@@ -4,19 +4,15 @@
  * Otherwise a job could commit to two tables in between, and only one of them would be restored.
  */
 
-import type { Client } from 'pg';
 import { type Attempt, betweenTransactions } from '../../between-transactions.ts';
 import { UnrestorableData } from '../../store.ts';
-import { checksumsOf, type Part, partsOf } from './data-parts.ts';
-import type { Mirror } from './mirror.ts';
+import { checksumsOf, LARGE_OBJECTS, type Part, partsOf } from './data-parts.ts';
+import type { Mirror, Reading } from './mirror.ts';
 import { type Relation, relationsOf, USERS_RELATIONS } from './relations.ts';
-import {
-  changedRows,
-  type DatabaseState,
-  rowCountOf,
-  rowsOf,
-  type TableState,
-} from './table-state.ts';
+import { MOMENT, type Moment } from './moment.ts';
+import type { Session } from './session.ts';
+import type { DatabaseState } from './table-state.ts';
+import { planWrite, writeTables } from './table-writer.ts';
 import { inShortTransaction, isConflict } from './transaction.ts';
 
 export interface SavedData {
@@ -29,20 +25,6 @@ export interface SavedData {
 }
 
 /**
- * A changed table with at most this many saved rows is rewritten whole. That costs little, and a
- * query without ORDER BY then finds the rows in their saved order.
- */
-const SMALL_TABLE = 100;
-
-/**
- * Turns off foreign keys and triggers for the transaction. On our own server the database account
- * lacks the right to do so, and calls a function that docker-compose.yml defines.
- */
-const WITHOUT_TRIGGERS = `do $$ begin
-  if to_regproc('redlock_chaos_no_triggers') is null then set local session_replication_role = replica; else perform redlock_chaos_no_triggers(); end if;
-end $$`;
-
-/**
  * Finds the tables that a long transaction has written or locked, as a leader does that holds its
  * row for good. Waiting for those would slow down every restore, so only the first attempt tries to
  * lock them.
@@ -52,11 +34,11 @@ const LONG_HELD = `select format('%I.%I', nspname, relname) as id
   where granted and mode <> 'AccessShareLock' and xact_start < clock_timestamp() - interval '1 second'`;
 
 const tablesToLock = async (
-  client: Client,
+  session: Session,
   relations: readonly Relation[],
   { failures }: Attempt,
 ): Promise<string[]> => {
-  const longHeld = failures === 0 ? [] : (await client.query<{ id: string }>(LONG_HELD)).rows;
+  const longHeld = failures === 0 ? [] : await session.query<{ id: string }>(LONG_HELD);
   const tables = relations
     .filter(
       ({ id, isView, mayLock }) => !isView && mayLock && !longHeld.some((table) => table.id === id),
@@ -69,7 +51,7 @@ const tablesToLock = async (
 
 /** @throws UnrestorableData if the rows of a refreshed view differ from its saved rows */
 const checkViews = async (
-  client: Client,
+  session: Session,
   refreshed: readonly Part[],
   { checksums }: SavedData,
 ): Promise<void> => {
@@ -77,8 +59,9 @@ const checkViews = async (
   if (ids.length === 0) return;
   // The views are listed again, because a refresh may have changed whether a view is populated, and
   // so how it must be read.
-  const views = partsOf(await relationsOf(client)).filter(({ id }) => ids.includes(id));
-  const { byPart } = await checksumsOf(client, views);
+  const relations = await relationsOf(session);
+  const views = partsOf({ relations, hasLargeObjects: false }).filter(({ id }) => ids.includes(id));
+  const { byPart } = await checksumsOf(session, views);
   const different = ids.find((id) => byPart.get(id) !== checksums.get(id));
   if (different === undefined) return;
   throw new UnrestorableData(
@@ -86,48 +69,49 @@ const checkViews = async (
   );
 };
 
+/** @returns whether it has written anything */
 const restoreParts = async (
-  client: Client,
+  session: Session,
   parts: readonly Part[],
   saved: SavedData,
-): Promise<void> => {
-  const { byPart } = await checksumsOf(client, parts);
+): Promise<boolean> => {
+  const { byPart } = await checksumsOf(session, parts);
   const changed = parts.filter(({ id }) => byPart.get(id) !== saved.checksums.get(id));
-  for (const part of changed) await part.write(client, saved.rows.get(part.id) ?? []);
+  for (const part of changed) await part.write(session.client, saved.rows.get(part.id) ?? []);
   await checkViews(
-    client,
+    session,
     changed.filter(({ isView }) => isView),
     saved,
   );
+  return changed.length > 0;
 };
 
-const restoreTable = async (
-  client: Client,
-  current: TableState,
-  saved: TableState | undefined,
+interface RestoreOptions {
+  readonly mirror: Mirror;
+  /** The relations that `shouldRestore` accepts. */
+  readonly relations: readonly Relation[];
+  readonly saved: SavedData;
+  readonly shouldRestore: (name: string) => boolean;
+}
+
+/** @returns the new rows of the tables, if it has written some of them and nothing else */
+const write = async (
+  session: Session,
+  reading: Reading,
+  { saved, shouldRestore }: RestoreOptions,
   { isOverdue }: Attempt,
-): Promise<void> => {
-  const { added, removed } = changedRows(saved, current);
-  if (added.length === 0 && removed.length === 0) return;
-  const { id, columns } = current.relation;
-  // An overdue attempt has no locks, so the rows may have changed again since they were read.
-  const rewritesWholeTable = isOverdue || !saved || rowCountOf(saved) <= SMALL_TABLE;
-  if (rewritesWholeTable) {
-    await client.query(`delete from only ${id}`);
-  } else {
-    const ctids = added.map(({ ctid }) => ctid);
-    await client.query(`delete from only ${id} where ctid = any ($1::tid[])`, [ctids]);
-  }
-  const rowsToInsert = rewritesWholeTable && saved ? rowsOf(saved) : removed;
-  if (rowsToInsert.length === 0) return;
-  const names = columns
-    .filter(({ isGenerated }) => !isGenerated)
-    .map(({ name }) => client.escapeIdentifier(name))
-    .join();
-  await client.query(
-    `insert into ${id} (${names}) overriding system value select ${names} from unnest($1::text[]::${id}[])`,
-    [rowsToInsert.map(({ text }) => text)],
-  );
+): Promise<DatabaseState | undefined> => {
+  const { catalog } = reading;
+  const writes = [...reading.tables]
+    .filter(([, { relation }]) => shouldRestore(relation.name))
+    .flatMap(
+      ([id, table]) => planWrite(table, saved.tables.get(id), { isLocked: !isOverdue }) ?? [],
+    );
+  const tables = await writeTables(session, reading, writes);
+  const hasLargeObjects = catalog.hasLargeObjects || saved.rows.has(LARGE_OBJECTS.id);
+  const parts = partsOf({ ...catalog, hasLargeObjects }).filter(({ name }) => shouldRestore(name));
+  const hasWrittenParts = await restoreParts(session, parts, saved);
+  return writes.length > 0 && !hasWrittenParts ? tables : undefined;
 };
 
 /**
@@ -135,35 +119,26 @@ const restoreTable = async (
  * the application keeps us from locking the tables for too long, the attempt is *overdue*, and goes
  * ahead without those locks.
  */
-export const restoreSavedData = async (
-  client: Client,
-  mirror: Mirror,
-  saved: SavedData,
-  shouldRestore: (name: string) => boolean,
-): Promise<void> => {
-  const relations = (await mirror.relations(client)).filter(({ name }) => shouldRestore(name));
-  const parts = partsOf(relations).filter(({ name }) => shouldRestore(name));
-  const read = (): Promise<DatabaseState> => mirror.read(client, { anySize: true });
-  const write = async (tables: DatabaseState, attempt: Attempt): Promise<void> => {
-    await client.query(WITHOUT_TRIGGERS);
-    for (const [id, table] of tables) {
-      if (shouldRestore(table.relation.name)) {
-        await restoreTable(client, table, saved.tables.get(id), attempt);
-      }
-    }
-    await restoreParts(client, parts, saved);
-  };
-  await betweenTransactions(async (attempt) => {
-    if (attempt.isOverdue) {
-      const tables = await inShortTransaction(client, 'repeatable read', read);
-      // At this level, a DELETE also removes the rows that a job has changed in the meantime.
-      return inShortTransaction(client, 'read committed', () => write(tables, attempt));
-    }
-    const locked = await tablesToLock(client, relations, attempt);
-    return inShortTransaction(client, 'repeatable read', async () => {
-      // This keeps writers and `FOR UPDATE` out of the tables. Plain readers go on.
-      if (locked.length > 0) await client.query(`lock table ${locked.join()} in exclusive mode`);
-      await write(await read(), attempt);
-    });
-  }, isConflict);
+export const restoreSavedData = (session: Session, options: RestoreOptions): Promise<void> =>
+  betweenTransactions(async (attempt) => {
+    const { mirror, relations } = options;
+    const read = async (): Promise<Reading> => {
+const [moment] = await session.query<Moment>(MOMENT);
+return mirror.at(moment, { anySize: true }) ?? mirror.read(session, { anySize: true });
 };
+    if (attempt.isOverdue) {
+      const reading = await inShortTransaction(session, 'repeatable read', read);
+      // At this level, a DELETE also removes the rows that a job has changed in the meantime.
+      await inShortTransaction(session, 'read committed', () =>
+        write(session, reading, options, attempt),
+      );
+      return;
+    }
+    const locked = await tablesToLock(session, relations, attempt);
+    const tables = await inShortTransaction(session, 'repeatable read', async () => {
+      // This keeps writers and `FOR UPDATE` out of the tables. Plain readers go on.
+      if (locked.length > 0) session.enqueue(`lock table ${locked.join()} in exclusive mode`);
+      return write(session, await read(), options, attempt);
+    });
+    if (tables) mirror.noteOwnWrite(tables);
+  }, isConflict);

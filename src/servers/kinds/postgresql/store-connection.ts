@@ -5,6 +5,8 @@ import type { Endpoint } from '../../../model/topology.ts';
 import { KeptConnection } from '../../kept-connection.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
 import { newClient } from './client.ts';
+import { MOMENT, type Moment } from './moment.ts';
+import { Session } from './session.ts';
 
 export interface StoreTarget {
   readonly endpoint: Endpoint;
@@ -56,19 +58,26 @@ export const withNewClient = async <T>(
   }
 };
 
-const serverStartTimeOf = async (client: Client): Promise<unknown> =>
-  (await client.query('select pg_postmaster_start_time()::text as start')).rows[0]?.start;
+const momentOf = async (client: Client): Promise<Moment> => (await client.query(MOMENT)).rows[0];
 
-export const keptClient = (target: StoreTarget): KeptConnection<Client> =>
+/**
+ * Its check gives the server's moment, which is all that a read of unchanged data needs.
+ * @param momentOfPrimary by default, it is asked on a new connection
+ */
+export const keptSession = (
+  target: StoreTarget,
+  momentOfPrimary = (): Promise<Moment> | Moment | undefined => withNewClient(target, momentOf),
+): KeptConnection<Session, Moment> =>
   new KeptConnection({
-    open: () => connect(target),
-    async check(client) {
-      const startTime = await serverStartTimeOf(client);
+    open: async () => new Session(await connect(target)),
+    async check({ client }) {
+      const moment = await momentOf(client);
       // The old primary goes on answering. So a promotion shows only in that a new connection
       // reaches a server with another start time.
-      if (target.hasStandby && startTime !== (await withNewClient(target, serverStartTimeOf))) {
+      if (target.hasStandby && moment.life !== (await momentOfPrimary())?.life) {
         throw new Error('another server is the primary');
       }
+      return moment;
     },
-    close: (client) => client.connection.stream.destroy(),
+    close: ({ client }) => client.connection.stream.destroy(),
   });

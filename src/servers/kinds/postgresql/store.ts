@@ -4,23 +4,22 @@
  */
 
 import type { Client } from 'pg';
+import { within } from '../../../model/deadline.ts';
 import { changesInOthers } from '../../other-databases.ts';
-import { checkSize, type SqlStore } from '../../store.ts';
+import { checkSize, type SqlStore, STATEMENT_LIMIT, UnrestorableData } from '../../store.ts';
 import { blockedStatements } from './blocked-statements.ts';
-import { checksumsOf, partsOf, queryEach } from './data-parts.ts';
+import { Compactor } from './compactor.ts';
+import { checksumsOf, partsOf, rowsOfPart } from './data-parts.ts';
 import { dumpDatabase } from './dump.ts';
 import { generatorStatements } from './generators.ts';
-import { Mirror } from './mirror.ts';
-import { listOtherDatabases, OtherDatabases } from './other-databases.ts';
-import {
-  checkExtensions,
-  indirectNames,
-  MANAGING_EXTENSIONS,
-  USERS_RELATIONS,
-} from './relations.ts';
+import { Mirror, type Reading } from './mirror.ts';
+import type { Moment } from './moment.ts';
+import { OtherDatabases } from './other-databases.ts';
+import { indirectNames, MANAGING_EXTENSIONS, USERS_RELATIONS } from './relations.ts';
 import { restoreSavedData, type SavedData } from './restore.ts';
-import { databaseOf, keptClient, type StoreTarget, withNewClient } from './store-connection.ts';
-import { changesBetween, checksumOf, columnsIn, rowCountOf } from './table-state.ts';
+import { Session } from './session.ts';
+import { databaseOf, keptSession, type StoreTarget, withNewClient } from './store-connection.ts';
+import { changesBetween, checksumOf, columnsIn, totalRowCountOf } from './table-state.ts';
 import { TRANSACTION_SETTINGS, withSnapshot } from './transaction.ts';
 
 const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('r', 'S')`;
@@ -31,48 +30,68 @@ const TABLES_AND_SEQUENCES = `select from ${USERS_RELATIONS} where relkind in ('
 const BEYOND_A_DUMP = `select from pg_db_role_setting
   union all select from (${MANAGING_EXTENSIONS}) managing`;
 
-/** @throws UnrestorableData */
-const readData = async (client: Client, mirror: Mirror, others: OtherDatabases) => {
-  await others.checkUnused(client);
-  const tables = await mirror.read(client);
-  const parts = partsOf(await mirror.relations(client));
-  const { byPart, rowCount } = await checksumsOf(client, parts);
-  checkSize(
-    [...tables.values()].reduce((sum, table) => sum + rowCountOf(table), rowCount),
-    'rows',
-  );
-  return { tables, parts, checksums: byPart };
+/** @throws UnrestorableData if the tables and parts together have too many rows */
+const checksumsOfParts = async (session: Session, { catalog, tables }: Reading) => {
+  const { byPart, rowCount } = await checksumsOf(session, partsOf(catalog));
+  checkSize(totalRowCountOf(tables) + rowCount, 'rows');
+  return byPart;
+};
+
+const fingerprintsOf = async (session: Session, reading: Reading): Promise<Map<string, string>> => {
+  const ofTables = [...reading.tables].map(([id, table]) => [id, checksumOf(table)] as const);
+  return new Map([...ofTables, ...(await checksumsOfParts(session, reading))]);
 };
 
 const saveData = async (
-  client: Client,
-  mirror: Mirror,
-  others: OtherDatabases,
+  session: Session,
+  reading: Reading,
   earlier: SavedData | undefined,
 ): Promise<SavedData> => {
-  await checkExtensions(client);
-  const { tables, parts, checksums } = await readData(client, mirror, others);
-  const changed = parts.filter(({ id }) => checksums.get(id) !== earlier?.checksums.get(id));
-  const results = await queryEach(
-    client,
-    changed.map(({ read }) => read),
-  );
-  const rows = changed.map(({ id }, index) => [id, results[index]?.flat() ?? []] as const);
-  return { tables, checksums, rows: new Map([...(earlier?.rows ?? []), ...rows]) };
+  const [extension] = reading.catalog.managingExtensions;
+  if (extension) throw new UnrestorableData(`the extension ${extension}`);
+  const checksums = await checksumsOfParts(session, reading);
+  const rows = partsOf(reading.catalog).map(async (part) => {
+    const isUnchanged = checksums.get(part.id) === earlier?.checksums.get(part.id);
+    const known = isUnchanged ? earlier?.rows.get(part.id) : undefined;
+    return [part.id, known ?? (await rowsOfPart(session, part))] as const;
+  });
+  return { tables: reading.tables, checksums, rows: new Map(await Promise.all(rows)) };
 };
 
 export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
-  const connection = keptClient(target);
+  const connection = keptSession(target);
+  // A question about locks must not wait for a read or a restore, which may itself wait for one.
+  const lockConnection = keptSession(target);
   const mirror = new Mirror();
+  // A session that turns triggers off loses all its plans, and planning the mirror's scan again
+  // would take longer than the restore. A write always follows a read, which has found the primary.
+  const writeConnection = keptSession(target, () => mirror.moment);
   const others = new OtherDatabases(target);
-  const inSnapshot = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
-    connection.use((client) => withSnapshot(client, () => work(client)));
+  const compactor = new Compactor();
+  const readMain = async (
+    session: Session,
+    moment: Moment | undefined,
+    limits = { anySize: false },
+  ) => mirror.at(moment, limits) ?? withSnapshot(session, () => mirror.read(session, limits));
+  const withAllData = <T>(work: (session: Session, reading: Reading) => Promise<T>): Promise<T> =>
+    connection.use((session, moment) => {
+      const workOn = async (reading: Reading): Promise<T> => {
+        await others.checkUnused(session, reading);
+        return work(session, reading);
+      };
+      const known = mirror.at(moment);
+      // The parts are not in the mirror, and must be read in the same snapshot as the tables.
+      if (known && partsOf(known.catalog).length === 0) return workOn(known);
+      return withSnapshot(session, async () => workOn(await mirror.read(session)));
+    });
   // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
   // SQL leaves no settings or locks in the kept session. Nothing is committed unless `work` does
   // so.
   const inTransaction = <T>(work: (client: Client) => Promise<T>): Promise<T> =>
     withNewClient(target, async (client) => {
-      await client.query(`begin isolation level repeatable read; ${TRANSACTION_SETTINGS}`);
+      await client.query(
+        `begin isolation level repeatable read; ${TRANSACTION_SETTINGS.join(';')}`,
+      );
       return work(client);
     });
   const load = (statements: readonly string[]): Promise<void> =>
@@ -80,21 +99,20 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
       await client.query([...statements, 'commit'].join(';\n'));
     });
   const readTables = () =>
-    connection.use(async (client) => ({
-      main: await withSnapshot(client, () => mirror.read(client)),
-      others: await others.read(await listOtherDatabases(client)),
-    }));
+    connection.use(async (session, moment) => {
+      const reading = await readMain(session, moment);
+      return { main: reading.tables, others: await others.read(session, reading) };
+    });
   return {
-    async fingerprints() {
-      const { tables, checksums } = await inSnapshot((client) => readData(client, mirror, others));
-      const tableChecksums = [...tables].map(([id, table]) => [id, checksumOf(table)] as const);
-      return new Map([...tableChecksums, ...checksums]);
-    },
-    save: (earlier) => inSnapshot((client) => saveData(client, mirror, others, earlier)),
-    restore: (saved, includes) =>
-      connection.use(async (client) => {
-        await others.checkUnused(client);
-        await restoreSavedData(client, mirror, saved, includes);
+    fingerprints: () => withAllData(fingerprintsOf),
+    save: (earlier) => withAllData((session, reading) => saveData(session, reading, earlier)),
+    restore: (saved, shouldRestore) =>
+      connection.use(async (session, moment) => {
+        const reading = await readMain(session, moment, { anySize: true });
+        await others.checkUnused(session, reading);
+        const relations = reading.catalog.relations.filter(({ name }) => shouldRestore(name));
+        await compactor.beforeRestore(session, relations);
+        await writeConnection.use((writer) => restoreSavedData(writer, { mirror, relations, saved, shouldRestore }));
       }),
     changesBetween: (before, after) => changesBetween(before.tables, after.tables),
     generators: () => inTransaction(generatorStatements),
@@ -117,13 +135,18 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
       );
       return [...columnsIn(tables.main), ...otherColumns];
     },
-    indirectNames: () => inSnapshot(indirectNames),
-    blockedStatements: () => inTransaction(blockedStatements),
+    indirectNames: () =>
+      connection.use((session) => withSnapshot(session, () => indirectNames(session))),
+    blockedStatements: () =>
+      lockConnection.use(({ client }) =>
+        within(STATEMENT_LIMIT, 'the database', blockedStatements(client)),
+      ),
     isEmpty: () =>
       inTransaction(async (client) => (await client.query(TABLES_AND_SEQUENCES)).rows.length === 0),
     dump: () =>
       inTransaction(async (client) =>
-        (await client.query(BEYOND_A_DUMP)).rows.length > 0 || (await others.mayHaveData(client))
+        (await client.query(BEYOND_A_DUMP)).rows.length > 0 ||
+        (await others.mayHaveData(new Session(client)))
           ? undefined
           : [await dumpDatabase(target.endpoint, await databaseOf(target))],
       ),
@@ -135,6 +158,8 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
         const { rows, fields } = await client.query({ name: 'invariant', text, rowMode: 'array' });
         return rows.map((row) => fields.map(({ name }, index) => [name, row[index]] as const));
       }),
-    [Symbol.dispose]: () => connection[Symbol.dispose](),
+    [Symbol.dispose]() {
+for (const kept of [connection, lockConnection, writeConnection]) kept[Symbol.dispose]();
+    },
   };
 };

@@ -31,6 +31,8 @@ export type Chunk = ReadonlyMap<string, RowVersion>;
 
 export interface TableState {
   readonly relation: Relation;
+  /** Changes if the rows have moved or have other texts, as after VACUUM FULL or ALTER TABLE. */
+  readonly layout: string;
   readonly chunks: ReadonlyMap<number, Chunk>;
 }
 
@@ -42,6 +44,9 @@ const slotOf = (ctid: string): number => Number.parseInt(ctid.slice(ctid.indexOf
 
 export const rowCountOf = ({ chunks }: Pick<TableState, 'chunks'>): number =>
   [...chunks.values()].reduce((sum, { size }) => sum + size, 0);
+
+export const totalRowCountOf = (tables: DatabaseState): number =>
+  [...tables.values()].reduce((sum, table) => sum + rowCountOf(table), 0);
 
 /** All rows, in the order in which a scan of the table finds them. */
 export const rowsOf = ({ chunks }: TableState): RowVersion[] =>
@@ -74,7 +79,9 @@ export const changedRows = (
   before: TableState | undefined,
   after: TableState | undefined,
 ): RowDifference<RowVersion> =>
-  differenceOf(displacedRows(before, after), displacedRows(after, before), ({ text }) => text);
+  before?.chunks === after?.chunks
+    ? { added: [], removed: [] }
+    : differenceOf(displacedRows(before, after), displacedRows(after, before), ({ text }) => text);
 
 const namedValues = (rows: readonly RowVersion[], table: TableState | undefined) =>
   rows.map(({ text }) => parseRow(text, table?.relation.columns ?? []));

@@ -1,15 +1,18 @@
 /** The transactions in which a store reads and writes a PostgreSQL database. */
 
-import type { Client } from 'pg';
 import type { Millis } from '../../../model/time.ts';
 import { betweenTransactions } from '../../between-transactions.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
+import type { Session } from './session.ts';
 
 /**
  * With `row_security` off, a query fails if a policy would hide rows from it. Otherwise such a
  * table would look empty, and most invariants would hold.
  */
-export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_LIMIT}; set local row_security = off`;
+export const TRANSACTION_SETTINGS = [
+  `set local statement_timeout = ${STATEMENT_LIMIT}`,
+  'set local row_security = off',
+];
 
 /**
  * A session looks for a deadlock after it has waited for a second, and fails if it finds one. We
@@ -17,8 +20,11 @@ export const TRANSACTION_SETTINGS = `set local statement_timeout = ${STATEMENT_L
  */
 const LOCK_TIMEOUT: Millis = 50;
 /** Planning, compiling or starting workers for each scan would take longer than the scan. */
-const QUICK_SCANS = `set local plan_cache_mode = force_generic_plan; set local jit = off;
-  set local max_parallel_workers_per_gather = 0`;
+const QUICK_SCANS = [
+  'set local plan_cache_mode = force_generic_plan',
+  'set local jit = off',
+  'set local max_parallel_workers_per_gather = 0',
+];
 const EXACT_FLOATS = 'set local extra_float_digits = 3';
 
 /** The codes of a lock timeout, a deadlock, and a row that has changed since the snapshot. */
@@ -33,22 +39,27 @@ export const isConflict = (error: unknown): boolean =>
  * query of `work` takes the snapshot. A LOCK TABLE before it does not.
  */
 export const inShortTransaction = async <T>(
-  client: Client,
+  session: Session,
   level: 'repeatable read' | 'read committed',
   work: () => Promise<T>,
 ): Promise<T> => {
   try {
-    await client.query(`begin isolation level ${level}; ${TRANSACTION_SETTINGS};
-      set local lock_timeout = ${LOCK_TIMEOUT}; ${QUICK_SCANS}; ${EXACT_FLOATS}`);
+    session.enqueue(
+      `begin isolation level ${level}`,
+      ...TRANSACTION_SETTINGS,
+      `set local lock_timeout = ${LOCK_TIMEOUT}`,
+      ...QUICK_SCANS,
+      EXACT_FLOATS,
+    );
     const result = await work();
-    await client.query('commit');
+    await session.query('commit');
     return result;
   } catch (error) {
-    await client.query('rollback').catch(() => {}); // the first error has the reason
+    await session.query('rollback').catch(() => {}); // the first error has the reason
     throw error;
   }
 };
 
 /** All statements of `work` see the same snapshot of the data. It is repeated after a conflict. */
-export const withSnapshot = <T>(client: Client, work: () => Promise<T>): Promise<T> =>
-  betweenTransactions(() => inShortTransaction(client, 'repeatable read', work), isConflict);
+export const withSnapshot = <T>(session: Session, work: () => Promise<T>): Promise<T> =>
+  betweenTransactions(() => inShortTransaction(session, 'repeatable read', work), isConflict);
