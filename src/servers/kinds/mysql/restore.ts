@@ -106,6 +106,7 @@ export const restoreRows = async (
     const changed = tables.filter(
       ({ name }) => checksums.get(name) !== (saved.get(name)?.checksum ?? EMPTY_CHECKSUM),
     );
+    if (changed.length === 0) return;
     const rowWaitSeconds = isOverdue ? 1 : 0;
     await inShortTransaction(session, rowWaitSeconds, async () => {
       // `betweenTransactions` repeats an attempt that meets the application's locks, and marks it

@@ -78,6 +78,8 @@ export const mysqlStore = (
   database: string | undefined,
 ): SqlStore<Databases<SavedDatabases>> => {
   const mainConnection = keptSession(endpoint, database);
+  // A question about locks must not wait for a read or a restore, which may itself wait for one.
+  const lockConnection = keptSession(endpoint, database);
   const others = new OtherDatabases(keptSession(endpoint, database));
   const cache = new RowCache();
   // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
@@ -145,7 +147,7 @@ export const mysqlStore = (
       ];
     },
     indirectNames: () => mainConnection.use(indirectNames),
-    blockedStatements: () => inNewSession(blockedStatements),
+    blockedStatements: () => lockConnection.use(blockedStatements),
     isEmpty: async () => (await inNewSession(tablesOf)).length === 0,
     dump: () => inNewSession(dumpDatabase),
     async load(statements) {
@@ -172,6 +174,7 @@ export const mysqlStore = (
       }),
     [Symbol.dispose]() {
       mainConnection[Symbol.dispose]();
+      lockConnection[Symbol.dispose]();
       others[Symbol.dispose]();
     },
   };
