@@ -33,8 +33,11 @@ export const checkSize = (count: number, unit: 'rows' | 'keys'): void => {
  */
 export const ID_TABLE = { column: 'next_val', name: '_seq$|^hibernate_sequences?$' } as const;
 
-/** `Saved` is the form in which the store keeps saved data. */
-export interface Store<Saved = unknown> {
+/**
+ * `Saved` is the form in which the store keeps saved data. A store keeps connections open until it
+ * is disposed of.
+ */
+export interface Store<Saved = unknown> extends Disposable {
   /**
    * A checksum of each table or key, by a name that is unique on this server.
    * @throws UnrestorableData
@@ -54,8 +57,7 @@ export interface Store<Saved = unknown> {
   restore(saved: Saved, includes: (name: string) => boolean): Promise<void>;
 }
 
-/** An SQL store keeps a connection open until it is disposed of. */
-export interface SqlStore<Saved = unknown> extends Store<Saved>, Disposable {
+export interface SqlStore<Saved = unknown> extends Store<Saved> {
   /** The rows by which two saved states differ. */
   changesBetween(before: Saved, after: Saved): TableChanges[];
   /**

@@ -291,7 +291,7 @@ export class Stores implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const store of this.#databases) store[Symbol.dispose]();
+    for (const { store } of this.#servers) store?.[Symbol.dispose]();
   }
 }
 

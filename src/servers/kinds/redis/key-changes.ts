@@ -49,11 +49,30 @@ const versionsOf = (dbAndKey: string, primaries: readonly PrimaryKeys[]): Stored
   return [...new Map(versions.map((version) => [identityOf(version), version])).values()];
 };
 
+/** The keys that the primary at the same position in `others` lacks, or has in another version. */
+const differingKeys = (
+  primaries: readonly PrimaryKeys[],
+  others: readonly PrimaryKeys[],
+): string[] => {
+  const dbsAndKeys: string[] = [];
+  for (const [index, { keys }] of primaries.entries()) {
+    for (const [dbAndKey, { value, ttl }] of keys) {
+      const other = others[index]?.keys.get(dbAndKey);
+      const isSame = other?.value === value && (other.ttl === undefined) === (ttl === undefined);
+      if (!isSame) dbsAndKeys.push(dbAndKey);
+    }
+  }
+  return dbsAndKeys;
+};
+
 /** The result is sorted by the number of the database, as text, and then by the key. */
 export const keyChangesBetween = (earlier: Primaries, later: Primaries): KeyChange[] => {
   const oldPrimaries = comparablePrimaries(withoutReplaced(earlier), withoutReplaced(later));
   const newPrimaries = comparablePrimaries(withoutReplaced(later), withoutReplaced(earlier));
-  const dbsAndKeys = [...oldPrimaries, ...newPrimaries].flatMap(({ keys }) => [...keys.keys()]);
+  const dbsAndKeys = [
+    ...differingKeys(oldPrimaries, newPrimaries),
+    ...differingKeys(newPrimaries, oldPrimaries),
+  ];
   return [...new Set(dbsAndKeys)].sort().flatMap((dbAndKey) => {
     const oldVersions = versionsOf(dbAndKey, oldPrimaries);
     const newVersions = versionsOf(dbAndKey, newPrimaries);

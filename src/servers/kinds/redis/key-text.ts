@@ -3,11 +3,8 @@
 import { isUtf8 } from 'node:buffer';
 import { createHash } from 'node:crypto';
 import type { Redis } from 'ioredis';
-import type { StoredKey } from '../../../model/table-changes.ts';
 import { registersOf } from './hyperloglog.ts';
-
-/** What PTTL answers for a key that does not exist. */
-const NO_KEY = -2;
+import type { KeyContent } from './key-mirror.ts';
 
 export const textOfBytes = (bytes: Buffer): string =>
   isUtf8(bytes) ? bytes.toString() : `0x${bytes.toString('hex')}`;
@@ -85,12 +82,14 @@ const readValue = async (client: Redis, key: Buffer, type: string): Promise<stri
 /**
  * Undefined if the key has gone. Keys that are read concurrently share the same two round trips.
  */
-export const readKey = async (client: Redis, key: Buffer): Promise<StoredKey | undefined> => {
+export const readKey = async (
+  client: Redis,
+  key: Buffer,
+): Promise<KeyContent<string> | undefined> => {
   const type = await client.type(key);
   try {
-    const [value, ttl] = await Promise.all([readValue(client, key, type), client.pttl(key)]);
-    if (value === null || ttl === NO_KEY) return undefined;
-    return ttl < 0 ? { value } : { value, ttl };
+    const value = await readValue(client, key, type);
+    return value === null ? undefined : { type, value };
   } catch (error) {
     // The application has just replaced the key with one of another type.
     if (String(error).includes('WRONGTYPE')) return await readKey(client, key);
