@@ -11,11 +11,10 @@
 
 import { checkSize } from '../../store.ts';
 import { CATALOG_STAMP, type Catalog, readCatalog } from './catalog.ts';
-import { isNextMoment, isSameMoment, MOMENT, type Moment, oldestOpenXidAt } from './moment.ts';
-import type { Relation } from './relations.ts';
-import { quoted } from './schema.ts';
-import { type Prepared, prepared, type Session } from './session.ts';
-import { type Scan, TableReader } from './table-reader.ts';
+import { isNextMoment, isSameMoment, MOMENT, type Moment } from './moment.ts';
+import { prepared, type Session } from './session.ts';
+import { TableReader } from './table-reader.ts';
+import { TableScanner } from './table-scanner.ts';
 import { type DatabaseState, type TableState, totalRowCountOf } from './table-state.ts';
 
 /** A database at one moment. */
@@ -27,48 +26,8 @@ export interface Reading {
 
 const STAMPED_MOMENT = prepared(`select *, ${CATALOG_STAMP} as stamp from (${MOMENT}) moment`);
 
-/**
- * `$1` is the oldest transaction that was open at the previous update. Without a previous update it
- * is null, and no version is listed.
- */
-const scanSql = ({ id }: Relation, index: number): string =>
-  `select ${index} as index, pg_relation_filenode(${quoted(id)}) as file, count(*)::float8 as count,
-    string_agg(ctid::text || xmin::text, ' ') filter (where age(xmin) <= age($1::xid)) as versions
-    from only ${id}`;
-
-interface ScanRow {
-  readonly index: number;
-  readonly file: number;
-  readonly count: number;
-  readonly versions: string | null;
-}
-
-type TableScan = Scan & Pick<TableState, 'relation' | 'layout'>;
-
-const scanStatements = new WeakMap<Catalog, Prepared>();
-
-const scanTables = async (
-  session: Session,
-  catalog: Catalog,
-  since: Moment | undefined,
-): Promise<TableScan[]> => {
-  const tables = catalog.relations.filter(({ isView }) => !isView);
-  if (tables.length === 0) return [];
-  const statement =
-    scanStatements.get(catalog) ?? prepared(tables.map(scanSql).join(' union all '));
-  scanStatements.set(catalog, statement);
-  const rows = await session.execute<ScanRow>(statement, since ? quoted(oldestOpenXidAt(since)) : 'null');
-  return rows.map(({ index, file, count, versions }) => {
-    const relation = tables[index] as Relation;
-    const recent = [...(versions?.matchAll(/(\(.*?\))(\d+)/g) ?? [])].map(
-      ([, ctid = '', xmin = '']) => ({ ctid, xmin }),
-    );
-    const layout = `${file} ${relation.columnsVersion} ${catalog.typesVersion}`;
-    return { relation, layout, rowCount: count, recent };
-  });
-};
-
 export class Mirror {
+  #scanner: TableScanner | undefined;
   #latest: Reading | undefined;
   /** The tables as a transaction of ours has left them, which has ended after `#latest`. */
   #ownWrite: DatabaseState | undefined;
@@ -113,7 +72,8 @@ export class Mirror {
     const previous = latest?.moment.life === moment.life ? latest : undefined;
     const catalog =
       previous?.catalog.stamp === stamp ? previous.catalog : await readCatalog(session, stamp);
-    const scans = await scanTables(session, catalog, previous?.moment);
+    if (this.#scanner?.catalog !== catalog) this.#scanner = new TableScanner(catalog);
+    const scans = await this.#scanner.scan(session, previous?.moment);
     const rowCount = scans.reduce((sum, scan) => sum + scan.rowCount, 0);
     if (!anySize) checkSize(rowCount, 'rows');
 
@@ -129,5 +89,11 @@ export class Mirror {
     });
     this.#latest = { moment, catalog, tables: new Map(await Promise.all(tables)) };
     return this.#latest;
+  }
+
+  /** Like `read`, but cheaper if nothing has changed, and one round trip dearer otherwise. */
+  async confirm(session: Session, { anySize = false } = {}): Promise<Reading> {
+    const [moment] = await session.query<Moment>(MOMENT);
+    return this.at(moment, { anySize }) ?? this.read(session, { anySize });
   }
 }

@@ -27,6 +27,7 @@ export interface Column {
 }
 
 export interface Relation {
+  readonly oid: number;
   /** The name with its schema, as SQL. */
   readonly id: string;
   /** The name that the application's statements use, in lower case. A partition has its root's. */
@@ -58,7 +59,7 @@ const REFERENCES = `select coalesce(json_agg(json_build_object(
 const TABLE_OF_CHUNK = `select inhparent from pg_inherits
   where inhrelid = c.oid and n.nspname = '_timescaledb_internal' limit 1`;
 
-const RELATIONS = `select format('%I.%I', n.nspname, c.relname) as id,
+const RELATIONS = `select c.oid, format('%I.%I', n.nspname, c.relname) as id,
     lower(root.name) as name, lower(root.schema) as schema,
     relkind = 'm' as "isView", relispopulated as "isPopulated",
     has_table_privilege(c.oid, 'update, delete, truncate') as "mayLock",

@@ -9,7 +9,6 @@ import { UnrestorableData } from '../../store.ts';
 import { checksumsOf, LARGE_OBJECTS, type Part, partsOf } from './data-parts.ts';
 import type { Mirror, Reading } from './mirror.ts';
 import { type Relation, relationsOf, USERS_RELATIONS } from './relations.ts';
-import { MOMENT, type Moment } from './moment.ts';
 import type { Session } from './session.ts';
 import type { DatabaseState } from './table-state.ts';
 import { planWrite, writeTables } from './table-writer.ts';
@@ -122,10 +121,7 @@ const write = async (
 export const restoreSavedData = (session: Session, options: RestoreOptions): Promise<void> =>
   betweenTransactions(async (attempt) => {
     const { mirror, relations } = options;
-    const read = async (): Promise<Reading> => {
-const [moment] = await session.query<Moment>(MOMENT);
-return mirror.at(moment, { anySize: true }) ?? mirror.read(session, { anySize: true });
-};
+    const read = (): Promise<Reading> => mirror.confirm(session, { anySize: true });
     if (attempt.isOverdue) {
       const reading = await inShortTransaction(session, 'repeatable read', read);
       // At this level, a DELETE also removes the rows that a job has changed in the meantime.

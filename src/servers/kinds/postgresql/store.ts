@@ -82,7 +82,9 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
       const known = mirror.at(moment);
       // The parts are not in the mirror, and must be read in the same snapshot as the tables.
       if (known && partsOf(known.catalog).length === 0) return workOn(known);
-      return withSnapshot(session, async () => workOn(await mirror.read(session)));
+      return withSnapshot(session, async () =>
+        workOn(await (known ? mirror.confirm(session) : mirror.read(session))),
+      );
     });
   // Runs `work` on a new connection, so that it need not wait for a restore, and so that the user's
   // SQL leaves no settings or locks in the kept session. Nothing is committed unless `work` does
@@ -112,7 +114,9 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
         await others.checkUnused(session, reading);
         const relations = reading.catalog.relations.filter(({ name }) => shouldRestore(name));
         await compactor.beforeRestore(session, relations);
-        await writeConnection.use((writer) => restoreSavedData(writer, { mirror, relations, saved, shouldRestore }));
+        await writeConnection.use((writer) =>
+          restoreSavedData(writer, { mirror, relations, saved, shouldRestore }),
+        );
       }),
     changesBetween: (before, after) => changesBetween(before.tables, after.tables),
     generators: () => inTransaction(generatorStatements),
@@ -159,7 +163,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
         return rows.map((row) => fields.map(({ name }, index) => [name, row[index]] as const));
       }),
     [Symbol.dispose]() {
-for (const kept of [connection, lockConnection, writeConnection]) kept[Symbol.dispose]();
+      for (const kept of [connection, lockConnection, writeConnection]) kept[Symbol.dispose]();
     },
   };
 };
