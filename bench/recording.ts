@@ -5,9 +5,9 @@
  *     npx tsx bench/recording.ts
  *
  * Every request adds a row or a key. The time is that of the client, and the memory is the peak of
- * the test's main process when the client ends.
+ * the test's main process when the client ends. The test is interrupted before its races.
  */
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,9 +24,12 @@ const measure = async (
   requests: number,
 ): Promise<{ seconds: number; megabytes: number }> => {
   const folder = join(scratch, `${on}-${requests}`);
+  const figures = join(folder, 'figures.json');
+  const hasFigures = (): boolean => Boolean(statSync(figures, { throwIfNoEntry: false })?.size);
   const { stdout, stderr, exitCode } = await invoke({
     folder,
     signal: new AbortController().signal,
+    hasSeenEnough: hasFigures,
     args: [
       ...[
         'test',
@@ -44,8 +47,8 @@ const measure = async (
       ...['--client', `exec ${GUEST_BOOK} sign ${requests} > figures.json`],
     ],
   });
-  if (exitCode !== 0) throw new Error(`the test ended with ${exitCode}:\n${stderr}${stdout}`);
-  return JSON.parse(readFileSync(join(folder, 'figures.json'), 'utf8'));
+  if (!hasFigures()) throw new Error(`the test ended with ${exitCode}:\n${stderr}${stdout}`);
+  return JSON.parse(readFileSync(figures, 'utf8'));
 };
 
 try {
