@@ -1,4 +1,4 @@
-/** A store reads only what has changed. These tests count its work, and try to change data unseen. */
+/** A store reads only what has changed. These tests count its work, and try to mislead it. */
 
 import { describe, expect, it } from 'vitest';
 import { startStores } from './stores.fixture.ts';

@@ -53,7 +53,7 @@ export class Mirror {
     return latest;
   }
 
-  /** Call it after the commit of a transaction that has seen the latest reading, and written rows. */
+  /** Call it when a transaction that saw the latest reading has committed its writes. */
   noteOwnWrite(tables: DatabaseState): void {
     this.#ownWrite = tables;
   }

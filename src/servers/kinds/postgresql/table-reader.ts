@@ -95,8 +95,8 @@ export class TableReader {
    * Adds the new versions to the earlier ones, and then drops the versions that have gone. Only a
    * surplus over the server's row count shows that some have gone.
    *
-   * For example, after an UPDATE of one of 100 rows we have 101 versions, so we look for the chunk
-   * that has shrunk. After an INSERT, both counts are 101, and no search is needed.
+   * For example, after an UPDATE of one of 500 rows we have 501 versions, so we look for the chunk
+   * that has shrunk. After an INSERT, both counts are 501, and no search is needed.
    */
   async readChanges(tableId: string, earlier: Chunks, { rowCount, recent }: Scan): Promise<Chunks> {
     const fresh = recent.filter(

@@ -41,7 +41,7 @@ const summariesSql = (tables: readonly Relation[], largeIndexes: ReadonlySet<num
   return summaries.join(' union all ');
 };
 
-/** Unlike a query of `pg_class`, the function also shows a TRUNCATE that is newer than the snapshot. */
+/** Unlike `pg_class`, the function also shows a TRUNCATE that is newer than the snapshot. */
 const filesSql = (tables: readonly Relation[]): string =>
   `select to_json(array(select pg_relation_filenode(oid)
     from unnest('{${tables.map(({ oid }) => oid).join()}}'::oid[]) oid)) as files`;

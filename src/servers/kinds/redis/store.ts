@@ -44,8 +44,8 @@ const dumpKey = async (
 ): Promise<KeyContent<Buffer> | undefined> => {
   const [type, dump] = await Promise.all([client.type(key), client.dumpBuffer(key)]);
   if (!dump) return undefined;
-  // Saved states share equal bytes. A new dump is copied, since it is a slice of a larger reply, all
-  // of which it would keep in memory.
+  // Saved states share equal bytes. A new dump is copied, since it is a slice of a larger reply,
+  // all of which it would keep in memory.
   return { type, value: earlier?.equals(dump) ? earlier : Buffer.from(dump) };
 };
 
@@ -94,7 +94,7 @@ const changedParts = (saved: Dumps, current: Dumps): string[] => {
   return parts;
 };
 
-/** RESTORE takes 0 for "no expiry", so 1 ms is added, or a key in its last one would stay for ever. */
+/** RESTORE takes 0 for "no expiry", so 1 ms is added for a key in its last millisecond. */
 const ttlToRestore = (ttl: Millis | undefined): Millis => (ttl === undefined ? 0 : ttl + 1);
 
 /** Restores the changed keys in one transaction, so that no client sees only some of them. */
