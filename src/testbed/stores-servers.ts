@@ -59,7 +59,8 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
     if (!kind || !URL.canParse(`db${rest}`)) continue;
     const url = new URL(`db${rest}`);
     const isThisServer =
-      Number(url.port) === address.port && [address.host, 'localhost'].includes(url.hostname);
+      Number(url.port) === address.port &&
+      [address.host, 'localhost', '127.0.0.1'].includes(url.hostname);
     if (!isThisServer) continue;
     const endpoint = endpointOf(address, url);
     if (kind === 'redis') return redisStore(endpoint);
