@@ -36,7 +36,7 @@ const openCourse = async (): Promise<Course> => {
   const docker = await connectEngine();
   const plan = planCluster(readComposeFile(COMPOSE_FILE), { topologies: ['sentinel'], apart: [] });
   const services = [
-    ...plan.namespaces.flatMap((namespace) => [namespace.owner, namespace.toxiproxy]),
+    ...plan.namespaces.flatMap(({ owner, toxiproxy }) => (toxiproxy ? [owner, toxiproxy] : owner)),
     ...plan.nodes.map(({ service }) => service),
   ];
   const images = new Map<string, string>();

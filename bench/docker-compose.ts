@@ -37,10 +37,9 @@ const fileFor = (course: Course, project: string): string => {
     },
   ]);
   const inside = [
-    ...namespaces.map((namespace) => ({
-      service: namespace.toxiproxy,
-      owner: namespace.owner.name,
-    })),
+    ...namespaces.flatMap(({ toxiproxy: service, owner }) =>
+      service ? { service, owner: owner.name } : [],
+    ),
     ...nodes.map((node) => ({
       service: node.service,
       owner: namespaces.find(({ name }) => name === node.namespace)?.owner.name,

@@ -14,11 +14,9 @@ interface Server {
 
 /** No pods: Toxiproxy publishes the ports of its proxies, each server its own. */
 const serversOf = ({ plan }: Course): Server[] => [
-  ...plan.namespaces.map((namespace) => ({
-    service: namespace.toxiproxy,
-    ports: [8474, ...namespace.links.map(({ port }) => port)],
-    hosts: [],
-  })),
+  ...plan.namespaces.flatMap(({ toxiproxy: service, links }) =>
+    service ? { service, ports: [8474, ...links.map(({ port }) => port)], hosts: [] } : [],
+  ),
   ...plan.nodes.map((node) => {
     const hosts = Object.entries(
       plan.namespaces.find(({ name }) => name === node.namespace)?.hosts ?? {},

@@ -100,10 +100,9 @@ export const testcontainers = (folder: string): Contestant => {
         ),
       );
       const inside = [
-        ...namespaces.map((namespace) => ({
-          service: namespace.toxiproxy,
-          namespace: namespace.name,
-        })),
+        ...namespaces.flatMap(({ toxiproxy: service, name }) =>
+          service ? { service, namespace: name } : [],
+        ),
         ...nodes.map(({ service, namespace }) => ({ service, namespace })),
       ];
       const members = await Promise.all(

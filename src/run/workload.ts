@@ -35,6 +35,8 @@ export interface Workload {
    * undefined if the workload tests no lock. A run never reads it.
    */
   readonly lock?: LockDefinition;
+  /** Its runs inject no fault into a link or a server, so its queries need not pass Toxiproxy. */
+  readonly hasDirectLinks?: boolean | undefined;
 
   /**
    * Chooses the servers and the story of a scenario, and adapts that story to this workload.

@@ -3,7 +3,7 @@
 import type { ObservedKey } from '../model/event.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
-import type { Link } from './links/links.ts';
+import type { ClientLink, Link } from './links/links.ts';
 import type { Runtime, Setup } from './runtime/runtime.ts';
 import type { Probe, Server, Succession } from './server.ts';
 
@@ -26,7 +26,10 @@ export interface Shard {
 export interface Cluster extends AsyncDisposable {
   readonly runtime: Runtime;
   readonly nodes: ReadonlyMap<string, Node>;
+  /** The links in Toxiproxy, on which faults act. */
   readonly links: readonly Link[];
+  /** The links of the contenders, including direct ones. */
+  readonly clientLinks: readonly ClientLink[];
   /** The versions that the servers report. */
   readonly versions: Readonly<Record<string, string>>;
   /** Finds and replaces the primary or leader. Undefined if the servers have no failover. */

@@ -7,7 +7,7 @@ import type { Open } from '../model/open-together.ts';
 import type { Millis } from '../model/time.ts';
 import type { Address, Endpoint, LockServers, NodeRole } from '../model/topology.ts';
 import type { Cluster, Node, Shard } from './cluster.ts';
-import type { Link } from './links/links.ts';
+import type { ClientLink, Link } from './links/links.ts';
 import type { ImageRecipe } from './runtime/docker/build-images.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
@@ -44,7 +44,7 @@ export interface ReadyServers {
   /** Prepares the servers again after they have lost their data. */
   readonly setup?: Cluster['setup'];
   /** What a client of these links needs besides the nodes' addresses, such as the sentinels. */
-  lockServers?(links: readonly Link[]): Partial<LockServers>;
+  lockServers?(links: readonly ClientLink[]): Partial<LockServers>;
 }
 
 /** The addresses for a custom lock, through the links of one contender. */

@@ -9,7 +9,7 @@ import { InfrastructureError, messageOf } from '../model/errors.ts';
 import { KEY_STORING_ROLES } from '../model/topology.ts';
 import type { Cluster } from './cluster.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
-import { type ProxiedLink, type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
+import { type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
 import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
 import { knownServersOf } from './stack-addresses.ts';
@@ -89,7 +89,7 @@ export const openProxy = async (
         ? error
         : new InfrastructureError(`the proxy: ${messageOf(crash)}`, { cause: crash }),
     );
-  const links: ProxiedLink[] = cluster.links.filter(({ ofContenders }) => ofContenders);
+  const links = [...cluster.clientLinks];
   // The server of `--data` keeps the application's data. It is proxied only in a test of that data
   // (`recordsAll`), and in a run that interrupts its connections.
   // All contenders get the same address for it, so `serversFor` gets an empty name.
@@ -102,7 +102,6 @@ export const openProxy = async (
       from: 'contenders',
       to: DATA_NODE,
       address: dataAddress,
-      onSwitch() {}, // no fault ever takes this link down
     });
   }
   return QueryProxy.open(await portToHost(), { ...options, onFailure, servers, links });

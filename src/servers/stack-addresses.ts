@@ -6,7 +6,7 @@
 
 import { BypassError } from '../model/errors.ts';
 import type { AnnouncedAddress, KnownServer } from '../model/topology.ts';
-import type { Link } from './links/links.ts';
+import type { ClientLink } from './links/links.ts';
 import { recentConnections } from './runtime/connections.ts';
 import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
@@ -78,7 +78,7 @@ export class StackAddresses {
   }
 
   /** Pairs each address that a server announces with its link. `links` are those of one client. */
-  announced(links: readonly Link[]): AnnouncedAddress[] {
+  announced(links: readonly ClientLink[]): AnnouncedAddress[] {
     return this.#servers.flatMap(({ name, hostNames, port }) =>
       links
         .filter(({ to }) => to === name)

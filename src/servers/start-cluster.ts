@@ -16,7 +16,7 @@ import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
 import { checkStartedVersion } from './kinds/redis/version.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
-import { type Link, type NamespaceLinks, openLinks } from './links/links.ts';
+import { type ClientLink, type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
 import { lockNodesOf } from './lock-nodes.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
@@ -69,11 +69,12 @@ export const startCluster = async ({
   }
   const progress = new ProgressDisplay(doing);
   await runtime.prepare(plan.nodes, signal);
-  await progress.waitFor('Toxiproxy to start', () =>
+  const withToxiproxy = plan.namespaces.filter(({ toxiproxy }) => toxiproxy);
+  await progress.waitFor(`${withToxiproxy.length > 0 ? 'Toxiproxy' : 'the network'} to start`, () =>
     runtime.startNamespaces(plan.namespaces, signal),
   );
   const namespaces = await progress.waitFor('Toxiproxy to answer', () =>
-    Promise.all(plan.namespaces.map((namespace) => openLinks(runtime, namespace, signal))),
+    Promise.all(withToxiproxy.map((namespace) => openLinks(runtime, namespace, signal))),
   );
   const links = namespaces.flatMap((namespace) => namespace.links);
   // A link that a fault will take down must be prepared before its first connection.
@@ -265,7 +266,7 @@ interface StartedClusterOptions {
   readonly plan: ClusterPlan;
   readonly nodes: ReadonlyMap<string, Node>;
   readonly lockNodes: readonly string[];
-  /** The links of each network namespace, which has its own Toxiproxy. */
+  /** The links of each network namespace that has a Toxiproxy. */
   readonly namespaces: readonly NamespaceLinks[];
   readonly ready: readonly (readonly [StartedKind, ReadyServers])[];
   readonly dataServer: Server | undefined;
@@ -276,6 +277,7 @@ class StartedCluster implements Cluster {
   readonly runtime: Runtime;
   readonly nodes: ReadonlyMap<string, Node>;
   readonly links: readonly Link[];
+  readonly clientLinks: readonly ClientLink[];
   readonly versions: Cluster['versions'];
   readonly succession?: NonNullable<Cluster['succession']>;
   readonly shards?: readonly Shard[];
@@ -301,6 +303,11 @@ class StartedCluster implements Cluster {
     this.runtime = runtime;
     this.nodes = nodes;
     this.links = namespaces.flatMap(({ links }) => links);
+    const directLinks = (plan.directLinks ?? []).map(({ namespace, port, ...link }) => ({
+      ...link,
+      address: runtime.address(namespace, port),
+    }));
+    this.clientLinks = [...this.links.filter(({ ofContenders }) => ofContenders), ...directLinks];
     this.#plan = plan;
     this.#dataServer = dataServer;
     this.#stackAddresses = stackAddresses;
@@ -313,7 +320,7 @@ class StartedCluster implements Cluster {
           version === undefined ? [] : [[name, version]],
         ),
       ),
-      toxiproxy: namespaces[0]?.version ?? 'unknown',
+      ...(namespaces[0] && { toxiproxy: namespaces[0].version }),
     };
     this.lockNodes = lockNodes.map((name) => this.node(name));
     const shards = this.#ready
@@ -367,9 +374,11 @@ class StartedCluster implements Cluster {
   }
 
   /** A contender without links of its own uses the shared ones, whose source is `contenders`. */
-  #linksOf(contender: string): readonly Link[] {
-    const ownLinks = this.links.filter(({ from }) => from === contender);
-    return ownLinks.length > 0 ? ownLinks : this.links.filter(({ from }) => from === 'contenders');
+  #linksOf(contender: string): readonly ClientLink[] {
+    const ownLinks = this.clientLinks.filter(({ from }) => from === contender);
+    return ownLinks.length > 0
+      ? ownLinks
+      : this.clientLinks.filter(({ from }) => from === 'contenders');
   }
 
   serversFor(contender: string): ReturnType<Cluster['serversFor']> {

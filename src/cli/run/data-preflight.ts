@@ -138,7 +138,13 @@ const learnData = async (
   if (deployment.usersServers?.kind === 'compose') {
     context.say(stackInWords(deployment.usersServers));
   }
-  const service: DataService = { source, on, ttl: ttl ?? DEFAULT_TTL, waitsForDisk };
+  const service: DataService = {
+    source,
+    on,
+    ttl: ttl ?? DEFAULT_TTL,
+    waitsForDisk,
+    isRacesOnly: flags.racesOnly,
+  };
   // Without faults to inject (the empty list), the smallest arrangement of these servers will do.
   const subject = { workload: dataWorkload(service), topology: topologyOfCases([], service) };
   const runner = new StoryRunner(subject, execution);

@@ -29,7 +29,6 @@ export const clusterInWords = async (
     return words && length > 0 ? [plural(length, ...words)] : [];
   };
   const disk = restartsFromDisk(topology, story) ? await diskInWords(cluster) : [];
-  return [...NODE_ROLES.flatMap(countInWords), plural(cluster.links.length, 'link'), ...disk].join(
-    ', ',
-  );
+  const links = new Set([...cluster.links, ...cluster.clientLinks]);
+  return [...NODE_ROLES.flatMap(countInWords), plural(links.size, 'link'), ...disk].join(', ');
 };

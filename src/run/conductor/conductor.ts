@@ -30,6 +30,7 @@ import {
 } from '../../model/time.ts';
 import type { Phase } from '../../model/verdict.ts';
 import type { Cluster } from '../../servers/cluster.ts';
+import { withDirectLinks } from '../../servers/direct-links.ts';
 import { lockNodesOf } from '../../servers/lock-nodes.ts';
 import type { ComposeFile } from '../../servers/runtime/compose/file.ts';
 import { planCluster } from '../../servers/runtime/compose/plan-cluster.ts';
@@ -120,11 +121,12 @@ export class Conductor implements Disposable {
     const { failover, server: failingServer } = plan.story.recovery;
     const watchesFailover = failover !== undefined;
     this.#keys = { ...keys, proxied: { ...keys.proxied, watchesFailover, failingServer } };
-    this.#servers = withUsersServers(
+    const servers = withUsersServers(
       planCluster(compose, clusterRequirements(plan)),
       deployment,
       plan.topology,
     );
+    this.#servers = plan.workload.hasDirectLinks ? withDirectLinks(servers) : servers;
     const keyNodes = failingServer
       ? [failingServer]
       : lockNodesOf(this.#servers, this.#keys.proxied);

@@ -33,7 +33,7 @@ export const checkPatiently = async (
 
 export const harnessOf = ({ namespaces }: ClusterPlan): string[] => [
   'ledger',
-  ...namespaces.map(({ toxiproxy }) => toxiproxy.name),
+  ...namespaces.flatMap(({ toxiproxy }) => toxiproxy?.name ?? []),
 ];
 
 export const serversOf = (plan: ClusterPlan): string[] => [

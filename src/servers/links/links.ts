@@ -71,6 +71,10 @@ const isOutageToxic = (toxic: Toxic): toxic is OutageToxic =>
  */
 export type LinkState = 'up' | 'down' | 'closed';
 
+/** The way from contenders to a server. It is a `Link`, unless it is direct. */
+export type ClientLink = Pick<Link, 'name' | 'from' | 'to' | 'address'> &
+  Partial<Pick<Link, 'onSwitch'>>;
+
 const NO_DELAY = { latency: 0, jitter: 0 };
 
 export class Link {

@@ -34,7 +34,8 @@ export interface NamespacePlan {
   readonly forwards?: readonly Pick<LinkPlan, 'name' | 'port' | 'upstream'>[];
   /** The namespace's idle container. Local mode needs none. */
   readonly owner: ServicePlan;
-  readonly toxiproxy: ServicePlan;
+  /** Absent if it would have neither links nor forwards to carry. */
+  readonly toxiproxy?: ServicePlan;
 }
 
 export interface LinkPlan {
@@ -52,6 +53,10 @@ export interface LinkPlan {
   /** Credentials, if it leads to an external server. */
   readonly access?: Credentials;
 }
+
+/** A link without Toxiproxy. `namespace` and `port` are those at which the server listens. */
+export type DirectLinkPlan = Pick<LinkPlan, 'name' | 'from' | 'to'> &
+  Pick<NodePlan, 'namespace' | 'port'>;
 
 /**
  * A container, or a process in local mode. Its strings may contain variables such as
@@ -121,6 +126,7 @@ export interface ExternalNode {
 export interface ClusterPlan {
   readonly namespaces: readonly NamespacePlan[];
   readonly nodes: readonly NodePlan[];
+  readonly directLinks?: readonly DirectLinkPlan[];
   /** The server of `--data`. */
   readonly dataNode?: NodePlan;
   readonly externalNodes: readonly ExternalNode[];

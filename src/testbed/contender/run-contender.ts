@@ -148,6 +148,7 @@ const preparePauseRecording = (
   run: Run,
   clock: Clock,
 ): ProgramStops | undefined => {
+  if (customLock?.ignoresPauses) return undefined;
   const { host, suspension } = run;
   const { every } = suspension;
   const record = (stop: Stop): void => run.record({ type: 'gap', ...stop, program: true });

@@ -18,6 +18,8 @@ export interface DataService {
   readonly ttl: Millis;
   /** It sends WAITAOF. */
   readonly waitsForDisk?: true | undefined;
+  /** The test plays races and no faults, as with `--races-only`. */
+  readonly isRacesOnly?: boolean | undefined;
   /** Undefined until the first run has learned the profile. */
   readonly profile?: CallProfile | undefined;
 }

@@ -54,6 +54,7 @@ export const dataWorkload = (service: DataService, company: RunCompany = {}): Wo
         ...(waitsForDisk && { waitsForDisk }),
       },
     },
+    hasDirectLinks: service.isRacesOnly,
     plan: (scenario) => planOf(scenario, service, name),
     keysIn: () => KEYS,
     traitsIn({ topology, story }) {
@@ -121,6 +122,7 @@ export const serviceRunOf = (
     assignment: {
       ...assignCustomLock({ source, on: onTopology.on }, context.bed.cluster, context),
       onlyKeepsRunning: true,
+      ...(service.isRacesOnly && { ignoresPauses: true }),
     },
     async stage() {
       stage = await openStage(onTopology, context);

@@ -9,7 +9,7 @@ import type { Millis } from '../../../model/time.ts';
 import type { LockServers, NodeRole } from '../../../model/topology.ts';
 import type { Node } from '../../cluster.ts';
 import type { ReadyServers, StartContext } from '../../kind.ts';
-import type { Link } from '../../links/links.ts';
+import type { ClientLink } from '../../links/links.ts';
 import type { NodePlan } from '../../runtime/plan.ts';
 import { announcedPortOf } from './announced-port.ts';
 import { startProvider } from './managed/start.ts';
@@ -122,7 +122,7 @@ const waitForSentinels = async (
  * announce, the client's link.
  */
 const lockServers = (
-  clientLinks: readonly Link[],
+  clientLinks: readonly ClientLink[],
   group: string,
   context: StartContext,
 ): Partial<LockServers> => {

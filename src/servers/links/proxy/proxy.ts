@@ -17,16 +17,14 @@ import type {
   TrapSpec,
 } from '../../../model/trap.ts';
 import type { Refusal } from '../../refusing-forwarder.ts';
-import type { Link, LinkState } from '../links.ts';
+import type { ClientLink, LinkState } from '../links.ts';
 import type { TlsSign, TlsSigns } from '../tls-watch.ts';
 import type { CommandSign } from './command-sign.ts';
 import type { FromProxy, ProxyCall, ProxyCalls, ProxyPlan, Route } from './messages.ts';
 
-export type ProxiedLink = Pick<Link, 'name' | 'from' | 'to' | 'address' | 'onSwitch'>;
-
 export interface ProxyOptions extends Omit<ProxyPlan, 'routes'> {
   readonly contenders: readonly string[];
-  readonly links: readonly ProxiedLink[];
+  readonly links: readonly ClientLink[];
   /**
    * Makes the proxy listen on 127.0.0.1. By default it listens on the host of each link if that is
    * a loopback address. A program that takes only the port, and assumes localhost, then reaches no
@@ -133,7 +131,7 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
         })),
       );
     for (const link of options.links) {
-      link.onSwitch(async (state) => {
+      link.onSwitch?.(async (state) => {
         await proxy.#callIfOpen('switchLink', link.name, state);
         states.set(link.name, state);
         reportRefusals();

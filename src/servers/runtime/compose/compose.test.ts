@@ -163,6 +163,6 @@ describe('planCluster', () => {
 
   it('passes no configuration to Toxiproxy, since links may have been merged', () => {
     const { namespaces } = planCluster(file, { topologies: ['independent'], apart: [] });
-    expect(namespaces[0]?.toxiproxy.command.join(' ')).not.toContain('-config');
+    expect(namespaces[0]?.toxiproxy?.command.join(' ')).not.toContain('-config');
   });
 });

@@ -41,11 +41,9 @@ export class Namespaces {
 
   async start(namespaces: readonly NamespacePlan[], signal: AbortSignal): Promise<void> {
     // All images are chosen first, so that a missing image is reported before anything starts.
-    for (const service of namespaces.flatMap((namespace) => [
-      namespace.owner,
-      namespace.toxiproxy,
-    ])) {
-      await this.#resources.image(service, signal);
+    for (const { owner, toxiproxy } of namespaces) {
+      await this.#resources.image(owner, signal);
+      if (toxiproxy) await this.#resources.image(toxiproxy, signal);
     }
     const { labels } = this.#resources;
     const network = { Name: labels.project, Labels: networkLabels(labels) };
@@ -72,9 +70,10 @@ export class Namespaces {
       this.#resources
         .startContainer(namespace.owner.name, container, signal)
         .then(() => this.#publishedPorts(namespace, container, signal)),
-      this.createMember(namespace.toxiproxy, container, signal),
+      namespace.toxiproxy && this.createMember(namespace.toxiproxy, container, signal),
     ]);
     this.#namespaces.set(namespace.name, { container, ports });
+    if (!namespace.toxiproxy || !toxiproxy) return;
     await this.#resources.startContainer(namespace.toxiproxy.name, toxiproxy, signal);
   }
 

@@ -133,7 +133,7 @@ export class LocalRuntime implements Runtime {
         ...extraHosts,
       ]);
       this.#namespaces.set(plan.name, { address, mounts: [hosts, ...resolverMounts] });
-      this.#launch(plan.toxiproxy, plan.name);
+      if (plan.toxiproxy) this.#launch(plan.toxiproxy, plan.name);
     }
   }
 
