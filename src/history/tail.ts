@@ -18,6 +18,7 @@ export class Tail implements Disposable {
   readonly #buffer = Buffer.alloc(CHUNK_BYTES);
   /** The beginning of a line that is not complete. */
   readonly #rest: Buffer[] = [];
+  #bytesRead = 0;
   #isClosed = false;
 
   constructor(file: string) {
@@ -47,6 +48,7 @@ export class Tail implements Disposable {
     for (;;) {
       const length = readSync(this.#fd, this.#buffer);
       if (length === 0) return lines;
+      this.#bytesRead += length;
       const data = this.#buffer.subarray(0, length);
       const endOfLastLine = data.lastIndexOf(NEWLINE) + 1;
       const complete =
@@ -60,11 +62,25 @@ export class Tail implements Disposable {
     }
   }
 
+  /** The offset in the file after the last line that was returned. */
+  get offset(): number {
+    return this.#rest.reduce((offset, { length }) => offset - length, this.#bytesRead);
+  }
+
   [Symbol.dispose](): void {
     this.#isClosed = true;
     closeSync(this.#fd);
   }
 }
+
+/** Reads again what `Tail.read` has returned between two of its offsets. */
+export const eventsBetween = (file: string, from: number, to: number): HistoryEvent[] => {
+  const descriptor = openSync(file, 'r');
+  using _ = { [Symbol.dispose]: () => closeSync(descriptor) };
+  const bytes = Buffer.allocUnsafe(to - from);
+  const length = readSync(descriptor, bytes, 0, bytes.length, from);
+  return bytes.toString('utf8', 0, length).trimEnd().split('\n').flatMap(parse);
+};
 
 const parse = (line: string): HistoryEvent[] => {
   try {

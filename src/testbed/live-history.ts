@@ -9,7 +9,7 @@
 import { Tail } from '../history/tail.ts';
 import { WorkLog } from '../history/work-log.ts';
 import { HistoryWriter } from '../history/writer.ts';
-import type { Begin } from '../model/event.ts';
+import type { Begin, HistoryEvent } from '../model/event.ts';
 import type { Clock, Millis } from '../model/time.ts';
 import { commandMask } from './privacy/command-mask.ts';
 import { unlessLate } from './unless-late.ts';
@@ -29,6 +29,8 @@ export class LiveHistory implements Disposable {
   readonly clock: Clock;
   readonly writer: HistoryWriter;
   readonly watch: Watch;
+  /** Gets the events of each read, and the offset in the file at which they end. */
+  onRead: ((events: readonly HistoryEvent[], offset: number) => void) | undefined;
   readonly #tail: Tail;
   readonly #work: WorkLog | undefined;
 
@@ -37,7 +39,7 @@ export class LiveHistory implements Disposable {
     this.clock = clock;
     this.writer = this.writerOf('conductor');
     this.#tail = new Tail(file);
-    this.watch = new Watch(() => this.#tail.read(), begin);
+    this.watch = new Watch(() => this.#read(), begin);
     this.watch.onEvent((event) => commandMask.observe(event));
     if (workLog === undefined) return;
     // The witness `events` is the work log. With any other witness, holds arrive through
@@ -59,6 +61,12 @@ export class LiveHistory implements Disposable {
         for (const death of work.died(event)) this.writer.append(death, clock.now());
       }
     });
+  }
+
+  #read(): HistoryEvent[] {
+    const events = this.#tail.read();
+    this.onRead?.(events, this.#tail.offset);
+    return events;
   }
 
   /**

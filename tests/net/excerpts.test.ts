@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { readEvents } from '../../src/history/read-history.ts';
 import { checkHistory } from '../../src/judge/check-history.ts';
 import { findingTimelineOf } from '../../src/report/timeline/finding-timeline.ts';
+import { indexOf } from '../../src/run/conductor/history-index.fixture.ts';
 import { endedHistory } from '../../src/run/conductor/run-excerpt.ts';
 import { historyNames, readHistory } from './histories.ts';
 
@@ -31,6 +32,6 @@ it.each(SNAPSHOTS)('judges the excerpt of %s like the whole', async (name) => {
   const whole = readHistory(name);
   const events = await readEvents(Readable.from([whole]));
   const { about = [], isUnconfirmed } = events.find((event) => event.type === 'end') ?? {};
-  const excerpt = endedHistory(events, { about, ...(isUnconfirmed && { isUnconfirmed }) });
+  const excerpt = endedHistory(indexOf(events), { about, ...(isUnconfirmed && { isUnconfirmed }) });
   expect(await judgementOf(Buffer.from(excerpt))).toBe(await judgementOf(whole));
 });

@@ -9,9 +9,9 @@
 import { setMaxListeners } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { eventsBetween } from '../../history/tail.ts';
 import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/conversation.ts';
 import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
-import type { HistoryEvent } from '../../model/event.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
 import {
@@ -50,6 +50,7 @@ import type { KeyNames, WorkloadKeys, WorkloadRun } from '../workload.ts';
 import { beginLineOf } from './begin-line.ts';
 import { clusterInWords } from './cluster-in-words.ts';
 import type { RunFolder } from './folder.ts';
+import { HistoryIndex } from './history-index.ts';
 import { Observer } from './observer.ts';
 import { checkPatiently, harnessOf, serversOf } from './patience.ts';
 import { watchPrintedErrors, withoutQuotedValues } from './printed-errors.ts';
@@ -353,17 +354,16 @@ export class Conductor implements Disposable {
   }
 
   /**
-   * Keeps the lines that the run reads anyway, so that no excerpt has to parse them again. Call it
-   * before `run`.
-   * @returns a function that gives the history so far
+   * Indexes the lines that the run reads anyway, for its excerpts. Call it before `run`.
+   * @returns a function that gives the index of the history so far
    */
-  collectEvents(): () => readonly HistoryEvent[] {
-    const { watch } = this.#history;
-    const events: HistoryEvent[] = [];
-    watch.onEvent((event) => events.push(event));
+  indexHistory(): () => HistoryIndex {
+    const history = this.#history;
+    const index = new HistoryIndex((from, to) => eventsBetween(history.file, from, to));
+    history.onRead = (events, offset) => index.add(events, offset);
     return () => {
-      watch.look();
-      return events;
+      history.watch.look();
+      return index;
     };
   }
 

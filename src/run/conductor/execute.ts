@@ -12,7 +12,6 @@ import { Readable } from 'node:stream';
 import { checkHistory } from '../../judge/check-history.ts';
 import { crashesIn } from '../../judge/checkers/guarded-checker.ts';
 import { BypassError, InternalError, type OnInternalError } from '../../model/errors.ts';
-import type { HistoryEvent } from '../../model/event.ts';
 import { newSeed } from '../../model/random.ts';
 import { type RunProgress, SILENT } from '../../model/run-progress.ts';
 import { type Clock, clockFrom, type Nanos, nanosToMillis, newOrigin } from '../../model/time.ts';
@@ -30,6 +29,7 @@ import type { RunPlan } from '../planning/plan-run.ts';
 import { Conductor } from './conductor.ts';
 import { copyLogs } from './copy-logs.ts';
 import { createRunFolder, type RunFolder, writeIn } from './folder.ts';
+import type { HistoryIndex } from './history-index.ts';
 import { writeRecipe } from './recipe.ts';
 import { deadlineOf, withDeadline } from './run-deadline.ts';
 import { endedHistory, type SaveExcerpt } from './run-excerpt.ts';
@@ -187,12 +187,12 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
   let isRunning = true;
   let skipsJudging = false;
   let ending: RunEnding = {};
-  const handleOf = (eventsSoFar: () => readonly HistoryEvent[]): RunHandle => ({
+  const handleOf = (indexSoFar: () => HistoryIndex): RunHandle => ({
     async saveExcerpt(replayPlan, subject) {
       // A run that has ended has saved the logs of its servers already.
       if (runtime && isRunning) await conductor.keepLogs(runtime);
       const excerptFolder = createFolderFor(replayPlan);
-      excerptFolder.write('history.jsonl', endedHistory(eventsSoFar(), subject));
+      excerptFolder.write('history.jsonl', endedHistory(indexSoFar(), subject));
       copyLogs(folder.logs, excerptFolder.logs);
       return judgeAndStore({ ...run, plan: replayPlan, folder: excerptFolder });
     },
@@ -202,7 +202,7 @@ export const execute = async (plan: RunPlan, options: ExecuteOptions): Promise<R
     },
     judge: () => judgeAndStore(run, ending),
   });
-  options.onBegin?.(handleOf(conductor.collectEvents()));
+  options.onBegin?.(handleOf(conductor.indexHistory()));
 
   // Without a runtime nothing is played, and the result reports why it could not be opened.
   if (runtime) {

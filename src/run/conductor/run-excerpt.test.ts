@@ -5,6 +5,7 @@ import { readEvents } from '../../history/read-history.ts';
 import { checkHistory } from '../../judge/check-history.ts';
 import type { VerifyLine } from '../../model/data.ts';
 import type { HistoryEvent } from '../../model/event.ts';
+import { indexOf } from './history-index.fixture.ts';
 import { type ExcerptSubject, endedHistory } from './run-excerpt.ts';
 
 const textOf = (events: readonly HistoryEvent[]): string =>
@@ -16,7 +17,7 @@ describe('the history of an excerpt', () => {
   const text = textOf(events);
 
   it('keeps every line, and ends with the count of each process and with its subject', () => {
-    const ended = endedHistory(events, { about: ['race'], isUnconfirmed: true });
+    const ended = endedHistory(indexOf(events), { about: ['race'], isUnconfirmed: true });
     expect(ended.startsWith(text)).toBe(true);
     expect(JSON.parse(ended.slice(text.length))).toEqual({
       ...running().finish().at(-1),
@@ -28,7 +29,9 @@ describe('the history of an excerpt', () => {
 
   it('replaces the end of a run that is over', () => {
     const subject = { about: ['race'] };
-    expect(endedHistory(running().finish(), subject)).toBe(endedHistory(events, subject));
+    expect(endedHistory(indexOf(running().finish()), subject)).toBe(
+      endedHistory(indexOf(events), subject),
+    );
   });
 });
 
@@ -55,7 +58,7 @@ describe('the judge of an excerpt', () => {
   verify('failed-control', 'control', 'broken');
 
   const judge = async (subject: ExcerptSubject) => {
-    const ended = endedHistory(history.events, subject);
+    const ended = endedHistory(indexOf(history.events), subject);
     const { verdict, checks } = await checkHistory(Readable.from([Buffer.from(ended)]));
     return { verdict, findings: checks.find(({ name }) => name === 'data')?.findings };
   };
@@ -117,6 +120,10 @@ describe('an excerpt', () => {
     answer(1);
     write('cart', 'created');
     write('stock', 'created');
+    for (let id = 100; id < 5_100; id += 1) {
+      send(id);
+      answer(id);
+    }
   });
   trial('chosen', () => {
     answer(2);
@@ -128,7 +135,7 @@ describe('an excerpt', () => {
     for (const id of [4, 5]) answer(id);
   });
   const excerptOf = (events: readonly HistoryEvent[]) =>
-    Readable.from([Buffer.from(endedHistory(events, { about: ['chosen'] }))]);
+    Readable.from([Buffer.from(endedHistory(indexOf(events), { about: ['chosen'] }))]);
 
   it('has the traffic that reaches into its step, and counts the rest', async () => {
     const events = await readEvents(excerptOf(history.events));
@@ -141,7 +148,16 @@ describe('an excerpt', () => {
       { key: 'stock', what: 'overwritten' },
       { request: 4 },
     ]);
-    expect(events.at(-1)).toMatchObject({ omitted: { 'tap#1': 5, 'conductor#1': 4 } });
+    expect(events.at(-1)).toMatchObject({ omitted: { 'tap#1': 10_005, 'conductor#1': 4 } });
+  });
+
+  it('reads little of the other steps', () => {
+    let linesRead = 0;
+    const index = indexOf(history.events, (count) => {
+      linesRead += count;
+    });
+    endedHistory(index, { about: ['chosen'] });
+    expect(linesRead).toBeLessThan(history.events.length / 10);
   });
 
   it('is damaged only if its run has lost a line', async () => {

@@ -7,11 +7,12 @@
  * many lines were left out.
  */
 
-import type { End, HistoryEvent } from '../../model/event.ts';
-import { incarnationName } from '../../model/incarnation.ts';
+import type { End } from '../../model/event.ts';
+import { incarnationName, incarnationOf } from '../../model/incarnation.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { RunPlan } from '../planning/plan-run.ts';
-import { excerptFilter } from './excerpt-filter.ts';
+import { linesAbout } from './excerpt-filter.ts';
+import type { HistoryIndex, IndexedLine } from './history-index.ts';
 
 export type ExcerptSubject = Pick<End, 'about' | 'isUnconfirmed' | 'code'>;
 
@@ -30,20 +31,23 @@ const CONDUCTOR = 'conductor';
  * the numbers close up over the lines that are left out: if line 2 of 1, 2, 3, 5 is left out, the
  * rest become 1, 2, 4. The line that was really lost still leaves a gap.
  */
-export const endedHistory = (events: readonly HistoryEvent[], subject: ExcerptSubject): string => {
-  const isKept = subject.about ? excerptFilter(events, subject.about) : () => true;
+export const endedHistory = (index: HistoryIndex, subject: ExcerptSubject): string => {
+  const chosen = subject.about
+    ? linesAbout(index, subject.about)
+    : index.blocks.flatMap((block) => index.read(block));
+  const keptCounts = new Map<string, number>();
+  const omittedUpTo = ({ event, ordinal }: IndexedLine): number =>
+    ordinal - (keptCounts.get(incarnationOf(event)) ?? 0);
+  const lines = chosen.map((line) => {
+    const writer = incarnationOf(line.event);
+    keptCounts.set(writer, (keptCounts.get(writer) ?? 0) + 1);
+    return JSON.stringify({ ...line.event, seq: line.event.seq - omittedUpTo(line) });
+  });
   const counts: Record<string, number> = {};
   const omitted: Record<string, number> = {};
-  const lines: string[] = [];
-  let at = 0;
-  for (const event of events) {
-    if (event.type === 'end') break;
-    const writer = incarnationName(event.writer, event.incarnation);
-    const omittedSoFar = omitted[writer] ?? 0;
-    if (isKept(event)) lines.push(JSON.stringify({ ...event, seq: event.seq - omittedSoFar }));
-    else omitted[writer] = omittedSoFar + 1;
-    counts[writer] = event.seq - (omitted[writer] ?? 0);
-    at = Math.max(at, event.at);
+  for (const [writer, line] of index.lastLines) {
+    counts[writer] = line.event.seq - omittedUpTo(line);
+    if (omittedUpTo(line) > 0) omitted[writer] = omittedUpTo(line);
   }
   const seq = (counts[incarnationName(CONDUCTOR, 1)] ?? 0) + 1;
   counts[incarnationName(CONDUCTOR, 1)] = seq;
@@ -51,7 +55,7 @@ export const endedHistory = (events: readonly HistoryEvent[], subject: ExcerptSu
     writer: CONDUCTOR,
     incarnation: 1,
     seq,
-    at,
+    at: index.latestTime,
     type: 'end',
     counts,
     ...subject,
