@@ -57,6 +57,8 @@ export interface ProxyCalls {
   watchKeys(keys: readonly string[]): Promise<void>;
   /** Writes the changes that the servers have made so far. */
   catchUp(): Promise<void>;
+  /** Lets `mostBytes` count from now on, unless that limit has been reached. */
+  renewSizeLimit(): void;
   trafficOf(contender: string): ClientTraffic;
   setTrap(trap: number, spec: TrapSpec): void;
   /** Closes the connections in the trap's scope, and drops what it holds. */

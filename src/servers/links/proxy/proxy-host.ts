@@ -245,6 +245,10 @@ class ProxyHost implements ProxyCalls {
     this.#log?.flush();
   }
 
+  renewSizeLimit(): void {
+    this.#log?.renewSizeLimit();
+  }
+
   trafficOf(contender: string): ClientTraffic {
     const ownConnections = [...this.#connections].filter(({ name }) => name.by === contender);
     return {

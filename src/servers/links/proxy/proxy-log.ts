@@ -9,7 +9,12 @@
 
 import { closeSync, openSync } from 'node:fs';
 import { writeLine } from '../../../history/writer.ts';
-import { type ConversationLine, MOST_PROXY_MEGABYTES, PROXY } from '../../../model/conversation.ts';
+import {
+  type ConversationLine,
+  MOST_PROXY_MEGABYTES,
+  PROXY,
+  type QueryLine,
+} from '../../../model/conversation.ts';
 import type { Gap } from '../../../model/event.ts';
 import type { QueryTraits } from '../../../model/query-traits.ts';
 import { every } from '../../../model/ticks.ts';
@@ -28,6 +33,12 @@ const LONGEST_NAME = 512;
 const TICK: Millis = 20;
 /** The timer fires every `TICK`, so a pause longer than this means that the thread stood still. */
 const STALL: Nanos = millisToNanos(TICK + 50);
+
+/**
+ * The trials of the data read the history whenever they need it. Reports of new lines only keep
+ * those reads small, and each of them wakes the main thread.
+ */
+const TICKS_PER_REPORT_IN_TRIALS = 10;
 
 /** Cuts a text to `most` characters, the last of which is then `…`. */
 export const bounded = (text: string, most = LONGEST_TEXT): string =>
@@ -49,8 +60,18 @@ const boundedTraits = (traits: QueryTraits): QueryTraits => ({
   ...(traits.sets && { sets: boundedNames(traits.sets) }),
 });
 
+const isShort = (text = ''): boolean => text.length <= LONGEST_TEXT;
+const areShort = (texts: readonly string[] = []): boolean => texts.every(isShort);
+
+/** Most queries need no cutting, and this check is much cheaper than a copy. */
+const isBounded = ({ text, shape, keys, tables, traits }: QueryLine): boolean =>
+  keys !== undefined &&
+  keys.length <= MAX_KEYS &&
+  [text, shape, traits?.verb, traits?.target].every(isShort) &&
+  [keys, tables, traits?.reads, traits?.writes, traits?.sets].every(areShort);
+
 const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap => {
-  if (line.type === 'request') {
+  if (line.type === 'request' && !isBounded(line)) {
     return {
       ...line,
       text: bounded(line.text),
@@ -60,7 +81,7 @@ const withBoundedTexts = (line: ConversationLine | Gap): ConversationLine | Gap 
       ...(line.traits && { traits: boundedTraits(line.traits) }),
     };
   }
-  if (line.type === 'reply') return { ...line, text: bounded(line.text) };
+  if (line.type === 'reply' && !isShort(line.text)) return { ...line, text: bounded(line.text) };
   if (line.type !== 'change') return line;
   const { key, entry, command, value } = line;
   return {
@@ -78,7 +99,7 @@ export interface ProxyLogOptions {
   /** Called at most once in each tick, if lines were written. */
   readonly onWrite: () => void;
   readonly onFailure: (error: unknown) => void;
-  readonly keys?: Pick<LockKeySpec, 'watchesFailover' | 'isPreflight'>;
+  readonly keys?: Pick<LockKeySpec, 'watchesFailover' | 'isPreflight' | 'recordsAll'>;
   readonly mostBytes?: number | undefined;
 }
 
@@ -88,8 +109,9 @@ export class ProxyLog {
   readonly #timer: Disposable;
   #unwrittenLines: string[] = [];
   #lineCount = 0;
-  /** The value of `#lineCount` at the last tick. */
+  /** The value of `#lineCount` at the last call of `onWrite`. */
   #reportedLineCount = 0;
+  #ticks = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
   #lastActive: Nanos;
@@ -117,6 +139,10 @@ export class ProxyLog {
     else this.#record(line);
   }
 
+  renewSizeLimit(): void {
+    this.#bytes = 0;
+  }
+
   #record(line: ConversationLine): void {
     if (this.#state !== 'recording') return;
     const now = this.#readClockAndNoteStall();
@@ -131,13 +157,9 @@ export class ProxyLog {
 
   #append(line: ConversationLine | Gap, at: Nanos): void {
     this.#lineCount += 1;
-    const text = JSON.stringify({
-      writer: PROXY,
-      incarnation: 1, // counts the starts of a writer, and the proxy is never restarted
-      seq: this.#lineCount,
-      at,
-      ...withBoundedTexts(line),
-    });
+    // `incarnation` counts the starts of a writer, and the proxy is never restarted.
+    const head = `{"writer":"${PROXY}","incarnation":1,"seq":${this.#lineCount},"at":${at},`;
+    const text = head + JSON.stringify(withBoundedTexts(line)).slice(1);
     this.#bytes += Buffer.byteLength(text) + 1;
     const isFirstWaiting = this.#unwrittenLines.push(text) === 1;
     if (isFirstWaiting) queueMicrotask(() => this.flush());
@@ -164,6 +186,9 @@ export class ProxyLog {
     this.#sample?.tick();
     if (this.#state === 'recording') this.#noticeOverload(this.#readClockAndNoteStall());
     this.flush();
+    this.#ticks += 1;
+    const { recordsAll, watchesFailover } = this.#options.keys ?? {};
+    if (recordsAll && !watchesFailover && this.#ticks % TICKS_PER_REPORT_IN_TRIALS !== 0) return;
     if (this.#reportedLineCount < this.#lineCount) this.#options.onWrite();
     this.#reportedLineCount = this.#lineCount;
   }

@@ -232,6 +232,10 @@ export class QueryProxy implements ProxyControl, AsyncDisposable {
     return this.#callIfOpen('catchUp');
   }
 
+  renewSizeLimit(): Promise<void> {
+    return this.#callIfOpen('renewSizeLimit');
+  }
+
   async trafficOf(contender: string): Promise<ClientTraffic> {
     return this.#closed ? { openConnections: 0, sent: 0 } : this.#call('trafficOf', contender);
   }

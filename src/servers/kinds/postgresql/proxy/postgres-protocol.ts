@@ -140,7 +140,7 @@ export class PostgresProtocol implements Protocol {
   /** After an error, the server skips all messages of the extended protocol up to the next Sync. */
   #isSkipping = false;
   /** The Executes since the last ReadyForQuery that were answered before their implicit commit. */
-  #uncommitted = new WeakSet<Pending>();
+  readonly #uncommitted = new Set<Pending>();
 
   constructor(context: ConnectionContext, options: ProtocolOptions) {
     this.#context = context;
@@ -395,7 +395,7 @@ export class PostgresProtocol implements Protocol {
   #readReady(message: Buffer): void {
     this.#state = STATES[String.fromCharCode(message[HEADER] ?? 0)] ?? 'idle';
     this.#hasUsedTable &&= this.#state === 'open';
-    this.#uncommitted = new WeakSet();
+    if (this.#uncommitted.size > 0) this.#uncommitted.clear();
     this.#isSkipping = false;
     for (let pending = this.#current; pending; pending = this.#current) {
       if (pending.endsWhenReady || pending.tags.length > 0) {

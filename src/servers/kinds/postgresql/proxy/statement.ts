@@ -2,10 +2,12 @@
  * Describes an SQL statement for the run's history, without any of its values:
  * `UPDATE leases SET owner = 'c1'` becomes `UPDATE leases SET owner = ?`.
  */
+
 import { createHash } from 'node:crypto';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
+import { RecentMap } from '../../../links/proxy/recent-map.ts';
 
 export interface SqlStatement extends Omit<SqlClass, 'work' | 'subject'> {
   /** The statement's block comments. They may contain values, so they are never recorded. */
@@ -82,7 +84,7 @@ export const withComments = (
   describe: (sql: string) => SqlStatement,
   sql: string,
 ): SqlStatement => {
-  const comments = sql.match(BLOCK_COMMENT);
+  const comments = sql.includes('/*') && sql.match(BLOCK_COMMENT);
   return comments ? { ...describe(sql), comments } : describe(sql);
 };
 
@@ -116,14 +118,23 @@ const classifyPartly = (source: string, shown: string): SqlClass => {
   };
 };
 
-export const describeStatement = (source: string, dialect?: SqlDialect): SqlStatement => {
-  const sql = withoutValues(source);
-  const { work, subject, ...sqlClass } = sql.endsWith('…')
-    ? classifyPartly(source, sql)
-    : classifySql(sql, dialect);
+const statementOf = (sql: string, { work, subject, ...sqlClass }: SqlClass): SqlStatement => {
   const { verb } = sqlClass.traits;
   const shape = work ? [verb, subject ?? [], digestOf(work)].flat().join(' ') : verb;
   return { ...sqlClass, sql, shape };
+};
+
+const STATEMENTS_REMEMBERED = 1_000;
+/** Many clients write the values into the text, so their statements repeat only without those. */
+const knownStatements = new RecentMap<string, SqlStatement>(STATEMENTS_REMEMBERED);
+
+export const describeStatement = (source: string, dialect?: SqlDialect): SqlStatement => {
+  const sql = withoutValues(source);
+  if (sql.endsWith('…')) return statementOf(sql, classifyPartly(source, sql));
+  const key = `${dialect} ${sql}`;
+  const statement = knownStatements.get(key) ?? statementOf(sql, classifySql(sql, dialect));
+  knownStatements.set(key, statement);
+  return statement;
 };
 
 /** Describes a step of the protocol that runs no SQL, such as `connect`. */
@@ -153,6 +164,7 @@ export const recordOf = (statement: SqlStatement): Omit<Query, 'id' | 'topic'> =
     text: shortenedSql(sql) || shape,
     shape,
     traits,
+    keys: [],
     ...(tables.length > 1 && { tables: tables.slice(0, MAX_TABLES) }),
     ...(commits && { commits }),
   };

@@ -16,7 +16,9 @@ export const HEADER = 1 + LENGTH_SIZE;
  * long one is not copied again for each chunk.
  */
 export class MessageBuffer {
-  #chunks: Buffer[] = [];
+  readonly #chunks: Buffer[] = [];
+  /** How many bytes of the first chunk have been consumed. */
+  #start = 0;
   #size = 0;
 
   add(chunk: Buffer): void {
@@ -24,11 +26,17 @@ export class MessageBuffer {
     this.#size += chunk.length;
   }
 
+  /** The first chunk, made to hold the next `count` bytes. Undefined if fewer have arrived. */
+  #chunkWith(count: number): Buffer | undefined {
+    if (this.#size < count) return undefined;
+    if ((this.#chunks[0]?.length ?? 0) < this.#start + count)
+      this.add(Buffer.concat(this.takeAll()));
+    return this.#chunks[0];
+  }
+
   /** The next `count` bytes, without consuming them. Undefined if fewer have arrived. */
   peek(count: number): Buffer | undefined {
-    if (this.#size < count) return undefined;
-    if ((this.#chunks[0]?.length ?? 0) < count) this.#chunks = [Buffer.concat(this.#chunks)];
-    return this.#chunks[0]?.subarray(0, count);
+    return this.#chunkWith(count)?.subarray(this.#start, this.#start + count);
   }
 
   /**
@@ -38,7 +46,7 @@ export class MessageBuffer {
    */
   peekMessage(hasType = true): Buffer | undefined {
     const offset = Number(hasType);
-    const length = this.peek(offset + LENGTH_SIZE)?.readInt32BE(offset);
+    const length = this.#chunkWith(offset + LENGTH_SIZE)?.readInt32BE(this.#start + offset);
     if (length === undefined) return undefined;
     if (length < LENGTH_SIZE || length > (hasType ? LONGEST_MESSAGE : LONGEST_STARTUP_MESSAGE)) {
       throw new Error('not a message of PostgreSQL');
@@ -48,14 +56,19 @@ export class MessageBuffer {
 
   /** Consumes the bytes that `peek` or `peekMessage` has just returned. */
   skip({ length }: Buffer): void {
-    const rest = this.#chunks.shift()?.subarray(length);
-    if (rest?.length) this.#chunks.unshift(rest);
+    this.#start += length;
     this.#size -= length;
+    if (this.#start !== this.#chunks[0]?.length) return;
+    this.#chunks.shift();
+    this.#start = 0;
   }
 
   takeAll(): Buffer[] {
+    const chunks = this.#chunks.splice(0);
+    if (chunks[0]) chunks[0] = chunks[0].subarray(this.#start);
+    this.#start = 0;
     this.#size = 0;
-    return this.#chunks.splice(0);
+    return chunks;
   }
 }
 
