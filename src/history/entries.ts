@@ -158,7 +158,7 @@ type OpenEntries = Map<string | undefined, Entry>;
 
 export class Entries {
   /** In the order of their creation, and without the copies that replicas keep. */
-  readonly all: Entry[] = [];
+  all: Entry[] = [];
   /** The history has no changes after this time. Until the last line is read, `NEVER`. */
   end: Nanos = NEVER;
   readonly #nodes: readonly string[];
@@ -256,6 +256,17 @@ export class Entries {
     else if (event.type === 'watch') this.#watched(event);
     // The proxy has reached its limit, and records nothing more.
     else if (event.type === 'tap-full') this.finish(event.at);
+  }
+
+  /** Forgets the entries that have ended before this time, and the outdated updates of the rest. */
+  forgetBefore(time: Nanos): void {
+    const hasEnded = ({ to }: Entry): boolean => to < time;
+    for (const index of [this.#byKey, this.#byOwner, this.#authorless]) index.remove(hasEnded);
+    this.all = this.all.filter((entry) => !hasEnded(entry));
+    for (const { updates } of this.all) {
+      const lastEarlier = updates.findLastIndex(({ at }) => at < time);
+      if (lastEarlier > 0) updates.splice(0, lastEarlier);
+    }
   }
 
   /** No further change will be recorded. */

@@ -34,6 +34,14 @@ export class SpanIndex<T extends TimeSpan> {
     spans.reaching.splice(Math.ceil(position / BLOCK_SIZE));
   }
 
+  remove(isUnwanted: (span: T) => boolean): void {
+    for (const [name, spans] of this.#byName) {
+      const all = spans.all.filter((span) => !isUnwanted(span));
+      if (all.length > 0) this.#byName.set(name, { all, reaching: [] });
+      else this.#byName.delete(name);
+    }
+  }
+
   /** The spans of this name that overlap or touch the window, sorted by their start. */
   touching(name: string, from: Nanos, to: Nanos = from): T[] {
     const spans = this.#byName.get(name);

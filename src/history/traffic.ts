@@ -78,7 +78,9 @@ export class Traffic {
     } else if (event.type === 'request') {
       const traits = this.#traitsOf(event);
       const segment = this.#segmentOf(event, traits);
-      const exchange: Exchange = { ...event, line, traits, segment, from: at, to: at, changes: [] };
+      // A spread with further fields would take longer than parsing the line.
+      const facts = { line, traits, segment, from: at, to: at, changes: [] };
+      const exchange: Exchange = Object.assign(facts, event);
       this.#byId.set(event.id, exchange);
       this.#exchanges.add(event.by, exchange);
     } else if (event.type === 'reply') {
@@ -87,6 +89,28 @@ export class Traffic {
       if (exchange) exchange.reply ??= event;
       if (queryId === undefined) this.#notifications.add(event.by, { ...event, from: at, to: at });
     }
+  }
+
+  /**
+   * Forgets the traffic that has begun and ended within this time.
+   * @param isNeeded is asked about each such query, and keeps it if it returns true
+   */
+  forget({ from, to }: TimeSpan, isNeeded: (query: Exchange) => boolean): void {
+    const isWithin = (span: TimeSpan): boolean => from <= span.from && span.from < to;
+    // The end of its connection is what shows that a query without a reply is over.
+    const neededConnections = new Set<number>();
+    this.#exchanges.remove((query) => {
+      const { reply } = query;
+      const isOver = isWithin(query) && (reply ? reply.at < to : !this.staysConnected(query, to));
+      if (isOver && !isNeeded(query)) return this.#byId.delete(query.id);
+      if (!reply) neededConnections.add(query.connection);
+      return false;
+    });
+    this.#connections.remove((line) => {
+      if (line.state === 'closed') this.#segments.delete(line.connection);
+      return isWithin(line) && !neededConnections.has(line.connection);
+    });
+    this.#notifications.remove(isWithin);
   }
 
   exchange(id: number | undefined): Exchange | undefined {

@@ -53,8 +53,8 @@ export interface WorkLogOptions {
   readonly clock: Clock;
   /** A program that enters its own key again is still one holder. */
   readonly isReentrant?: boolean | undefined;
-  /** The holds come from another observer, so the file is not polled. */
-  readonly hasOtherWitness?: boolean;
+  /** No timer reads the file, as when the holds come from another observer. */
+  readonly skipsPolling?: boolean;
   /** Called when lines have been added to the history. */
   readonly onLines: () => void;
 }
@@ -86,7 +86,7 @@ export class WorkLog implements Disposable {
     writeFileSync(options.file, '');
     this.#tail = new Tail(options.file);
     this.#historyFd = openSync(options.history, 'a');
-    if (options.hasOtherWitness) return;
+    if (options.skipsPolling) return;
     this.#timer = every(POLL_INTERVAL, () => {
       if (this.poll()) options.onLines();
     });

@@ -290,8 +290,8 @@ export const hidesHolds = ({ type }: Blindness, witness: Witness | undefined): b
 /** The most that the proxy adds to the history of a test of a lock. */
 export const MOST_PROXY_MEGABYTES = 64;
 /**
- * The most that it adds in a test of the data, which needs three times its history's size in
- * memory.
+ * The most that it adds for one trial of the data, or before the first. Those lines take three
+ * times their size in memory.
  */
 export const MOST_PROXY_BYTES_OF_DATA = 256 * 1_024 * 1_024;
 

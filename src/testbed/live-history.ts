@@ -45,12 +45,14 @@ export class LiveHistory implements Disposable {
     // The witness `events` is the work log. With any other witness, holds arrive through
     // `workLog.record`, and the file is not polled.
     const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
+    // The trials of the data are not judged by any hold, so its exact time does not matter.
+    const hasOnlyTrials = begin?.data?.trials === true && !begin.failover;
     const work = new WorkLog({
       file: workLog,
       history: file,
       clock,
       isReentrant,
-      hasOtherWitness,
+      skipsPolling: hasOtherWitness || hasOnlyTrials,
       onLines: () => this.watch.look(),
     });
     this.#work = work;

@@ -111,9 +111,18 @@ const runScript = async (
   return { end: code ?? endingSignal, output };
 };
 
+/** The addresses at which the servers themselves listen, and which no fault affects. */
+export const withOwnAddresses = (cluster: Cluster, servers: LockServers): LockServers => ({
+  ...servers,
+  nodes: servers.nodes.map(({ name, address }) => {
+    const { host, port } = cluster.addresses.get(name) ?? address;
+    return { name, address: { ...address, host, port } };
+  }),
+});
+
 /**
- * Addresses that reach the servers without any fault. Plain forwarders on 127.0.0.1 take the place
- * of the links.
+ * Like `withOwnAddresses`, for a command of the user. It may assume that the servers are on
+ * localhost, so each gets a forwarder on 127.0.0.1.
  * @param tlsSigns gets what the latest connection to each server has shown of TLS
  */
 export const withoutLinks = async (
@@ -137,9 +146,9 @@ export const withoutLinks = async (
         watch: (client) => watchOf(name, client),
       }),
     ).listening();
-  const nodes = servers.nodes.map(async ({ name, address }) => ({
+  const nodes = withOwnAddresses(cluster, servers).nodes.map(async ({ name, address }) => ({
     name,
-    address: { ...address, ...(await forwarderTo(name, cluster.addresses.get(name) ?? address)) },
+    address: { ...address, ...(await forwarderTo(name, address)) },
   }));
   return {
     ...servers,

@@ -39,7 +39,7 @@ import { replacedVariablesInWords } from './environment.ts';
 import { InstanceResources, type UsersProgram } from './instance-resources.ts';
 import type { LiveHistory } from './live-history.ts';
 import { setupOf } from './setup-command.ts';
-import { openShell, type Shell, withoutLinks } from './shell.ts';
+import { openShell, type Shell, withOwnAddresses, withoutLinks } from './shell.ts';
 import { checkNoContainer } from './unreached-instance.ts';
 import { WorkAddresses } from './work-address/work-addresses.ts';
 
@@ -378,9 +378,10 @@ export class Testbed implements AsyncDisposable {
 
   /**
    * A shell with the variables of an instance that has its assignment. With `proxied` it reaches
-   * the servers as that instance does. With `direct` it bypasses the proxy and all faults.
+   * the servers as that instance does. The other ways bypass the proxy and all faults: `forwarded`
+   * is for the user's commands, and `direct` for our own clients.
    */
-  shellOf(name: string, way: 'proxied' | 'direct'): Promise<Shell> {
+  shellOf(name: string, way: 'proxied' | 'forwarded' | 'direct'): Promise<Shell> {
     const { program } = this.#options;
     const instance = this.#guardedInstance(name, way === 'proxied' ? name : undefined);
     const servers = this.cluster.serversFor(name);
@@ -391,11 +392,11 @@ export class Testbed implements AsyncDisposable {
       ...program.environment,
     };
     const scripts = way === 'proxied' ? '--prepare' : '--verify or --state';
-    return openShell({ ...program, environment }, instance, `a command of ${scripts}`, (open) =>
-      way === 'proxied'
-        ? this.proxy.proxied(name, servers)
-        : withoutLinks(this.cluster, servers, open),
-    );
+    return openShell({ ...program, environment }, instance, `a command of ${scripts}`, (open) => {
+      if (way === 'proxied') return this.proxy.proxied(name, servers);
+      if (way === 'forwarded') return withoutLinks(this.cluster, servers, open);
+      return withOwnAddresses(this.cluster, servers);
+    });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -123,7 +123,7 @@ export const interleavingOf = (
       reply !== undefined && reply.at >= since && reply.at <= race.at;
     const sent = traffic
       .sentBy(instance, 0, race.at)
-      .filter((query) => query === held || (isWork(query) && isInTime(query)))
+      .filter((query) => query === held || (isInTime(query) && isWork(query)))
       // A worker's wait for a job has no part in a call until it brings one.
       .filter((query) => !(workerOf(roles, instance) && query.listens && !hasSucceeded(query)));
     const foreground = new Set(withoutBackground(sent, background));

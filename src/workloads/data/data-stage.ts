@@ -193,8 +193,10 @@ const runnerOf = (
     player ??= await instances.playerFor(learned, nemesis);
     return player;
   };
-  const play: DirectedRun['play'] = async (step, trial) =>
-    (await playerFor(step)).play(step, trial);
+  const play: DirectedRun['play'] = async (step, trial) => {
+    await bed.beginTrial();
+    return (await playerFor(step)).play(step, trial);
+  };
   const adopt = (profile: CallProfile): void => {
     learned = { saved: undefined, ...learned, profile };
     bed.options = withRecordedRoutes(bed.options, profile);

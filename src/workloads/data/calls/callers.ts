@@ -22,8 +22,8 @@ import {
 } from '../clients/clients.ts';
 import { UNPREPARED } from '../clients/preparation.ts';
 import type { CallReply } from '../clients/reply.ts';
-import type { DataBed } from './data-bed.ts';
-import { endOfStart, endOfWorkerStart, isServing } from './readiness.ts';
+import { type DataBed, POLL_INTERVAL } from './data-bed.ts';
+import { endOfStart, endOfWorkerStart, ServingCheck } from './readiness.ts';
 
 const ROUND = 'one round of its loop';
 
@@ -70,6 +70,7 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
     const limit = startLimitOf(options);
     /** For each instance, how often it had ended (`lifeOf`) when it was last seen to be ready. */
     const readyLives = new Map<string, number>();
+    const serving = new ServingCheck(bed);
     const workerReady = async (worker: string): Promise<void> => {
       if (readyLives.get(worker) === bed.lifeOf(worker)) return;
       using _ = bed.showStart(worker);
@@ -90,13 +91,13 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         const isSameProcess = (): boolean => readyLives.get(instance) === bed.lifeOf(instance);
         if (
           isSameProcess() &&
-          (!port || (await isServing(bed, instance, port))) &&
+          (!port || (await serving.isStillServing(instance, port))) &&
           isSameProcess()
         ) {
           return;
         }
         using _ = bed.showStart(instance);
-        if (!(await bed.started(instance, () => isServing(bed, instance, port), limit))) {
+        if (!(await bed.started(instance, () => serving.isServing(instance, port), limit))) {
           throw lateStartError({
             instance: bed.nameOf(instance),
             port,
@@ -108,9 +109,11 @@ export const requestCaller = (bed: DataBed): Promise<Caller> =>
         await endOfStart(bed, instance, limit);
         readyLives.set(instance, bed.lifeOf(instance));
       },
-      prepare: (pair, homes) => clients.prepare(pair, homes),
+      prepare: (pair, homes) =>
+        clients.prepare(pair, homes).finally(() => serving.doubt(...WEB_INSTANCES)),
       assign: (pair, sessions) => clients.assign(pair, sessions),
-      call: (instance, sending) => clients.send(instance, sending),
+      call: (instance, sending) =>
+        clients.send(instance, sending).finally(() => serving.doubt(instance)),
       restsAt: () => undefined,
       async forget() {},
       [Symbol.asyncDispose]: close,
@@ -172,9 +175,10 @@ export const loopCaller = async (
     async call(instance, { signal }) {
       const previousTrap = await setStop(instance);
       await previousTrap?.lift();
-      await bed.until(
+      await bed.news.until(
         () => restsAt(instance) !== undefined || signal.aborted,
         Number.POSITIVE_INFINITY,
+        POLL_INTERVAL,
       );
       return { outcome: 'accepted', inShort: ROUND, inFull: ROUND, steps: [] };
     },

@@ -20,7 +20,7 @@ import { type CallReply, noReply } from '../clients/reply.ts';
 import { Turns } from '../clients/turns.ts';
 import type { PlannedCall } from '../serial/observation.ts';
 import type { Caller } from './callers.ts';
-import type { DataBed } from './data-bed.ts';
+import { type DataBed, POLL_INTERVAL } from './data-bed.ts';
 import { Endings } from './endings.ts';
 import { jobStateIn } from './job-progress.ts';
 
@@ -114,7 +114,7 @@ export class Calls implements Disposable {
   /** The calls that have not returned, each with its instance. */
   readonly #underWay = new Map<AbortController, string>();
   /** The times in which a client was waiting for a reply or was preparing. */
-  readonly #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
+  #busyTimes: { readonly from: Nanos; readonly to: Nanos }[] = [];
   readonly #endings = new Endings();
   #pair = ONLY_PAIR;
   /**
@@ -157,6 +157,9 @@ export class Calls implements Disposable {
     this.#pair = pair;
     this.#round.endedAt = from;
     this.#round = { from };
+    const { completeSince } = this.#bed.finishedTrials;
+    // The first time stays for `busySince`.
+    this.#busyTimes = this.#busyTimes.filter(({ to }, index) => index === 0 || to >= completeSince);
     this.#preparationError = undefined;
   }
 
@@ -296,6 +299,7 @@ export class Calls implements Disposable {
         if (this.#underWay.delete(abandoned)) {
           bed.write({ type: 'call', step, copy: instance, state: 'ends' });
         }
+        bed.news.announce();
       });
     const sent = (): Exchange[] => {
       const candidates = rhythm().isAsyncInWorkers ? bed.workers : bed.instances;
@@ -365,14 +369,24 @@ export class Calls implements Disposable {
   }
 
   /**
+   * Waits until the call is over, or until `isCaught` says that a trap has sprung.
+   * @returns false if that takes too long
+   */
+  untilOver(call: AppCall, isCaught = (): boolean => false): Promise<boolean> {
+    // Only the work after a reply ends without any news.
+    const interval = this.#rhythmOf(call.requestIndex).isAsync ? POLL_INTERVAL : undefined;
+    return this.#bed.news.until(() => isCaught() || call.isOver(), CALL_LIMIT, interval);
+  }
+
+  /**
    * Waits until these calls are over.
    * @throws TooLateError, PreparationError
    */
   async finish(...calls: readonly AppCall[]): Promise<void> {
-    for (const { instance, isOver } of calls) {
-      if (!(await this.#bed.until(isOver, CALL_LIMIT))) {
+    for (const call of calls) {
+      if (!(await this.untilOver(call))) {
         throw new TooLateError(
-          `the request to ${this.#bed.nameOf(instance)} did not end within ${duration(CALL_LIMIT)}`,
+          `the request to ${this.#bed.nameOf(call.instance)} did not end within ${duration(CALL_LIMIT)}`,
         );
       }
     }

@@ -14,7 +14,7 @@ import { serviceOptionsOf } from '../../../model/custom-lock.ts';
 import type { CallQuery, DataLine } from '../../../model/data.ts';
 import { pause } from '../../../model/deadline.ts';
 import { CrashError } from '../../../model/errors.ts';
-import type { Gap } from '../../../model/event.ts';
+import type { Gap, HistoryEvent } from '../../../model/event.ts';
 import { showWait } from '../../../model/long-wait.ts';
 import { openTogether } from '../../../model/open-together.ts';
 import type { LoadLine } from '../../../model/recovery.ts';
@@ -34,12 +34,15 @@ import type { Testbed } from '../../../testbed/testbed.ts';
 import { CallLedger } from '../../../testbed/work-address/call-ledger.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { ComparedData } from '../serial/compared-data.ts';
+import { CallNews } from './call-news.ts';
+import { FinishedTrials } from './finished-trials.ts';
 import { Invariants } from './invariants.ts';
 
 /** How often a condition is polled. No event says that queries have stopped. */
-const POLL_INTERVAL: Millis = 10;
+export const POLL_INTERVAL: Millis = 10;
 /** One failed start is no error: two instances that migrate at their start may collide. */
 const MAX_FAILED_STARTS = 3;
+const HOLDING_FAULTS = ['late-request', 'late-reply'];
 const PORT_IN_USE = /EADDRINUSE|already in use/i;
 const OWN_PORT_HINT =
   'Each instance needs a port of its own. Let it listen on the port in its PORT variable, or write {listen} where your command takes the port.';
@@ -60,7 +63,7 @@ interface DataBedOptions {
 export class DataBed implements AsyncDisposable {
   /** The first run adds the routes of a recording, once it has learned them. */
   options: ServiceOptions;
-  /** It has the variables of the first instance, and reaches the servers directly. */
+  /** It has the variables of the first instance, and bypasses the proxy and all faults. */
   readonly shell: Shell;
   readonly hasSetup: boolean;
   /** Empty if the application is a single command. */
@@ -76,17 +79,22 @@ export class DataBed implements AsyncDisposable {
   /** Passes a remark on to the user. It fails nothing. */
   readonly warn: (warning: string) => void;
   readonly workCalls: CallLedger;
+  readonly finishedTrials: FinishedTrials;
+  readonly news: CallNews;
   readonly #history: LiveHistory;
   readonly #logs: string;
   readonly #progress: (text: string) => void;
   readonly #close: () => Promise<void>;
+  readonly #upsets = new Map<string, number>();
   readonly #failedStarts = new Map<string, number>();
   /** The times at which each instance has ended. */
   readonly #ends = new Map<string, Nanos[]>();
+  /** The tables and keys of the queries up to the time `until`. */
+  readonly #used = { names: new Set<string>(), until: 0 };
 
   private constructor(
     { source, on, bed, history, logs, progress, onWarning, signal }: DataBedOptions,
-    shell: Shell,
+    { shell, shellOfStores }: Readonly<Record<'shell' | 'shellOfStores', Shell>>,
     close: () => Promise<void>,
   ) {
     this.options = serviceOptionsOf(source);
@@ -99,11 +107,13 @@ export class DataBed implements AsyncDisposable {
     this.shell = shell;
     this.signal = signal;
     this.#history = history;
+    this.finishedTrials = new FinishedTrials(history.watch.run);
+    this.news = new CallNews(history.clock, signal);
     this.#logs = logs;
     this.#progress = progress;
     this.warn = onWarning ?? (() => {});
     this.#close = close;
-    this.stores = new Stores(shell, on);
+    this.stores = new Stores(shellOfStores, on);
     this.invariants = new Invariants({
       options: this.options,
       shell,
@@ -115,11 +125,12 @@ export class DataBed implements AsyncDisposable {
     this.comparedData = new ComparedData({
       options: this.options,
       stores: this.stores,
-      usedTables: () => new Set(this.queriesOf(this.instances, 0).flatMap(namesIn)),
+      usedTables: () => this.#usedNames(),
       shell,
       signal,
     });
     history.watch.onEvent((event) => {
+      this.#countUpsets(event);
       if (event.type === 'rerun' || event.type === 'death') {
         const instance = event.type === 'death' ? event.contender : event.writer;
         this.#ends.set(instance, [...(this.#ends.get(instance) ?? []), event.at]);
@@ -135,11 +146,14 @@ export class DataBed implements AsyncDisposable {
 
   /** Call this once the instances have been given their addresses, which the shell needs. */
   static open(options: DataBedOptions): Promise<DataBed> {
-    // The shell is for the invariants and the stores, so it bypasses the proxy and all faults.
-    return openTogether(
-      async (open, close) =>
-        new DataBed(options, open(await options.bed.shellOf(VICTIM, 'direct')), close),
-    );
+    return openTogether(async (open, close) => {
+      const { bed, source } = options;
+      const { verify = [], state } = serviceOptionsOf(source);
+      const runsCommands = verify.length > 0 || state !== undefined;
+      const shellOfStores = open(await bed.shellOf(VICTIM, 'direct'));
+      const shell = runsCommands ? open(await bed.shellOf(VICTIM, 'forwarded')) : shellOfStores;
+      return new DataBed(options, { shell, shellOfStores }, close);
+    });
   }
 
   get isSelfDriven(): boolean {
@@ -157,6 +171,7 @@ export class DataBed implements AsyncDisposable {
 
   /** What the run's history says so far. */
   get run(): RunState {
+    this.#history.watch.look();
     return this.#history.watch.run;
   }
 
@@ -167,6 +182,23 @@ export class DataBed implements AsyncDisposable {
   /** How often the instance has ended. A change in this number shows that it must start again. */
   lifeOf(instance: string): number {
     return this.#ends.get(instance)?.length ?? 0;
+  }
+
+  /**
+   * Counts the lines of the history after which the instance may have crashed: the end of one of its
+   * connections, and any line of a fault that does more than hold a query back.
+   */
+  upsetsOf(instance: string): number {
+    this.#history.watch.look();
+    return this.#upsets.get(instance) ?? 0;
+  }
+
+  #countUpsets(event: HistoryEvent): void {
+    const count = (instance: string) =>
+      this.#upsets.set(instance, (this.#upsets.get(instance) ?? 0) + 1);
+    if (event.type === 'connection' && event.state === 'closed') count(event.by);
+    if (event.type === 'fault' && !HOLDING_FAULTS.includes(event.fault))
+      this.instances.forEach(count);
   }
 
   /** It is 0 until the instance has ended for the first time. */
@@ -203,14 +235,30 @@ export class DataBed implements AsyncDisposable {
     this.#progress(text);
   }
 
-  /** Appends a line to the history, and brings `run` up to date. */
+  /** Appends a line to the history, and passes it to the listeners. */
   write(line: DataLine | LoadLine | Gap): void {
     this.#history.writer.append(line, this.now);
     this.#history.watch.look();
   }
 
+  /** Frees what earlier trials have left in memory, which makes room for the proxy to record more. */
+  async beginTrial(): Promise<void> {
+    this.#history.watch.mark();
+    this.finishedTrials.forget(this.now);
+    await this.testbed.proxy.renewSizeLimit();
+  }
+
+  #usedNames(): ReadonlySet<string> {
+    const used = this.#used;
+    for (const query of this.queriesOf(this.instances, used.until)) {
+      for (const name of namesIn(query)) used.names.add(name);
+      used.until = query.at;
+    }
+    return used.names;
+  }
+
+  /** Of finished trials, it returns only the queries that `FinishedTrials` keeps. */
   sentBy(instance: string, from: Nanos): Exchange[] {
-    this.#history.watch.look();
     return this.run.traffic.sentBy(instance, from, this.now);
   }
 
@@ -220,8 +268,9 @@ export class DataBed implements AsyncDisposable {
    * that it serves, and may never end.
    */
   queriesOf(instances: readonly string[], from: Nanos): Exchange[] {
-    const sent = instances.flatMap((instance) => this.sentBy(instance, from));
-    return sent
+    const { traffic } = this.run;
+    return instances
+      .flatMap((instance) => traffic.sentBy(instance, from, this.now))
       .filter((query) => isWork(query) && !(query.listens && this.workerOf(query.by)))
       .toSorted((one, other) => one.line - other.line);
   }
@@ -281,7 +330,7 @@ export class DataBed implements AsyncDisposable {
    * Holds back this query, its commit or its reply when the instance sends it next. `scope` says
    * what else waits with it, such as the rest of its connection.
    */
-  setTrap(
+  async setTrap(
     instance: string,
     { node, shape, count, followedBy, notOn }: CallQuery,
     { holds, scope }: Pick<TrapSpec, 'holds' | 'scope'> = { holds: 'request', scope: 'connection' },
@@ -296,7 +345,10 @@ export class DataBed implements AsyncDisposable {
       ...(followedBy && { followedBy }),
       ...(notOn && { notOn }),
     };
-    return this.testbed.proxy.setTrap({ ...spec, holds, scope });
+    const trap = await this.testbed.proxy.setTrap({ ...spec, holds, scope });
+    // The caller's own reaction to the trap must come first, since the woken condition reads it.
+    void trap.sprung.then(() => setImmediate(() => this.news.announce()));
+    return trap;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

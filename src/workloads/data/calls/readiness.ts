@@ -5,11 +5,10 @@
  * for a part of a call.
  */
 
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { doneAt } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { abortedAfter, pause } from '../../../model/deadline.ts';
+import { pause } from '../../../model/deadline.ts';
 import { startLimitOf } from '../../../model/service.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { DataBed } from './data-bed.ts';
@@ -38,23 +37,21 @@ const LONGEST_LOADING: Millis = 60_000;
  * Connects, and ends the connection without a byte. The kernel accepts connections for a process
  * that is still loading, but only a running server notices the end and hangs up too.
  */
-const knock = async (host: string, port: number): Promise<'closed' | 'open' | 'served'> => {
-  const socket = connect({ host, port });
-  const signal = abortedAfter(HANG_UP_LIMIT);
-  let isOpen = false;
-  try {
-    await once(socket, 'connect', { signal });
-    isOpen = true;
-    await once(socket.resume().end(), 'close', { signal });
-    return 'served';
-  } catch {
-    if (!isOpen) return 'closed';
-    // Any error but our timeout is a reset, which is also a way in which a server hangs up.
-    return signal.aborted ? 'open' : 'served';
-  } finally {
-    socket.destroy();
-  }
-};
+const knock = (host: string, port: number): Promise<'closed' | 'open' | 'served'> =>
+  new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: HANG_UP_LIMIT });
+    let isOpen = false;
+    socket.once('connect', () => {
+      isOpen = true;
+      socket.resume().end();
+    });
+    socket.once('timeout', () => {
+      resolve(isOpen ? 'open' : 'closed');
+      socket.destroy();
+    });
+    // An error on an open connection is a reset, which is also a way in which a server hangs up.
+    socket.on('error', () => {}).once('close', () => resolve(isOpen ? 'served' : 'closed'));
+  });
 
 /** The share of one processor that the instance uses during the next `period`. */
 const processorShareOf = async (
@@ -76,13 +73,50 @@ export const isIdle = async (
   (await processorShareOf(bed, instance, period)) < IDLE_SHARE &&
   !bed.testbed.contenders.isRunnable(instance);
 
-/** @param port 0 if the instance has none */
-export const isServing = async (bed: DataBed, instance: string, port: number): Promise<boolean> => {
-  if (!port) return isIdle(bed, instance);
-  const answers = await Promise.all(['127.0.0.1', '::1'].map((host) => knock(host, port)));
-  // A few servers keep a connection open after its client has ended it.
-  return answers.includes('served') || (answers.includes('open') && isIdle(bed, instance));
-};
+/**
+ * Knocks at the ports of the instances. Each knock costs the application a connection, and often a
+ * thread, so an instance gets another only if something may have ended it since the last.
+ */
+export class ServingCheck {
+  readonly #bed: DataBed;
+  /** The address at which each instance has answered its last knock. */
+  readonly #hosts = new Map<string, string>();
+  /** For each instance that is not in doubt, its `upsetsOf` when it was last seen serving. */
+  readonly #upsetsWhenServing = new Map<string, number>();
+
+  constructor(bed: DataBed) {
+    this.#bed = bed;
+  }
+
+  /** @param port 0 if the instance has none */
+  async isServing(instance: string, port: number): Promise<boolean> {
+    if (!port) return isIdle(this.#bed, instance);
+    const knownHost = this.#hosts.get(instance);
+    const hosts = knownHost ? [knownHost] : ['127.0.0.1', '::1'];
+    const answers = await Promise.all(hosts.map((host) => knock(host, port)));
+    const servingHost = hosts[answers.indexOf('served')];
+    if (servingHost) {
+      this.#hosts.set(instance, servingHost);
+      return true;
+    }
+    this.#hosts.delete(instance);
+    // A few servers keep a connection open after its client has ended it.
+    return answers.includes('open') && isIdle(this.#bed, instance);
+  }
+
+  async isStillServing(instance: string, port: number): Promise<boolean> {
+    const upsets = this.#bed.upsetsOf(instance);
+    if (this.#upsetsWhenServing.get(instance) === upsets) return true;
+    const isServing = await this.isServing(instance, port);
+    if (isServing) this.#upsetsWhenServing.set(instance, upsets);
+    return isServing;
+  }
+
+  /** Call it when these instances have handled a request, which may have crashed them. */
+  doubt(...instances: readonly string[]): void {
+    for (const instance of instances) this.#upsetsWhenServing.delete(instance);
+  }
+}
 
 const firstOfEachShape = (sent: readonly Exchange[]): Exchange[] => {
   const seen = new Set<string>();

@@ -111,13 +111,26 @@ it('stores the calls for the replay of a trial, and lets that of the learning le
   ]);
 });
 
-it('takes no further trials long before its history is full, and trusts none after that', async () => {
-  const { run, handle } = await start(() => HOLDS);
-  handle.historyBytes.mockReturnValue(0.6 * MOST_PROXY_BYTES_OF_DATA);
-  expect(await run.play(PLAIN)).toMatchObject(HOLDS);
-  expect(run.isReusable).toBe(false);
-  handle.historyBytes.mockReturnValue(MOST_PROXY_BYTES_OF_DATA);
-  expect(await run.play(PLAIN)).toMatchObject({ result: 'open' });
+/** Plays trials, each of which records this share of the proxy's limit. */
+const playRecording = async (share: number, count: number) => {
+  let bytes = 0;
+  const { run, handle } = await start(() => {
+    bytes += share * MOST_PROXY_BYTES_OF_DATA;
+    return HOLDS;
+  });
+  handle.historyBytes.mockImplementation(() => bytes);
+  for (let played = 1; played < count; played += 1) await run.play(PLAIN);
+  return { result: (await run.play(PLAIN)).result, isReusable: run.isReusable };
+};
+
+it('takes no trial after a very large one, and trusts none that has reached the limit', async () => {
+  expect(await playRecording(0.6, 1)).toEqual({ result: 'holds', isReusable: false });
+  expect(await playRecording(1, 1)).toEqual({ result: 'open', isReusable: false });
+});
+
+it('goes on with small trials until its history takes too much of the disk', async () => {
+  expect(await playRecording(0.25, 31)).toEqual({ result: 'holds', isReusable: true });
+  expect(await playRecording(0.25, 32)).toEqual({ result: 'holds', isReusable: false });
 });
 
 it.each([

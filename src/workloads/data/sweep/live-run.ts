@@ -28,10 +28,12 @@ import type { TrialOutcome } from '../trials/trial-outcome.ts';
 
 const SCENARIO = 'data';
 /**
- * A run with a larger history takes no further trial. That leaves ample room for its last trial and
- * the serial orders of that trial.
+ * A run takes no further trial if its last one, or its learning, has recorded more than this,
+ * because those lines would stay in memory beside the new ones.
  */
 const MOST_BYTES_TO_REUSE = MOST_PROXY_BYTES_OF_DATA / 2;
+/** A run with a larger history takes no further trial either, so that it cannot fill the disk. */
+const MOST_BYTES_ON_DISK = 2 * 1_024 ** 3;
 const HISTORY_IS_FULL = 'the application sent more queries than one run can record';
 
 interface LiveRunOptions extends Omit<Director, 'direct'>, SharedByRuns {
@@ -61,6 +63,8 @@ export class LiveRun {
   #remains: Pick<LiveRun, 'profile' | 'startTime'> | undefined;
   /** How often each trial has been played here. */
   readonly #tries = new Map<string, number>();
+  /** The size of the history when the latest trial began. */
+  #bytesBeforeTrial = 0;
 
   private constructor(runner: StoryRunner, service: DataService, options: LiveRunOptions) {
     this.#runner = runner;
@@ -138,12 +142,17 @@ export class LiveRun {
     return (
       this.#end !== undefined &&
       !this.#options.dataCase?.isAlone &&
-      !this.#hasRecorded(MOST_BYTES_TO_REUSE)
+      !this.#hasRecorded(MOST_BYTES_TO_REUSE) &&
+      this.#historyBytes < MOST_BYTES_ON_DISK
     );
   }
 
+  get #historyBytes(): number {
+    return this.#handle?.historyBytes() ?? 0;
+  }
+
   #hasRecorded(bytes: number): boolean {
-    return (this.#handle?.historyBytes() ?? 0) >= bytes;
+    return this.#historyBytes - this.#bytesBeforeTrial >= bytes;
   }
 
   /**
@@ -168,6 +177,7 @@ export class LiveRun {
     const tries = (this.#tries.get(name) ?? 0) + 1;
     this.#tries.set(name, tries);
     const step = tries === 1 ? name : `${name}-try${tries}`;
+    if (this.#end) this.#bytesBeforeTrial = this.#historyBytes;
     const outcome =
       this.#end &&
       (await this.#directed?.play(step, trial).catch((error: unknown) => this.#end?.(error)));

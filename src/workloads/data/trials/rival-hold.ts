@@ -76,7 +76,7 @@ export class RivalHold {
   /** Call it when the first call has been released. It lets that call go ahead, and then the rival. */
   async release(): Promise<void> {
     if (this.#caught) {
-      await this.#bed.until(() => this.#hasFirstCallStopped(), CALL_LIMIT, LOOK_INTERVAL);
+      await this.#bed.news.until(() => this.#hasFirstCallStopped(), CALL_LIMIT, LOOK_INTERVAL);
       this.record = { request: this.#caught.id, releasedAt: this.#bed.now };
     }
     await this.#lift();

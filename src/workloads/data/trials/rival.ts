@@ -99,7 +99,7 @@ export class Rival {
       obstacle = call.isOver() ? undefined : await obstacleOf(this.#bed, call, this.#profile);
       return call.isOver() || obstacle !== undefined;
     };
-    if (!(await this.#bed.until(hasStopped, CALL_LIMIT, LOOK_INTERVAL))) {
+    if (!(await this.#bed.news.until(hasStopped, CALL_LIMIT, LOOK_INTERVAL))) {
       throw new TooLateError(
         `the request to ${call.instance} did not end within ${duration(CALL_LIMIT)}`,
       );
@@ -190,7 +190,7 @@ export class Rival {
       return false;
     };
     for (let call = firstTry; ; call = await callAgain()) {
-      await bed.until(() => hasStopped(call), timeLeft() + BACK_OFF_LIMIT, LOOK_INTERVAL);
+      await bed.news.until(() => hasStopped(call), timeLeft() + BACK_OFF_LIMIT, LOOK_INTERVAL);
       if (!needsAnotherTry(call)) return;
       const backOff = Math.min(timeLeft(), bed.since(began) / RETRY_PAUSE_DIVISOR);
       await pause(Math.max(MIN_RETRY_PAUSE, backOff), bed.signal);

@@ -27,7 +27,7 @@ import { WEB_INSTANCES } from '../../../model/workers.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
 import type { StoredParts } from '../../../testbed/stores.ts';
 import type { WorkCall } from '../../../testbed/work-address/call-ledger.ts';
-import { type AppCall, CALL_LIMIT, type Calls } from '../calls/calls.ts';
+import type { AppCall, Calls } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { failureAmong, type InvariantAnswer } from '../calls/invariants.ts';
 import { rivalPlacesIn } from '../plan/rival-places.ts';
@@ -176,7 +176,7 @@ export class Round implements Actions {
       void armed.trap.sprung.then((query) => query && sprung.push({ ...armed, query, hold }));
     }
     await this.start(call);
-    await bed.until(() => sprung.length > 0 || this.#latest.isOver(), CALL_LIMIT);
+    await this.#context.calls.untilOver(this.#latest, () => sprung.length > 0);
     const [held] = sprung;
     await Promise.all(traps.map(({ trap }) => (trap === held?.trap ? undefined : trap.lift())));
     if (!held) {
@@ -225,7 +225,7 @@ export class Round implements Actions {
   awaitReply(): Promise<boolean> {
     const { bed, profile, rivalProfile } = this.#context;
     const usual = Math.max(profile.duration ?? 0, rivalProfile.duration ?? 0);
-    return bed.until(() => this.#latest.returned() !== undefined, LATE_REPLY + 2 * usual);
+    return bed.news.until(() => this.#latest.returned() !== undefined, LATE_REPLY + 2 * usual);
   }
 
   async retryLatest(patience: Millis): Promise<void> {
