@@ -4,6 +4,8 @@
  *   proxy, and of the same loops on their links alone.
  * - `npx tsx bench/proxy.ts postgresql [seconds]`: the same for two node-postgres loops, with a
  *   lease row and with an advisory lock.
+ * - `npx tsx bench/proxy.ts query [rounds]`: the time of a small query to PostgreSQL during
+ *   `test --races-only`, and on a direct connection.
  * - `npx tsx bench/proxy.ts memory [seconds]`: the command's memory and the history's size, during
  *   one long run of a busy lock.
  * - `npx tsx bench/proxy.ts growth [factor]`: the proxy's processor time for a large value, a long
@@ -22,6 +24,7 @@ import { median } from '../src/model/median.ts';
 import { newOrigin } from '../src/model/time.ts';
 import type { TopologyKind } from '../src/model/topology.ts';
 import { openTestRuntime } from '../src/servers/cluster.fixture.ts';
+import { postgresVariables } from '../src/servers/kinds/postgresql/clients.ts';
 import { encodeCommand } from '../src/servers/kinds/redis/proxy/resp-reader.ts';
 import { openProxy } from '../src/servers/open-proxy.ts';
 import { readComposeFile } from '../src/servers/runtime/compose/file.ts';
@@ -159,6 +162,44 @@ const postgresql = async (seconds = 10): Promise<void> => {
   }
 };
 
+const SMALL_QUERIES = join(ROOT, 'bench/small-queries.mjs');
+
+const sendDirectly = async (times: string): Promise<void> => {
+  const plan = planCluster(readComposeFile(composePath()), {
+    topologies: ['postgresql-single'],
+    apart: [],
+  });
+  await using runtime = await openTestRuntime('local');
+  await using cluster = await startCluster({ runtime, plan, signal: AbortSignal.timeout(60_000) });
+  const { host = '', port } = cluster.addresses.get('postgres-1') ?? {};
+  await promisify(execFile)(process.execPath, [SMALL_QUERIES, 'direct'], {
+    env: { ...postgresVariables(host, String(port)), TIMES: times },
+  });
+};
+
+const sendInTest = async (times: string): Promise<void> => {
+  const command = [
+    [join(ROOT, 'dist/bin/redlock-chaos.js'), 'test', '--races-only', '--infra', 'local'],
+    ['--on', 'postgresql-single', '--request', 'POST /sales', '--env', `TIMES=${times}`],
+    ['--setup', `node '${SMALL_QUERIES}' setup`, '--', 'node', SMALL_QUERIES, 'serve'],
+  ];
+  await promisify(execFile)(process.execPath, command.flat(), { cwd: folder });
+};
+
+const query = async (rounds = ROUNDS): Promise<void> => {
+  const medianIn = (file: string): number =>
+    Math.round(median(readFileSync(join(folder, file), 'utf8').trim().split('\n').map(Number)));
+  for (let round = 0; round < rounds; round += 1) {
+    await sendDirectly(join(folder, 'direct'));
+    await sendInTest(join(folder, 'in-test'));
+  }
+  const direct = medianIn('direct');
+  const inTest = medianIn('in-test');
+  console.log(
+    `a small query: ${inTest} µs in a test, ${direct} µs directly (${(inTest / direct).toFixed(1)} times)`,
+  );
+};
+
 const LIST = 'local ids = {} for id = 1, ARGV[1] do ids[id] = tostring(id) end return ids';
 const page = (number: number): Buffer =>
   encodeCommand(
@@ -284,10 +325,11 @@ stories:
 };
 
 const [name = '', amount] = process.argv.slice(2);
-const measure = new Map(Object.entries({ grants, postgresql, memory, growth })).get(name);
+const measure = new Map(Object.entries({ grants, postgresql, query, memory, growth })).get(name);
 try {
   if (measure) await measure(amount === undefined ? undefined : Number(amount));
-  else console.error('usage: npx tsx bench/proxy.ts grants|postgresql|memory|growth [amount]');
+  else
+    console.error('usage: npx tsx bench/proxy.ts grants|postgresql|query|memory|growth [amount]');
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }
