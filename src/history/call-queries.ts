@@ -109,4 +109,7 @@ const lockAt = (acquire: Exchange, later: readonly Exchange[]): CallLock[] => {
 
 /** @param queries the queries of one instance, in order */
 export const locksIn = (queries: readonly Exchange[]): CallLock[] =>
-  queries.flatMap((query, index) => lockAt(query, queries.slice(index + 1)));
+  queries.flatMap((query, index) => {
+    const mayLock = query.traits.takesLock !== undefined || query.changes.length > 0;
+    return mayLock ? lockAt(query, queries.slice(index + 1)) : [];
+  });

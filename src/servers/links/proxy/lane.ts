@@ -63,6 +63,7 @@ export class Lane<Message> {
   /** Sends the chunks before the first held one, and pauses or resumes reading as needed. */
   pass(): void {
     const { from, to, readAhead = 0, isHeld, onPass, beforeSend } = this.#options;
+    if (this.#queue.length === 0 && !from.isPaused()) return;
     const firstHeld = this.#queue.findIndex(isHeld);
     const passing = this.#queue.splice(0, firstHeld < 0 ? this.#queue.length : firstHeld);
     if (passing.length > 0 && !to.destroyed) {

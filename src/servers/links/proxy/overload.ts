@@ -14,7 +14,7 @@ import { RecentMap } from './recent-map.ts';
 const WINDOW: Nanos = millisToNanos(5_000);
 /**
  * The proxy is behind if its timer fires less often than this in one window. On an idle thread it
- * fires 250 times.
+ * fires 250 times, or 50 times in the trials of the data.
  */
 const MIN_TICKS = 20;
 /** Reports of key changes are behind if one comes this long after the reply to its query. */

@@ -31,14 +31,13 @@ const LONGEST_TEXT = 160;
  */
 const LONGEST_NAME = 512;
 const TICK: Millis = 20;
-/** The timer fires every `TICK`, so a pause longer than this means that the thread stood still. */
-const STALL: Nanos = millisToNanos(TICK + 50);
-
 /**
- * The trials of the data read the history whenever they need it. Reports of new lines only keep
- * those reads small, and each of them wakes the main thread.
+ * The trials of the data read the history whenever they need it, and judge no lease by the proxy's
+ * stalls. Each tick wakes two threads, which costs as much as a query.
  */
-const TICKS_PER_REPORT_IN_TRIALS = 10;
+const TICK_IN_TRIALS: Millis = 100;
+/** A pause that is this much longer than a tick means that the thread stood still. */
+const STALL_MARGIN: Millis = 50;
 
 /** Cuts a text to `most` characters, the last of which is then `…`. */
 export const bounded = (text: string, most = LONGEST_TEXT): string =>
@@ -106,12 +105,12 @@ export interface ProxyLogOptions {
 export class ProxyLog {
   readonly #options: ProxyLogOptions;
   readonly #fd: number;
+  readonly #longestPause: Nanos;
   readonly #timer: Disposable;
   #unwrittenLines: string[] = [];
   #lineCount = 0;
-  /** The value of `#lineCount` at the last call of `onWrite`. */
+  /** The value of `#lineCount` at the last tick. */
   #reportedLineCount = 0;
-  #ticks = 0;
   #bytes = 0;
   #state: 'recording' | 'full' | 'closed' = 'recording';
   #lastActive: Nanos;
@@ -130,7 +129,9 @@ export class ProxyLog {
         write: (line) => this.#record(line),
       });
     }
-    this.#timer = every(TICK, () => this.#tick());
+    const tick = options.keys?.recordsAll && !this.#sample ? TICK_IN_TRIALS : TICK;
+    this.#longestPause = millisToNanos(tick + STALL_MARGIN);
+    this.#timer = every(tick, () => this.#tick());
   }
 
   /** Queues a line. At the size limit it writes `tap-full` instead, and nothing after that. */
@@ -162,7 +163,8 @@ export class ProxyLog {
     const text = head + JSON.stringify(withBoundedTexts(line)).slice(1);
     this.#bytes += Buffer.byteLength(text) + 1;
     const isFirstWaiting = this.#unwrittenLines.push(text) === 1;
-    if (isFirstWaiting) queueMicrotask(() => this.flush());
+    // `queueMicrotask` would make an async resource for each message.
+    if (isFirstWaiting) void Promise.resolve().then(() => this.flush());
   }
 
   /**
@@ -173,7 +175,7 @@ export class ProxyLog {
     const from = this.#lastActive;
     const to = this.#options.clock.now();
     this.#lastActive = to;
-    if (to - from > STALL) this.#append({ type: 'gap', from, to, cpu: 0 }, to);
+    if (to - from > this.#longestPause) this.#append({ type: 'gap', from, to, cpu: 0 }, to);
     return to;
   }
 
@@ -186,9 +188,6 @@ export class ProxyLog {
     this.#sample?.tick();
     if (this.#state === 'recording') this.#noticeOverload(this.#readClockAndNoteStall());
     this.flush();
-    this.#ticks += 1;
-    const { recordsAll, watchesFailover } = this.#options.keys ?? {};
-    if (recordsAll && !watchesFailover && this.#ticks % TICKS_PER_REPORT_IN_TRIALS !== 0) return;
     if (this.#reportedLineCount < this.#lineCount) this.#options.onWrite();
     this.#reportedLineCount = this.#lineCount;
   }
