@@ -5,7 +5,6 @@
  * Nothing needs to be known of the service's lock for this.
  */
 
-import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
@@ -32,7 +31,8 @@ import { type Recordings, recordingsFor } from '../../workloads/data/recording/r
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { SpareRun } from '../../workloads/data/sweep/spare-run.ts';
+import { mostRunsAtOnce } from '../../workloads/data/sweep/live-runs.ts';
+import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
 import { concurrencyOf } from '../run-flags.ts';
@@ -50,7 +50,7 @@ export interface LearnedData extends AsyncDisposable {
   readonly result: RunResult;
   /** Its servers and instances are still up, so that trials can use them. */
   readonly firstRun: LiveRun;
-  readonly spareRun: SpareRun;
+  readonly spareRuns: SpareRuns;
   /** When its instances were ready, on the clock of the command. */
   readonly readyAt: Millis;
   /** Makes further runs of the data. */
@@ -166,16 +166,15 @@ const learnData = async (
     recordings,
     onWarning: (warning: string) => warnings.add(warning),
   };
-  const spareRun = new SpareRun((unwanted) =>
+  const startSpareRun = (number: number, unwanted: AbortSignal): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       ...common,
-      seed: `${seed}-d0`,
+      seed: `${seed}-e${number}`,
       signal: AbortSignal.any([signal, unwanted]),
       isSpare: true,
-    }),
-  );
-  const hasRoomForTwo =
-    availableParallelism() > 1 && concurrencyOf(flags)(deployment.mode).least > 1;
+    });
+  const runsAtOnce = Math.min(mostRunsAtOnce(), concurrencyOf(flags)(deployment.mode).least);
+  const spareRuns = new SpareRuns(startSpareRun, runsAtOnce - 1);
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
@@ -183,7 +182,7 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
-      onLearning: (requestCount) => hasRoomForTwo && spareRun.startFor(requestCount),
+      onLearning: (requestCount) => spareRuns.startFor(requestCount),
     });
   const profileOf = async (run: LiveRun): Promise<CallProfile> => {
     signal.throwIfAborted();
@@ -191,12 +190,12 @@ const learnData = async (
   };
   const began = nanosToMillis(context.clock.now());
   const firstRun = await startRun(0).catch(async (error: unknown) => {
-    await spareRun[Symbol.asyncDispose]();
+    await spareRuns[Symbol.asyncDispose]();
     throw error;
   });
   const close = async (): Promise<void> => {
     using _ = runner;
-    await using _spare = spareRun;
+    await using _spare = spareRuns;
     await firstRun.discard();
   };
   try {
@@ -225,7 +224,7 @@ const learnData = async (
       result,
       deployment,
       warnings,
-      spareRun,
+      spareRuns,
     };
     const readyAt = began + firstRun.startTime;
     return { ...learned, firstRun, readyAt, runner, serialChecks, [Symbol.asyncDispose]: close };

@@ -24,7 +24,7 @@ import {
   RUN_FAILS,
 } from '../../workloads/data/sweep/fake-runs.fixture.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { SpareRun } from '../../workloads/data/sweep/spare-run.ts';
+import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
 import type { CommandRuns } from '../output/run-output.ts';
 import * as lockPreflight from '../run/choose-runs.ts';
 import * as dataPreflight from '../run/data-preflight.ts';
@@ -59,7 +59,7 @@ const testWith = async (fakes: FakeRuns, flags: Flags = {}, calls = PROFILE) => 
     service: SERVICE,
     profile: calls,
     result: { ...PREFLIGHT, ...FIRST_RUN },
-    spareRun: new SpareRun(() => expect.unreachable()),
+    spareRuns: new SpareRuns(() => expect.unreachable(), 0),
     firstRun,
     readyAt: 0,
     runner: {} as StoryRunner,

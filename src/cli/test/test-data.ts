@@ -119,7 +119,7 @@ export const testData = async (
     result,
     deployment,
     firstRun,
-    spareRun,
+    spareRuns,
     runner,
     serialChecks,
     recordings,
@@ -143,7 +143,7 @@ export const testData = async (
   // trial needs fresh servers.
   const canRestoreData = profilesIn(learnedProfile).some((profile) => profile.restores);
   if (!canTellCallsApart || !canRestoreData) {
-    await Promise.all([firstRun.discard(), spareRun[Symbol.asyncDispose]()]);
+    await Promise.all([firstRun.discard(), spareRuns[Symbol.asyncDispose]()]);
   }
   if (!canTellCallsApart) {
     refuseRacesOnly(flags);
@@ -155,7 +155,7 @@ export const testData = async (
   const trialSignal = AbortSignal.any([signal, record.signal]);
   await using runs = new LiveRuns({
     first: firstRun,
-    spare: { run: spareRun, profile: learnedProfile },
+    spare: { runs: spareRuns, profile: learnedProfile },
     admit: scheduler.admit,
     start: (dataCase, number, latestProfile = learnedProfile) =>
       LiveRun.start(runner, withProfile(service, latestProfile), {

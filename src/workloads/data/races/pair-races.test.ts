@@ -20,6 +20,7 @@ import { namesOf, place, profileOf, SERVICE } from '../service.fixture.ts';
 import { breaking, HOLDS } from '../sweep/fake-runs.fixture.ts';
 import type { TrialOutcome } from '../trials/trial-outcome.ts';
 import { PairRaces } from './pair-races.ts';
+import { ProvedMistakes } from './proved-mistakes.ts';
 import { traceOf } from './trace.ts';
 
 type Query = Sent & { readonly afterRival?: Sent['reply'] };
@@ -79,7 +80,7 @@ const searchOf = (script: Script) => {
     const { kind, opensWith = 0, write } = proof.trial.data.cause ?? {};
     return `${kind} ${opensWith + 1}${write === undefined ? '' : `, write ${write + 1}`}`;
   });
-  return { heldAt, causes, races };
+  return { heldAt, causes, races, outcomes };
 };
 
 const SALE = sql('UPDATE stock');
@@ -259,5 +260,37 @@ describe('without any evidence', () => {
       [6, 5, 4, 3].map((number) => `race-at-${number}-statement`),
     );
     expect(races.leftOut).toBe(2);
+  });
+});
+
+it('keeps the conclusions of a finished pair without its traces', () => {
+  const { races, outcomes } = searchOf({ held: [...READS, SALE], rival: [SALE] });
+  const conclusions = () => [namesOf(races.cases), races.headway, races.coveredOn(1).length];
+  const before = conclusions();
+  for (const { name } of races.finish()) outcomes.delete(name);
+  expect([outcomes.size, conclusions()]).toEqual([0, before]);
+  expect(races.coveredOn(1).filter(({ outcome }) => outcome.trace)).toEqual([]);
+});
+
+describe('a proved mistake', () => {
+  const traceAt = (position: number, ...held: Query[]) =>
+    outcomeOf({ held, rival: [SALE] }, profileOf([], profileOfCall(recorded(...held))), position)
+      .trace;
+  const mistakes = new ProvedMistakes();
+  mistakes.add(traceAt(1, changed('stock'), SALE), { kind: 'stale-read', opensWith: 0, write: 1 }, [
+    'stock.units',
+  ]);
+  const other = traceAt(2, same('users'), changed('stock'), SALE);
+
+  it('is recognised in another request that makes the same read and write', () => {
+    expect(mistakes.harmShownBy(other, undefined)).toEqual(['stock.units']);
+  });
+
+  it('is not recognised after a fresh read, with another write, or in the proof of another cause', () => {
+    expect([
+      mistakes.harmShownBy(traceAt(0, same('users'), changed('stock'), SALE), undefined),
+      mistakes.harmShownBy(traceAt(1, changed('stock'), sql('DELETE stock')), undefined),
+      mistakes.harmShownBy(other, { kind: 'stale-read', opensWith: 0, write: 2 }),
+    ]).toEqual([[], [], []]);
   });
 });

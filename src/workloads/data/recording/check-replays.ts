@@ -9,6 +9,7 @@ import { withoutBackground } from '../../../history/background.ts';
 import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
 import { isSqlWork } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { RIVAL } from '../../../model/trial.ts';
@@ -126,6 +127,24 @@ export class ReplayCheck {
       : undefined;
   }
 
+  /**
+   * Whether any query has come since the first replay that its requests do not account for. It
+   * waits until `--settle` has passed after these replays, so one wait serves them all.
+   */
+  async #hasSeenLateWork(suspects: readonly Attempt[]): Promise<boolean> {
+    const { bed } = this.#replayer;
+    const lastReply = Math.max(...suspects.map(({ replay }) => replay.returnedAt));
+    await pause(Math.max(0, bed.invariants.settle - bed.since(lastReply)), bed.signal);
+    const attempts = [...this.#attempts.values()];
+    const expected = attempts.flatMap(({ request, replay }) => {
+      const recorded = distinctShapesOf(request.sent);
+      return replay.sent.filter(
+        (query) => !isOfJob(query, replay.returnedAt) && recorded.includes(query.shape),
+      );
+    });
+    return bed.queriesOf(bed.instances, attempts[0]?.replay.from ?? 0).length > expected.length;
+  }
+
   /** A missing write may be the late work of an earlier request, which only a watch can show. */
   async #watchBeforeMissingWrites(): Promise<void> {
     const moments = [...this.#attempts.values()]
@@ -134,10 +153,16 @@ export class ReplayCheck {
           hasUsualAnswer(attempt.replay.reply, attempt.request) && this.#whyBroken(attempt),
       )
       .map(({ request }) => request.to);
-    for (const [group, { request, rhythm }] of this.#attempts) {
-      const isSuspect = group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at)));
-      if (isSuspect && !rhythm) await this.#attempt(group, request, true);
-    }
+    const suspects = [...this.#attempts].filter(
+      ([group, { rhythm }]) =>
+        !rhythm && group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at))),
+    );
+    if (suspects.length === 0) return;
+    const needsWatches =
+      this.#recording.mayHaveBackground ||
+      (await this.#hasSeenLateWork(suspects.map(([, attempt]) => attempt)));
+    if (!needsWatches) return;
+    for (const [group, { request }] of suspects) await this.#attempt(group, request, true);
   }
 
   /**

@@ -55,7 +55,7 @@ export const sendAlone = async (
   const before = await bed.stores.save(state);
   const call = await calls.begin(step, options);
   const limit = request.hasWaited ? LIMIT_AFTER_WAIT : REPLY_LIMIT;
-  if (await bed.until(() => call.returned() !== undefined, limit)) await afterReply?.(call);
+  if (await bed.news.until(() => call.returned() !== undefined, limit)) await afterReply?.(call);
   else call.abandon();
   await calls.finish(call);
   const after = await bed.stores.save(before);

@@ -64,6 +64,7 @@ interface Trial {
   /** Runs while the check waits for `--settle`. */
   readonly whileSettling?: (database: Database) => void;
   readonly isUnfinished?: boolean;
+  readonly provedHarm?: readonly string[];
 }
 
 const SETUP: Tables = { shop: [{ id: '1', stock: '10', views: '0', note: null }] };
@@ -83,7 +84,7 @@ interface RunningCall {
 
 export class Application {
   readonly check: SerialCheck;
-  readonly pair: Pair;
+  pair: Pair;
   /** How many serial orders and watches have been played. */
   played = 0;
   /** In milliseconds since 1970. */
@@ -222,7 +223,15 @@ export class Application {
       await passes();
     };
     const observe = async () => this.#observe(calls);
-    const ended = { pair: this.pair, fault, beganAt, isUnfinished, observe, settle };
+    const ended = {
+      provedHarm: trial.provedHarm,
+      pair: this.pair,
+      fault,
+      beganAt,
+      isUnfinished,
+      observe,
+      settle,
+    };
     if (polled === undefined) return await this.check.judge(ended, this.#profile, this.#play);
     const background = [`read data SELECT ${polled} 0a0a0a: empty`];
     const profile = { ...this.#profile, background, isAsync: true };

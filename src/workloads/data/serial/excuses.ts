@@ -48,6 +48,8 @@ const blurred = (changes: readonly RowChange[], { columns, pools }: Blur): RowCh
       column,
       `${equals.get(text)?.length}`,
     ]);
+    // An unchanged row keeps its cached text.
+    if (counts.length === 0 && !isInPool) return change;
     const values = { ...change.values, ...Object.fromEntries(counts) };
     return { ...change, values, id: isInPool ? {} : change.id };
   });

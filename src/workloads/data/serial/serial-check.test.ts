@@ -1,6 +1,6 @@
 /** The verdicts of the serial check on small models of correct and of racy applications. */
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import {
   Application,
   type Database,
@@ -481,4 +481,75 @@ it.each([
 ])("words a difference in shop after a worker's death, if it polls %s", async (polled, words) => {
   const shop = new Application({ handlers: [buying(true)] });
   expect((await shop.race({ fault: 'kill', polled })).warning?.text).toContain(words);
+});
+
+describe('what other pairs have shown', () => {
+  const withToken = (): Work => {
+    const next = counter();
+    return ({ insert }) => insert('orders', { token: `t${next()}` });
+  };
+  /** Races each request with itself, and counts only the orders that are played afterwards. */
+  const afterSelfPairs = async (handlers: Handler[], job?: Work) => {
+    const shop = new Application({ handlers, ...(job && { job }) });
+    for (const index of [0, 1]) {
+      shop.pair = [index, index];
+      await shop.prepare();
+    }
+    return Object.assign(shop, { pair: [0, 1], played: 0 });
+  };
+
+  it('saves the repeats of both orders, although the requests generate tokens', async () => {
+    const shop = await afterSelfPairs([buying(false, withToken()), buying(false)]);
+    expect([await shop.race(), shop.played]).toEqual([PASSES, 2]);
+  });
+
+  it('hides no lost update', async () => {
+    const shop = await afterSelfPairs([buying(true, withToken()), buying(false)]);
+    expect(await shop.race()).toMatchObject({ result: 'broken', harm: ['shop.stock'] });
+  });
+
+  it('makes no bug of a value that varies only when both requests have run', async () => {
+    const next = counter();
+    const noting = buying(false, ({ read, update }) =>
+      update({ note: read('stock') === 8 ? `n${next()}` : 'first' }),
+    );
+    const shop = await afterSelfPairs([noting, buying(false)]);
+    expect(await shop.race()).toEqual(PASSES);
+  });
+
+  it('saves nothing if one request makes the other fail', async () => {
+    const shop = await afterSelfPairs([claiming(() => 409), claiming(() => 409)]);
+    await shop.prepare();
+    expect(shop.played).toBe(4);
+  });
+
+  it('saves nothing if a background job writes', async () => {
+    const shop = await afterSelfPairs([buying(false), buying(false)], ({ insert }) =>
+      insert('fees'),
+    );
+    await shop.prepare();
+    expect(shop.played).toBe(4);
+  });
+
+  it.each([
+    [['shop.stock'], false],
+    [['shop.views'], true],
+  ])('with the proved harm %j, waits for late work: %s', async (provedHarm, waits) => {
+    const whileSettling = vi.fn();
+    const answer = await new Application({ handlers: [buying(true)] }).race({
+      provedHarm,
+      whileSettling,
+    });
+    expect([answer.result, whileSettling.mock.calls.length > 0]).toEqual(['broken', waits]);
+  });
+});
+
+it.each([
+  [false, 'holds'],
+  [true, 'broken'],
+])('plays only one order of a recorded request with itself (racy: %s)', async (isRacy, result) => {
+  const shop = new Application({ handlers: [buying(isRacy)], options: { client: 'curl' } });
+  await shop.prepare();
+  expect(shop.played).toBe(2);
+  expect(await shop.race()).toMatchObject({ result });
 });

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { onTestFinished } from 'vitest';
-import type { DataTrial, RaceLine } from '../../../model/data.ts';
+import type { CallProfile, DataTrial, RaceLine } from '../../../model/data.ts';
 import { result } from '../../../report/result.fixture.ts';
 import type { ExcerptSubject } from '../../../run/conductor/run-excerpt.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -53,6 +53,9 @@ export class FakeRuns {
     [];
   /** Each has a real folder, which the sweep may remove. */
   readonly excerpts: (ExcerptSubject & { readonly folder: string })[] = [];
+  /** By the number of the run, the latest profile that it has been given. */
+  readonly adopted = new Map<number, CallProfile>();
+  findPairs: LiveRun['findPairs'] = async () => undefined;
   started = 0;
   up = 0;
   mostUp = 0;
@@ -102,6 +105,8 @@ export class FakeRuns {
         return { ...outcome, step: tries === 1 ? name : `${name}-try${tries}` };
       },
       saveExcerpt: async (_, subject) => ({ ...PREFLIGHT, folder: this.#save(subject) }),
+      adopt: (profile) => void this.adopted.set(number, profile),
+      findPairs: () => this.findPairs(),
       failQuery: async () => undefined,
       close,
       discard: close,

@@ -7,12 +7,17 @@
  * it to the next.
  */
 
+import { availableParallelism } from 'node:os';
 import type { CallProfile } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Admit } from '../../../search/run-batches.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
-import type { SpareRun } from './spare-run.ts';
+import type { SpareRuns } from './spare-runs.ts';
+
+/** A trial often waits, as for `--settle` or a lease, so the processors have time for one more run. */
+export const mostRunsAtOnce = (): number =>
+  availableParallelism() + Number(process.env['MORE'] ?? 1);
 
 interface LiveRunsOptions {
   /**
@@ -20,8 +25,8 @@ interface LiveRunsOptions {
    * run.
    */
   readonly first: LiveRun;
-  /** A run that may have been started ahead, with the profile that it lacks. It has no slot either. */
-  readonly spare?: { readonly run: SpareRun; readonly profile: CallProfile } | undefined;
+  /** The runs that were started ahead, and the profile that they lack. They have no slots either. */
+  readonly spare?: { readonly runs: SpareRuns; readonly profile: CallProfile } | undefined;
   /** Waits for a slot of the command's scheduler. */
   readonly admit: Admit;
   /** Starts a run for this trial. `number` counts the runs. */
@@ -57,7 +62,7 @@ export class LiveRuns implements AsyncDisposable {
   }
 
   get hasIdleRun(): boolean {
-    return this.#options.spare?.run.isAvailable || this.#idle.some(({ isReusable }) => isReusable);
+    return this.#options.spare?.runs.hasRun || this.#idle.some(({ isReusable }) => isReusable);
   }
 
   /** Waits for a slot for a batch: the slot of an idle run, or else a new one. */
@@ -96,10 +101,10 @@ export class LiveRuns implements AsyncDisposable {
     return run;
   }
 
-  /** If the spare run cannot play this trial, it makes way for one that can. */
+  /** If a spare run cannot play this trial, it makes way for one that can. */
   async #spareFor(dataCase: DataCase): Promise<LiveRun | undefined> {
     const { spare } = this.#options;
-    const run = await spare?.run.take();
+    const run = await spare?.runs.take();
     if (spare && run?.canPlay(dataCase)) {
       run.adopt(this.#extendedProfile ?? spare.profile);
       return run;
@@ -134,7 +139,7 @@ export class LiveRuns implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#idle.length = 0;
-    await using _ = this.#options.spare?.run;
+    await using _ = this.#options.spare?.runs;
     // Errors are ignored here, since a run that has failed has reported that to its batch.
     await Promise.allSettled(this.#all.map((run) => run.discard()));
     for (const slot of this.#keptSlots.splice(0)) slot[Symbol.dispose]();

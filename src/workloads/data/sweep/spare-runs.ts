@@ -1,0 +1,57 @@
+/**
+ * Starts further runs of a test while the first one still learns the requests. Learning sends one
+ * request at a time and so leaves processors idle, and a real application takes long to start.
+ */
+
+import type { LiveRun } from './live-run.ts';
+
+/** The pairs of fewer requests may be done before another run has paid for its start. */
+const REQUESTS_PER_RUN = 4;
+
+type Start = (number: number, signal: AbortSignal) => Promise<LiveRun>;
+
+interface Spare {
+  readonly run: Promise<LiveRun | undefined>;
+  readonly unwanted: AbortController;
+}
+
+export class SpareRuns implements AsyncDisposable {
+  readonly #start: Start;
+  readonly #most: number;
+  readonly #spares: Spare[] = [];
+  #started = 0;
+
+  constructor(start: Start, most: number) {
+    this.#start = start;
+    this.#most = most;
+  }
+
+  /** Starts as many runs as this number of requests is worth. Earlier ones count too. */
+  startFor(requestCount: number): void {
+    while (this.#started < Math.min(this.#most, Math.floor(requestCount / REQUESTS_PER_RUN))) {
+      this.#started += 1;
+      const unwanted = new AbortController();
+      // If it cannot start, an ordinary run takes its place, and reports any error that persists.
+      const run = this.#start(this.#started, unwanted.signal).catch(() => undefined);
+      this.#spares.push({ run, unwanted });
+    }
+  }
+
+  get hasRun(): boolean {
+    return this.#spares.length > 0;
+  }
+
+  /** Waits until the next run is up. The caller then owns it, and must give it the profile. */
+  async take(): Promise<LiveRun | undefined> {
+    return await this.#spares.shift()?.run;
+  }
+
+  /** Ends the runs that nobody has taken. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    const end = async ({ run, unwanted }: Spare): Promise<void> => {
+      unwanted.abort(new Error('the spare run is not needed'));
+      await (await run)?.discard();
+    };
+    await Promise.all(this.#spares.splice(0).map(end));
+  }
+}
