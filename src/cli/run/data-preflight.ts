@@ -5,6 +5,7 @@
  * Nothing needs to be known of the service's lock for this.
  */
 
+import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
@@ -31,7 +32,6 @@ import { type Recordings, recordingsFor } from '../../workloads/data/recording/r
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
-import { mostRunsAtOnce } from '../../workloads/data/sweep/live-runs.ts';
 import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
@@ -173,8 +173,8 @@ const learnData = async (
       signal: AbortSignal.any([signal, unwanted]),
       isSpare: true,
     });
-  const runsAtOnce = Math.min(mostRunsAtOnce(), concurrencyOf(flags)(deployment.mode).least);
-  const spareRuns = new SpareRuns(startSpareRun, runsAtOnce - 1);
+  const freeJobs = concurrencyOf(flags)(deployment.mode).least - 1;
+  const spareRuns = new SpareRuns(startSpareRun, Math.min(availableParallelism(), freeJobs));
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,

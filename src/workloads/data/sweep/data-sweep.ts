@@ -38,7 +38,7 @@ import { isLeaseTooLong, planTakeover, type TimingOutcome } from '../plan/takeov
 import { likelyRacesOf } from '../races/forecast.ts';
 import type { PairSearch } from '../recording/pair-search.ts';
 import { type DataSearchOptions, DataSearchRules } from './data-search.ts';
-import { mostRunsAtOnce } from './live-runs.ts';
+import { mostRunsFor } from './live-runs.ts';
 import { PairSweep, type RoleFault, talliesOf, workersAmong } from './pair-sweep.ts';
 import type { DataSuspicion, PlayedBatch } from './played-batch.ts';
 import { factsOfSweep, roleFactsOf } from './sweep-facts.ts';
@@ -268,7 +268,7 @@ export class DataSweep {
     // A sticky request needs the sessions in the memory of the first run, so no other run may start.
     const isSticky = profilesIn(this.#options.profile).some(({ recorded }) => recorded?.isSticky);
     return this.#tryAll(races, {
-      mostRuns: isSticky ? 1 : mostRunsAtOnce(),
+      mostRuns: isSticky ? 1 : mostRunsFor('races'),
       timeOf: (race) => {
         const ofPairs = isPairSearch(race) ? this.timeOfLaterPairs : this.#pairTimes.get(race);
         // The serial orders and the repeats of a pair take about as long again as its races.
@@ -403,7 +403,7 @@ export class DataSweep {
     const onProgress = (progress: { readonly waiting: number }): void => {
       this.#hasMoreTrials = progress.waiting > 0 || !isLast;
     };
-    await this.#tryAll(cases, { onProgress, mostRuns: mostRunsAtOnce() });
+    await this.#tryAll(cases, { onProgress, mostRuns: mostRunsFor('faults') });
   }
 
   readonly #timeOf = ({ trial }: DataCase): Millis => {

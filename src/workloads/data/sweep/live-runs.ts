@@ -15,9 +15,12 @@ import type { DataCase } from '../plan/plan-data.ts';
 import type { LiveRun } from './live-run.ts';
 import type { SpareRuns } from './spare-runs.ts';
 
-/** A trial often waits, as for `--settle` or a lease, so the processors have time for one more run. */
-export const mostRunsAtOnce = (): number =>
-  availableParallelism() + Number(process.env['MORE'] ?? 1);
+/**
+ * A run sends one query at a time and often waits, as for `--settle`, so it does not fill a
+ * processor. Faults get fewer runs than races, because their timing suffers on a busy machine.
+ */
+export const mostRunsFor = (trials: 'races' | 'faults'): number =>
+  availableParallelism() + (trials === 'races' ? 2 : 1);
 
 interface LiveRunsOptions {
   /**

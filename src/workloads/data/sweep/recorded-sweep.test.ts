@@ -8,7 +8,7 @@ import { SerialChecks } from '../serial/serial-checks.ts';
 import { SERVICE } from '../service.fixture.ts';
 import { DataSweep } from './data-sweep.ts';
 import { breaking, FakeRuns, HOLDS, type Play, PROFILE } from './fake-runs.fixture.ts';
-import { LiveRuns, mostRunsAtOnce } from './live-runs.ts';
+import { LiveRuns, mostRunsFor } from './live-runs.ts';
 
 const PAGE_VIEW = 2;
 const REQUEST = { route: 'POST /', queries: '', position: 0 };
@@ -103,5 +103,5 @@ it('races every portion without starting ever more runs', async () => {
   ]);
   const { facts, fakes } = await race(portions, 100);
   expect(facts.pairs).toEqual({ requests: 31, raced: 43, skipped: 0 });
-  expect(fakes.started).toBeLessThanOrEqual(mostRunsAtOnce());
+  expect(fakes.started).toBeLessThanOrEqual(mostRunsFor('races'));
 });
