@@ -113,12 +113,25 @@ export const preflightOfData = async (
   );
 };
 
+const RECORDS_AGAIN =
+  'Several requests could not be replayed while further instances were starting, so the test begins again without those.';
+
+/**
+ * An instance may clear files when it starts, such as the sessions of the first run. That breaks
+ * all later replays, whereas a single broken route is common, and seldom has that cause.
+ */
+const mayBeSpoiled = (recordings: Recordings | undefined): boolean =>
+  (recordings?.facts?.leftOut ?? []).filter(({ isBroken }) => isBroken).length > 1;
+
 const learnData = async (
   source: DataService['source'],
   context: CommandContext,
-  { signal, waitsForDisk }: FirstRunSettings,
+  settings: FirstRunSettings,
   stopClock?: () => Disposable,
+  // A person cannot be asked to click again if a spare run spoils the recording.
+  mostSpareRuns = source.service?.record ? 0 : availableParallelism(),
 ): Promise<LearnedData> => {
+  const { signal, waitsForDisk } = settings;
   const { flags, progress } = context;
   const { infra, composeFile, ttl, env: environment = {} } = flags;
   checkProgram(source);
@@ -174,7 +187,7 @@ const learnData = async (
       isSpare: true,
     });
   const freeJobs = concurrencyOf(flags)(deployment.mode).least - 1;
-  const spareRuns = new SpareRuns(startSpareRun, Math.min(availableParallelism(), freeJobs));
+  const spareRuns = new SpareRuns(startSpareRun, Math.min(mostSpareRuns, freeJobs));
   const startRun = (requestIndex: number): Promise<LiveRun> =>
     LiveRun.start(runner, service, {
       seed,
@@ -198,6 +211,11 @@ const learnData = async (
     await using _spare = spareRuns;
     await firstRun.discard();
   };
+  if (spareRuns.hasRun && mayBeSpoiled(recordings)) {
+    await close();
+    context.say(RECORDS_AGAIN);
+    return await learnData(source, context, settings, stopClock, 0);
+  }
   try {
     const profiles = profilesIn(await profileOf(firstRun));
     // The first run learns all requests if it can restore the data between them. Otherwise each

@@ -273,23 +273,34 @@ it('keeps the conclusions of a finished pair without its traces', () => {
 });
 
 describe('a proved mistake', () => {
-  const traceAt = (position: number, ...held: Query[]) =>
-    outcomeOf({ held, rival: [SALE] }, profileOf([], profileOfCall(recorded(...held))), position)
-      .trace;
+  const raceAt = (position: number, ...held: Query[]) => ({
+    ...outcomeOf(
+      { held, rival: [SALE] },
+      profileOf([], profileOfCall(recorded(...held))),
+      position,
+    ),
+    race: { names: ['buy', 'reserve'] as const },
+  });
   const mistakes = new ProvedMistakes();
-  mistakes.add(traceAt(1, changed('stock'), SALE), { kind: 'stale-read', opensWith: 0, write: 1 }, [
+  mistakes.add(raceAt(1, changed('stock'), SALE), { kind: 'stale-read', opensWith: 0, write: 1 }, [
     'stock.units',
   ]);
-  const other = traceAt(2, same('users'), changed('stock'), SALE);
+  const other = raceAt(2, same('users'), changed('stock'), SALE);
 
-  it('is recognised in another request that makes the same read and write', () => {
+  it('is recognised in another pair that makes the same read and write', () => {
     expect(mistakes.harmShownBy(other, undefined)).toEqual(['stock.units']);
+  });
+
+  it('is not recognised with a request that has had no part in its proofs', () => {
+    expect(
+      mistakes.harmShownBy({ ...other, race: { names: ['buy', 'raffle'] } }, undefined),
+    ).toEqual([]);
   });
 
   it('is not recognised after a fresh read, with another write, or in the proof of another cause', () => {
     expect([
-      mistakes.harmShownBy(traceAt(0, same('users'), changed('stock'), SALE), undefined),
-      mistakes.harmShownBy(traceAt(1, changed('stock'), sql('DELETE stock')), undefined),
+      mistakes.harmShownBy(raceAt(0, same('users'), changed('stock'), SALE), undefined),
+      mistakes.harmShownBy(raceAt(1, changed('stock'), sql('DELETE stock')), undefined),
       mistakes.harmShownBy(other, { kind: 'stale-read', opensWith: 0, write: 2 }),
     ]).toEqual([[], [], []]);
   });

@@ -1,9 +1,9 @@
 /**
  * Remembers the mistakes that a test has proved. One mistake in a shared function shows in many
- * pairs of requests, and the slow experiments on its harm are needed only once.
+ * pairs of requests, and the slow experiments on its harm are needed only once for each request.
  */
 
-import type { RaceCause } from '../../../model/data.ts';
+import type { RaceCause, RaceLine } from '../../../model/data.ts';
 import type { RaceTrace } from './trace.ts';
 
 interface Mistake {
@@ -28,24 +28,39 @@ const isMadeIn = ({ own, meanwhile, waiting }: RaceTrace, { read, write }: Mista
   );
 };
 
-export class ProvedMistakes {
-  readonly #mistakes: (Mistake & { readonly harm: readonly string[] })[] = [];
+/** A race that has been played, with the names of its two requests. */
+interface PlayedRace {
+  readonly trace?: RaceTrace | undefined;
+  readonly race?: Pick<RaceLine, 'names'> | undefined;
+}
 
-  add(trace: RaceTrace | undefined, cause: RaceCause | undefined, harm: readonly string[]): void {
+interface Proof extends Mistake {
+  readonly harm: readonly string[];
+  readonly requests: readonly string[];
+}
+
+export class ProvedMistakes {
+  readonly #proofs: Proof[] = [];
+
+  add({ trace, race }: PlayedRace, cause: RaceCause | undefined, harm: readonly string[]): void {
     const mistake = trace && cause && mistakeIn(trace, cause);
-    if (mistake) this.#mistakes.push({ ...mistake, harm });
+    if (mistake) this.#proofs.push({ ...mistake, harm, requests: race?.names ?? [] });
   }
 
   /**
-   * The known harm of the proved mistakes that this race has made again.
+   * The known harm of the proved mistakes that this race has made again. Each of its requests must
+   * have had a part in such a proof, since a new one may put a random value into the same statement.
    * @param cause if the race is to prove a cause, only the mistake with that cause counts
    */
-  harmShownBy(trace: RaceTrace | undefined, cause: RaceCause | undefined): string[] {
+  harmShownBy({ trace, race }: PlayedRace, cause: RaceCause | undefined): string[] {
     if (!trace) return [];
     const blamed = cause && mistakeIn(trace, cause);
-    return this.#mistakes
+    const proofs = this.#proofs
       .filter(({ read, write }) => !cause || (read === blamed?.read && write === blamed.write))
-      .filter((mistake) => isMadeIn(trace, mistake))
-      .flatMap(({ harm }) => harm);
+      .filter((mistake) => isMadeIn(trace, mistake));
+    const known = proofs.flatMap(({ requests }) => requests);
+    return race?.names?.every((name) => known.includes(name))
+      ? proofs.flatMap(({ harm }) => harm)
+      : [];
   }
 }

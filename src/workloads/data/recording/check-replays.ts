@@ -158,10 +158,7 @@ export class ReplayCheck {
         !rhythm && group.some((one) => moments.some((at) => this.#mayHaveCaused(one, at))),
     );
     if (suspects.length === 0) return;
-    const needsWatches =
-      this.#recording.mayHaveBackground ||
-      (await this.#hasSeenLateWork(suspects.map(([, attempt]) => attempt)));
-    if (!needsWatches) return;
+    if (!(await this.#hasSeenLateWork(suspects.map(([, attempt]) => attempt)))) return;
     for (const [group, { request }] of suspects) await this.#attempt(group, request, true);
   }
 
@@ -249,10 +246,9 @@ export class ReplayCheck {
   async check(
     groups: readonly Group[],
   ): Promise<{ replayed: ReplayedGroup[]; leftOut: RouteLeftOut[] }> {
-    for (const group of groups) {
-      const showsBackground = group === groups[0] && this.#recording.mayHaveBackground;
-      await this.#attempt(group, group[0], showsBackground || this.#mayLeaveWork(group[0]));
-    }
+    // The first group is always watched, because that shows the background.
+    for (const group of groups)
+      await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
     await this.#watchBeforeMissingWrites();
     const replayed: ReplayedGroup[] = [];
     const leftOut: RouteLeftOut[] = [];

@@ -1,6 +1,7 @@
 import { expect, it } from 'vitest';
 import type { CallQuery } from '../../../model/data.ts';
 import { place, profileOf } from '../service.fixture.ts';
+import { changesInWords } from './page-views.ts';
 import { RacePlan } from './race-plan.ts';
 import type { Variant } from './replayer.ts';
 
@@ -13,6 +14,7 @@ const variantOf = (route: string, ...places: CallQuery[]) => {
   return {
     request: { route, message: { head: { method: route.split(' ')[0] } } },
     profile: { ...profileOf(places, { access }), recorded: { request: { route } } },
+    effect: 'users.seen renewed',
     writeShapes: writes.map(({ shape }) => shape),
   } as unknown as Variant;
 };
@@ -34,4 +36,23 @@ it('races a write that every page makes only once, and last', () => {
 it('races a page by itself if it reads the written table first', () => {
   const profile = variantOf('GET /me', read('users'), write('users'));
   expect(racedAmong(...PAGES, profile)).toEqual(['GET /me, last', 'GET /news, last']);
+});
+
+it('races a page by itself if the same statement saves more than a new time', () => {
+  const session = (second: number, used: number) => ({
+    id: '1',
+    data: JSON.stringify({ seen: `2030-01-01T00:00:0${second}Z`, used }),
+  });
+  const pages = PAGES.map((page, at) => ({
+    ...page,
+    effect: changesInWords([
+      {
+        table: 'users',
+        key: ['id'],
+        removed: [session(at, 0)],
+        added: [session(at + 1, at === 2 ? 1 : 0)],
+      },
+    ]),
+  }));
+  expect(racedAmong(...pages)).toEqual(['GET /news, last', 'GET /team, last']);
 });

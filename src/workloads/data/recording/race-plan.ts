@@ -2,31 +2,14 @@
 
 import { missingFrom } from '../../../history/call-queries.ts';
 import type { Pair } from '../../../model/app-request.ts';
-import type { CallQuery } from '../../../model/data.ts';
 import type { RecordedPair } from '../../../model/recording.ts';
-import { touchesAny } from '../plan/plan-data.ts';
 import { isPageView, routineWritesOf } from './candidate-pairs.ts';
+import { standsFor } from './page-views.ts';
 import type { RecordedRequest } from './recording.ts';
 import type { Variant } from './replayer.ts';
 
 export const haveSameItems = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && missingFrom(one, other).length === 0;
-
-/**
- * The queries that decide how a request races with itself: all up to its last write, except for
- * plain reads of data that it does not write.
- */
-const racingQueriesOf = ({ profile: { requests: places, access } }: Variant): string => {
-  const isApart = (place: CallQuery): boolean =>
-    place.role === 'read' &&
-    access !== undefined &&
-    !access.isOpen &&
-    !touchesAny(place, access.writes);
-  return places
-    .slice(0, places.findLastIndex(({ writes }) => writes) + 1)
-    .flatMap((place) => (isApart(place) ? [] : `${place.shape} ${place.touches}`))
-    .join();
-};
 
 export class RacePlan {
   /** The page views that are not raced, each with the one that makes its writes in the same way. */
@@ -51,9 +34,7 @@ export class RacePlan {
       );
       const standIn =
         this.isPageView(variant) &&
-        this.variants.find(
-          (known) => this.isPageView(known) && racingQueriesOf(known) === racingQueriesOf(variant),
-        );
+        this.variants.find((known) => this.isPageView(known) && standsFor(known, variant));
       if (standIn) this.standIns.set(variant, standIn);
       else if (!isKnown) this.addWithItself(variant);
     }

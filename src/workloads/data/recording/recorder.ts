@@ -179,7 +179,6 @@ class Recorder {
   async record(saved: SavedData, onClientEnd: OnClientEnd | undefined): Promise<Recording> {
     const bed = this.#bed;
     const life = bed.lifeOf(VICTIM);
-    const began = bed.now;
     const { failure, end, strays } = await this.#watchClient(saved, onClientEnd);
     if (bed.lifeOf(VICTIM) > life) this.#terminal.say(words.INSTANCE_ENDED);
     const { requests, leftOut, unusedPatterns } = this.#list;
@@ -198,17 +197,10 @@ class Recorder {
     if (this.#hasOtherProtocol) bed.warn(words.OTHER_PROTOCOL);
     for (const pattern of unusedPatterns)
       bed.warn(`No recorded request matches the route "${pattern}".`);
-    const idleInstances = bed.instances.filter((instance) => instance !== VICTIM);
-    const ownQueries = [
-      this.#jobs.background.background,
-      strays,
-      bed.queriesOf(idleInstances, began),
-    ];
     return {
       requests,
       leftOut,
       strays,
-      mayHaveBackground: ownQueries.some(({ length }) => length > 0),
       end,
       counts: this.#counts,
       generators: await bed.stores.generators(),

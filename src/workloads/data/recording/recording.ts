@@ -39,8 +39,6 @@ export interface Recording {
   readonly leftOut: readonly RouteLeftOut[];
   /** The queries that came while no request was under way. */
   readonly strays: readonly Exchange[];
-  /** An instance has sent a query without being asked, before, during or after the client's run. */
-  readonly mayHaveBackground: boolean;
   /** The data and the id generators at its end. */
   readonly end: SavedData;
   readonly generators: Generators;

@@ -3,7 +3,7 @@
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { list } from '../../../model/phrases.ts';
 import type { UsualAnswer } from '../../../model/recording.ts';
-import { textOfRow } from '../../../model/table-changes.ts';
+import { type TableChanges, textOfRow } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { SavedData } from '../../../testbed/stores.ts';
 import type { AppCall, Calls, FinishedCall } from '../calls/calls.ts';
@@ -24,6 +24,7 @@ const LIMIT_AFTER_WAIT: Millis = 10_000;
 export interface Replay extends FinishedCall, Activity {
   /** The former text of each row that it has changed or removed, with its table. */
   readonly oldRows: ReadonlyMap<string, string>;
+  readonly changes: readonly TableChanges[];
   /** The data that it has left. */
   readonly after: SavedData;
 }
@@ -67,6 +68,7 @@ export const sendAlone = async (
     ...(await calls.summaryOf(call)),
     tables: changes.map(({ table }) => plainName(table)),
     oldRows: new Map(oldRows),
+    changes,
     after,
   };
 };

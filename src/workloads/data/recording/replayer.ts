@@ -1,6 +1,7 @@
 /** Replays recorded requests alone, and learns their profiles. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
+import { isSqlWork } from '../../../history/call-queries.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { RecordedCall, StateLocator, UsualAnswer } from '../../../model/recording.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
@@ -11,6 +12,7 @@ import { accessOf } from '../learn/data-access.ts';
 import { profileOfWarmCalls } from '../learn/learn-request.ts';
 import { learnRhythm } from '../learn/learn-rhythm.ts';
 import { queriesOfEveryCall } from '../learn/places.ts';
+import { changesInWords } from './page-views.ts';
 import {
   distinctShapesOf,
   isSafeMethod,
@@ -46,6 +48,8 @@ export type Expectation = UsualAnswer & Pick<RecordedCall, 'writes'>;
 export interface Variant extends RequestOnData {
   readonly profile: CallProfile & { readonly recorded: RecordedCall };
   readonly writeShapes: readonly string[];
+  /** What it does when it is sent twice. Undefined if it writes keys, whose values a replay lacks. */
+  readonly effect: string | undefined;
 }
 
 export interface ReplayedGroup {
@@ -221,6 +225,11 @@ export class Replayer {
     const writeShapes = distinctShapesOf(
       lastingWrites(queriesOfEveryCall(latest, earlier, rhythm, bed.roles)),
     );
-    return { request, state, rhythm, writesLate, profile, writeShapes };
+    const effect = lastingWrites(latest.queries).every(isSqlWork)
+      ? [latest, second]
+          .map(({ reply, changes }) => `${hasUsualAnswer(reply, usual)} ${changesInWords(changes)}`)
+          .join()
+      : undefined;
+    return { request, state, rhythm, writesLate, profile, writeShapes, effect };
   }
 }

@@ -112,8 +112,8 @@ export class Prover {
     const isAccepted = (played: Replayed, harm: readonly string[]): boolean =>
       this.occurrences.entryFor({ ...played, bug, harm }) !== undefined;
     const { mistakes } = this.#options;
-    const isProved = ({ trace }: Replayed, harm: readonly string[], { trial }: DataCase): boolean =>
-      mistakes.harmShownBy(trace, trial.data.cause).some((name) => harm.includes(name));
+    const isProved = (played: Replayed, harm: readonly string[], { trial }: DataCase): boolean =>
+      mistakes.harmShownBy(played, trial.data.cause).some((name) => harm.includes(name));
     const causes = explainRace(races, confirmed.harm, {
       play: (race) => batch.playAgain(race),
       record: (race, outcome) => {
@@ -128,7 +128,7 @@ export class Prover {
       const details = isAccepted(played, harm)
         ? {}
         : await this.#details.ofRace(race, batch, { isProved: isProved(played, harm, race) });
-      if (!isAccepted(played, harm)) mistakes.add(played.trace, race.trial.data.cause, harm);
+      if (!isAccepted(played, harm)) mistakes.add(played, race.trial.data.cause, harm);
       await this.#report(
         suspicion,
         { ...confirmed, dataCase: race, failures: [played] },

@@ -3,7 +3,7 @@
  * may expire at any time, and two requests that are both refused would look like a pass.
  */
 
-import { lastingWrites } from '../../../history/call-effects.ts';
+import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import { doesWorkOf, isSqlWork, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
@@ -17,7 +17,7 @@ import { HOMES } from '../clients/clients.ts';
 import { located, type RecordedRequest, type Recording } from '../recording/recording.ts';
 import type { Recordings } from '../recording/recordings.ts';
 import { hasUsualAnswer, sendAlone, sessionsOf, whyBroken } from '../recording/replay.ts';
-import { writtenIn } from '../recording/written-names.ts';
+import { namesOfWrites, writtenIn } from '../recording/written-names.ts';
 
 /** After a fault, the first requests may meet dead connections. */
 const TRIES = 3;
@@ -57,6 +57,15 @@ const hasWorked = (call: AppCall, profile: RecordedProfile): boolean => {
   );
   return (dataWrites.length > 0 ? dataWrites : webWrites).every(({ shape, followedBy = shape }) =>
     written.includes(followedBy),
+  );
+};
+
+/** Whether a call has sent a write to one of its usual tables, and was not refused. It may have failed. */
+const triesItsWork = (call: AppCall, { recorded }: RecordedProfile): boolean => {
+  const { reply } = call.returned() ?? {};
+  return (
+    (hasUsualAnswer(reply ?? {}, recorded) || reply?.outcome === 'unknown') &&
+    namesOfWrites(call.queries().filter(mayWrite)).some((name) => recorded.writes.includes(name))
   );
 };
 
@@ -254,9 +263,13 @@ export class RecordedRounds {
       const calls = made.filter(({ requestIndex }) => requestIndex === index);
       return !calls.some(isSound) || (mayBeReported && !calls.every(isSound));
     });
-    // A refusal without any query is never cleared, since an expired token looks just the same.
+    // A refusal is never cleared, since an expired token may look just the same.
     const toClear = made
-      .filter((call) => doubted.includes(call.requestIndex) && call.queries().length > 0)
+      .filter(
+        (call) =>
+          doubted.includes(call.requestIndex) &&
+          triesItsWork(call, this.#profileAt(call.requestIndex)),
+      )
       .map(courseOf);
     const hasAged = await this.#check(step, pair, (index) => doubted.includes(index));
     for (const course of toClear) courses.add(course);

@@ -320,7 +320,7 @@ export class TrialPlayer {
         worker: data.at?.worker,
         beganAt,
         isProbe: data.isProbe,
-        provedHarm: this.#serialChecks?.mistakes.harmShownBy(round.trace, data.cause),
+        provedHarm: this.#serialChecks?.mistakes.harmShownBy(round, data.cause),
         hasOnlyUsualWrites: hasOnlyUsualWrites(
           bed,
           round.made,
