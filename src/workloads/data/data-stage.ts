@@ -37,6 +37,8 @@ export interface DirectedRun {
   readonly profile: CallProfile | undefined;
   /** How long the run took to start its servers and instances. */
   readonly startTime: Millis;
+  /** Its recording no longer replays, so further trials would only use up their tries here. */
+  readonly isOutdated?: boolean | undefined;
   /** @param step the trial's name in the run's history, which must be unique in the run */
   play(step: string, trial: StoredTrial): Promise<TrialOutcome>;
   observe(step: string, order: SerialOrder): Promise<Observation[]>;
@@ -183,7 +185,7 @@ interface RunParts extends RunCompany {
 }
 
 const runnerOf = (
-  { bed, instances, knownProfile, director }: RunParts,
+  { bed, instances, knownProfile, director, recordings }: RunParts,
   nemesis: TrialsOptions,
 ): TrialRunner => {
   let learned: Learned | undefined;
@@ -225,6 +227,9 @@ const runnerOf = (
             profile: learned?.profile,
             get startTime() {
               return instances.startTime;
+            },
+            get isOutdated() {
+              return recordings?.isOutdated(bed);
             },
             play,
             adopt,

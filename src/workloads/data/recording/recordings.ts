@@ -24,7 +24,7 @@ import type { Recording } from './recording.ts';
 import { runPrepare } from './run-client.ts';
 import { TurnQueue } from './turn-queue.ts';
 
-/** A route is given up when its replay has broken in this many runs, with no trial in between. */
+/** A route is given up when its replay has broken in this many recordings, with no trial in between. */
 const MOST_BREAKS = 3;
 
 interface RecordingOfRun {
@@ -48,7 +48,9 @@ export class Recordings {
    * example by writing the same files.
    */
   readonly #turns = new TurnQueue();
-  readonly #breaks = new Map<string, number>();
+  /** For each route, the recordings in which it has broken. Many runs may notice one break. */
+  readonly #breaks = new Map<string, Set<Recording>>();
+  readonly #outdated = new WeakSet<Recording>();
   readonly #givenUp = new Map<string, string>();
   #usable: Recording | undefined;
 
@@ -117,6 +119,12 @@ export class Recordings {
     return ofRun;
   }
 
+  /** Whether a replay of this run's recording has broken, here or in another run. */
+  isOutdated(bed: DataBed): boolean {
+    const recording = this.#ofRuns.get(bed)?.recording;
+    return recording !== undefined && this.#outdated.has(recording);
+  }
+
   whyGivenUp(route: string): string | undefined {
     return this.#givenUp.get(route);
   }
@@ -127,13 +135,16 @@ export class Recordings {
 
   /** @returns whether a new run, with a new recording, is worth a try */
   noteBreak(bed: DataBed, route: string, why: string): boolean {
-    const breaks = (this.#breaks.get(route) ?? 0) + 1;
+    const { recording } = this.#ofRuns.get(bed) as RecordingOfRun;
+    const breaks = new Set(this.#breaks.get(route)).add(recording);
     this.#breaks.set(route, breaks);
     // With `--record`, there is no second recording: nobody wants to click through the application
     // again in the middle of a test.
-    if (breaks < MOST_BREAKS && !bed.options.record) {
-      if (this.#usable === this.#ofRuns.get(bed)?.recording) this.#usable = undefined;
-      this.#terminal.say(`${route} no longer replays, so the test runs your client again.`);
+    if (breaks.size < MOST_BREAKS && !bed.options.record) {
+      if (this.#usable === recording) this.#usable = undefined;
+      if (!this.isOutdated(bed))
+        this.#terminal.say(`${route} no longer replays, so the test runs your client again.`);
+      this.#outdated.add(recording);
       return true;
     }
     this.#givenUp.set(route, why);

@@ -142,6 +142,7 @@ export class LiveRun {
     return (
       this.#end !== undefined &&
       !this.#options.dataCase?.isAlone &&
+      !this.#directed?.isOutdated &&
       !this.#hasRecorded(MOST_BYTES_TO_REUSE) &&
       this.#historyBytes < MOST_BYTES_ON_DISK
     );
