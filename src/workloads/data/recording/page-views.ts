@@ -1,10 +1,15 @@
 /** Tells whether one page view can stand for another in its race with itself. */
 
-import type { CallQuery } from '../../../model/data.ts';
+import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import { rowChangesOf } from '../facts/row-changes.ts';
 import { touchesAny } from '../plan/plan-data.ts';
-import type { Variant } from './replayer.ts';
+
+/** The part of a variant that is compared. */
+interface PageView {
+  readonly profile: CallProfile;
+  readonly effect: string | undefined;
+}
 
 /** A date with its time, or the seconds or milliseconds since 1970. */
 const TIME = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b[12]\d{9}(?:\d{3}|\.\d+)?\b/g;
@@ -32,7 +37,7 @@ export const changesInWords = (changes: readonly TableChanges[]): string =>
     .join();
 
 /** All queries up to the last write, except for plain reads of data that it does not write. */
-const racingQueriesOf = ({ profile: { requests: places, access } }: Variant): string => {
+const racingQueriesOf = ({ profile: { requests: places, access } }: PageView): string => {
   const isApart = (place: CallQuery): boolean =>
     place.role === 'read' &&
     access !== undefined &&
@@ -44,7 +49,7 @@ const racingQueriesOf = ({ profile: { requests: places, access } }: Variant): st
     .join();
 };
 
-export const standsFor = (one: Variant, other: Variant): boolean =>
+export const standsFor = (one: PageView, other: PageView): boolean =>
   one.effect !== undefined &&
   one.effect === other.effect &&
   racingQueriesOf(one) === racingQueriesOf(other);
