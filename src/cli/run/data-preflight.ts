@@ -114,7 +114,7 @@ export const preflightOfData = async (
 };
 
 const RECORDS_AGAIN =
-  'Several requests could not be replayed while further instances were starting, so the test begins again without those.';
+  'Several recorded requests could not be replayed. Other instances of your application were starting at that time, and may have cleared files that they share. The test runs your client again, and starts those instances later.';
 
 /**
  * An instance may clear files when it starts, such as the sessions of the first run. That breaks

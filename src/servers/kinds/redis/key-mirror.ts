@@ -1,7 +1,8 @@
 /**
  * Keeps the keys of one Redis primary in memory. An update reads only the keys that the server has
- * announced as changed, and those that can change without an announcement. If announcements may be
- * missing, as after a restart or before Redis 6, it reads all keys.
+ * announced as changed through CLIENT TRACKING. It also reads streams, the keys of modules and
+ * expired keys, because Redis may not announce their changes. If any announcement may be missing,
+ * as after a restart or before Redis 6, it reads all keys.
  */
 
 import type { Redis } from 'ioredis';

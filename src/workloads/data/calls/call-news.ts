@@ -1,4 +1,7 @@
-/** Wakes whoever waits for a call, as soon as that call returns or runs into a trap. */
+/**
+ * Lets a trial go on as soon as a call returns, or the proxy holds one of its queries back. Polling
+ * for those events would add a delay to each of a test's thousands of requests.
+ */
 
 import { type Clock, type Millis, nanosToMillis } from '../../../model/time.ts';
 

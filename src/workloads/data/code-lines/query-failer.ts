@@ -10,7 +10,7 @@ import type { CodeLocation } from '../../../model/duty.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Trap, TrappedQuery } from '../../../model/trap.ts';
 import { filesInFolder } from '../../../testbed/project-files.ts';
-import { type AppCall, CALL_LIMIT } from '../calls/calls.ts';
+import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { HOMES } from '../clients/clients.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
@@ -103,7 +103,7 @@ export class QueryFailer {
       }),
     );
     const call = await begin();
-    await bed.until(() => sprung.length > 0 || call.isOver(), CALL_LIMIT);
+    await this.#starter.calls.untilOver(call, () => sprung.length > 0);
     const [caught] = sprung;
     await Promise.all(traps.filter((trap) => trap !== caught?.trap).map((trap) => trap.lift()));
     return { call, caught };

@@ -101,7 +101,7 @@ export class SerialCheck {
   /** In milliseconds since 1970. */
   readonly #now: () => number;
   readonly #samples: Samples;
-  /** Those of a recording become more during the test. */
+  /** With a recorded client, this list grows as the search for pairs learns further variants. */
   #requests: readonly AppRequest[];
   /** The kinds of mismatch that no experiment has explained. */
   readonly #unexplained = new Map<string, Sighting>();

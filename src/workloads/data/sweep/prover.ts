@@ -125,10 +125,13 @@ export class Prover {
       signal: this.#options.signal,
     });
     for await (const { race, played, harm } of causes) {
-      const details = isAccepted(played, harm)
-        ? {}
-        : await this.#details.ofRace(race, batch, { isProved: isProved(played, harm, race) });
-      if (!isAccepted(played, harm)) mistakes.add(played, race.trial.data.cause, harm);
+      let details: RaceDetails = {};
+      if (!isAccepted(played, harm)) {
+        details = await this.#details.ofRace(race, batch, {
+          isProved: isProved(played, harm, race),
+        });
+        mistakes.add(played, race.trial.data.cause, harm);
+      }
       await this.#report(
         suspicion,
         { ...confirmed, dataCase: race, failures: [played] },
