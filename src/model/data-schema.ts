@@ -35,6 +35,7 @@ export const raceCauseSchema = z.strictObject({
   closesWith: position.optional(),
   read: position.optional(),
   write: position.optional(),
+  subject: z.string().optional(),
   isFurther: flag,
 });
 

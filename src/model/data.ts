@@ -138,6 +138,8 @@ export interface RaceCause {
   readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
+  /** A digest of what the write changes. It tells this mistake from others on the same tables. */
+  readonly subject?: string | undefined;
   /** The same request of this pair has a clearer mistake, with a finding of its own. */
   readonly isFurther?: true;
 }

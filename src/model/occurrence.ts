@@ -3,6 +3,7 @@
  * finding.
  */
 
+import type { DataFault } from './data.ts';
 import type { Breach } from './duty.ts';
 
 export const FINDING_LEVELS = ['bug', 'seen-once', 'warning'] as const;
@@ -15,9 +16,13 @@ export const FINDING_ID = /^(?:race|fault)-[\da-f]{4}$/;
 
 export interface Occurrence {
   readonly id: string;
+  /** Its id in earlier releases, if that was another. */
+  readonly alias?: string;
   readonly level: (typeof FINDING_LEVELS)[number];
   /** Such as `cancel with pay`. */
   readonly pair: string;
+  /** The fault of the trial that has shown it. Absent for a race, and in earlier releases. */
+  readonly fault?: DataFault;
   /** The columns, tables and keys that differ, and the invariant that has failed. */
   readonly columns: readonly string[];
   /** The name of the run folder with its evidence. */
@@ -29,9 +34,24 @@ export interface Occurrence {
   readonly accepted?: string;
 }
 
+type Identified = Pick<Occurrence, 'id' | 'alias'>;
+
+/** The occurrences that the user means by an id. An alias counts only if no finding has that id. */
+export const withId = <Found extends Identified>(
+  all: readonly Found[],
+  wanted: string,
+): Found[] => {
+  const exact = all.filter(({ id }) => id === wanted);
+  return exact.length > 0 ? exact : all.filter(({ alias }) => alias === wanted);
+};
+
+export const idsOf = ({ id, alias }: Identified): Identified => ({ id, ...(alias && { alias }) });
+
 /** An entry of the baseline of `test`. */
 export interface AcceptedFinding {
   readonly finding: string;
+  /** With it, the entry still fits when the marked write changes further columns. */
+  readonly alias?: string;
   /** It is only for people who read the file. */
   readonly title: string;
   /** An entry with this level accepts the finding as a warning, but not as a bug. */

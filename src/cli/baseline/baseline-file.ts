@@ -88,10 +88,13 @@ const textList = z.union([
   scalarText.transform((text) => (text ? [text] : [])),
 ]);
 
+const findingId = scalarText
+  .transform((id) => id.toLowerCase())
+  .refine((id) => FINDING_ID.test(id), 'it is not the id of a finding');
+
 const findingSchema = z.strictObject({
-  finding: scalarText
-    .transform((id) => id.toLowerCase())
-    .refine((id) => FINDING_ID.test(id), 'it is not the id of a finding'),
+  finding: findingId,
+  alias: z.exactOptional(findingId),
   title: scalarText.default(''),
   level: z.exactOptional(
     scalarText.transform((text) => text.toLowerCase()).pipe(z.literal('warning')),

@@ -1,7 +1,11 @@
 /** Reads the baseline of `test`, and rewrites it for `--update-baseline`. */
 
 import { existsSync } from 'node:fs';
-import { findingChanges, isAcceptable } from '../../judge/baseline/accepted-findings.ts';
+import {
+  entryAbout,
+  findingChanges,
+  isAcceptable,
+} from '../../judge/baseline/accepted-findings.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { Clock } from '../../model/time.ts';
 import { readFindings, writeFindings } from './baseline-file.ts';
@@ -36,8 +40,7 @@ export const withUpdatedBaseline = (
   const occurrences = (data.occurrences ?? []).map((occurrence) => {
     // `isAcceptable` leaves out a failure that was seen only once, since the test has not confirmed
     // it.
-    const entry =
-      isAcceptable(occurrence) && entries.find(({ finding }) => finding === occurrence.id);
+    const entry = isAcceptable(occurrence) && entryAbout(entries, occurrence);
     return entry ? { ...occurrence, accepted: entry.reason } : occurrence;
   });
   return { ...test, baseline: { file, entries }, data: { ...data, occurrences } };

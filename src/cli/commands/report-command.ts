@@ -6,6 +6,7 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
+import { withId } from '../../model/occurrence.ts';
 import { offering, RUN_FOLDERS, repeated } from '../../model/options/parsers.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunResult } from '../../model/verdict.ts';
@@ -96,7 +97,7 @@ const printFindings = async (ids: readonly string[]): Promise<void> => {
       inLastTest.length > 0
         ? inLastTest
         : occurrencesInRun(await storedRun(resolve(folderOfFinding(id))));
-    const findings = findingsAmong(occurrences.filter((occurrence) => occurrence.id === id));
+    const findings = findingsAmong(withId(occurrences, id));
     process.stdout.write(renderWholeFindings(findings, styleOf(terminalOptions())));
   }
 };

@@ -9,7 +9,7 @@ import { basename, join } from 'node:path';
 import { z } from 'zod';
 import { messageOf, UsageError } from '../../model/errors.ts';
 import { firstIssue } from '../../model/first-issue.ts';
-import type { Occurrence } from '../../model/occurrence.ts';
+import { type Occurrence, withId } from '../../model/occurrence.ts';
 import { optionsWhere, valuesOf } from '../../model/options/table.ts';
 import { RUNS } from '../../model/runs-folder.ts';
 import { readJson } from '../../model/user-file.ts';
@@ -170,5 +170,5 @@ export const storedRunFolder = (run: string): string => {
 /** The occurrences of a finding, if the last command was a test that has it. */
 export const lastOccurrencesOf = (id: string): Occurrence[] => {
   const { test } = existsSync(join(RUNS, FILE)) ? readLastCommand() : {};
-  return (test?.data?.occurrences ?? []).filter((occurrence) => occurrence.id === id);
+  return withId(test?.data?.occurrences ?? [], id);
 };

@@ -20,6 +20,33 @@ export const entriesOfPair = (
 ): AcceptedFinding[] =>
   entries.filter(({ routes }) => routes.some((route) => isSamePair(route, pair)));
 
+interface Sought {
+  readonly id?: string | undefined;
+  readonly alias?: string | undefined;
+  readonly pair: string;
+  readonly columns: readonly string[];
+}
+
+/**
+ * The entry that is about a finding, even if it lacks some of its pairs or columns.
+ *
+ * An earlier release wrote one entry for all findings with the same alias. And a finding gets
+ * another id, but keeps its alias, when its handler begins to change a further column.
+ */
+export const entryAbout = (
+  entries: readonly AcceptedFinding[],
+  { id, alias = id, pair, columns }: Sought,
+): AcceptedFinding | undefined => {
+  const ofPair = entriesOfPair(entries, pair);
+  const hasItsHarm = (entry: AcceptedFinding): boolean =>
+    unknownColumns(entry.columns, columns).length === 0;
+  return (
+    entries.find(({ finding }) => finding === id) ??
+    ofPair.find(({ finding }) => finding === alias) ??
+    ofPair.find((entry) => entry.alias !== undefined && entry.alias === alias && hasItsHarm(entry))
+  );
+};
+
 /**
  * The entries whose pairs have all been searched, without a sign of their finding. The id of the
  * finding tells which search could have found it: that for races, or that with faults.
@@ -31,7 +58,7 @@ export const obsoleteFindings = (
   entries.filter(({ finding, routes }) => {
     const pairs = searched?.[finding.startsWith('race') ? 'race' : 'fault'] ?? [];
     return (
-      !occurrences.some(({ id }) => id === finding) &&
+      !occurrences.some((found) => entryAbout(entries, found)?.finding === finding) &&
       routes.every((route) => pairs.some((pair) => isSamePair(pair, route)))
     );
   });
@@ -65,15 +92,20 @@ export const findingChanges = (
   data: DataFacts | undefined,
   { date, reason }: Pick<AcceptedFinding, 'date' | 'reason'>,
 ): BaselineChange<AcceptedFinding>[] => {
-  const found = grouped((data?.occurrences ?? []).filter(isAcceptable), ({ id }) => id);
+  const found = grouped(
+    (data?.occurrences ?? []).filter(isAcceptable),
+    (one) => entryAbout(entries, one)?.finding ?? one.id,
+  );
   const obsolete = obsoleteFindings(entries, data);
   const added = [...found]
     .filter(([id]) => !entries.some(({ finding }) => finding === id))
     .map(([finding, occurrences]) => {
+      const { alias } = occurrences[0];
       const title = occurrences[0].breach.label?.title ?? '';
       return withOccurrences(
         {
           finding,
+          ...(alias && { alias }),
           title,
           ...(occurrences[0].level === 'warning' && { level: 'warning' }),
           routes: [],

@@ -21,7 +21,7 @@ import { instanceInWords, workerOf } from '../../model/workers.ts';
 import { changeLine } from '../duties/proof.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
-import { causeQueriesOf, idOfBug } from './finding-id.ts';
+import { causeQueriesOf, idsOfBug } from './finding-id.ts';
 import {
   bothCalls,
   haveSameRequest,
@@ -206,7 +206,7 @@ const labelOf = (
   run: RunState,
   { name, title }: Diagnosis,
 ): FindingLabel => ({
-  id: idOfBug(name, race, run),
+  ...idsOfBug(name, race, run),
   ...(name === 'data:race'
     ? titleOfRace(difference, { ...causeQueriesOf(race, run), ofRival: lastingWrites(calls.rival) })
     : titleUnderFault(difference, title ?? BREACHES[name].title)),

@@ -8,6 +8,7 @@ import { targetOf } from '../../history/call-effects.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { RaceLine } from '../../model/data.ts';
+import type { FindingLabel } from '../../model/duty.ts';
 import { withoutIds } from '../../model/occurrence.ts';
 import { keyFamilyOf } from '../../model/trap.ts';
 
@@ -47,11 +48,19 @@ export const dataOf = (query: Exchange | undefined): string | undefined =>
   query && (keyFamilyOf(query) || targetOf(query));
 
 /**
- * A race with a known cause is identified by the verbs and tables of its two queries. Their texts
- * would not do, because a new column changes the text of an ORM's query.
+ * A race with a known cause is identified by the verbs and tables of its two queries, and by the
+ * subject of its write. Their texts would not do, because a new column changes the text of an ORM's
+ * query. The runs of earlier releases have no subject, and so keep their ids.
  */
-export const idOfBug = (name: string, race: RaceLine, run: RunState): string => {
+export const idsOfBug = (
+  name: string,
+  race: RaceLine,
+  run: RunState,
+): Pick<FindingLabel, 'id' | 'alias'> => {
   const { read, write } = causeQueriesOf(race, run);
-  if (name !== 'data:race' || !read) return idByRoutes(name, name !== 'data:race', race);
-  return idOf(false, [name, ...[read, write].map((query) => [query?.traits.verb, dataOf(query)])]);
+  if (name !== 'data:race' || !read) return { id: idByRoutes(name, name !== 'data:race', race) };
+  const parts = [name, ...[read, write].map((query) => [query?.traits.verb, dataOf(query)])];
+  const idOfTables = idOf(false, parts);
+  const subject = typeof race.cause === 'object' && race.cause.subject;
+  return subject ? { id: idOf(false, [...parts, subject]), alias: idOfTables } : { id: idOfTables };
 };

@@ -6,6 +6,7 @@
  */
 
 import { z } from 'zod';
+import type { DataFault } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
@@ -89,6 +90,10 @@ const proofLine = z.looseObject({
   answeredAt: z.exactOptional(nanos),
 });
 
+const alias = z.exactOptional(
+  z.string().describe('its id in earlier releases, which other findings may share'),
+);
+
 const difference = z
   .looseObject({
     rows: z.array(
@@ -133,6 +138,7 @@ const breach = z.looseObject({
   label: z.exactOptional(
     z.looseObject({
       id: findingId,
+      alias,
       title: z.string().describe('what happens to the data'),
       isGrave: z.exactOptional(z.literal(true).describe('an effect is lost or doubled')),
     }),
@@ -148,8 +154,10 @@ const breach = z.looseObject({
 
 const occurrence = z.object({
   id: findingId,
+  alias,
   level: z.enum(FINDING_LEVELS),
   pair: z.string().describe('such as "cancel with pay"'),
+  fault: z.exactOptional(nameOf<DataFault>('the fault that has shown it; absent for a race')),
   columns: names('the columns, tables and keys that differ, and the invariant that has failed'),
   folder: z.string().describe('the name of the run folder with its evidence'),
   breach,
@@ -166,6 +174,7 @@ const testFinding = occurrence.omit({ pair: true }).extend({
 
 const acceptedFinding = z.object({
   finding: findingId,
+  alias,
   title: z.string(),
   level: z.exactOptional(z.literal('warning')),
   routes: names('the pairs of requests in which it is accepted'),

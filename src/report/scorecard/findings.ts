@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import type { CodeFrame } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
-import { FINDING_LEVELS, type Occurrence } from '../../model/occurrence.ts';
+import { FINDING_LEVELS, idsOf, type Occurrence } from '../../model/occurrence.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
 
@@ -111,7 +111,7 @@ export const occurrencesInRun = ({ checks, folder }: RunResult): Occurrence[] =>
       if (!breach?.label) return [];
       const levelOfNotice = text.startsWith('Warning') ? 'warning' : 'seen-once';
       return {
-        id: breach.label.id,
+        ...idsOf(breach.label),
         level: proved ? 'bug' : levelOfNotice,
         pair: '',
         columns: [],

@@ -19,7 +19,7 @@ import {
  */
 export const DESCRIBED = '\0';
 export const ANY_VALUE = `${DESCRIBED}some value`;
-const NOW = `${DESCRIBED}the present time`;
+export const NOW = `${DESCRIBED}the present time`;
 
 /**
  * From the most exact to the least:

@@ -7,6 +7,7 @@ import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
 import type { RaceCause } from '../../../model/data.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { causeOf } from './causes.ts';
+import { subjectOf } from './subject.ts';
 import type { Stop, Walk } from './walk.ts';
 import { type HarmWindow, harmIn, windowsOf } from './windows.ts';
 
@@ -62,13 +63,15 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
     dependentWrite !== undefined,
     dependentWrite !== undefined && isNamedIn(harm, dependentWrite),
   ].filter(Boolean).length;
+  const write = dependentWrite ?? harmful.queries.get(cause.closesWith ?? -1);
+  const subject = write && subjectOf({ write, harm, updated: failure.updated });
   const raceAt = (stop: number): DataCase => (stops[stop] as Stop).race;
   return [
     {
       walk,
       race: raceAt(failsAtWriteToo ? writeStop : inside),
       control: raceAt(opensWith),
-      cause,
+      cause: { ...cause, ...(subject && { subject }) },
       harm,
       clarity,
     },

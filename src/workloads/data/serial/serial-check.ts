@@ -50,6 +50,7 @@ import {
   warningOn,
 } from './serial-answer.ts';
 import { UNFINISHED } from './serial-words.ts';
+import { fieldsUpdatedBy, type UpdatedField } from './updated-fields.ts';
 
 /** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many samples. */
 const SAMPLES_OF_FACT = 6;
@@ -292,6 +293,10 @@ export class SerialCheck {
       .serial.some(({ calls }) =>
         calls.some((call) => call.side === side && call.outcome === 'unknown'),
       );
+  }
+
+  fieldsUpdatedBy(pair: Pair, side: Side): UpdatedField[] {
+    return fieldsUpdatedBy(side, this.#samples.referenceOf(pair).serial);
   }
 
   /** What the check has compared for this pair, and what it has left out. */

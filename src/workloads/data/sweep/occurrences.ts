@@ -3,10 +3,14 @@
  */
 
 import { basename } from 'node:path';
-import { entriesOfPair, unknownColumns } from '../../../judge/baseline/accepted-findings.ts';
+import {
+  entriesOfPair,
+  entryAbout,
+  unknownColumns,
+} from '../../../judge/baseline/accepted-findings.ts';
 import { idByRoutes } from '../../../judge/data/finding-id.ts';
 import type { RaceLine } from '../../../model/data.ts';
-import { type AcceptedFinding, type Occurrence, pairOf } from '../../../model/occurrence.ts';
+import { type AcceptedFinding, idsOf, type Occurrence, pairOf } from '../../../model/occurrence.ts';
 import { list } from '../../../model/phrases.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { REPLIES } from '../serial/difference.ts';
@@ -25,6 +29,7 @@ export interface Acceptance {
 export interface SeenHarm {
   readonly bug: string | undefined;
   readonly id?: string | undefined;
+  readonly alias?: string | undefined;
   readonly race?: RaceLine | undefined;
   readonly harm: readonly string[];
   readonly harmByOrder?: readonly (readonly string[])[] | undefined;
@@ -36,10 +41,15 @@ export const proofIn = ({ checks, folder }: RunResult, id: string | undefined) =
     findings.flatMap(({ breach, notice }) => breach ?? notice ?? []),
   );
   const breach = proofs.find(({ label }) => label?.id === id) ?? proofs[0];
-  return breach?.label && { id: breach.label.id, breach, folder: basename(folder) };
+  return breach?.label && { ...idsOf(breach.label), breach, folder: basename(folder) };
 };
 
 const RACE = 'data:race';
+
+const situationOf = (race: RaceLine | undefined): Pick<Occurrence, 'pair' | 'fault'> => ({
+  pair: pairOf(race?.names),
+  ...(race && race.fault !== 'race' && { fault: race.fault }),
+});
 
 const firstSentenceOf = (text: string): string | undefined => text.split(/[.:] /)[0];
 
@@ -72,7 +82,7 @@ export class Occurrences {
   #withAcceptance(found: Occurrence, entry: AcceptedFinding | undefined): Occurrence {
     if (entry) return { ...found, id: entry.finding, accepted: entry.reason };
     const { entries, acceptsAll } = this.#acceptance;
-    const known = entries.find(({ finding }) => finding === found.id);
+    const known = entryAbout(entries, found);
     if (!known || acceptsAll) return found;
     const isOfPair = entriesOfPair([known], found.pair).length > 0;
     const what = isOfPair ? list(unknownColumns(known.columns, found.columns)) : 'these requests';
@@ -98,13 +108,13 @@ export class Occurrences {
    * failure or the entry has such an id, it is enough that they share a column.
    */
   entryFor(failure: SeenHarm): AcceptedFinding | undefined {
-    const { id, race, harm } = failure;
+    const { id, alias, race, harm } = failure;
     const entries = this.#entriesAbout(failure);
     const acceptedColumns = entries.flatMap(({ columns }) => columns);
     if (unknownColumns(acceptedColumns, harm).length > 0) return undefined;
     const idOfRoutes = idByRoutes(RACE, false, race);
     return (
-      entries.find(({ finding }) => finding === id) ??
+      entryAbout(entries, { id, alias, pair: pairOf(race?.names), columns: harm }) ??
       entries.find(
         ({ finding, columns }) =>
           [finding, id].includes(idOfRoutes) && unknownColumns(columns, harm).length < harm.length,
@@ -121,8 +131,8 @@ export class Occurrences {
     const proved = this.#bugs.filter(
       ({ pair, breach }) => pair === pairOf(race?.names) && breach.name === bug,
     );
-    const entries = this.#entriesAbout(failure).filter(({ finding }) =>
-      proved.some(({ id }) => id === finding),
+    const entries = this.#entriesAbout(failure).filter((entry) =>
+      proved.some((found) => entryAbout([entry], found)),
     );
     const known = [...entries, ...proved].flatMap(({ columns }) => columns);
     // Within one instance the queries of two calls mix, and the wrong serial order may seem the
@@ -144,7 +154,7 @@ export class Occurrences {
     const bug = {
       ...found,
       level: 'bug',
-      pair: pairOf(failure.race?.names),
+      ...situationOf(failure.race),
       columns: failure.harm,
       notes,
     } as const;
@@ -161,10 +171,10 @@ export class Occurrences {
   /** @param save saves the evidence. Only the first trial with a warning needs that. */
   async addWarning(
     { id, text, harm }: TrialWarning,
-    pair: string,
+    race: RaceLine | undefined,
     save: () => Promise<RunResult>,
   ): Promise<Occurrence | undefined> {
-    const name = `${id} ${pair}`;
+    const name = `${id} ${pairOf(race?.names)}`;
     const proof = this.#warnings.get(name) ?? proofIn(await save(), id);
     if (!proof) return undefined;
     const { columns = [], notes = [] } = this.#warnings.get(name) ?? {};
@@ -174,9 +184,9 @@ export class Occurrences {
       (note) => harm.length === 0 || firstSentenceOf(note) === firstSentenceOf(text),
     );
     const warning: Occurrence = {
+      ...(this.#warnings.get(name) ?? situationOf(race)),
       ...proof,
       level: 'warning',
-      pair,
       columns: [...new Set([...columns, ...harm])],
       notes: isAlreadyNoted ? notes : [...notes, text],
     };

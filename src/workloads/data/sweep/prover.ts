@@ -1,7 +1,7 @@
 /** Turns a confirmed failure or a warning into occurrences, each with a saved proof. */
 
 import type { CallProfile } from '../../../model/data.ts';
-import { type Occurrence, pairOf } from '../../../model/occurrence.ts';
+import type { Occurrence } from '../../../model/occurrence.ts';
 import type { RunResult } from '../../../model/verdict.ts';
 import { findingOf, type Suspicion } from '../../../search/search.ts';
 import type { DataCase } from '../plan/plan-data.ts';
@@ -59,9 +59,8 @@ export class Prover {
   async keepWarnings(dataCase: DataCase, outcome: PlayedTrial, batch: PlayedBatch): Promise<void> {
     const { warnings = [] } = outcome.result === 'holds' ? outcome : {};
     for (const warning of warnings) {
-      const pair = pairOf(outcome.race?.names);
       let proof: RunResult | undefined;
-      const found = await this.occurrences.addWarning(warning, pair, async () => {
+      const found = await this.occurrences.addWarning(warning, outcome.race, async () => {
         const { failed } = warning;
         const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
         const subject = { about: [outcome.step], ...(code && { code }) };

@@ -3,7 +3,7 @@
 import type { RunState } from '../../../history/run-state.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { diagnosisOf } from '../../../judge/data/diagnosis.ts';
-import { idOfBug } from '../../../judge/data/finding-id.ts';
+import { idsOfBug } from '../../../judge/data/finding-id.ts';
 import { interleavingOf } from '../../../judge/data/interleaving.ts';
 import { bugOfRepeat } from '../../../judge/data/repeated-call.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
@@ -21,7 +21,10 @@ interface FailureFacts {
   readonly isRepeatedCall: boolean;
 }
 
-type Judgement = Pick<Extract<TrialOutcome, { result: 'broken' }>, 'bug' | 'id' | 'staleRead'>;
+type Judgement = Pick<
+  Extract<TrialOutcome, { result: 'broken' }>,
+  'bug' | 'id' | 'alias' | 'staleRead'
+>;
 
 const placeOf = (
   query: Exchange,
@@ -48,7 +51,7 @@ export const judgementOf = (
     : diagnosisOf(ended, interleavingOf(ended, run, profile), run, evidence);
   return {
     bug,
-    id: idOfBug(bug, race, run),
+    ...idsOfBug(bug, race, run),
     staleRead: staleRead && placeOf(staleRead, made, profile),
   };
 };

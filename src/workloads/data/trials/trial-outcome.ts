@@ -5,6 +5,7 @@ import type { SerialFacts } from '../../../model/test-facts.ts';
 import type { QueryOfTrial } from '../code-lines/locate-code.ts';
 import type { RaceTrace } from '../races/trace.ts';
 import type { PlannedCall } from '../serial/observation.ts';
+import type { UpdatedField } from '../serial/updated-fields.ts';
 import type { TrialWarning } from './trial-warnings.ts';
 
 export type TrialOutcome = {
@@ -33,6 +34,8 @@ export type TrialOutcome = {
        * The data that ends differently if the rival comes first. Only the serial check knows it.
        */
       readonly dependentData?: readonly string[] | undefined;
+      /** What the held request updates when it runs alone. Only the serial check knows it. */
+      readonly updated?: readonly UpdatedField[] | undefined;
       /** No invariant has failed, but only the serial check. */
       readonly isSerial?: true;
       /** What differs from each serial order. `harm` is only about the nearest order. */
@@ -43,6 +46,7 @@ export type TrialOutcome = {
       readonly bug: string | undefined;
       /** The id that the judge will give to its finding. */
       readonly id?: string | undefined;
+      readonly alias?: string | undefined;
       /** The read that the judge will mark without further experiments, if it is a usual one. */
       readonly staleRead?: QueryOfTrial | undefined;
       /** Work of earlier calls may have reached the check's tables after the restore. */

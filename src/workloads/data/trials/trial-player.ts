@@ -395,6 +395,7 @@ export class TrialPlayer {
         output,
         harm,
         dependentData: serial?.dependentData,
+        updated: race && this.#check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
         isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
         calls,
       }) as const;
