@@ -8,6 +8,7 @@ import type { ContractFlags } from '../model/contract.ts';
 import { UsageError } from '../model/errors.ts';
 import { MYSQL } from '../model/options/server-options.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
+import type { Recheck } from '../model/recheck.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import type { Keep } from '../run/conductor/execute.ts';
@@ -24,6 +25,8 @@ export type Infra = NonNullable<ParsedOptions['infra']>;
 interface AdjustedFlags extends ServiceFlags, ContractFlags {
   /** The runs that `--last-failed` makes again. */
   readonly lastFailed?: readonly { readonly scenario: string; readonly lock: string }[];
+  /** What the earlier test knew of the finding of `--recheck`. */
+  readonly rechecked?: Recheck;
   readonly infra: Infra;
   readonly lockOption: Readonly<Record<string, string>>;
   /** When to leave the servers running. A bare `--keep` gives `true`, which means always. */

@@ -9,6 +9,7 @@
 import { isServerFault } from './data.ts';
 import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
+import type { Recheck } from './recheck.ts';
 import type { RecordingFacts } from './recording.ts';
 import type { RecoveryFacts } from './recovery.ts';
 import type { Millis } from './time.ts';
@@ -31,6 +32,7 @@ export interface TestFacts {
   /** The value of `--recover-within`. */
   readonly recoverWithin?: Millis;
   readonly failsOnWarnings?: true;
+  readonly recheck?: Recheck;
   readonly baseline?: { readonly file: string; readonly entries: readonly AcceptedFinding[] };
   /** The scenarios that a correct lock of this kind fails only in some runs. */
   readonly occasional: readonly string[];

@@ -2,6 +2,7 @@
  * Defines `redlock-chaos test`, the main command. This file merges the typed options with the
  * configuration file, and `testAll` does the work.
  */
+
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
 import { UsageError } from '../../model/errors.ts';
@@ -14,11 +15,13 @@ import { withConfiguration } from '../configuration/with-configuration.ts';
 import { testHelp } from '../help/test-help.ts';
 import { withHelpPage } from '../help/with-help-page.ts';
 import { say } from '../output/output.ts';
+import { outputOf } from '../output/run-output.ts';
 import { withSecretsKnown } from '../private-flags.ts';
 import { strayWordHint } from '../requests/stray-words.ts';
 import type { RunFlags } from '../run-flags.ts';
 import { ALL, withDefaults } from '../run-flags.ts';
 import { withStoredOptions } from '../stored-runs/replay-options.ts';
+import { withEarlierTest, withRulesOfRecheck } from '../test/recheck.ts';
 import { testAll } from '../test/test-all.ts';
 
 /** @param command the user's program, which followed `--` */
@@ -63,10 +66,11 @@ export const runTestCommand = async (
   // `update-baseline` and `reason`, and does not stop if the baseline is missing.
   const hasBaseline = baseline !== undefined && (typed.updateBaseline || existsSync(baseline));
   const usableFlags = { ...sharedFlags, ...(hasBaseline && { baseline }) };
-  const configured = withConfiguration(
-    { flags: typed, command },
-    { command: configuration.command, flags: { ...usableFlags, ...ofTest } },
-  );
+  const commandLine = withEarlierTest({ flags: typed, command }, flags);
+  const configured = withConfiguration(commandLine, {
+    command: configuration.command,
+    flags: { ...usableFlags, ...ofTest },
+  });
   // `test` always runs all built-in scenarios. Of the configured ones, it adds the user's own
   // files.
   const scenario = [ALL, ...(flags.scenario ?? []).filter(isScenarioFile)];
@@ -75,10 +79,14 @@ export const runTestCommand = async (
     flags: { ...configured.flags, ...(scenario.length > 1 && { scenario }) },
   };
   for (const notice of configurationNotices('test', configuration, used)) say(notice);
-  const completeFlags = withStoredOptions({ ...withDefaults(configured.flags), scenario }, flags);
+  const completeFlags = withStoredOptions(
+    { ...withDefaults(withRulesOfRecheck(configured.flags)), scenario },
+    flags,
+  );
   process.exitCode = await testAll(
     withSecretsKnown(completeFlags, configured.command),
     scenarios,
     configured.command,
+    { outputOf, isRemembered: true, commandLine },
   );
 };

@@ -29,6 +29,7 @@ import { joinedProfiles } from '../../workloads/data/learn/learn-calls.ts';
 import { limitsInWords } from '../../workloads/data/learn/limits-in-words.ts';
 import { topologyOfCases } from '../../workloads/data/plan/plan-data.ts';
 import { type Recordings, recordingsFor } from '../../workloads/data/recording/recordings.ts';
+import { scopeOfRecheck, scopeOfShard } from '../../workloads/data/recording/scope.ts';
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
@@ -172,7 +173,7 @@ const learnData = async (
   const recordings = recordingsFor(
     source.service,
     recordingTerminalOf(context, stopClock),
-    flags.shard,
+    flags.rechecked ? scopeOfRecheck(flags.rechecked) : scopeOfShard(flags.shard),
   );
   const common = {
     serialChecks,

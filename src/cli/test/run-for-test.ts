@@ -53,14 +53,13 @@ export const runForTest = async (
   // `withDefaults` may rewrite or remove `on` and `data`. They are left out of `rest`, so that a
   // removed option does not come back.
   const { on: _, data, ...rest } = options;
+  const given = {
+    ...(options as Partial<RunFlags>),
+    ...(data !== undefined && { data: dataServerIn(data) }),
+  };
   const orderedFlags = {
     ...rest,
-    ...withStoredOptions(
-      withDefaults({
-        ...(options as Partial<RunFlags>),
-        ...(data !== undefined && { data: dataServerIn(data) }),
-      }),
-    ),
+    ...withStoredOptions(withDefaults(given)),
     scenario,
     accept: reasons,
     ...(module && { lock: module }),
@@ -74,7 +73,10 @@ export const runForTest = async (
       ...(flags.only && { only: flags.only.map(situationOf('--only')) }),
       ignore: (flags.ignore ?? []).map(bugNamed),
     };
-    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, quietOptions);
+    const exitCode = await testAll({ ...flags, ...rules }, scenarios, command, {
+      ...quietOptions,
+      commandLine: { flags: given, command },
+    });
     return answerOfTest(exitCode, report);
   }
   await runAll(flags, scenarios, command, quietOptions);

@@ -18,9 +18,10 @@ import { timeNeededIn } from '../../report/terminal/test-progress.ts';
 import { StoppedWorkError } from '../../workloads/application/preflight/stopped-preflight.ts';
 import { readTestBaseline, withUpdatedBaseline } from '../baseline/test-baseline.ts';
 import { checkClient } from '../client-check/check-client.ts';
+import type { Configuration } from '../configuration/read-configuration.ts';
 import { sourcesOf } from '../custom-lock/load-lock.ts';
 import { timeLimitOf } from '../hunt/hunt-bed.ts';
-import { outputOf, type RunOutput } from '../output/run-output.ts';
+import type { RunOutput } from '../output/run-output.ts';
 import { preflightOfData } from '../run/data-preflight.ts';
 import { type RunAllOptions, removeFolders } from '../run/run-all.ts';
 import { CommandContext } from '../run/run-context.ts';
@@ -28,10 +29,12 @@ import type { RunFlags } from '../run-flags.ts';
 import { concurrencyOf, retriesOf } from '../run-flags.ts';
 import { measureLoad } from '../scheduling/machine-load.ts';
 import { Scheduler } from '../scheduling/scheduler.ts';
+import { writeEarlierTest } from '../stored-runs/earlier-test.ts';
 import { writeLastCommand } from '../stored-runs/last-command.ts';
 import { beginRecoveryAlone, beginRecoveryOfService } from './begin-recovery.ts';
 import type { DataTestCoverage } from './choose-test-runs.ts';
 import { checkOnly, checkRecoverWithin } from './only.ts';
+import { withRecheckedRequests } from './recheck.ts';
 import type { TestContext } from './test-context.ts';
 import { testData } from './test-data.ts';
 import { TestDisplay } from './test-display.ts';
@@ -76,6 +79,11 @@ const baselineFor = (source: Source, flags: RunFlags): TestFacts['baseline'] => 
   return readTestBaseline(flags);
 };
 
+interface TestAllOptions extends RunAllOptions {
+  /** The options without those of the configuration file, which `--recheck` will need. Default: all. */
+  readonly commandLine?: Configuration;
+}
+
 /**
  * @param command the user's program, which is everything after `--`
  * @returns the exit code
@@ -84,12 +92,12 @@ export const testAll = async (
   flags: RunFlags,
   scenarios: readonly Scenario[],
   command: readonly string[],
-  options: RunAllOptions = { outputOf, isRemembered: true },
+  options: TestAllOptions,
 ): Promise<number> => {
   const retries = retriesOf(flags);
   const concurrencyFor = concurrencyOf(flags);
   const timeLimit = timeLimitOf(flags);
-  const source = onlySourceOf(flags, command);
+  const source = withRecheckedRequests(onlySourceOf(flags, command), flags.rechecked);
   checkRacesOnly(flags);
   checkOnly(flags);
   checkRecoverWithin(flags);
@@ -194,7 +202,7 @@ const testDataAndLock = async (
 interface Conclusion {
   readonly command: readonly string[];
   readonly output: RunOutput;
-  readonly options: RunAllOptions;
+  readonly options: TestAllOptions;
   readonly hasDeadlinePassed: boolean;
 }
 
@@ -214,6 +222,7 @@ const conclude = async (
   if (options.isRemembered) {
     writeLastCommand(command, flags, { seed: context.record.seed, ...report, say });
   }
+  writeEarlierTest(report.test, options.commandLine ?? { flags, command }, say);
   const [exitCodeOfUnwrittenReport] = await output.finish(report);
   if (!stopError && report.failure !== undefined) say(`Failed: ${report.failure}`);
   if (flags.folders === 'failed') removeFolders(report.runs);

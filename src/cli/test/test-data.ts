@@ -5,6 +5,7 @@
  * test of the lock. With `--races-only`, it ends after the races.
  */
 
+import type { Source } from '../../model/custom-lock.ts';
 import {
   type CallProfile,
   DATA_FAULTS,
@@ -15,6 +16,7 @@ import {
 } from '../../model/data.ts';
 import { BypassError, UsageError } from '../../model/errors.ts';
 import { duration } from '../../model/phrases.ts';
+import { entriesForOthers } from '../../model/recheck.ts';
 import { rolesOf } from '../../model/roles.ts';
 import { recordsClient, type ServiceOptions } from '../../model/service.ts';
 import { type DataFacts, RACES_ONLY } from '../../model/test-facts.ts';
@@ -33,6 +35,7 @@ import type { TestContext } from './test-context.ts';
 
 const MOST_WARNINGS = 8;
 const HAS_NO_JOBS = 'its calls to {work} do not tell one job from the next (see --call-key)';
+const LEFT_OUT_BY_RECHECK = 'left out by --recheck';
 const NEEDS_LOAD = 'to test that, add --load with a command that sends the request';
 const NEEDS_OWN_TEST =
   'to test that, give --load a command that sends the request, in a test of its own';
@@ -85,6 +88,12 @@ const whyNoLoad = (options: ServiceOptions, learnedProfile: CallProfile): string
   const needsLoad =
     requests !== undefined && load === undefined && (!delivery || callsWorkAddress(learnedProfile));
   return needsLoad ? NEEDS_LOAD : undefined;
+};
+
+/** Why the lock is no part of this test, whatever the races show. */
+const whyOnlyData = (source: Source, { rechecked }: RunFlags): string | undefined => {
+  if (rechecked) return LEFT_OUT_BY_RECHECK;
+  return rolesOf(source).length > 1 ? NEEDS_ONE_ROLE : undefined;
 };
 
 /**
@@ -167,7 +176,8 @@ export const testData = async (
         onWarning: (warning) => warnings.add(warning),
       }),
   });
-  const { baseline } = record.rules;
+  const { baseline, recheck } = record.rules;
+  const entries = recheck ? entriesForOthers(recheck) : baseline?.entries;
   const sweep = new DataSweep({
     service,
     runs,
@@ -182,10 +192,8 @@ export const testData = async (
     only: flags.only,
     onWarning: (warning, proof) => record.announceWarning(warning, proof),
     onFind: (found, name, isAccepted) => record.addDataFind(found, name, isAccepted),
-    acceptance: baseline && {
-      entries: baseline.entries,
-      acceptsAll: flags.updateBaseline === true,
-    },
+    recheck,
+    acceptance: entries && { entries, acceptsAll: flags.updateBaseline === true },
   });
   record.followData(() =>
     withWarnings({ ...sweep.facts, ...(recordings?.facts && { recording: recordings.facts }) }, [
@@ -211,8 +219,8 @@ export const testData = async (
   // If the lock cannot be tested, that is recorded before the races. Otherwise a test that runs out
   // of time would list its scenarios as unfinished.
   const missingLoadReason = whyNoLoad(service.source.service ?? {}, learnedProfile);
-  const hasSeveralRoles = rolesOf(service.source).length > 1;
-  const whyLockIsUntestable = hasSeveralRoles ? NEEDS_ONE_ROLE : missingLoadReason;
+  const whyLockIsLeftOut = whyOnlyData(service.source, flags);
+  const whyLockIsUntestable = whyLockIsLeftOut ?? missingLoadReason;
   const hasLock = profilesIn(learnedProfile).some(({ locks }) => locks);
   if (whyLockIsUntestable) skipLock(hasLock ? whyLockIsUntestable : NO_LOCK_SEEN);
   await sweep.race();
@@ -232,7 +240,7 @@ export const testData = async (
       : await testLock(signal, { findsRepeatedWork });
   const testLockIfUseful = async (): Promise<void> => {
     // The lock was skipped above, before the races.
-    if (hasSeveralRoles) return;
+    if (whyLockIsLeftOut) return;
     // A race breaks the data without any fault, so the user must fix that first.
     if (sweep.hasRace) return skipLock(RACE_FIRST);
     if (asksForDelivery) return await testDelivery();

@@ -57,7 +57,7 @@ export class TestRecord {
   /** The options that decide what passes. */
   readonly rules: Pick<
     TestFacts,
-    'required' | 'ignored' | 'only' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline'
+    'required' | 'ignored' | 'only' | 'isRacesOnly' | 'failsOnWarnings' | 'baseline' | 'recheck'
   >;
   readonly #context: Pick<CommandContext, 'record' | 'clock' | 'say'>;
   readonly #timeLimit: Millis;
@@ -102,6 +102,7 @@ export class TestRecord {
       racesOnly,
       recoverWithin,
       failOnWarnings,
+      rechecked,
     }: RunFlags,
     context: Pick<CommandContext, 'record' | 'clock' | 'say'>,
     timeLimit: Millis,
@@ -116,6 +117,7 @@ export class TestRecord {
       ...(recoverWithin && { recoverWithin }),
       ...(failOnWarnings && { failsOnWarnings: true }),
       ...(baseline && { baseline }),
+      ...(rechecked && { recheck: rechecked }),
     };
     this.#context = context;
     if (isChosen('recovery', only) && !racesOnly) this.#recovery = { planned: [], untried: [] };

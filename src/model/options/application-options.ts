@@ -2,8 +2,10 @@
  * The options that describe the user's application: the requests that it gets, the checks of its
  * data, its processes, and how the test sees its jobs and its work.
  */
+
 import { DELIVERIES } from '../delivery.ts';
 import { UsageError } from '../errors.ts';
+import { FINDING_ID } from '../occurrence.ts';
 import { shellWords } from '../shell-words.ts';
 import type { OptionTable } from './option.ts';
 import {
@@ -48,6 +50,14 @@ export const processIn = (
     });
   }
   return { ...earlier, [name]: command.trim() };
+};
+
+const findingId = (text: string): string => {
+  const id = text.trim().toLowerCase();
+  if (FINDING_ID.test(id)) return id;
+  throw new UsageError(`--recheck ${text}: not the id of a finding`, {
+    hint: 'Name one id from the answer of your test, such as race-7f3a.',
+  });
 };
 
 export const APPLICATION_OPTIONS = {
@@ -232,6 +242,17 @@ export const APPLICATION_OPTIONS = {
     needs: ['data check'],
     stored: 'never',
     changesVerdict: true,
+  },
+  recheck: {
+    flags: '--recheck <finding>',
+    description:
+      'Check your fix for a finding of an earlier test, such as `race-7f3a`. The test searches the requests of that finding again, and says whether it is fixed, remains, or has been replaced by another.',
+    parse: findingId,
+    groups: { test: 'data' },
+    inFile: false,
+    needs: ['data check'],
+    stored: 'never',
+    changesVerdict: false,
   },
   showValues: {
     flags: '--show-values',

@@ -16,6 +16,7 @@ import {
   SITUATION_IDS,
   type SituationId,
 } from '../../model/question.ts';
+import { RECHECK_OUTCOMES } from '../../model/recheck.ts';
 import { RECOVERY_OUTCOMES } from '../../model/recovery.ts';
 import type { Witness } from '../../model/service.ts';
 import { SUBJECTS, type Subject } from '../../model/subject.ts';
@@ -24,6 +25,7 @@ import { PRODUCTS } from '../../model/topology.ts';
 import type { FaultTiming, RunResult } from '../../model/verdict.ts';
 import { type AnswerOutcome, OUTCOMES } from '../scorecard/answers.ts';
 import { DOCUMENT_VERSION, type JsonDocument } from './json.ts';
+import { recheckSchema } from './recheck-schema.ts';
 import { recordingSchema } from './recording-schema.ts';
 import { recoveryActivity, recoveryAdvice } from './recovery-schema.ts';
 
@@ -233,6 +235,7 @@ export const testFactsSchema = z.object({
     }),
   ),
   recoverWithin: z.exactOptional(z.number().describe('--recover-within, in milliseconds')),
+  recheck: z.exactOptional(recheckSchema),
   failsOnWarnings: z.exactOptional(z.literal(true)),
   baseline: z.exactOptional(z.object({ file: z.string(), entries: z.array(acceptedFinding) })),
   occasional: names('the scenarios that a correct lock of this kind fails only in some runs'),
@@ -687,6 +690,7 @@ const shard = z.looseObject({
 const testAnswer = z.looseObject({
   exitCode: count,
   headline: z.string(),
+  recheck: z.exactOptional(z.enum(RECHECK_OUTCOMES).describe('the outcome of --recheck')),
   notes: sentences.describe('unmet requirements, what is left, and what was tried'),
   pin: z.exactOptional(
     z.string().describe('the option that requires what the lock survives today'),

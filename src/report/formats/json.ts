@@ -6,6 +6,7 @@
 import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { SituationId } from '../../model/question.ts';
+import type { RecheckOutcome } from '../../model/recheck.ts';
 import { hasEndedEarly } from '../../model/test-facts.ts';
 import { isCustomLock } from '../outcome/limits.ts';
 import { type Totals, totalsOf } from '../outcome/totals.ts';
@@ -159,6 +160,7 @@ const testAnswerOf = ({ test, headline, scope }: Scorecard): Pick<JsonDocument, 
           exitCode: test.exitCode,
           headline: headlineInWords(headline),
           notes: scope.questions,
+          ...(test.recheck && { recheck: test.recheck }),
           ...(test.pin && { pin: test.pin }),
         },
       }
@@ -171,6 +173,7 @@ export interface JsonDocument extends Runs {
     readonly headline: string;
     /** What fails the test, what it tried, and what it left out. */
     readonly notes: readonly string[];
+    readonly recheck?: RecheckOutcome;
     readonly pin?: string;
   };
   /** What `test` has found in the data, the worst first. Absent if it has found nothing. */

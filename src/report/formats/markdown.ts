@@ -25,10 +25,10 @@ import type { ScorecardEntry, SharedMistake } from '../scorecard/entries.ts';
 import {
   acceptanceInWords,
   cellsOfFinding,
+  commandsOfFinding,
   evidenceInWords,
   introductionOf,
   LEVELS,
-  replayOfFinding,
 } from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
@@ -227,7 +227,7 @@ const findingBlocks = ({ test }: Scorecard): string[] => {
         ...introductionOf(finding).map(prose),
         codeBlock(evidenceInWords(finding)),
         ...(finding.breach.advice ? [`**To fix:** ${prose(finding.breach.advice)}`] : []),
-        `To repeat it: ${code(replayOfFinding(finding))}`,
+        ...commandsOfFinding(finding).map(([purpose, command]) => `${purpose} ${code(command)}`),
       ]),
   ];
 };

@@ -20,6 +20,12 @@ export const recordingSchema = z
     routes: routes('the routes whose requests could be replayed, and so are raced'),
     sticky: routes('those of them that are raced within one instance, and get no faults'),
     leftOut: z.array(routeLeftOut).readonly().describe('the requests that were not raced'),
+    working: z.exactOptional(
+      z.record(z.string(), count('how many requests to this raced route changed data')),
+    ),
+    hosts: z.exactOptional(
+      z.record(z.string(), routes('the routes on whose data this one was raced with itself')),
+    ),
     pairs: z
       .object({
         unrelated: count('neither request affects the other'),

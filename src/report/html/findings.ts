@@ -3,9 +3,9 @@
 import {
   acceptanceInWords,
   cellsOfFinding,
+  commandsOfFinding,
   introductionOf,
   LEVELS,
-  replayOfFinding,
 } from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
@@ -36,7 +36,9 @@ export const findingBoxOf = (finding: TestFinding, proof: string | undefined): s
     ...sentences.map((text) => `<p>${html(text)}</p>`),
     proof ?? (breach.difference ? differenceHtml(breach.difference) : '') + sequenceDiagram(breach),
     breach.advice && `<p class="change"><b>To fix:</b> ${prose(breach.advice)}</p>`,
-    `<p>To repeat it: <code>${html(replayOfFinding(finding))}</code></p>`,
+    ...commandsOfFinding(finding).map(
+      ([purpose, command]) => `<p>${purpose} <code>${html(command)}</code></p>`,
+    ),
   ].join('');
   // Every finding but an open bug borrows the style of a missing precaution.
   const cssClass = level === 'bug' && isOpen(finding) ? 'bug' : 'precaution';

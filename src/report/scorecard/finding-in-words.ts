@@ -74,8 +74,20 @@ export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): stri
 export const acceptanceInWords = ({ accepted }: TestFinding): string =>
   accepted ? `Accepted: ${accepted}` : 'Accepted without a reason';
 
-export const replayOfFinding = ({ id }: TestFinding): string =>
-  `npx redlock-chaos run --replay ${id}`;
+/**
+ * The commands for a finding, each with its purpose. There is no recheck of a failure that was seen
+ * once, or of a run that is read without its test, and so has no pairs.
+ */
+export const commandsOfFinding = ({
+  id,
+  level,
+  pairs,
+}: TestFinding): (readonly [purpose: string, command: string])[] => [
+  ...(level === 'seen-once' || pairs.length === 0
+    ? []
+    : [['To check a fix:', `npx redlock-chaos test --recheck ${id}`] as const]),
+  ['To repeat it:', `npx redlock-chaos run --replay ${id}`],
+];
 
 /** The difference and the proof, for formats that do not wrap their lines. */
 export const evidenceInWords = ({ breach }: TestFinding): string[] => [
@@ -89,6 +101,6 @@ export const evidenceInWords = ({ breach }: TestFinding): string[] => [
 export const findingInWords = (finding: TestFinding): string[] => [
   ...introductionOf(finding),
   ...(finding.breach.advice ? [`To fix: ${finding.breach.advice}`] : []),
-  `Again: ${replayOfFinding(finding)}`,
+  ...commandsOfFinding(finding).map((words) => words.join(' ')),
   ...evidenceInWords(finding),
 ];

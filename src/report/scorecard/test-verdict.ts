@@ -7,13 +7,15 @@ import { basename } from 'node:path';
 import { CALLS_IN_TURN } from '../../model/data.ts';
 import { EXIT } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
+import type { RecheckOutcome } from '../../model/recheck.ts';
 import { DATA_PREFIX, ENDED_EARLY, type TestFacts } from '../../model/test-facts.ts';
 import { replayCommand } from '../outcome/run-in-words.ts';
 import type { Answer, QuestionAnswer } from './answers.ts';
 import { dataInWords } from './data-answers.ts';
-import { countsInWords, replayOfFinding } from './finding-in-words.ts';
+import { commandsOfFinding, countsInWords } from './finding-in-words.ts';
 import { findingsOfTest, isOpen, type TestFinding } from './findings.ts';
 import type { Headline } from './headline.ts';
+import { recheckAnswerOf } from './recheck-answer.ts';
 import { exitCodeOfTest } from './test-exit-code.ts';
 import { gapsOfTest, unfinishedRaces } from './test-gaps.ts';
 import { headlineOfTest } from './test-headline.ts';
@@ -48,7 +50,8 @@ export interface TestVerdict {
    * already required.
    */
   readonly pin?: string;
-  /** The command that repeats the first run that broke the data. */
+  readonly recheck?: RecheckOutcome;
+  /** The command that checks a fix for the first finding, or for the first run that broke the data. */
   readonly replay?: string;
 }
 
@@ -85,7 +88,8 @@ const pinOf = ({
 
 const replayOf = ({ runs, facts }: TestResults): Pick<TestVerdict, 'replay'> => {
   const firstOpenFinding = findingsOfTest(facts).find(isOpen);
-  if (firstOpenFinding) return { replay: replayOfFinding(firstOpenFinding) };
+  const [offer] = firstOpenFinding ? commandsOfFinding(firstOpenFinding) : [];
+  if (offer) return { replay: offer[1] };
   // A trial that broke the data is stored as a run, under a name with this prefix.
   const dataRuns = runs.filter(({ result }) => result.scenario.startsWith(DATA_PREFIX));
   // An ignored bug may have been found before the bug that the user has to fix.
@@ -117,7 +121,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     }),
     ...(results.recovery?.gaps ?? []),
   ];
-  const pin = exitCode === EXIT.asExpected && pinOf(results);
+  const pin = exitCode === EXIT.asExpected && !facts.recheck && pinOf(results);
   return {
     findings,
     counts: countsInWords(findings, facts.data?.pairs?.raced),
@@ -133,6 +137,7 @@ export const testVerdictOf = (results: TestResults): TestVerdict => {
     sweep: sweepInWords(facts.sweep),
     ...pin,
     ...replayOf(results),
+    ...recheckAnswerOf(facts, { exitCode, objections }),
   };
 };
 

@@ -5,9 +5,9 @@ import { orderInWords } from '../outcome/difference-in-words.ts';
 import { legendOf } from '../outcome/proof-in-words.ts';
 import {
   cellsOfFinding,
+  commandsOfFinding,
   introductionOf,
   LEVELS,
-  replayOfFinding,
 } from '../scorecard/finding-in-words.ts';
 import { isOpen, type TestFinding } from '../scorecard/findings.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
@@ -125,7 +125,9 @@ const drawFinding = (
     ).flatMap(paragraph),
     ...evidenceLines(finding, isWhole, style),
     ...(breach.advice ? paragraph(`To fix: ${breach.advice}`) : []),
-    ...(isWhole ? offerLines('To repeat it:', replayOfFinding(finding), style, '   ') : []),
+    ...(isWhole ? commandsOfFinding(finding) : []).flatMap(([purpose, command]) =>
+      offerLines(purpose, command, style, '   '),
+    ),
   ];
 };
 

@@ -12,7 +12,7 @@ import { isOpen } from '../scorecard/findings.ts';
 import { headlineInWords } from '../scorecard/headline.ts';
 import { type Group, type Scorecard, testedInWords } from '../scorecard/scorecard.ts';
 import { isUsualGap } from '../scorecard/test-gaps.ts';
-import { NOT_FINISHED } from '../scorecard/test-objections.ts';
+import { NOT_FINISHED, objectionInWords } from '../scorecard/test-objections.ts';
 import type { TestVerdict } from '../scorecard/test-verdict.ts';
 import type { Style } from '../text/style.ts';
 import { wrap } from '../text/wrap.ts';
@@ -38,13 +38,13 @@ const noteOnOtherScenarios = ({ table }: Scorecard): string[] =>
 /** If there are bugs, suggests how to check a fix, and how to let them pass until then. */
 export const offersOnBugs = (
   { remainingGroups }: Scorecard,
-  { replay, findings, toAccept }: TestVerdict,
+  { replay, findings, toAccept, recheck }: TestVerdict,
   style: Style,
 ): string[] => {
   const bugs =
     remainingGroups.find(({ name, needsAction }) => name === 'bugs' && needsAction)?.runs ?? [];
   const open = findings.filter(isOpen);
-  if (bugs.length + open.length === 0) return [];
+  if (bugs.length + open.length === 0 || recheck) return [];
   const names = new Set(bugs.flatMap(({ mistakes }) => mistakes.map(({ name }) => name)));
   // Do not offer to ignore `data:race`, since that would let every new race pass too.
   names.delete('data:race');
@@ -128,6 +128,33 @@ const tableLines = (card: Scorecard, bugs: BugNumbers, style: Style): string[] =
   ];
 };
 
+const joinedSections = (sections: readonly (readonly string[])[]): string =>
+  `\n${sections.flatMap((section) => (section.length > 0 ? section.join('\n') : [])).join('\n\n')}\n`;
+
+/** A recheck answers one question, so it has no table, and draws no finding that was known before. */
+const renderRecheckAnswer = (test: TestVerdict, style: Style): string => {
+  const { headline, objections } = test;
+  const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
+  // The first paragraph counts the known findings too.
+  const [, ...findings] = drawFindings(
+    { ...test, findings: test.findings.filter(isOpen) },
+    false,
+    style,
+  );
+  return joinedSections([
+    ...findings,
+    test.method.flatMap(lines),
+    listLines('Notes on what does not fail the test', test.remedies, style),
+    listLines('Not tested', test.untested, style),
+    [
+      ...lines(`${headlineInWords(headline)}.`).map((line) =>
+        style.bold(style[headline.colour](line)),
+      ),
+      ...objections.map(objectionInWords).flatMap(lines),
+    ],
+  ]);
+};
+
 /** The headline stands below the table, where the terminal still shows it. */
 export const renderTestAnswer = (
   card: Scorecard,
@@ -135,6 +162,7 @@ export const renderTestAnswer = (
   facts: TestFacts,
   style: Style,
 ): string => {
+  if (test.recheck) return renderRecheckAnswer(test, style);
   const { groups, headline } = card;
   const lines = (text: string): string[] => wrap(style.text(text), style.width, ' ');
   // Instances that are named after their role, such as `worker-1`, need no explanation.
@@ -180,5 +208,5 @@ export const renderTestAnswer = (
       ...(groups.length > 0 ? lines(DETAILS).map(style.dim) : []),
     ],
   ];
-  return `\n${sections.flatMap((section) => (section.length > 0 ? section.join('\n') : [])).join('\n\n')}\n`;
+  return joinedSections(sections);
 };

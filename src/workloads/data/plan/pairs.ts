@@ -27,14 +27,18 @@ const affects = (writer: CallProfile, other: CallProfile): boolean =>
 export const canConflict = (one: CallProfile, other: CallProfile): boolean =>
   !(one.access?.isIdle && other.access?.isIdle) && (affects(one, other) || affects(other, one));
 
-export const pairsOf = (profile: CallProfile): { raced: Pair[]; skipped: number } => {
+/** @param skipsNone written requests are paired even if they seem to share no data */
+export const pairsOf = (
+  profile: CallProfile,
+  skipsNone = false,
+): { raced: Pair[]; skipped: number } => {
   if (profile.recordedPairs)
     return { raced: profile.recordedPairs.map(({ pair }) => pair), skipped: 0 };
   const profiles = profilesIn(profile);
   const all = profiles.flatMap((one, first) =>
     profiles.slice(first).map((other, offset) => ({
       pair: [first, first + offset] as const,
-      isRaced: canConflict(one, other),
+      isRaced: skipsNone || canConflict(one, other),
     })),
   );
   const raced = all.flatMap(({ pair, isRaced }) => (isRaced ? [pair] : []));

@@ -26,6 +26,8 @@ import * as words from './recording-words.ts';
 import type { Recordings } from './recordings.ts';
 import { tryOnEarlierData } from './refused-routes.ts';
 import { Replayer, type Variant } from './replayer.ts';
+import type { RecordingScope } from './scope.ts';
+import { writtenIn } from './written-names.ts';
 
 /** An invariant has failed, although the requests came one after the other. */
 class BrokenInTurnError extends Error {}
@@ -49,8 +51,28 @@ const routesOf = (variants: readonly Variant[]): string[] => [
   ...new Set(variants.map(({ request }) => request.route)),
 ];
 
+/** A refusal may change data too, such as a session, but it has not done the route's work. */
+const countsOfWorking = (
+  routes: readonly string[],
+  { requests }: Recording,
+  replayer: Replayer,
+) => {
+  const working = requests.filter(
+    (request) => request.status < 400 && writtenIn(request, replayer.background).length > 0,
+  );
+  return Object.fromEntries(
+    routes.map((name) => [name, working.filter(({ route }) => route === name).length]),
+  );
+};
+
 /** @throws BrokenInTurnError, StoreError, UsageError */
-const chooseRaces = async (replayer: Replayer, recording: Recording) => {
+const chooseRaces = async (replayer: Replayer, whole: Recording, scope: RecordingScope) => {
+  const isWanted = ({ route }: { readonly route: string }) => scope.routes?.includes(route) ?? true;
+  const recording = {
+    ...whole,
+    requests: whole.requests.filter(isWanted),
+    leftOut: whole.leftOut.filter(isWanted),
+  };
   const { groups, refused, overLimit } = groupsOf(recording.requests);
   const checked = await new ReplayCheck(replayer, recording).check(groups);
   const writingRoutes = [
@@ -81,11 +103,18 @@ const chooseRaces = async (replayer: Replayer, recording: Recording) => {
     ...overLimit,
     ...recording.leftOut,
   ];
-  if (routes.length === 0 && !leftOut.some(({ isBroken }) => isBroken)) {
+  // A recheck has its own answer for routes that no longer work.
+  if (routes.length === 0 && !scope.routes && !leftOut.some(({ isBroken }) => isBroken)) {
     throw words.nothingToRaceError(replayer.bed.options, recording.counts.requests, leftOut);
   }
   const sticky = routesOf(variants.filter(({ profile }) => profile.recorded.isSticky));
-  const facts = { ...recording.counts, routes, sticky, leftOut };
+  const facts = {
+    ...recording.counts,
+    routes,
+    sticky,
+    leftOut,
+    working: countsOfWorking(routes, recording, replayer),
+  };
   return { plan, facts, candidates: candidatesAmong(replayed, recording.requests) };
 };
 
@@ -119,7 +148,9 @@ export const learnRecording = async (
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
   await endOfLoadingAll(bed);
   await checkData(bed, step);
-  const { recording, busySince } = await recordings.forRun(bed, true, onLearning);
+  const { recording, busySince } = await recordings.forRun(bed, true, (routeCount) =>
+    onLearning?.(recordings.scope.routes?.length ?? routeCount),
+  );
   calls.addBusyTime(busySince);
   await checkDatabaseIsUsed(bed);
   if (await bed.invariants.verify(step, 'turns')) return undefined;
@@ -129,10 +160,12 @@ export const learnRecording = async (
     if (await bed.invariants.verify(step, 'turns')) throw new BrokenInTurnError();
   };
   const replayer = new Replayer({ bed, calls, step, recording, afterEach });
-  const chosen = await chooseRaces(replayer, recording).catch((error: unknown) => {
-    if (error instanceof StoreError) throw words.noRestoreError(error);
-    if (!(error instanceof BrokenInTurnError)) throw error;
-  });
+  const chosen = await chooseRaces(replayer, recording, recordings.scope).catch(
+    (error: unknown) => {
+      if (error instanceof StoreError) throw words.noRestoreError(error);
+      if (!(error instanceof BrokenInTurnError)) throw error;
+    },
+  );
   if (!chosen) return undefined;
   recordings.begin(chosen);
   await endLearning(bed, step);

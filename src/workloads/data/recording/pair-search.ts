@@ -3,13 +3,12 @@
  * it comes after the races of each request with itself, and hands over a few pairs at a time.
  */
 
-import { pairOf } from '../../../model/occurrence.ts';
 import type { PairCounts } from '../../../model/recording.ts';
-import { isInShard, type ShardPart } from '../../../search/planned-trial.ts';
 import type { Candidate, Candidates } from './candidate-pairs.ts';
 import { type Fate, PairFinder } from './pair-finder.ts';
 import type { RacePlan } from './race-plan.ts';
 import type { Replayer, Variant } from './replayer.ts';
+import type { RecordingScope } from './scope.ts';
 
 const MOST_PAIRS_TRIED = 1_000;
 /**
@@ -31,9 +30,9 @@ export class PairSearch {
   readonly #apart: number;
   readonly #overLimit: number;
 
-  constructor(plan: RacePlan, { choices, unrelated }: Candidates, shard: ShardPart | undefined) {
+  constructor(plan: RacePlan, { choices, unrelated }: Candidates, scope: RecordingScope) {
     const isOwn = (variants: readonly Variant[]): boolean =>
-      isInShard(pairOf(variants.map(({ request }) => request.route)), shard);
+      scope.hasPair(variants.map(({ request }) => request.route));
     const own = choices.filter((choice) => isOwn(variantsIn(choice)));
     this.plan = plan;
     this.#waiting = own.slice(0, MOST_PAIRS_TRIED);

@@ -58,6 +58,18 @@ export class RacePlan {
     return this.#pairs.toSorted((one, other) => rankOf(one) - rankOf(other));
   }
 
+  /** For each route that is raced with itself on the data of other routes, those routes. */
+  get hosts(): Record<string, string[]> {
+    const hosts: Record<string, string[]> = {};
+    for (const { requests, state } of this.#pairs) {
+      const host = state.request.route;
+      if (requests.some(({ route }) => route === host)) continue;
+      const [{ route }] = requests;
+      hosts[route] = [...new Set([...(hosts[route] ?? []), host])];
+    }
+    return hosts;
+  }
+
   isPageView(variant: Variant): boolean {
     return isPageView(variant, this.#routine);
   }

@@ -12,7 +12,6 @@ import {
 } from '../../../model/recording.ts';
 import { recordsClient, type ServiceOptions } from '../../../model/service.ts';
 import type { Nanos } from '../../../model/time.ts';
-import type { ShardPart } from '../../../search/planned-trial.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { endOfLoadingAll } from '../calls/readiness.ts';
 import type { Candidates } from './candidate-pairs.ts';
@@ -22,6 +21,7 @@ import type { RacePlan } from './race-plan.ts';
 import { type OnClientEnd, type RecordingTerminal, recordClient } from './recorder.ts';
 import type { Recording } from './recording.ts';
 import { runPrepare } from './run-client.ts';
+import { type RecordingScope, scopeOfShard } from './scope.ts';
 import { TurnQueue } from './turn-queue.ts';
 
 /** A route is given up when its replay has broken in this many recordings, with no trial in between. */
@@ -40,8 +40,8 @@ interface ChosenRaces {
 }
 
 export class Recordings {
+  readonly scope: RecordingScope;
   readonly #terminal: RecordingTerminal;
-  readonly #shard: ShardPart | undefined;
   readonly #ofRuns = new WeakMap<DataBed, RecordingOfRun>();
   /**
    * The client runs only once at a time, because two of its processes may disturb each other, for
@@ -56,14 +56,14 @@ export class Recordings {
 
   #learned: (Pick<ChosenRaces, 'facts'> & { readonly search: PairSearch }) | undefined;
 
-  constructor(terminal: RecordingTerminal, shard: ShardPart | undefined) {
+  constructor(terminal: RecordingTerminal, scope: RecordingScope) {
     this.#terminal = terminal;
-    this.#shard = shard;
+    this.scope = scope;
   }
 
   /** Takes over what the first run has learned. */
   begin({ plan, candidates, facts }: ChosenRaces): void {
-    this.#learned = { facts, search: new PairSearch(plan, candidates, this.#shard) };
+    this.#learned = { facts, search: new PairSearch(plan, candidates, this.scope) };
   }
 
   get search(): PairSearch {
@@ -78,7 +78,10 @@ export class Recordings {
     );
     return (
       this.#learned &&
-      withRoutesLeftOut({ ...this.#learned.facts, pairs: this.search.counts }, broken)
+      withRoutesLeftOut(
+        { ...this.#learned.facts, pairs: this.search.counts, hosts: this.search.plan.hosts },
+        broken,
+      )
     );
   }
 
@@ -156,10 +159,10 @@ export class Recordings {
 export const recordingsFor = (
   options: ServiceOptions | undefined,
   terminal: RecordingTerminal | undefined,
-  shard?: ShardPart,
+  scope = scopeOfShard(undefined),
 ): Recordings | undefined => {
   if (!options || !recordsClient(options)) return undefined;
-  if (terminal) return new Recordings(terminal, shard);
+  if (terminal) return new Recordings(terminal, scope);
   throw new UsageError('this run must record its client again', {
     hint: 'Repeat it with `run --replay`.',
   });

@@ -18,6 +18,7 @@ import {
 } from '../../../model/data.ts';
 import type { OnInternalError } from '../../../model/errors.ts';
 import { isChosen, type QuestionId } from '../../../model/question.ts';
+import { isRechecked, type Recheck } from '../../../model/recheck.ts';
 import { sum } from '../../../model/sum.ts';
 import type { DataFacts } from '../../../model/test-facts.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -52,6 +53,8 @@ export interface DataSweepOptions extends Omit<DataSearchOptions, 'currentProfil
   /** The bugs of `--ignore`. */
   readonly ignored: readonly string[];
   readonly shard?: ShardPart | undefined;
+  /** Only the pairs of its finding are tested. */
+  readonly recheck?: Recheck | undefined;
   /** No faults follow the races, so none count as untried. */
   readonly isRacesOnly?: boolean | undefined;
   /** The situations of `--only`. The races run in any case, since they show where faults matter. */
@@ -97,9 +100,9 @@ export class DataSweep {
 
     // `--shard` divides the pairs among the machines. If there is only one request, every machine
     // keeps its pair, and the trials are divided instead.
-    this.#pairs = pairsOf(profile)
-      .raced.map((pair) => this.#sweepOf(pair))
-      .filter(({ shardName }) => !profile.others || isInShard(shardName, shard));
+    this.#pairs = this.#sweepsOf(pairsOf(profile, options.recheck !== undefined).raced).filter(
+      ({ shardName }) => !profile.others || isInShard(shardName, shard),
+    );
     this.#search = new Search<DataCase, DataSuspicion, PlayedBatch>(this.#rules, {
       admit: runs.admit,
       signal,
@@ -115,6 +118,13 @@ export class DataSweep {
         this.#latestDoubt = reason && `In the trial ${name}, ${reason.replace(/\.$/, '')}.`;
       },
     });
+  }
+
+  #sweepsOf(pairs: readonly Pair[]): PairSweep[] {
+    const { recheck } = this.#options;
+    return pairs
+      .map((pair) => this.#sweepOf(pair))
+      .filter(({ route }) => !recheck || isRechecked(recheck, route));
   }
 
   #sweepOf(pair: Pair): PairSweep {
@@ -237,9 +247,9 @@ export class DataSweep {
       profile,
       service: withProfile(this.#options.service, profile),
     };
-    const pairs = pairsOf(profile)
-      .raced.filter((pair) => !known.includes(pairNameOf(pair)))
-      .map((pair) => this.#sweepOf(pair));
+    const pairs = this.#sweepsOf(
+      pairsOf(profile).raced.filter((pair) => !known.includes(pairNameOf(pair))),
+    );
     this.#pairs.push(...pairs);
     return this.#withPairSearch(pairs);
   }

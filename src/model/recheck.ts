@@ -1,0 +1,40 @@
+/**
+ * A *recheck* searches the pairs of one earlier finding again, to tell whether a fix has worked.
+ * This file says what it knows of the earlier test, and which requests it needs.
+ */
+
+import { type AcceptedFinding, isSamePair, type Occurrence, pairOf } from './occurrence.ts';
+import type { RecordingFacts } from './recording.ts';
+
+export interface EarlierOccurrence
+  extends Pick<Occurrence, 'id' | 'alias' | 'level' | 'pair' | 'fault' | 'columns'> {}
+
+export interface Recheck extends Pick<RecordingFacts, 'working' | 'hosts'> {
+  /** The id or alias that the user has named. */
+  readonly id: string;
+  readonly occurrences: readonly EarlierOccurrence[];
+  /** The other findings of the same pairs. The fix need not have removed them. */
+  readonly others: readonly EarlierOccurrence[];
+}
+
+export const RECHECK_OUTCOMES = ['fixed', 'remains', 'replaced', 'undecided'] as const;
+export type RecheckOutcome = (typeof RECHECK_OUTCOMES)[number];
+
+export const isRechecked = ({ occurrences }: Pick<Recheck, 'occurrences'>, pair: string): boolean =>
+  occurrences.some((earlier) => isSamePair(earlier.pair, pair));
+
+/** Those of these requests or routes that have a part in the finding. */
+export const recheckedAmong = (recheck: Recheck, names: readonly string[]): string[] =>
+  names.filter((name) => names.some((other) => isRechecked(recheck, pairOf([name, other]))));
+
+/** A search ends at the first bug of a pair, but it goes on after these entries of a baseline. */
+export const entriesForOthers = ({ others }: Recheck): AcceptedFinding[] =>
+  others.map(({ id, level, pair, columns }) => ({
+    finding: id,
+    title: '',
+    ...(level === 'warning' && { level }),
+    routes: [pair],
+    columns,
+    reason: 'known from the earlier test',
+    date: '',
+  }));
