@@ -7,6 +7,7 @@ const raceOf = (...names: string[]) => ({ names, request: 1 }) as unknown as Rac
 const RACE = raceOf('POST /orders/9/pay', 'cancel');
 const UNMARKED = idByRoutes('data:race', false, RACE);
 const FAILURE = { bug: 'data:race', id: 'race-7f3a', race: RACE, harm: ['orders.state'] };
+const SPLIT = { id: 'race-1111', alias: 'race-7f3a' };
 const ENTRY = {
   finding: 'race-7f3a',
   title: '',
@@ -21,6 +22,10 @@ it.each([
   ['the same harm, if the test has not found its cause', { id: UNMARKED }, {}, true],
   ['the same harm, if only this test has found its cause', {}, { finding: UNMARKED }, true],
   ['another cause of the same harm', { id: 'race-0000' }, {}, false],
+  ['a finding that was split off its own', SPLIT, {}, true],
+  ['that finding in another pair', { ...SPLIT, race: raceOf('cancel', 'cancel') }, {}, false],
+  ['that finding with other harm', { ...SPLIT, harm: ['orders.sum'] }, {}, false],
+  ['its harm by a wider write', SPLIT, { finding: 'race-2222', alias: 'race-7f3a' }, true],
   ['a further column', { harm: ['orders.state', 'orders.sum'] }, {}, false],
   ['another pair', { race: raceOf('cancel', 'cancel') }, {}, false],
   ['the same harm after a fault', { bug: 'data:half-done', id: 'fault-0000' }, {}, false],

@@ -1,0 +1,49 @@
+import { expect, it } from 'vitest';
+import type { Exchange } from '../../../history/traffic.ts';
+import { NOW } from '../facts/readings.ts';
+import type { Result } from '../serial/comparison.ts';
+import { fieldsUpdatedBy } from '../serial/updated-fields.ts';
+import { subjectOf } from './subject.ts';
+
+const writeOf = (verb: string, sets?: string[], keys?: string[]) =>
+  ({ traits: { verb, target: 'users', sets }, keys }) as unknown as Exchange;
+
+const subjectAfter = (values: object, write = writeOf('UPDATE'), table = 'users') => {
+  const before = { 'value->credit': '0', 'value->name': 'Ann' };
+  const samples = [
+    { calls: [{ side: 1 }], changes: [{ table, kind: 'changed', values: { other: '1' } }] },
+    { calls: [{ side: 2 }], changes: [{ table, kind: 'changed', values, before }] },
+  ] as unknown as Result[];
+  return subjectOf({ write, harm: ['replies'], updated: fieldsUpdatedBy(2, samples) });
+};
+
+it('goes by the columns that this write changes, however it is written', () => {
+  const subjects = [
+    subjectAfter({ credit: '5' }),
+    subjectAfter({ credit: '9', updated_at: NOW }),
+    subjectAfter({ credit: '5' }, writeOf('UPDATE', ['credit', 'name'])),
+    subjectAfter({ credit: '5', name: 'Bo' }, writeOf('UPDATE', ['credit'])),
+    subjectOf({ write: writeOf('UPDATE', ['credit']), harm: [], updated: undefined }),
+  ];
+  // Baselines depend on it, so it must never change.
+  expect(new Set(subjects)).toEqual(new Set(['9453a3bb']));
+});
+
+it('tells apart columns, times, and the members of a hash', () => {
+  const inHash = (member: string) =>
+    subjectAfter(
+      { [`value->${member}`]: '1' },
+      writeOf('HSET', undefined, ['user:7']),
+      'key:user:*',
+    );
+  expect(subjectAfter({ credit: '5' })).not.toBe(subjectAfter({ name: 'Bo' }));
+  expect(subjectAfter({ paid_at: NOW })).not.toBe(subjectAfter({ left_at: NOW }));
+  expect(inHash('credit')).not.toBe(inHash('name'));
+  expect(inHash('tea')).toBe(inHash('coffee'));
+});
+
+it('tells an insert of wrong values from an insert too many, which keeps its former id', () => {
+  const ofHarm = (...harm: string[]) => subjectOf({ write: writeOf('INSERT'), harm, updated: [] });
+  expect(ofHarm('users', 'users.number')).toBeUndefined();
+  expect(ofHarm('users.number')).toBeDefined();
+});
