@@ -14,8 +14,9 @@ import {
   valuesIn,
 } from './fields.ts';
 import { type PlaceRules, placeRulesOf } from './place-rules.ts';
-import { isRenewal, read } from './readings.ts';
+import { read } from './readings.ts';
 import { brokenRelations, disputedAmong, type Relation, relationsIn } from './relations.ts';
+import { type ClockFacts, isRenewal, slidingPlacesIn } from './renewals.ts';
 import { differingChanges, type RowChange, tablesOf, withoutEmpty } from './row-changes.ts';
 import type { Period } from './times.ts';
 import { vocabularyOf } from './vocabulary.ts';
@@ -37,7 +38,7 @@ export interface Agreement {
   readonly varying: readonly { readonly table: string; readonly column: string }[];
 }
 
-const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Period) => {
+const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: ClockFacts) => {
   const partOf = (wanted: Field['part']): TableRow =>
     Object.fromEntries(
       fields
@@ -68,7 +69,7 @@ const digestOfRow = (row: TableRow): string => {
   return digest;
 };
 
-const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
+const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: ClockFacts): Facts => {
   const factsByRow = new Map(rows.map((row) => [row, factsOfRow(row, rules, now)]));
   const rowFactsOf = (row: Row) => factsByRow.get(row) as ReturnType<typeof factsOfRow>;
   const originOf = (field: Field) => rules.ruleOf(field).origin;
@@ -101,14 +102,16 @@ const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: Period): Facts => {
 export const agreementOf = (groups: readonly (readonly Effects[])[], period: Period): Agreement => {
   const vocabulary = vocabularyOf(groups.map((group) => group.map(namePartsIn)));
   const repeats = groups.map((group) => group.map((effects) => repeatOf(effects, vocabulary)));
-  const rules = placeRulesOf(repeats, period);
-  const facts = repeats.map((group) => group.map((repeat) => factsIn(repeat, rules, period)));
+  const clock = { ...period, sliding: slidingPlacesIn(repeats, period) };
+  const rules = placeRulesOf(repeats, clock);
+  const facts = repeats.map((group) => group.map((repeat) => factsIn(repeat, rules, clock)));
   const disputed = disputedAmong(facts.map((group) => group.map(({ relations }) => relations)));
   const factsOfRepeats = new Map(groups.flat().map((effects, at) => [effects, facts.flat()[at]]));
   return {
     factsOf(effects, now) {
       const { changes, relations } =
-        factsOfRepeats.get(effects) ?? factsIn(repeatOf(effects, vocabulary), rules, now);
+        factsOfRepeats.get(effects) ??
+        factsIn(repeatOf(effects, vocabulary), rules, { ...clock, ...now });
       return { changes, relations: relations.filter(({ name }) => !disputed.has(name)) };
     },
     varying: rules.varying.map(({ row, column }) => ({

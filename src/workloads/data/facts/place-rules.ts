@@ -3,7 +3,8 @@
 import { grouped } from '../../../model/grouped.ts';
 import { type Field, type Groups, placesIn, type Repeat, valuesIn } from './fields.ts';
 import { isCountedId, mayFollowNewIds, type Origin, originOf } from './origins.ts';
-import { isRenewal, type Reading, readingOf, steadyRowsAt } from './readings.ts';
+import { type Reading, readingOf, steadyRowsAt } from './readings.ts';
+import { type ClockFacts, isRenewal } from './renewals.ts';
 import { isClockReading, isPrecise, isRefreshed, type Period } from './times.ts';
 
 export interface Rule {
@@ -37,7 +38,7 @@ const hadNoRecentTime = (fields: readonly Field[], now: Period): boolean =>
     old.every(({ value }) => !isClockReading(value, now) && !isRefreshed(value, value, now)),
   );
 
-export const placeRulesOf = (groups: Groups, now: Period): PlaceRules => {
+export const placeRulesOf = (groups: Groups, now: ClockFacts): PlaceRules => {
   const places = [...placesIn(groups)];
   const readings = new Map(
     places.map(([place, placeFields]) => [place, readingOf(placeFields, groups, now)]),

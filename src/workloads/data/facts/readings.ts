@@ -5,14 +5,8 @@ import { textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import { type Field, type Groups, type Leaf, type Repeat, valuesIn } from './fields.ts';
 import { mayBeReference } from './origins.ts';
-import {
-  amountIn,
-  hasTime,
-  hoursAhead,
-  isClockReading,
-  isRefreshed,
-  type Period,
-} from './times.ts';
+import { type ClockFacts, isRenewal } from './renewals.ts';
+import { amountIn, hasTime, hoursAhead, isClockReading, type Period } from './times.ts';
 
 /**
  * The prefix of a text that describes a value. It keeps that text from being equal to a real value.
@@ -49,19 +43,6 @@ const textOfLeaves = (leaves: readonly Leaf[], reading: Reading, now: Period): s
   return texts.length > 1 ? texts.map(String).sort().join(', ') : (texts[0] ?? null);
 };
 
-/**
- * Whether some leaf has changed, and each changed leaf is a time that has only moved with the
- * clock.
- */
-export const isRenewal = ({ leaves, old }: Field, now: Period): boolean =>
-  old?.length === leaves.length &&
-  leaves.every(({ value }, at) => {
-    const oldValue = old[at]?.value ?? null;
-    if (oldValue === null || value === oldValue) return leaves.length > 1 && value === oldValue;
-    return isClockReading(value, now) || isRefreshed(value, oldValue, now);
-  }) &&
-  leaves.some(({ value }, at) => value !== old[at]?.value);
-
 const stepOf = ({ leaves, old }: Field): number =>
   leaves.length === 1
     ? Number((amountIn(leaves[0]?.value) - amountIn(old?.[0]?.value)).toFixed(4))
@@ -71,7 +52,11 @@ const stepOf = ({ leaves, old }: Field): number =>
  * The text by which the field is compared under this reading. Undefined if there is nothing to
  * compare: the reading is `none`, it sees no change, or the change is only a renewal.
  */
-export const read = (field: Field, reading: Reading, now: Period): string | null | undefined => {
+export const read = (
+  field: Field,
+  reading: Reading,
+  now: ClockFacts,
+): string | null | undefined => {
   if (reading === 'none' || isRenewal(field, now)) return undefined;
   if (reading === 'step')
     return Number.isNaN(stepOf(field))
@@ -94,7 +79,12 @@ const rowCountIn = ({ rows }: Repeat, { row }: Field): number =>
  * Repeats disagree if each has a value that the other lacks. A mere extra row, or a single extra
  * change, may be the work of a rare background job, which must not blind the check to a column.
  */
-const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Period): boolean => {
+const agree = (
+  group: readonly Repeat[],
+  field: Field,
+  reading: Reading,
+  now: ClockFacts,
+): boolean => {
   const lists = group.map(({ fields }) =>
     (fields.get(field.place) ?? []).flatMap((one) => {
       const text = read(one, reading, now);
@@ -119,7 +109,7 @@ const agree = (group: readonly Repeat[], field: Field, reading: Reading, now: Pe
 };
 
 /** @param fields the fields of one place, in all repeats */
-export const readingOf = (fields: readonly Field[], groups: Groups, now: Period): Reading => {
+export const readingOf = (fields: readonly Field[], groups: Groups, now: ClockFacts): Reading => {
   const examples = [...grouped(fields, ({ row }) => row.kind).values()].map(([first]) => first);
   const hasTimes = (): boolean => valuesIn(fields).some((value) => hasTime(value, now));
   const suits = (reading: Reading): boolean => {
@@ -141,7 +131,7 @@ const idOf = ({ row }: Field): string => textOfRow(row.change.id);
  * the changed rows in which a place has the same value in all repeats, although it varies in other
  * rows.
  */
-export const steadyRowsAt = (place: string, groups: Groups, now: Period) => {
+export const steadyRowsAt = (place: string, groups: Groups, now: ClockFacts) => {
   const isSteady = new Map<string, boolean>();
   for (const group of groups.filter(({ length }) => length > 1)) {
     const changed = group.flatMap(({ fields }) => fields.get(place) ?? []).filter(({ old }) => old);

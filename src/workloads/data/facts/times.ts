@@ -7,6 +7,8 @@ import type { Millis } from '../../../model/time.ts';
 
 /** A time may be rounded, and the clock of a container may differ a little from ours. */
 const CLOCK_MARGIN: Millis = 60_000;
+/** The setup and the recorded client may have written a row this long before the first trial. */
+const AGE_OF_DATA: Millis = 10 * 60_000;
 const HOUR: Millis = 3_600_000;
 const YEAR_AND_MORE: Millis = 400 * 24 * HOUR;
 /**
@@ -37,20 +39,28 @@ const momentsIn = (value: string | null | undefined): number[] => {
 export const isClockReading = (value: string | null, { from, to }: Period): boolean =>
   momentsIn(value).some((at) => at >= from - CLOCK_MARGIN && at <= to + CLOCK_MARGIN);
 
-/**
- * Whether a deadline has moved by no more than the margin, as a session's expiry does with each
- * request. A large amount of money looks like a Unix time too, so only the coming year counts.
- */
+/** A large amount of money looks like a Unix time too, so only the coming year counts. */
+const isDeadlineMoved = (
+  value: string | null,
+  oldValue: string | null | undefined,
+  now: Period,
+  most: Millis,
+): boolean => {
+  const [at = Number.NaN] = momentsIn(oldValue);
+  const isDeadline = at > now.from && at < now.to + YEAR_AND_MORE;
+  return isDeadline && isClockReading(value, { from: at, to: at + most });
+};
+
+/** Whether a deadline has moved by no more than the margin, as a new session's expiry does. */
 export const isRefreshed = (
   value: string | null,
   oldValue: string | null | undefined,
   now: Period,
-): boolean => {
-  const [at = Number.NaN] = momentsIn(oldValue);
-  return (
-    at > now.from && at < now.to + YEAR_AND_MORE && isClockReading(value, { from: at, to: at })
-  );
-};
+): boolean => isDeadlineMoved(value, oldValue, now, 0);
+
+/** Whether a deadline has moved by no more than the clock can have since the data was written. */
+export const mayHaveSlid = (value: string | null, oldValue: string, now: Period): boolean =>
+  isDeadlineMoved(value, oldValue, now, now.to - now.from + AGE_OF_DATA);
 
 /** How far a time lies ahead, in whole hours. Undefined for any other value. */
 export const hoursAhead = (value: string | null, now: Period): number | undefined => {
