@@ -31,8 +31,9 @@ it.concurrent('makes one finding of a mistake in three pairs, and notices a lock
   const { findings } = await answerOf(command);
   expect(findings).toMatchObject([
     {
-      // Baselines depend on it, so it must never change.
-      id: 'race-0517',
+      // Baselines depend on these, so they must never change.
+      id: 'race-77a4',
+      alias: 'race-0517',
       title: 'An update of members.points is lost',
       notes: [expect.stringContaining('only across two instances')],
     },

@@ -21,6 +21,11 @@ const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
 const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
 
+/** A date with its time, or the seconds or milliseconds since 1970, anywhere in a text. */
+const TIME_IN_TEXT = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b[12]\d{9}(?:\d{3}|\.\d+)?\b/g;
+
+export const withoutTimes = (text: string): string => text.replaceAll(TIME_IN_TEXT, 'time');
+
 /** The time of the test so far. Both ends are in milliseconds since 1970. */
 export interface Period {
   readonly from: number;

@@ -3,6 +3,7 @@
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { TableChanges } from '../../../model/table-changes.ts';
 import { rowChangesOf } from '../facts/row-changes.ts';
+import { withoutTimes } from '../facts/times.ts';
 import { touchesAny } from '../plan/plan-data.ts';
 
 /** The part of a variant that is compared. */
@@ -11,11 +12,8 @@ interface PageView {
   readonly effect: string | undefined;
 }
 
-/** A date with its time, or the seconds or milliseconds since 1970. */
-const TIME = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b[12]\d{9}(?:\d{3}|\.\d+)?\b/g;
-
 const changeInWords = (before: unknown, after: unknown): string => {
-  const [old, current] = [before, after].map((value) => `${value}`.replaceAll(TIME, 'time'));
+  const [old, current] = [before, after].map((value) => withoutTimes(`${value}`));
   if (old === current || (before === null && current !== after)) return 'renewed';
   const step = Number(current) - Number(old);
   return Number.isNaN(step) ? `set to ${current}` : `moved by ${step}`;

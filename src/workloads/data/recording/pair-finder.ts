@@ -11,6 +11,7 @@ import { plainName } from '../../../history/queries/sql-names.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { type Candidate, lookAlike, type Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
+import { digestOfMeeting } from './meetings.ts';
 import { haveSameItems, type RacePlan } from './race-plan.ts';
 import { locatorOf, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
@@ -32,7 +33,8 @@ interface Working extends RequestOnData, Member {
   readonly writes: readonly string[];
 }
 
-export type Fate = 'raced' | 'unrelated' | 'without-data';
+/** `repeated`: a pair that does exactly the same is raced already. */
+export type Fate = 'raced' | 'repeated' | 'unrelated' | 'without-data';
 
 /**
  * For each run, the replay of each host on its own data, which serves all of its guests. Runs
@@ -155,8 +157,8 @@ export class PairFinder {
     }
   }
 
-  async #mayInfluence(writer: Working, other: Working): Promise<boolean> {
-    const after = await this.#replayer.sendAfter(writer.replay, other);
+  async #mayInfluence(writer: Working, other: Working, knownAfter?: Replay): Promise<boolean> {
+    const after = knownAfter ?? (await this.#replayer.sendAfter(writer.replay, other));
     // The writer's routine writes do not count here. They are covered by one page view, which is
     // raced with every request.
     const routine = this.#plan.sideWritesOf(writer.variant);
@@ -181,8 +183,12 @@ export class PairFinder {
     const { state } = ofGuest;
     const ofHost = await this.#tryAsHost(host);
     if (!ofHost) return 'without-data';
+    const afterHost = await this.#replayer.sendAfter(ofHost.replay, ofGuest);
+    const meeting = digestOfMeeting(host.request, ofGuest.request, [ofGuest.replay, afterHost]);
+    if (meeting && this.#plan.meetings.has(meeting)) return 'repeated';
     const areRelated =
-      (await this.#mayInfluence(ofHost, ofGuest)) || (await this.#mayInfluence(ofGuest, ofHost));
+      (await this.#mayInfluence(ofHost, ofGuest, afterHost)) ||
+      (await this.#mayInfluence(ofGuest, ofHost));
     if (!areRelated) return 'unrelated';
     const isRepeat =
       lookAlike(host.request, ofGuest.request) && !(await this.#isOtherRequest(ofHost, ofGuest));
@@ -192,6 +198,7 @@ export class PairFinder {
     if (!first || !second) return 'without-data';
     const requests = [locatorOf(host.request), locatorOf(ofGuest.request)] as const;
     this.#plan.addPair(first, second, { requests, state: locatorOfState(state) });
+    if (meeting) this.#plan.meetings.add(meeting);
     return 'raced';
   }
 
@@ -230,7 +237,7 @@ export class PairFinder {
     let fate: Fate = 'without-data';
     for (const candidate of candidates) {
       const latest = await this.#add(candidate);
-      if (latest === 'raced') return latest;
+      if (latest === 'raced' || latest === 'repeated') return latest;
       if (latest === 'unrelated') fate = latest;
     }
     return fate;

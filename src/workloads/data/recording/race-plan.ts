@@ -16,6 +16,8 @@ export class RacePlan {
   readonly standIns = new Map<Variant, Variant>();
   /** A variant keeps its position, by which trials name it. */
   readonly variants: Variant[] = [];
+  /** The digests of the pairs of two different requests. */
+  readonly meetings = new Set<string>();
   readonly #pairs: RecordedPair[] = [];
   readonly #routine: readonly string[];
 
