@@ -3,7 +3,7 @@
 import { type ProjectFiles, packageSectionIn } from './project-files.ts';
 
 const MANIFEST =
-  /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs)$/;
+  /^(requirements[\w-]*(\/\w+)?\.(txt|in)|pyproject\.toml|Pipfile|Gemfile|pom\.xml|build\.gradle(\.kts)?|go\.mod|composer\.json|mix\.exs|setup\.(py|cfg)|Cargo\.toml|build\.sbt|.*\.csproj)$/;
 const COMMENT = /<!--.*?-->|(^|\s)(#|\/\/)[^\n]*/gs;
 
 export interface Manifest {

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { after, built, projectOf } from '../../servers/runtime/stack/stack.fixture.ts';
 import { readConfiguration } from '../configuration/read-configuration.ts';
 import { findComposeFile } from '../init/find-compose-file.ts';
@@ -55,7 +55,8 @@ it('takes the processes and the setup from a Procfile that was saved on Windows'
 
 it("does not run a release that would change the user's files", () => {
   const { text, flags } = initIn({
-    Procfile: "web: ./web 2>&1\nrelease: echo '' > .env && ./migrate",
+    Procfile: 'web: ./web 2>&1\nrelease: cp live.env .env && ./migrate',
+    Gemfile: 'gem "pg"',
   });
   expect(flags.setup).toBeUndefined();
   expect(text).toContain('The command of release changes files');
@@ -204,9 +205,12 @@ it.each<[string, Files, object, string]>([
   ],
   [
     'Django, and not the server of its frontend',
-    { 'package.json': packageJson({ start: 'node ssr.js' }, 'express'), ...below('shop', DJANGO) },
+    {
+      'package.json': packageJson({ start: 'node ssr.js' }, 'express'),
+      ...below('shop', { ...DJANGO, ...REQUIREMENTS }),
+    },
     { process: { web: expect.stringContaining('cd shop && exec python3 manage.py') } },
-    'Found Django in shop,',
+    'Found Django with Celery in shop,',
   ],
   [
     'the service at the top, and not a tool below it',
@@ -238,6 +242,7 @@ it.each([
     'split settings of Django',
     {
       ...DJANGO,
+      ...REQUIREMENTS,
       'shop/settings/local.py': "'ENGINE': 'django.db.backends.postgresql',\n'NAME': 'shop',",
       'shop/settings/production.py': "env.db('DATABASE_URL')",
     },
@@ -276,17 +281,12 @@ it("leads R2DBC and its migration tool to the test's database", () => {
 });
 
 it.each([
-  [{}, 'found no compose file'],
-  [
-    { 'go.mod': 'pgx', ...below('web', FRONTEND), ...below('examples', SPRING) },
-    'found no compose',
-  ],
+  [{}, 'has no project'],
   [{ Procfile: 'web: a\nworker node b.js' }, 'Procfile, line 2'],
   [{ Procfile: 'web: a', 'package.json': '{"name": "a",}' }, 'package.json'],
   [{ Procfile: 'release: a' }, 'names no process'],
   [{ Procfile: 'web: a', 'redlock-chaos.yml': '' }, 'redlock-chaos.yml exists already'],
   [{ Procfile: 'web: a', 'package.json': '{"redlock-chaos": {}}' }, 'has the key redlock-chaos'],
-  [{ 'compose.a.yaml': '', 'compose.b.yaml': '' }, 'cannot tell which'],
 ])('writes nothing for %j', (files, message) => {
   writeProject(files);
   expect(initProject).toThrow(message);
@@ -300,4 +300,78 @@ it.each([
 ])('finds the compose file among %j', (names, expected) => {
   writeProject(Object.fromEntries(names.map((name) => [name, ''])));
   expect(findComposeFile()).toBe(expected);
+});
+
+it.each([
+  [{ start: 'pm2 start shop.json' }, 'node index.js'],
+  [{ start: 'nest start', 'start:prod': 'node dist/main' }, 'node dist/main'],
+])('avoids the script start of %j, which cannot run twice', (scripts, web) => {
+  const { flags } = initIn({
+    'package.json': packageJson(scripts, 'pg'),
+    'app.js': '',
+    'index.js': 'app.listen(port)',
+  });
+  expect(flags.process).toEqual({ web });
+});
+
+const fillIn = (value: string): void =>
+  writeProject({
+    'redlock-chaos.yaml': readFileSync('redlock-chaos.yaml', 'utf8').replace('<fill in>', value),
+  });
+
+it.each<[string, Files, object]>([
+  ['Flask', { 'requirements.txt': 'flask\npymysql\nredis' }, { on: 'single', data: 'mysql' }],
+  [
+    'Go with assets',
+    { 'go.mod': 'pgx', ...FRONTEND, ...below('examples', SPRING) },
+    { on: 'postgresql-single' },
+  ],
+  ['Laravel', { artisan: '', '.env.example': 'DB_CONNECTION=mysql' }, { on: 'mysql' }],
+  ['.NET', { 'src/Shop/Shop.csproj': 'Include="Npgsql"' }, { on: 'postgresql-single' }],
+  [
+    'FastAPI in a subfolder',
+    below('api', { 'pyproject.toml': 'asyncpg', 'alembic.ini': '' }),
+    { setup: 'cd api && alembic upgrade head' },
+  ],
+])('writes the servers of %s, and marks the line of its command', (_, files, settings) => {
+  writeProject(files);
+  expect(initProject()).toContain('Fill in line 6. Write the command');
+  expect(configuredFlags).toThrow('redlock-chaos.yaml, line 6: processes.web is not filled in');
+  fillIn('./shop');
+  expect(configuredFlags()).toMatchObject({ process: { web: './shop' }, ...settings });
+});
+
+it.each<[string, Files]>([
+  ['compose.yaml needs Docker', { 'compose.yaml': 'services: { web: { build: . } }' }],
+  ['cannot tell which', { 'compose.a.yaml': '', 'compose.b.yaml': '' }],
+])('proposes local processes after "%s"', (reason, files) => {
+  vi.stubEnv('DOCKER_HOST', `unix://${process.cwd()}/no-engine.sock`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const { text, flags } = initIn({ ...files, ...DJANGO, ...REQUIREMENTS });
+  expect(text).toContain(reason);
+  expect(flags.process).toHaveProperty('web');
+});
+
+it('leads a project on MongoDB to written requests, although it has a suite', () => {
+  writeProject({
+    'package.json': packageJson({ start: 'node a.js' }, 'mongoose'),
+    '.env': 'STORE=mongodb://localhost/shop',
+    'cypress.config.js': '',
+  });
+  expect(initProject() + readFileSync('redlock-chaos.yaml', 'utf8')).not.toMatch(
+    /--record|client:/,
+  );
+  expect(configuredFlags).toThrow('state is not filled in');
+  fillIn('./dump');
+  expect(configuredFlags().env).toMatchObject({ STORE: 'mongodb://{data}/app' });
+});
+
+it('keeps the .env that a release empties, and names its variables that would win', () => {
+  const { text, flags } = initIn({
+    Procfile: "web: ./web\nrelease: echo '' > .env && npm run tables",
+    'package.json': packageJson({ tables: 'env-cmd knex migrate:latest' }, 'pg'),
+    '.env': 'DATABASE_URL=\nHTTP_PORT=80',
+  });
+  expect(flags).toMatchObject({ setup: 'npm run tables', env: { HTTP_PORT: '{listen}' } });
+  expect(text).toContain('Leave DATABASE_URL and HTTP_PORT out of .env');
 });

@@ -25,6 +25,7 @@ import { readHeaders } from '../requests/read-headers.ts';
 import { checkedPattern, readRequests } from '../requests/read-requests.ts';
 import { withNames } from '../requests/request-names.ts';
 import { ALL, type RunFlags } from '../run-flags.ts';
+import { checkNoBlank } from './blanks.ts';
 import {
   COMMAND,
   COMMAND_LINE_ONLY,
@@ -100,6 +101,7 @@ const entriesOfFile = (file: string, source: string): Entry[] => {
       hint: 'Write one on each line, such as `on: sentinel`.',
     });
   }
+  checkNoBlank(document, file, lines);
   checkNotMisread(document, { file, source, lines });
   convertBodies(document, source, file);
   // YAML reads a value such as `{port}` as a map. This turns it back into text, in the document.

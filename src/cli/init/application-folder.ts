@@ -5,13 +5,13 @@
 import { wordsOfCommand } from '../../model/roles.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
-import { serversIn } from './dependencies.ts';
+import { hasAnyServer, serversIn } from './dependencies.ts';
 import { frameworkIn } from './frameworks.ts';
 
 /** Deep enough for `apps/api` and `backend/src`. */
 const DEEPEST_FOLDER = 2;
 const FRAMEWORK_FILE =
-  /^(?<folder>.+)\/(manage\.py|Gemfile|pom\.xml|build\.gradle(\.kts)?|package\.json)$/;
+  /^(?<folder>.+)\/(manage\.py|Gemfile|pom\.xml|build\.gradle(\.kts)?|package\.json|pyproject\.toml|requirements\.txt|go\.mod|composer\.json|mix\.exs|Cargo\.toml|[^/]+\.csproj)$/;
 const NOT_THE_PRODUCT = /(^|\/)(examples?|samples?|demos?|fixtures|e2e)(\/|$)/;
 const USUAL_NAME = /\b(back-?end|server|api)\b/i;
 
@@ -31,7 +31,7 @@ const candidateIn = (project: ProjectFiles, folder: string) => {
     folder,
     files,
     framework,
-    usesServers: servers.sql !== undefined || servers.hasRedis,
+    usesServers: hasAnyServer(servers),
     isNode: framework?.isNode === true,
   };
 };
@@ -60,14 +60,20 @@ export const applicationIn = (project: ProjectFiles): Application => {
   const folders = project
     .list(DEEPEST_FOLDER)
     .flatMap((path) => FRAMEWORK_FILE.exec(path)?.groups?.['folder'] ?? []);
-  const [best, ...runnersUp] = [...new Set(folders)]
+  const candidates = [...new Set(folders)]
     .filter((folder) => !NOT_THE_PRODUCT.test(folder))
-    .map((folder) => candidateIn(project, folder))
+    .map((folder) => candidateIn(project, folder));
+  const [best, ...runnersUp] = candidates
     .filter(({ framework, isNode }) =>
       isNode ? framework?.isSurelyService && !isDescribedAtTop : framework,
     )
     .toSorted((one, other) => rankOf(other) - rankOf(one));
-  if (best === undefined) return topApplication;
+  if (best === undefined) {
+    // In an unknown framework, only the client of a server shows where the application is.
+    const isAtTop = top.usesServers || top.framework?.isSurelyService;
+    const { folder, files } = candidates.find(({ usesServers }) => usesServers && !isAtTop) ?? top;
+    return { folder, files, otherFolders: [] };
+  }
   const isNoBetterThanTop = top.framework?.isSurelyService && best.isNode && !best.usesServers;
   if (isNoBetterThanTop) return topApplication;
   // Beside a sure service, a folder that may be only a library is not worth mentioning.

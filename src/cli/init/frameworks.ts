@@ -4,8 +4,15 @@
  */
 
 import { databaseVariables } from '../../servers/data-server.ts';
+import { manifestsIn } from '../../testbed/manifests.ts';
 import { nearestOf, type ProjectFiles, packageSectionIn } from '../../testbed/project-files.ts';
-import { dependenciesIn, isNodeService, isSpringBoot, type Servers } from './dependencies.ts';
+import {
+  dependenciesIn,
+  hasAnyServer,
+  isNodeService,
+  isSpringBoot,
+  type Servers,
+} from './dependencies.ts';
 import { managePyIn, type Python } from './migrations.ts';
 
 export interface Framework {
@@ -188,19 +195,30 @@ const prismaDirectUrl = (files: ProjectFiles, servers: Servers): Framework['env'
   return { [name]: databaseVariables(servers.sql, host, port)['DATABASE_URL'] ?? '' };
 };
 
+/** These hand the application to a daemon, where the test can neither start it twice nor end it. */
+const DAEMON = /\b(pm2|forever) start\b/;
+
 const node: Recogniser = (files, servers) => {
   if (!files.has('package.json')) return undefined;
+  // Beside another language, a package.json without a server is that of the assets.
+  const hasOtherLanguage = manifestsIn(files).some(({ file }) => file !== 'package.json');
+  if (hasOtherLanguage && hasAnyServer(servers) && !isNodeService(files)) return undefined;
   const scripts = packageSectionIn(files, 'scripts');
   const commandFor = (script: RegExp, file: RegExp): string | undefined => {
-    const [name, text = ''] = [...scripts].find(([candidate]) => script.test(candidate)) ?? [];
+    const [name, text = ''] =
+      [...scripts].find(([candidate, line]) => script.test(candidate) && !DAEMON.test(line)) ?? [];
     // npm does not always pass a signal on, so a plain `node` is started directly.
     if (name)
       return /^node [^;&|]*$/.test(text) && !scripts.has(`pre${name}`) ? text : `npm run ${name}`;
-    const path = files.list(1).find((candidate) => file.test(candidate));
+    const paths = files.list(1).filter((candidate) => file.test(candidate));
+    // An app.js often only exports the application, and another file starts it.
+    const path = paths.find((one) => files.read(one).includes('.listen(')) ?? paths[0];
     return path && `node ${path}`;
   };
+  // `nest start` builds anew, so one instance would delete the files that the other is loading.
+  const rebuilds = /\bnest start\b/.test(scripts.get('start') ?? '') && scripts.has('start:prod');
   const web = commandFor(
-    /^(start|web|start:web)$/,
+    rebuilds ? /^start:prod$/ : /^(start|web|start:web)$/,
     /^(src\/)?(web|server|app|index|main)\.[cm]?js$/,
   );
   if (web === undefined) return undefined;

@@ -1,5 +1,8 @@
 /** Turns a proposal into two texts: `redlock-chaos.yaml`, and the message to the user. */
 import { Document, visit } from 'yaml';
+import { BLANK } from '../configuration/blanks.ts';
+
+export const FILE = 'redlock-chaos.yaml';
 
 export interface Setting {
   readonly key: string;
@@ -18,7 +21,11 @@ export interface Proposal {
   readonly todo: readonly string[];
   /** What the user must change so that the application's pages keep a browser within the test. */
   readonly pageChanges?: readonly string[];
+  /** The servers whose data the test cannot restore, which rules out a recording. */
+  readonly unrestorable?: readonly string[];
 }
+
+export const canRecord = ({ unrestorable = [] }: Proposal): boolean => unrestorable.length === 0;
 
 const CLIENT: Setting = {
   key: 'client',
@@ -30,7 +37,7 @@ const CLIENT: Setting = {
 const REQUEST: Setting = {
   key: 'request',
   value: 'POST /orders',
-  comment: 'Instead of a client, you can name a request that changes data.',
+  comment: 'A request that changes data, for a test without a client.',
   isExample: true,
 };
 
@@ -40,6 +47,14 @@ export const UNKNOWN_SETUP: Setting = {
   value: './migrate && ./seed',
   comment: 'The database starts empty. This creates the tables, and the rows that requests need.',
   isExample: true,
+};
+
+/** Without PostgreSQL, MySQL or Redis, the test has nothing else to compare. */
+export const BLANK_STATE: Setting = {
+  key: 'state',
+  value: BLANK,
+  comment:
+    'Write a command that prints your data as JSON. It gets the variables of your application.\nFor example: mongoexport --quiet --uri "$MONGODB_URI" --collection orders',
 };
 
 export const NO_MIGRATION =
@@ -64,28 +79,46 @@ const settingText = ({ key, value, comment, isExample }: Setting): string => {
 const clientIn = (settings: readonly Setting[]): Setting | undefined =>
   settings.find(({ key }) => key === CLIENT.key);
 
-export const configurationText = ({ settings }: Proposal): string =>
-  [
+export const configurationText = (proposal: Proposal): string => {
+  const { settings } = proposal;
+  const examples = canRecord(proposal) && !clientIn(settings) ? [CLIENT, REQUEST] : [REQUEST];
+  return [
     '# The options of `redlock-chaos test`. Any other option can be added here, without its dashes.\n',
-    ...[...settings, ...(clientIn(settings) ? [] : [CLIENT]), REQUEST].map(settingText),
+    ...[...settings, ...examples].map(settingText),
   ].join('\n');
+};
 
+const blanksInWords = (proposal: Proposal): string[] => {
+  const lines = configurationText(proposal).split('\n');
+  const blanks = proposal.settings.filter((setting) => settingText(setting).includes(BLANK));
+  return lines
+    .flatMap((line, index) => (line.includes(BLANK) ? index + 1 : []))
+    .map((line, index) => `Fill in line ${line}. ${blanks[index]?.comment.replaceAll('\n', ' ')}`);
+};
+
+const STEP_WITH_REQUEST = `name a request that changes data, in the place of this example:
+
+  npx redlock-chaos test --request '${REQUEST.value}'
+`;
 const STEP_WITH_CLIENT = 'run the test:\n\n  npx redlock-chaos test\n';
 const STEP_WITHOUT_CLIENT = `click through your application while the test records the requests:
 
   npx redlock-chaos test --record
 
-Or name a request that changes data, in the place of this example:
+Or ${STEP_WITH_REQUEST}`;
 
-  npx redlock-chaos test --request '${REQUEST.value}'
-`;
+const nextStepOf = (proposal: Proposal): string => {
+  if (!canRecord(proposal)) return STEP_WITH_REQUEST;
+  const client = clientIn(proposal.settings);
+  return client && !client.isExample ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
+};
 
-export const proposalInWords = ({ findings, settings, todo }: Proposal, file: string): string => {
-  const client = clientIn(settings);
-  const nextStep = client && !client.isExample ? STEP_WITH_CLIENT : STEP_WITHOUT_CLIENT;
+export const proposalInWords = (proposal: Proposal): string => {
+  const todo = [...blanksInWords(proposal), ...proposal.todo];
+  const nextStep = nextStepOf(proposal);
   const rest =
     todo.length === 0
       ? `Now ${nextStep}`
       : `Before the first test:\n${todo.map((step) => `- ${step}\n`).join('')}\nThen ${nextStep}`;
-  return `${findings.join('\n')}\n\nWrote ${file}. ${rest}`;
+  return `${proposal.findings.join('\n')}\n\nWrote ${FILE}. ${rest}`;
 };

@@ -7,7 +7,7 @@ import {
   projectDatabaseInWords,
   projectDatabases,
 } from '../../testbed/database-guard/project-databases.ts';
-import type { Servers } from './dependencies.ts';
+import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Framework } from './frameworks.ts';
 import type { Proposal } from './proposal.ts';
 
@@ -48,5 +48,8 @@ const otherDatabasesAdvice = (): string[] => {
 export const proposeAddresses = (servers: Servers, framework: Framework | undefined): Proposal => ({
   findings: [],
   settings: [],
-  todo: [variablesAdvice(servers, framework), ...otherDatabasesAdvice()],
+  todo: [
+    ...(isOnMongo(servers) && !servers.hasRedis ? [] : [variablesAdvice(servers, framework)]),
+    ...otherDatabasesAdvice(),
+  ],
 });

@@ -19,7 +19,14 @@ import {
   migrationIn,
   springMigrates,
 } from './migrations.ts';
-import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
+import {
+  BLANK_STATE,
+  NO_MIGRATION,
+  NO_SQL,
+  type Proposal,
+  type Setting,
+  UNKNOWN_SETUP,
+} from './proposal.ts';
 import { proposeContainerVariables } from './propose-variables.ts';
 
 /** The official images of PostgreSQL and MySQL run the scripts in this folder on a new database. */
@@ -166,6 +173,8 @@ export const proposeContainers = (project: Project): Proposal => {
   const variables = proposeContainerVariables(chooseApplicationStack(project, choice));
   const stack = chooseApplicationStack(project, { ...choice, variables: variables.env });
   const setup = proposeSetup(stack);
+  const unrestorable = stack.servers.filter(({ product }) => !product).map(({ name }) => name);
+  const needsState = unrestorable.length === stack.servers.length;
   return {
     findings: [
       `Found ${stackInWords(stack)}`,
@@ -189,8 +198,10 @@ export const proposeContainers = (project: Project): Proposal => {
       },
       ...variables.settings,
       ...setup.settings,
+      ...(needsState ? [BLANK_STATE] : []),
     ],
-    todo: [...variables.todo, ...(sqlServersOf(stack).length > 0 ? [] : [NO_SQL])],
+    todo: [...variables.todo, ...(sqlServersOf(stack).length > 0 || needsState ? [] : [NO_SQL])],
+    unrestorable,
     pageChanges: variables.pageChanges,
   };
 };

@@ -3,18 +3,22 @@
  * commands come from its Procfile or its framework, and the servers from its dependencies.
  */
 
+import { posix } from 'node:path';
 import { list } from '../../model/phrases.ts';
 import { MOST_ROLES } from '../../model/roles.ts';
-import { PRODUCT_NAMES } from '../../model/topology.ts';
+import { commandToCopyExample } from '../../servers/runtime/stack/env-files.ts';
 import type { ProjectFiles } from '../../testbed/project-files.ts';
 import { type Application, applicationIn, commandIn, processIn } from './application-folder.ts';
-import { type Servers, serversIn } from './dependencies.ts';
+import { serversIn, withConfiguredServers } from './dependencies.ts';
 import { type Framework, frameworkIn, localPython } from './frameworks.ts';
 import { migrates, migrationIn, springMigrates } from './migrations.ts';
 import { parseProcfile } from './procfile.ts';
-import { NO_MIGRATION, NO_SQL, type Proposal, type Setting, UNKNOWN_SETUP } from './proposal.ts';
+import { NO_MIGRATION, type Proposal, UNKNOWN_SETUP } from './proposal.ts';
 import { proposeAddresses } from './propose-addresses.ts';
+import { proposeServers } from './propose-servers.ts';
 import { proposeProcessVariables } from './propose-variables.ts';
+import { proposeBlankProcess } from './unknown-framework.ts';
+import { overrideChanges } from './variables/overriding-files.ts';
 
 const proposalOf = (fields: Partial<Proposal>): Proposal => ({
   findings: [],
@@ -22,29 +26,6 @@ const proposalOf = (fields: Partial<Proposal>): Proposal => ({
   todo: [],
   ...fields,
 });
-
-const proposeServers = ({ sql, hasRedis }: Servers): Proposal => {
-  const comment = 'The test starts its own servers, and passes DATABASE_URL or REDIS_URL.';
-  if (sql === undefined && !hasRedis) {
-    return proposalOf({
-      settings: [{ key: 'on', value: 'postgresql-single', comment, isExample: true }],
-      todo: [
-        'Its dependencies name no client for PostgreSQL, MySQL or Redis. Set `on` to postgresql-single, mysql or single (one Redis), or start another server with --server.',
-      ],
-    });
-  }
-  const names = [...(sql ? [PRODUCT_NAMES[sql]] : []), ...(hasRedis ? ['Redis'] : [])];
-  const sqlOnly = sql === 'mysql' ? 'mysql' : 'postgresql-single';
-  const on: Setting = hasRedis
-    ? { key: 'on', value: 'single', comment: `${comment}\n\`single\` is one Redis.` }
-    : { key: 'on', value: sqlOnly, comment };
-  const data = { key: 'data', value: sql ?? '', comment: 'The database beside Redis.' };
-  return proposalOf({
-    findings: [`Its dependencies show that it uses ${list(names)}.`],
-    settings: sql && hasRedis ? [on, data] : [on],
-    todo: sql ? [] : [NO_SQL],
-  });
-};
 
 /**
  * A Procfile is written for a machine that is thrown away. On the user's own, a step such as
@@ -54,6 +35,10 @@ const CHANGES_FILES = />(?!>?\s*(&|\/dev\/))|(^|[;&|]\s*)(rm|mv|cp|sed -i)\s/;
 
 const fileWarning = (name: string, key: string): string =>
   `The command of ${name} changes files, and the test would run it in this folder. Check it under \`${key}\`.`;
+
+/** In a plain chain of commands, a step that only empties a file can be left out. */
+const withoutEmptying = (command: string): string =>
+  command.replace(/(?<=^|&& )(?:echo(?: -n)?(?: ''| "")?|:|true) *> *[\w./-]+ *&& */g, '');
 
 const proposeSetup = (
   { folder, files }: Application,
@@ -105,39 +90,69 @@ const otherApplications = ({ otherFolders }: Application): Proposal => {
   return proposalOf({ findings: otherFolders.length > 0 ? [finding] : [] });
 };
 
-/**
- * Undefined if the project has neither a Procfile nor the files of a known framework.
- * @throws UsageError if the Procfile cannot be read
- */
-export const proposeProcesses = (project: ProjectFiles): Proposal | undefined => {
+const proposeEnvFile = (
+  folder: string,
+  commands: readonly string[],
+  names: readonly string[],
+): Proposal => {
+  const copy = commandToCopyExample(posix.join(folder, '.env'));
+  return proposalOf({
+    todo: [
+      ...(copy ? [`If your application needs a .env, make it with ${copy}.`] : []),
+      ...overrideChanges(commands, ['DATABASE_URL', 'REDIS_URL', 'PORT', ...names]),
+    ],
+  });
+};
+
+const readProject = (project: ProjectFiles) => {
   const application = applicationIn(project);
-  const servers = serversIn(application.files);
+  const servers = withConfiguredServers(serversIn(application.files), project);
   const framework = frameworkIn(application.files, servers);
   // The commands of a Procfile run in the folder of that file.
   const folder = project.has('Procfile') ? '.' : application.folder;
   const files = project.within(folder);
   const procfile = files.has('Procfile') ? parseProcfile(files.read('Procfile')) : undefined;
-  const commands = procfile?.processes ?? framework?.processes;
-  if (commands === undefined) return undefined;
+  return { application, servers, framework, folder, files, procfile };
+};
+
+export const hasKnownCommands = (project: ProjectFiles): boolean => {
+  const { procfile, framework } = readProject(project);
+  return (procfile ?? framework) !== undefined;
+};
+
+/** @throws UsageError if the Procfile cannot be read */
+export const proposeProcesses = (project: ProjectFiles): Proposal => {
+  const { application, servers, framework, folder, files, procfile } = readProject(project);
+  const commands = (procfile ?? framework)?.processes ?? {};
   const processes = Object.fromEntries(
     Object.entries(commands).map(([name, command]) => [name, processIn(folder, command)]),
   );
-  const origin = procfile ? 'a Procfile' : (framework?.name ?? '');
+  const origin = procfile ? 'a Procfile' : framework?.name;
   const schedulers = procfile?.schedulers ?? [];
-  const releaseCommand = procfile?.release && commandIn(folder, procfile.release);
+  const releaseCommand = procfile?.release && commandIn(folder, withoutEmptying(procfile.release));
   const migratesInCommand = Object.values(commands).some((command) => migrates(command, files));
   const build = framework?.build && commandIn(application.folder, framework.build);
   const leftOutNote = `Left out ${list(schedulers)}, since two instances of a scheduler would enqueue each job twice.`;
-  const proposals = [
-    proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
+  const variables = proposeProcessVariables(project, servers, framework?.env);
+  const setup =
+    servers.sql || releaseCommand
+      ? proposeSetup(application, migratesInCommand, releaseCommand)
+      : proposalOf({});
+  const allCommands = [
+    ...Object.values(processes),
+    ...setup.settings.map(({ value }) => `${value}`),
+  ];
+  const proposals: Proposal[] = [
+    origin === undefined
+      ? proposeBlankProcess(folder, files)
+      : proposeRoles(folder === '.' ? origin : `${origin} in ${folder}`, processes),
     otherApplications(application),
     proposalOf({ findings: schedulers.length > 0 ? [leftOutNote] : [] }),
     proposeServers(servers),
     proposeAddresses(servers, framework),
-    proposeProcessVariables(project, servers, framework?.env),
-    ...(servers.sql || releaseCommand
-      ? [proposeSetup(application, migratesInCommand, releaseCommand)]
-      : []),
+    variables,
+    setup,
+    proposeEnvFile(application.folder, allCommands, Object.keys(variables.env)),
     proposalOf({ todo: build ? [`Build the application with \`${build}\`.`] : [] }),
   ];
   return {
@@ -145,5 +160,6 @@ export const proposeProcesses = (project: ProjectFiles): Proposal | undefined =>
     settings: proposals.flatMap(({ settings }) => settings),
     todo: proposals.flatMap(({ todo }) => todo),
     pageChanges: proposals.flatMap(({ pageChanges = [] }) => pageChanges),
+    unrestorable: proposals.flatMap(({ unrestorable = [] }) => unrestorable),
   };
 };

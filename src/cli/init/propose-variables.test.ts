@@ -22,6 +22,10 @@ const HOST_AND_PORT = { REDIS_HOST: '{host}', REDIS_PORT: '{port}' };
 
 it.each<[Files, object | undefined]>([
   [
+    { '.env': 'DB_HOST=a\nDB_PORT=1\nDB_NAME=shop\nDB_PASSWORD=s3cret' },
+    { DB_HOST: '{data.host}', DB_PORT: '{data.port}', DB_NAME: 'postgres' },
+  ],
+  [
     {
       '.env':
         '\ufeffexport REDIS_HOST="a" # b\r\nREDIS_PORT=1\r\nREDIS_PASSWORD=s3cret\r\nREDIS_TLS=true\r\nREDIS_DB=2',

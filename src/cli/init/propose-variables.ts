@@ -7,17 +7,19 @@ import { type Variables, variablesOf } from '../../servers/runtime/stack/service
 import type { Stack } from '../../servers/runtime/stack/stack.ts';
 import { filesInContainer, type ProjectFiles } from '../../testbed/project-files.ts';
 import { firstFew } from './clients/client.ts';
-import type { Servers } from './dependencies.ts';
+import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Proposal } from './proposal.ts';
-import { type LocalUrls, localUrlsIn } from './variables/local-urls.ts';
+import { type LocalUrls, localUrlsIn, portValues } from './variables/local-urls.ts';
+import { MONGO_URL, mongoValues } from './variables/mongo-variables.ts';
 import { type ProjectVariable, variablesOfProject } from './variables/project-variables.ts';
 import { redisAddressesIn, redisValues, siblingsOf } from './variables/redis-variables.ts';
+import { sqlValues } from './variables/sql-variables.ts';
 
-interface VariablesProposal extends Required<Proposal> {
+interface VariablesProposal extends Required<Omit<Proposal, 'unrestorable'>> {
   readonly env: Variables;
 }
 
-type RedisProposal = Pick<VariablesProposal, 'env' | 'todo'>;
+type StoreProposal = Pick<VariablesProposal, 'env' | 'todo'>;
 
 const adviceOn = (variables: readonly ProjectVariable[], sentence: (names: string) => string) =>
   variables.length > 0
@@ -25,11 +27,11 @@ const adviceOn = (variables: readonly ProjectVariable[], sentence: (names: strin
     : [];
 
 const proposalOf = (
-  redis: RedisProposal,
+  redis: StoreProposal,
   urls: LocalUrls,
-  ofFramework: Variables = {},
+  otherValues: Variables = {},
 ): VariablesProposal => {
-  const env = { ...ofFramework, ...redis.env, ...urls.env };
+  const env = { ...otherValues, ...redis.env, ...urls.env };
   const comment = 'Further variables. The test fills in the placeholders in braces.';
   const finding = (values: Variables, purpose: string): string[] =>
     Object.keys(values).length > 0
@@ -50,7 +52,7 @@ const proposalOf = (
 const redisOfProcesses = (
   variables: readonly ProjectVariable[],
   { hasRedis }: Servers,
-): RedisProposal => {
+): StoreProposal => {
   const addresses = redisAddressesIn(variables);
   if (!hasRedis) {
     const todo = adviceOn(
@@ -74,20 +76,38 @@ const redisOfProcesses = (
   return { env, todo };
 };
 
+const mongoOfProcesses = (
+  variables: readonly ProjectVariable[],
+  servers: Servers,
+): StoreProposal => {
+  if (!isOnMongo(servers)) return { env: {}, todo: [] };
+  const found = mongoValues(variables);
+  const names = list(Object.keys(found)) || 'MONGODB_URI';
+  return {
+    // The example of `state` reads MONGODB_URI.
+    env: { ...found, MONGODB_URI: MONGO_URL },
+    todo: [
+      `Make sure that your application takes its MongoDB from ${names}, or add its variable under \`env\`. The test cannot keep it away from your own MongoDB.`,
+    ],
+  };
+};
+
 export const proposeProcessVariables = (
   project: ProjectFiles,
   servers: Servers,
   ofFramework: Variables | undefined,
 ): VariablesProposal => {
   const variables = variablesOfProject(project);
-  return proposalOf(
+  const mongo = mongoOfProcesses(variables, servers);
+  const proposal = proposalOf(
     redisOfProcesses(variables, servers),
     localUrlsIn(variables, 'processes'),
-    ofFramework,
+    { ...portValues(variables), ...sqlValues(variables, servers), ...ofFramework, ...mongo.env },
   );
+  return { ...proposal, todo: [...mongo.todo, ...proposal.todo] };
 };
 
-const redisOfContainers = (variables: readonly ProjectVariable[], stack: Stack): RedisProposal => {
+const redisOfContainers = (variables: readonly ProjectVariable[], stack: Stack): StoreProposal => {
   const { project, servers } = stack;
   const hostNames = Object.keys(project.services).flatMap((name) => hostNamesOf(project, name));
   const isOutside = ({ value }: ProjectVariable): boolean =>

@@ -55,8 +55,8 @@ const readNamedFile = (file: string): Project => {
 /** @throws UsageError, or InfrastructureError if Compose is not installed */
 export const readComposeProject = (file: string): Project => {
   if (!lookForCompose()) {
-    throw new InfrastructureError(`found ${file}, and reading it needs Docker Compose 2 or later`, {
-      hint: 'Install it (https://docs.docker.com/compose/install/), and run `init` again.',
+    throw new InfrastructureError(`${file} needs Docker Compose 2 or later`, {
+      hint: 'Install it (https://docs.docker.com/compose/install/).',
     });
   }
   const project = readNamedFile(file);

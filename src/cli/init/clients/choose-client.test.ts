@@ -12,7 +12,7 @@ useWorkingFolder();
 
 /** Runs `init`, and reads what it has written as `test` would. */
 const initIn = (files: Files) => {
-  writeProject({ Procfile: 'web: ./web', ...files });
+  writeProject({ Procfile: 'web: ./web', Gemfile: 'gem "pg"', ...files });
   const text = initProject();
   const { flags, ofTest } = readConfiguration([]);
   const { client, recordPort } = { ...flags, ...ofTest };

@@ -1,20 +1,23 @@
 /** Looks for clients in the working folder, and adds the best of them to what `init` proposes. */
-import type { Proposal, Setting } from '../proposal.ts';
+import { list } from '../../../model/phrases.ts';
+import { canRecord, type Proposal, type Setting } from '../proposal.ts';
 import { brunoClients } from './bruno.ts';
 import { type Client, firstFew } from './client.ts';
 import { projectPaths } from './client-files.ts';
 import { cypressClients } from './cypress.ts';
 import { hurlClients } from './hurl.ts';
+import { inProcessTestsNote } from './in-process-tests.ts';
 import { playwrightClients } from './playwright.ts';
 import { postmanClients } from './postman.ts';
 import { pytestPlaywrightClients } from './pytest-playwright.ts';
+import { scriptClients } from './scripts/script-clients.ts';
 
 const SUITE_FINDERS = [playwrightClients, pytestPlaywrightClients, cypressClients];
 const COLLECTION_FINDERS = [hurlClients, postmanClients, brunoClients];
 
 /**
- * Clients that need no change come first. Then suites come before collections, which are often only
- * lists of examples.
+ * Clients that need no change come first. Then suites and scripts come before collections, which
+ * are often only lists of examples.
  */
 export const findClients = (pageChanges: readonly string[] = []): Client[] => {
   const paths = projectPaths();
@@ -22,9 +25,11 @@ export const findClients = (pageChanges: readonly string[] = []): Client[] => {
     ...suite,
     changes: [...suite.changes, ...pageChanges],
   }));
-  return [...suites, ...COLLECTION_FINDERS.flatMap((find) => find(paths))].sort(
-    (one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length),
-  );
+  return [
+    ...suites,
+    ...scriptClients(paths),
+    ...COLLECTION_FINDERS.flatMap((find) => find(paths)),
+  ].sort((one, other) => Math.sign(one.changes.length) - Math.sign(other.changes.length));
 };
 
 /** The name of a file may have characters that would end a comment or command the terminal. */
@@ -46,13 +51,24 @@ const settingsOf = ({ command, changes, recordPort }: Client): Setting[] => {
 };
 
 export const withClient = ({ pageChanges = [], ...proposal }: Proposal): Proposal => {
+  if (!canRecord(proposal)) {
+    const note = `The test cannot restore the data of ${list(proposal.unrestorable ?? [])}, so it cannot record your tests or your clicks. It can race requests that you write.`;
+    return { ...proposal, findings: [...proposal.findings, note] };
+  }
   const [client, ...otherClients] = findClients(pageChanges);
   // Without a suite, they still matter to a user who records their clicks.
   const todo = [
     ...proposal.todo,
     ...pageChanges.filter((change) => !client?.changes.includes(change)),
   ].map(printable);
-  if (client === undefined) return { ...proposal, todo };
+  if (client === undefined) {
+    const note = inProcessTestsNote(projectPaths());
+    return {
+      ...proposal,
+      findings: [...proposal.findings, ...(note ? [printable(note)] : [])],
+      todo,
+    };
+  }
   const { name, command, changes, advice } = client;
   const isReady = changes.length === 0;
   const findings = [

@@ -11,10 +11,11 @@ import type { ProjectVariable } from './project-variables.ts';
 const BUILT_IN = /^(NEXT_PUBLIC|VITE|REACT_APP|VUE_APP|GATSBY|EXPO_PUBLIC)_/;
 const OWN_ADDRESS =
   /^(((APP(LICATION)?|SITE|BASE|ROOT|PUBLIC|SERVER|BACKEND|WEB(APP)?|HOST|NEXTAUTH|BETTER_AUTH)_)+(URL|URI|DOMAIN|ORIGIN|HOST)|(DEFAULT_)?DOMAIN|ORIGIN|URL)$/;
+const OWN_PORT = /^((APP|SERVER|HTTP)_)?PORT$/;
 /** These say who may call the application, and lead nobody anywhere. */
 const PERMISSION = /CORS|ALLOWED|TRUSTED|ORIGINS/;
 /** Any other path may have a token in it, so it is not copied. */
-const PLAIN_PATH = /^(\/([a-z_-]{0,15}|v\d|oauth2))*$/;
+export const PLAIN_PATH = /^(\/([a-z_-]{0,15}|v\d|oauth2))*$/;
 
 export interface LocalUrls {
   /** The values that lead to the instance. */
@@ -43,6 +44,14 @@ const advice = (variables: readonly ProjectVariable[], remedy: string): string[]
     : [];
 };
 
+/** The variables for the application's own port, besides PORT, which the test sets itself. */
+export const portValues = (variables: readonly ProjectVariable[]): Record<string, string> =>
+  Object.fromEntries(
+    variables
+      .filter(({ name }) => name !== 'PORT' && OWN_PORT.test(name))
+      .map(({ name }) => [name, LISTEN]),
+  );
+
 /** In a container, `{listen}` would also change the port on which the test expects the service. */
 export const localUrlsIn = (
   variables: readonly ProjectVariable[],
@@ -53,9 +62,7 @@ export const localUrlsIn = (
   );
   const ownPorts = [
     ...local.filter(({ name }) => OWN_ADDRESS.test(name)).map(portOf),
-    ...variables
-      .filter(({ name }) => /^((APP|SERVER|HTTP)_)?PORT$/.test(name))
-      .map(({ value }) => value),
+    ...variables.filter(({ name }) => OWN_PORT.test(name)).map(({ value }) => value),
   ];
   const builtIn = local.filter(({ name }) => BUILT_IN.test(name));
   const own = local.filter((one) => !builtIn.includes(one) && ownPorts.includes(portOf(one)));

@@ -79,6 +79,9 @@ const readIn = (file: string, text: string): ProjectVariable[] => {
     }));
 };
 
+export const isEnvFile = (path: string): boolean =>
+  ENV_FILE.test(posix.basename(path)) && !SOURCE_FILE.test(path);
+
 /** `.env.local` overrides `.env`, and an example counts only where both are silent. */
 const rankOf = (path: string): number =>
   EXAMPLE.test(path) ? 2 : Number(!path.endsWith('.local'));
@@ -90,7 +93,7 @@ export const variablesOfProject = (files: ProjectFiles): ProjectVariable[] => {
     .filter((path) => !UNUSED_FILE.test(posix.basename(path)) && !UNUSED_FOLDER.test(path));
   const mentions = [
     ...paths
-      .filter((path) => ENV_FILE.test(posix.basename(path)) && !SOURCE_FILE.test(path))
+      .filter(isEnvFile)
       .sort((one, other) => rankOf(one) - rankOf(other))
       .flatMap((path) => assignedIn(path, files.read(path))),
     ...paths
