@@ -114,6 +114,15 @@ export const writesCache = (write: Exchange, queries: readonly Exchange[]): bool
     : fillsCache(write, queries);
 
 /**
+ * Whether a write has done something. A script or a GETSET may return nil although it has written,
+ * so a change of a key's value or score that the server has reported counts too.
+ */
+export const hasTakenEffect = (write: Exchange): boolean =>
+  hasSucceeded(write) ||
+  (write.reply?.refused === true &&
+    write.changes.some(({ what, scored }) => what !== 'renewed' || scored));
+
+/**
  * The queries of one call that may have changed data for good. That leaves out locks, writes that
  * failed, and transactions that did not commit.
  * @param unanswered a query whose reply the test has dropped after the server had carried it out
@@ -122,7 +131,7 @@ export const lastingWrites = (queries: readonly Exchange[], unanswered?: Exchang
   const lockQueries = lockQueriesIn(queries);
   // PostgreSQL answers the COMMIT of a failed transaction with ROLLBACK, and not with an error.
   const hasWorked = (query: Exchange): boolean =>
-    query === unanswered || (hasSucceeded(query) && query.reply?.text !== 'ROLLBACK');
+    query === unanswered || (hasTakenEffect(query) && query.reply?.text !== 'ROLLBACK');
   return queries.filter((query) => {
     if (!mayWrite(query) || !hasWorked(query) || lockQueries.includes(query)) return false;
     const commit = commitAfter(query, queries);

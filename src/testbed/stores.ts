@@ -270,6 +270,13 @@ export class Stores implements AsyncDisposable {
       .flatMap(({ name, store }) => store.changesBetween(before.get(name), after.get(name)));
   }
 
+  /** The keys of Redis by which two saved states differ. */
+  keysChangedBetween(before: SavedData, after: SavedData): string[] {
+    return this.#servers
+      .filter(isRedis)
+      .flatMap(({ name, store }) => store.keysChangedBetween(before.get(name), after.get(name)));
+  }
+
   /** @throws StoreError */
   async generators(): Promise<Generators> {
     const ofServers = this.#servers.filter(isSql).map(async (server) => {

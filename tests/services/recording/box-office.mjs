@@ -19,6 +19,7 @@ const SCHEMA = [
   'INSERT INTO shows VALUES (1, 0, 0, NULL)',
   'CREATE TABLE posters (digest varchar(64))',
   'CREATE TABLE letters (id serial PRIMARY KEY)',
+  'CREATE TABLE previews (name varchar(20) PRIMARY KEY)',
   'CREATE TABLE jobs (id serial PRIMARY KEY)',
 ];
 
@@ -60,6 +61,14 @@ const memberOf = async ({ headers }) => {
 
 const redirect = (location, headers) => ({ status: 303, headers: { location, ...headers } });
 const page = (text) => ({ body: `<p>${text}</p><input type="hidden" value="${randomUUID()}">` });
+
+const onceInInstance = (work) => {
+  let done;
+  return async () => {
+    done ??= work();
+    await done;
+  };
+};
 
 const ROUTES = {
   'POST /login': async ({ body }) => {
@@ -138,6 +147,11 @@ const ROUTES = {
     if (!usedCodes.has(id)) await countViewBadly();
     usedCodes.add(id);
   },
+  'GET /preview': onceInInstance(() => sql("INSERT INTO previews VALUES ('small') ON CONFLICT DO NOTHING")),
+  'POST /preview': onceInInstance(() => sql("INSERT INTO previews VALUES ('large')")),
+  'GET /first-view': onceInInstance(countViewBadly),
+  'GET /welcome': onceInInstance(() => sql('INSERT INTO letters VALUES (DEFAULT)')),
+  'GET /stamp': onceInInstance(() => sql("INSERT INTO posters VALUES ('stamp')")),
   'POST /jobs': () => sql('INSERT INTO jobs VALUES (DEFAULT)'),
   'POST /later': () => void setTimeout(150).then(countViewBadly),
 };

@@ -48,6 +48,10 @@ const JOURNEYS = {
     assert.equal(String(await once(socket, 'data')), 'ping');
     assert.equal((await send('/letters')).status, 200);
   },
+  async once() {
+    for (const path of ['/preview', '/first-view', '/welcome', '/stamp']) await get(path);
+    await send('/preview');
+  },
   edit: () => send('/edit'),
   message: () => send('/edit-with-message'),
   limit: () => send('/views/10').then(() => send('/views/80')),

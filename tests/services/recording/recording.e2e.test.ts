@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
+import { pathOf } from '../service.fixture.ts';
 import { answerOf, BOX_OFFICE, raced, testOf } from './box-office.fixture.ts';
 
 const REFUND = 'POST /orders/{id}/refund';
@@ -134,4 +135,31 @@ it('refuses a client that sends nothing', async () => {
   const { code, stderr } = await command.finished;
   expect(code).toBe(64);
   expect(stderr).toMatch(/sent no request.*inside the application's process/s);
+});
+
+it('tells a page that fills a cache once from requests that an instance only remembers', async () => {
+  const { recording, said } = await raced(testOf('once'));
+  expect(recording.leftOut, said).toEqual(
+    expect.arrayContaining([
+      { route: 'GET /preview', why: expect.stringContaining('only fills a cache in previews') },
+      ...['POST /preview', 'GET /first-view', 'GET /welcome', 'GET /stamp'].map((route) =>
+        expect.objectContaining({ route, isBroken: true }),
+      ),
+    ]),
+  );
+});
+
+it('goes by the data if a Redis script returns nil', async () => {
+  const { failingPairs, recording, said } = await raced([
+    ...['test', '--json', '--infra', 'local', '--settle', '100ms', '--on', 'single'],
+    ...['--process', `web=node '${pathOf('recording/tally.mjs')}'`],
+    ...['--client', 'curl -fsS -X POST {url}/stale {url}/atomic {url}/look {url}/copy'],
+  ]);
+  expect(recording.routes, said).toEqual(['POST /stale', 'POST /atomic']);
+  expect(failingPairs).toContain('POST /stale with itself');
+  expect(failingPairs).not.toContain('POST /atomic with itself');
+  expect(recording.leftOut).toEqual([
+    { route: 'POST /look', why: 'no data changed' },
+    { route: 'POST /copy', why: expect.stringContaining('returns nil'), isBroken: true },
+  ]);
 });

@@ -33,6 +33,8 @@ export interface RedisStore extends Store<Dumps> {
   readKeys(limit: Millis): Promise<PrimaryKeys | undefined>;
   /** A text that changes with each command that may change more than keys. */
   stateCommands(): Promise<string>;
+  /** Takes two results of `save`. */
+  keysChangedBetween(before: unknown, after: unknown): string[];
 }
 
 type Dumps = KeyState<Buffer>;
@@ -154,6 +156,8 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
         ]),
       );
     },
+    keysChangedBetween: (before: Dumps, after: Dumps) =>
+      changedParts(before, after).map((part) => keyOf(part).toString()),
     save: () => withClient(dumpAll),
     restore: (saved, shouldRestore) =>
       withClient(async (client) => {

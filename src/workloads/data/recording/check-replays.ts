@@ -13,6 +13,7 @@ import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { RIVAL } from '../../../model/trial.ts';
+import { hasOnlyFilledCache } from './cache-fill.ts';
 import { type Group, overlap } from './groups.ts';
 import { isOfJob } from './job-follower.ts';
 import { haveSameItems } from './race-plan.ts';
@@ -227,6 +228,17 @@ export class ReplayCheck {
     return this.#learn(group, await this.#attempt(group, last, this.#mayLeaveWork(last)));
   }
 
+  /** Takes the groups that have only filled a cache out of the attempts. */
+  async #leaveOutCacheFills(): Promise<RouteLeftOut[]> {
+    const leftOut: RouteLeftOut[] = [];
+    for (const [group, attempt] of this.#attempts) {
+      if (!(await hasOnlyFilledCache(this.#replayer, attempt, attempt.replay))) continue;
+      this.#attempts.delete(group);
+      leftOut.push({ route: group[0].route, why: words.fillsCache(attempt.request.tables) });
+    }
+    return leftOut;
+  }
+
   #warnOfStrays(): void {
     const { bed, background } = this.#replayer;
     const { strays, requests } = this.#recording;
@@ -251,7 +263,7 @@ export class ReplayCheck {
       await this.#attempt(group, group[0], group === groups[0] || this.#mayLeaveWork(group[0]));
     await this.#watchBeforeMissingWrites();
     const replayed: ReplayedGroup[] = [];
-    const leftOut: RouteLeftOut[] = [];
+    const leftOut = await this.#leaveOutCacheFills();
     for (const [group, attempt] of [...this.#attempts]) {
       const result = await this.#learnAny(group, attempt);
       if ('profile' in result) replayed.push({ requests: group, variant: result });

@@ -5,6 +5,8 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import { withoutBackground } from '../../../history/background.ts';
+import { mayWrite } from '../../../history/call-effects.ts';
+import { isSqlWork } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
@@ -86,6 +88,30 @@ class Recorder {
     else this.#hasOtherProtocol = true;
   }
 
+  /**
+   * The proxy does not see every change, such as one by a module's command. The saved data still
+   * shows that a write which returned nil has changed its key. `unseen` then explains that.
+   */
+  #writesOf(
+    { sent, before, after }: HandledRequest,
+    tables: readonly string[],
+  ): { hasWritten: boolean; unseen?: string } {
+    if (writtenIn({ sent, tables }, this.#jobs.background).length > 0) return { hasWritten: true };
+    const silent = withoutBackground(sent, this.#jobs.background).filter(
+      (query) =>
+        mayWrite(query) && !isSqlWork(query) && query.reply?.refused && query.changes.length === 0,
+    );
+    if (silent.length === 0) return { hasWritten: false };
+    const changed = this.#bed.stores.keysChangedBetween(before, after);
+    // A script that names no key may write any.
+    const hasChanged = silent.some(({ keys = [] }) =>
+      changed.some((key) => keys.length === 0 || keys.includes(key)),
+    );
+    return hasChanged
+      ? { hasWritten: true, unseen: words.HAS_UNSEEN_WRITE }
+      : { hasWritten: false };
+  }
+
   #keepOrLeaveOut(handled: HandledRequest, port: number): void {
     const { head, body = Buffer.alloc(0), answer, isStream, ...request } = handled;
     const { before, after, sent, hasWaited, repliedAt } = request;
@@ -97,8 +123,8 @@ class Recorder {
     const message = { head, body, ...(hasWaited && { replacedPort: port }) };
     const route = this.#routes.routeOf(message, changes);
     const unfit = whyUnfit(handled);
-    const hasWritten = writtenIn({ sent, tables }, background).length > 0;
-    const why = this.#list.whySkipped(route, head) ?? unfit;
+    const { hasWritten, unseen } = this.#writesOf(handled, tables);
+    const why = this.#list.whySkipped(route, head) ?? unfit ?? unseen;
     this.#counts.requests += 1;
     this.#statuses.add(answer?.status);
     if (hasWritten && !(hasWaited && unfit)) {
@@ -109,7 +135,7 @@ class Recorder {
     // data.
     if (isSafeMethod(head.method) && !hasWritten && !isStream) return;
     if (why !== undefined) {
-      this.#list.leaveOut(route, why, hasWritten && why === words.IS_TOO_LARGE);
+      this.#list.leaveOut(route, why, hasWritten && [words.IS_TOO_LARGE, unseen].includes(why));
       return;
     }
     const own = hasWaited

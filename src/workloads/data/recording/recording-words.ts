@@ -11,6 +11,8 @@ export const IS_WEBSOCKET = 'a WebSocket is not raced';
 export const IS_LONG_POLL = 'a request that waits, as a long poll does, is not raced';
 export const IS_TOO_LARGE = `a body of over ${LARGEST_BODY / 1e6} MB is not recorded`;
 export const CHANGES_NOTHING = 'no data changed';
+export const HAS_UNSEEN_WRITE =
+  'it changes Redis with a command or script that returns nil, and whose writes the test cannot follow. Let a script return a value such as 1';
 export const TOO_MANY_KINDS = 'only the first ten sets of queries of a route are raced';
 export const OTHER_PROTOCOL =
   'Your client also used TLS, HTTP/2 or another protocol, which passed unread. Only requests in plain HTTP/1 are recorded.';
@@ -24,6 +26,9 @@ export const failedWhenRecorded = (status: number | undefined): string =>
 
 export const writesLike = (route: string): string =>
   `only the same writes as in ${route}, which is raced`;
+
+export const fillsCache = (tables: readonly string[]): string =>
+  `it only fills a cache in ${list(tables)}, once in each instance and with the same rows`;
 
 export const clientFailed = (how: string): string =>
   `Your client failed (${how}), so it may not have sent all its requests. The test raced the requests that it did send.`;

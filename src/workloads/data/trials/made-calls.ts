@@ -3,7 +3,13 @@
  * `unanswered` is a query whose reply the test has dropped after the server had carried it out.
  */
 
-import { lastingWrites, mayWrite, targetOf, transactionOf } from '../../../history/call-effects.ts';
+import {
+  hasTakenEffect,
+  lastingWrites,
+  mayWrite,
+  targetOf,
+  transactionOf,
+} from '../../../history/call-effects.ts';
 import {
   hasSucceeded,
   isSqlWork,
@@ -129,7 +135,7 @@ export const observedCallsOf = (
       ...reply,
       writes,
       vainWrites: queries.flatMap((query) =>
-        mayWrite(query) && !hasSucceeded(query) ? query.shape : [],
+        mayWrite(query) && !hasTakenEffect(query) ? query.shape : [],
       ),
       reads,
       lockKeys: lockKeysOf(queries),
