@@ -10,6 +10,7 @@ import { mayExist } from '../../testbed/database-guard/listeners.ts';
 import { VARIABLES_SET_BY_TEST } from '../init/clients/browser-suite.ts';
 import { firstFew } from '../init/clients/client.ts';
 import { isLocal, originOf } from '../init/clients/url-parts.ts';
+import { type Invocation, invocationsOf } from '../init/invocations.ts';
 import type { RunFlags } from '../run-flags.ts';
 import {
   brunoDestinations,
@@ -17,7 +18,6 @@ import {
   newmanDestinations,
 } from './collection-destinations.ts';
 import type { Destination, Reader } from './destinations.ts';
-import { type Invocation, invocationsOf } from './invocations.ts';
 import {
   cypressDestinations,
   playwrightDestinations,

@@ -4,22 +4,17 @@ import { expanded, type Variables, variablesIn } from '../init/clients/address-v
 import { brunoCollections, brunoVariablesIn } from '../init/clients/bruno.ts';
 import type { Collection } from '../init/clients/collection.ts';
 import { hurlCollections, hurlEnvironmentOf } from '../init/clients/hurl.ts';
+import { filesNamedBy } from '../init/clients/named-files.ts';
 import { postmanCollections, postmanVariablesIn } from '../init/clients/postman.ts';
 import { originOf } from '../init/clients/url-parts.ts';
-import {
-  type Destinations,
-  filesNamedBy,
-  IN_COMMAND,
-  isFixed,
-  type Reader,
-} from './destinations.ts';
 import {
   assignmentsIn,
   type Invocation,
   isComputed,
   optionValues,
   pathFrom,
-} from './invocations.ts';
+} from '../init/invocations.ts';
+import { type Destinations, IN_COMMAND, isFixed, type Reader } from './destinations.ts';
 
 /** One source of a collection's variables. */
 interface Layer {

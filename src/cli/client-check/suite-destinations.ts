@@ -13,6 +13,7 @@ import {
 import { captures } from '../init/clients/client.ts';
 import { isBelow, projectPaths, type TextFile } from '../init/clients/client-files.ts';
 import { isSuiteFile } from '../init/clients/cypress.ts';
+import { filesNamedBy } from '../init/clients/named-files.ts';
 import {
   FROM_VARIABLE,
   mayImportOptions,
@@ -21,15 +22,14 @@ import {
 } from '../init/clients/playwright.ts';
 import { configuredBaseUrl, USES_BROWSER } from '../init/clients/pytest-playwright.ts';
 import { isLocal } from '../init/clients/url-parts.ts';
+import { type Invocation, isComputed, optionValues, pathFrom } from '../init/invocations.ts';
 import {
   type Destination,
   type Destinations,
-  filesNamedBy,
   IN_COMMAND,
   isFixed,
   type Reader,
 } from './destinations.ts';
-import { type Invocation, isComputed, optionValues, pathFrom } from './invocations.ts';
 
 interface Suite {
   readonly name: string;

@@ -5,7 +5,7 @@
 import { posix } from 'node:path';
 import { list } from '../../../model/phrases.ts';
 import { filesInFolder } from '../../../testbed/project-files.ts';
-import { type Invocation, invocationsOf, optionValues } from '../../client-check/invocations.ts';
+import { type Invocation, invocationsOf, optionValues } from '../invocations.ts';
 import { isEnvFile } from './project-variables.ts';
 
 const overrides = ({ program, words }: Invocation): boolean =>

@@ -4,16 +4,11 @@
  */
 import { posix } from 'node:path';
 import { filesInFolder, packageSectionIn } from '../../../../testbed/project-files.ts';
-import { filesNamedBy } from '../../../client-check/destinations.ts';
-import {
-  type Invocation,
-  invocationsOf,
-  optionValues,
-  pathFrom,
-} from '../../../client-check/invocations.ts';
+import { type Invocation, invocationsOf, optionValues, pathFrom } from '../../invocations.ts';
 import { SCRIPT } from '../browser-suite.ts';
 import { captures, nameIn, pathWord } from '../client.ts';
 import { isBelow } from '../client-files.ts';
+import { filesNamedBy } from '../named-files.ts';
 import { END_TO_END, readTestCode, type Script, withImports } from './script.ts';
 import { shellScript } from './shell-scripts.ts';
 

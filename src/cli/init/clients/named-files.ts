@@ -1,0 +1,26 @@
+/** Finds the files that a runner gets as its arguments. */
+import { statSync } from 'node:fs';
+import { posix } from 'node:path';
+import { type Invocation, pathFrom } from '../invocations.ts';
+import { collectionPaths } from './client-files.ts';
+
+const filesAt = (path: string): string[] => {
+  if (path.includes('*')) {
+    const source = path
+      .replace(/[^\w*/]/g, '\\$&')
+      .replace(/\*\*\/|\*/g, (stars) => (stars === '*' ? '[^/]*' : '(.*/)?'));
+    const folder = posix.dirname(path.replace(/\*.*/, '*'));
+    return collectionPaths(folder).filter((file) => new RegExp(`^${source}$`).test(file));
+  }
+  try {
+    return statSync(path).isDirectory() ? collectionPaths(path) : [path];
+  } catch {
+    return []; // Most arguments are no paths.
+  }
+};
+
+/** The files that the arguments name, by their paths, their folders or patterns with `*`. */
+export const filesNamedBy = ({ folder, words }: Invocation): string[] =>
+  words
+    .filter((word) => /\w|^[.*]/.test(word))
+    .flatMap((word) => filesAt(pathFrom(folder, word.replace(/::.*|^--glob=/, ''))));
