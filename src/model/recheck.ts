@@ -15,6 +15,8 @@ export interface Recheck extends Pick<RecordingFacts, 'working' | 'hosts'> {
   readonly occurrences: readonly EarlierOccurrence[];
   /** The other findings of the same pairs. The fix need not have removed them. */
   readonly others: readonly EarlierOccurrence[];
+  /** For each pair, the columns, tables and keys that its serial orders changed. */
+  readonly changed?: Readonly<Record<string, readonly string[]>>;
 }
 
 export const RECHECK_OUTCOMES = ['fixed', 'remains', 'replaced', 'undecided'] as const;

@@ -243,6 +243,8 @@ export interface SerialFacts {
    * requests cannot pass.
    */
   readonly withoutData?: readonly string[];
+  /** For each pair, the columns, tables and keys that its serial orders change. */
+  readonly changed?: NonNullable<Recheck['changed']>;
 }
 
 export const NO_SERIAL_FACTS: SerialFacts = {
@@ -253,10 +255,15 @@ export const NO_SERIAL_FACTS: SerialFacts = {
 };
 
 export const joinedSerialFacts = (first: SerialFacts, second = NO_SERIAL_FACTS): SerialFacts => {
-  const unionOf = (field: keyof SerialFacts) => [
+  const unionOf = (field: Exclude<keyof SerialFacts, 'changed'>) => [
     ...new Set([...(first[field] ?? []), ...(second[field] ?? [])]),
   ];
+  const changed = { ...first.changed };
+  for (const [pair, names] of Object.entries(second.changed ?? {})) {
+    changed[pair] = [...new Set([...(changed[pair] ?? []), ...names])];
+  }
   return {
+    ...(Object.keys(changed).length > 0 && { changed }),
     columns: unionOf('columns'),
     tablesOfJobs: unionOf('tablesOfJobs'),
     servers: unionOf('servers'),

@@ -27,7 +27,7 @@ const STORED_OPTIONS = [
   ...(['only', 'jobs', 'publishAddress'] as const),
 ];
 
-const schema = recheckSchema.pick({ working: true, hosts: true, occurrences: true }).extend({
+const schema = recheckSchema.omit({ id: true, others: true }).extend({
   command: z.array(z.string()),
   flags: z.record(z.string(), z.unknown()),
 });
@@ -79,6 +79,7 @@ const knowledgeAfter = ({ data, recheck }: TestFacts, proved: readonly Occurrenc
   return {
     occurrences: [...proved.map(summaryOf), ...ofOtherPairs],
     working: { ...recheck?.working, ...data?.recording?.working },
+    changed: { ...recheck?.changed, ...data?.serial?.changed },
     hosts: { ...data?.recording?.hosts, ...recheck?.hosts },
   };
 };

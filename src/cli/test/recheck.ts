@@ -38,7 +38,12 @@ export const withEarlierTest = (typed: Configuration, configured: Flags): Config
   const others = earlier.occurrences.filter(
     (other) => !occurrences.includes(other) && isRechecked({ occurrences }, other.pair),
   );
-  const rechecked = { id, occurrences, others, ...valuesOf(earlier, ['working', 'hosts']) };
+  const rechecked = {
+    id,
+    occurrences,
+    others,
+    ...valuesOf(earlier, ['working', 'hosts', 'changed']),
+  };
   const { flags, command } = withConfiguration(typed, earlier);
   const { env } = withOptionsOfRun(earlier.folder, flags, configured);
   return { command, flags: { ...flags, ...(env && { env }), rechecked } };

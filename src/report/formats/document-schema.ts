@@ -305,6 +305,7 @@ export const testFactsSchema = z.object({
               keys: z.exactOptional(names('the patterns of the changed keys that were left out')),
               databases: z.exactOptional(names('the further databases that could not be read')),
               uncompared: z.exactOptional(names('the requests of which no write was compared')),
+              changed: recheckSchema.shape.changed,
               withoutData: z.exactOptional(
                 names('those of them that were not seen to change any data'),
               ),

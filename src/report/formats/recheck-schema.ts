@@ -23,6 +23,11 @@ export const recheckSchema = recordingSchema
   .extend({
     id: z.string().describe('the finding that is checked'),
     occurrences: earlierOccurrences.describe('where it has shown'),
+    changed: z.exactOptional(
+      z
+        .record(z.string(), z.array(z.string()).readonly())
+        .describe('for each pair, what its requests change one after the other'),
+    ),
     others: earlierOccurrences.describe('the other findings of those pairs'),
   })
   .describe('with `--recheck`: what the earlier test has found');

@@ -14,6 +14,7 @@ const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {},
     occurrences: PAIRS.map((pair) => ({ ...LOST, pair })),
     others: [DOUBLED],
     working: { pay: 2, refund: 1, login: 5 },
+    changed: { 'pay with itself': ['wallets.sum', 'wallets.note'] },
     ...earlier,
   };
   const seen = {
@@ -21,6 +22,7 @@ const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {},
     occurrences: found.map((one) => ({ ...one, breach: {} })),
     searched: { race: PAIRS, fault: PAIRS },
     recording: recordingWith(2),
+    serial: { changed: { 'pay with itself': ['wallets'] } },
     ...data,
   };
   const all = { recheck, data: seen, ...facts } as unknown as TestFacts;
@@ -54,6 +56,7 @@ it.each([
   ['no more time', { facts: { isOutOfTime: true } }, 'undecided 3'],
   ['an objection', { usual: { exitCode: 1, objections: [{ exitCode: 3 }] } }, 'undecided 3'],
   ['an untried pair', { data: { searched: { race: PAIRS.slice(1) } } }, 'undecided 3'],
+  ['a write that does nothing', { data: { serial: { changed: {} } } }, 'undecided 3'],
   ['races that were left out', { data: { leftOut: 4 } }, 'undecided 3'],
   ['a request that no longer works', { data: { recording: recordingWith(1) } }, 'undecided 3'],
 ])('judges a recheck with %s', (_, setting, expected) => {

@@ -79,6 +79,23 @@ const lostRequests = (recheck: Recheck, { recording }: DataFacts): string[] =>
     return `${plural(before, 'request')} to ${route} changed data in the earlier test, and ${now || 'none'} did now${why ? ` (${why})` : ''}. If you meant that, run the whole test.`;
   });
 
+/**
+ * A conditional UPDATE whose condition is always false has no race either. An upsert turns a changed
+ * column into a new row, so any change of the whole table counts for its columns.
+ */
+const lostWrites = ({ occurrences, changed }: Recheck, { serial }: DataFacts): string[] =>
+  occurrences.flatMap(({ pair, columns }) => {
+    const isChangedIn = (byPair: Recheck['changed'], column: string): boolean =>
+      Object.entries(byPair ?? {})
+        .flatMap(([name, names]) => (isSamePair(name, pair) ? names : []))
+        .some((name) => name === column || column.startsWith(`${name}.`));
+    const lost = columns.filter(
+      (column) => isChangedIn(changed, column) && !isChangedIn(serial?.changed, column),
+    );
+    if (lost.length === 0) return [];
+    return `In ${pair}, the test no longer sees any change of ${list(lost)}, even with one request at a time. If you meant that, run the whole test.`;
+  });
+
 const unsearchedPairs = ({ occurrences }: Recheck, { searched }: DataFacts): string[] =>
   occurrences
     .filter(
@@ -120,7 +137,7 @@ export const recheckResultOf = (
   if (hasNewBug) return { ...found, outcome: 'replaced', doubts: [] };
   if (!isComplete) return { ...found, outcome: 'undecided', doubts: [] };
   // A lost request also leaves its pairs untried, so only the first kind of gap is named.
-  const gaps = [lostRequests, untriedFaults, unsearchedPairs, racesLeftOut]
+  const gaps = [lostRequests, untriedFaults, unsearchedPairs, lostWrites, racesLeftOut]
     .map((gapsOf) => gapsOf(recheck, data))
     .find(({ length }) => length > 0);
   const doubts = [...new Set(gaps ?? hiddenBehind(found.known, recheck))];

@@ -39,7 +39,8 @@ it('tells apart columns, times, and the members of a hash', () => {
   expect(subjectAfter({ credit: '5' })).not.toBe(subjectAfter({ name: 'Bo' }));
   expect(subjectAfter({ paid_at: NOW })).not.toBe(subjectAfter({ left_at: NOW }));
   expect(inHash('credit')).not.toBe(inHash('name'));
-  expect(inHash('tea')).toBe(inHash('coffee'));
+  expect(inHash('new')).not.toBe(inHash('newer'));
+  expect(subjectAfter({ 'cart->tea': '1' })).toBe(subjectAfter({ 'cart->coffee': '1' }));
 });
 
 it('tells an insert of wrong values from an insert too many, which keeps its former id', () => {

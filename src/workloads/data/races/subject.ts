@@ -27,9 +27,11 @@ const fieldsOfUpdate = ({ write, updated }: Evidence): readonly string[] => {
   const own = updated.filter(({ name }) => isNamedIn([name], write));
   // A time such as `updated_at` is only listed if it was null before, which depends on the data.
   const telling = own.every(({ isClock }) => isClock) ? own : own.filter(({ isClock }) => !isClock);
-  return telling.flatMap(({ name, member }) => {
+  // A command on a hash names its members. A new document has all of them, whichever it is about.
+  const namesMembers = write.keys !== undefined && write.traits.verb.startsWith('H');
+  return telling.flatMap(({ name, member, isNew }) => {
     const column = isKeyName(name) ? '' : name.split('.').at(-1)?.toLowerCase();
-    return [column, member].filter(Boolean).join('.') || [];
+    return [column, (namesMembers || !isNew) && member].filter(Boolean).join('.') || [];
   });
 };
 

@@ -50,7 +50,7 @@ import {
   warningOn,
 } from './serial-answer.ts';
 import { UNFINISHED } from './serial-words.ts';
-import { fieldsUpdatedBy, type UpdatedField } from './updated-fields.ts';
+import { fieldsUpdatedBy, namesChangedIn, type UpdatedField } from './updated-fields.ts';
 
 /** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many samples. */
 const SAMPLES_OF_FACT = 6;
@@ -297,6 +297,13 @@ export class SerialCheck {
 
   fieldsUpdatedBy(pair: Pair, side: Side): UpdatedField[] {
     return fieldsUpdatedBy(side, this.#samples.referenceOf(pair).serial);
+  }
+
+  /** What the requests of this pair change when they run one after the other. */
+  namesChangedBy(pair: Pair): string[] {
+    return namesChangedIn(this.#samples.referenceOf(pair).serial).filter(
+      (name) => !isReplyTable(name),
+    );
   }
 
   /** What the check has compared for this pair, and what it has left out. */

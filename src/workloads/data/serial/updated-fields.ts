@@ -1,5 +1,5 @@
 /**
- * Lists what a request changes in existing rows and keys when it runs alone. Its queries cannot
+ * Lists what a request changes in keys and existing rows when it runs alone. Its queries cannot
  * tell that, since many ORMs write all columns of a row to change one of them.
  */
 
@@ -15,23 +15,39 @@ export interface UpdatedField {
   readonly name: string;
   /** The top-level member of a hash or a JSON document, or else empty. It may be private. */
   readonly member: string;
+  /** That member did not exist before. */
+  readonly isNew: boolean;
   /** It gets the present time, as `confirmed_at` does. */
   readonly isClock: boolean;
 }
+
+const nameOf = (table: string, column: string): string =>
+  isKeyName(table) ? table : `${table}.${splitColumn(column).root}`;
 
 const memberOf = (column: string): string => splitColumn(column).path.split('.')[0] ?? '';
 
 export const fieldsUpdatedBy = (side: Side, samples: readonly Result[]): UpdatedField[] => {
   const alone = samples.find(({ calls }) => calls.length === 1 && calls[0]?.side === side);
   return (alone?.changes ?? [])
-    .filter(({ kind }) => kind === 'changed')
+    .filter(({ kind, table }) => kind === 'changed' || (kind === 'new' && isKeyName(table)))
     .flatMap(({ table, values, before = {} }) => {
-      // A new member is usually an entry of a collection, whose name comes from the request.
       const members = new Set(Object.keys(before).map(memberOf));
       return Object.entries(values).map(([column, value]) => ({
-        name: isKeyName(table) ? table : `${table}.${splitColumn(column).root}`,
-        member: members.has(memberOf(column)) ? withoutIds(memberOf(column)) : '',
+        name: nameOf(table, column),
+        member: withoutIds(memberOf(column)),
+        isNew: !members.has(memberOf(column)),
         isClock: value === NOW,
       }));
     });
 };
+
+/** The updated columns, and the tables and keys that are changed in any other way. */
+export const namesChangedIn = (samples: readonly Result[]): string[] => [
+  ...new Set(
+    samples
+      .flatMap(({ changes }) => changes)
+      .flatMap(({ table, kind, values }) =>
+        kind === 'changed' ? Object.keys(values).map((column) => nameOf(table, column)) : table,
+      ),
+  ),
+];

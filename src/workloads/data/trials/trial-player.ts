@@ -18,6 +18,7 @@ import {
   SERIAL_CHECK,
 } from '../../../model/data.ts';
 import { TooLateError } from '../../../model/errors.ts';
+import { pairOf } from '../../../model/occurrence.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
 import type { TrialsOptions } from '../../../run/nemesis/trial-runner.ts';
@@ -347,10 +348,14 @@ export class TrialPlayer {
     return { round, serial: withRepeat(serial, evidence) };
   }
 
-  #serialFactsOf({ check, data }: ActiveTrial, { serial }: EndedRound): TrialOutcome['serial'] {
+  #serialFactsOf(
+    { check, data }: ActiveTrial,
+    { serial, round }: EndedRound,
+  ): TrialOutcome['serial'] {
     return (
       check && {
         ...check.factsFor(data.pair ?? ONLY_PAIR),
+        changed: { [pairOf(round.race?.names)]: check.namesChangedBy(data.pair ?? ONLY_PAIR) },
         servers: this.#bed.comparedData.uncomparedServers,
         databases: this.#bed.stores.unreadDatabases,
         unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
