@@ -24,6 +24,7 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import { plural } from '../../model/phrases.ts';
+import { conditionOf, withoutQuotes } from '../../model/sql-condition.ts';
 import type { Nanos } from '../../model/time.ts';
 import { replyInWords, scriptInWords } from '../evidence/exchange-in-words.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
@@ -49,7 +50,7 @@ const SELECT_LIST = /^SELECT (?:DISTINCT )?(?!.{0,12}\b(?:count|sum|max|exists) 
 
 /** Removes quotes, table prefixes such as `"stock".`, and long lists of columns. */
 const withoutOrmNoise = (sql: string): string =>
-  sql.replaceAll(/"\w+"\.|"/g, '').replace(SELECT_LIST, 'SELECT … FROM ');
+  withoutQuotes(sql).replace(SELECT_LIST, 'SELECT … FROM ');
 
 /**
  * Values are not recorded, so the text of a Redis command lacks its options. Its shape, such as
@@ -58,12 +59,16 @@ const withoutOrmNoise = (sql: string): string =>
 export const queryInWords = (query: Exchange): string => {
   const { text, shape, traits, keys = [] } = query;
   if (keys.length > 0 && /^[A-Z]+ [A-Z]+$/.test(shape)) return `${shape} ${keys.join(' ')}`;
-  const sql = withoutOrmNoise(scriptInWords(text));
-  const [, tail] = sql.split(' … ');
-  if (traits.verb !== 'SELECT' || tail === undefined) return sql;
+  const sql = withoutQuotes(scriptInWords(text));
+  const tail = / … (.*)/.exec(sql)?.[1];
+  if (traits.verb !== 'SELECT' || tail === undefined) return withoutOrmNoise(sql);
   const aggregate = /^SELECT (count|sum|max) ?\(/i.exec(sql)?.[1];
-  const from = /\bFROM\b.*/i.exec(tail)?.[0] ?? `FROM ${targetOf(query)} … ${tail}`;
-  return `SELECT ${aggregate ? `${aggregate}(…)` : '…'} ${from}`;
+  const start = `SELECT ${aggregate ? `${aggregate}(…)` : '…'}`;
+  const whereAt = conditionOf(tail)?.at;
+  const fromAt = tail.slice(0, whereAt).search(/\bFROM\b/i);
+  return fromAt < 0
+    ? `${start} FROM ${targetOf(query)} … ${tail.slice(whereAt)}`
+    : `${start} ${tail.slice(fromAt)}`;
 };
 
 /** A query that takes, tries or releases a lock, or a script, which may do so. */

@@ -6,6 +6,7 @@
  */
 
 import type { Difference, DifferenceRow, Proof, ProofLine } from '../../model/duty.ts';
+import { type Condition, conditionOf, shortCondition } from '../../model/sql-condition.ts';
 import { DECIDING_MARK } from '../outcome/proof-in-words.ts';
 import { headOf, padTo, widest, widthOf } from '../text/columns.ts';
 import type { Style } from '../text/style.ts';
@@ -20,6 +21,12 @@ const INDENT = '     ';
 const MAX_LINES = 10;
 const MAX_DIFFERENCES = 4;
 
+/** The query from its WHERE on, or as much of its condition as fits. */
+const endOf = (query: string, condition: Condition, room: number, style: Style): string => {
+  const whole = style.text(query.slice(condition.at));
+  return widthOf(whole) <= room ? whole : headOf(style.text(shortCondition(condition, room)), room);
+};
+
 /**
  * Cuts the middle out of a query that is wider than `room`. The start has the verb and the table,
  * and the end has the condition, as in `UPDATE orders SET … WHERE id = 1`.
@@ -30,13 +37,16 @@ const shortened = (query: string, room: number, style: Style): string => {
   const ellipsis = style.text(' … ');
   // The proof may already have replaced parts of the query by `…`. `start` then ends at the first
   // of those, or at the second in `SELECT … FROM orders`, so that the table stays.
-  const [start = ''] = text
+  const condition = conditionOf(query);
+  const [start = ''] = style
+    .text(query.slice(0, condition?.at))
     .split(ellipsis)
     .map((part, _, [, next]) => (part === 'SELECT' ? part + ellipsis + next : part));
-  const condition = / (WHERE .*)$/i.exec(text)?.[1] ?? '';
-  const end = widthOf(condition) <= room / 2 ? condition : '';
+  const verbAndTable = /^.*?\b(?:FROM|UPDATE|INTO) \S+/i.exec(start)?.[0] ?? start;
+  const roomOfEnd = Math.floor(Math.max(room / 2, room - widthOf(`${verbAndTable} ${ellipsis}`)));
+  const end = condition ? endOf(query, condition, roomOfEnd, style) : '';
   // The replacement drops the last word if it was cut.
-  const head = headOf(`${start} `, room - widthOf(ellipsis + end)).replace(/,? \S*$/, '');
+  const head = headOf(`${start.trimEnd()} `, room - widthOf(ellipsis + end)).replace(/,? \S*$/, '');
   return `${head}${ellipsis}${end}`.trimEnd();
 };
 

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { classifySql, type SqlClass } from '../../../../history/queries/classify-sql.ts';
 import type { SqlDialect } from '../../../../history/queries/sql-housekeeping.ts';
+import { type Condition, conditionOf, shortCondition } from '../../../../model/sql-condition.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
 import { RecentMap } from '../../../links/proxy/recent-map.ts';
 
@@ -149,11 +150,34 @@ export const protocolStep = (shape: string, sql = shape): SqlStatement => ({
 const KEPT_HEAD = 56;
 const KEPT_TAIL = 100;
 
-/** Shortens a long statement in the middle, because its WHERE clause is at the end. */
-export const shortenedSql = (sql: string): string =>
-  sql.length > KEPT_HEAD + KEPT_TAIL + 3
-    ? `${sql.slice(0, KEPT_HEAD).replace(/ \S*$/, '')} … ${sql.slice(-KEPT_TAIL).replace(/^\S* /, '')}`
-    : sql;
+const ROW_LOCK = / FOR (?:NO KEY |KEY )?(?:UPDATE|SHARE)\b| SKIP LOCKED\b/gi;
+
+/** The end of a long statement, or its WHERE clause if that begins before the end. */
+const tailOf = (sql: string, condition: Condition | undefined): string => {
+  if (!condition || condition.at > sql.length - KEPT_TAIL) {
+    return sql.slice(-KEPT_TAIL).replace(/^\S* /, '');
+  }
+  const rest = sql.slice(condition.at);
+  const lock = [...new Set(rest.match(ROW_LOCK))].join('');
+  const ending = / RETURNING /i.test(rest) ? `${lock} RETURNING …` : lock;
+  return shortCondition(condition, KEPT_TAIL - ending.length) + ending;
+};
+
+const shortenedStatements = new RecentMap<string, string>(STATEMENTS_REMEMBERED);
+
+/** The start stays as it is, because the test finds a blocked statement in the database by it. */
+const withoutMiddle = (sql: string): string => {
+  const condition = conditionOf(sql);
+  const head = sql.slice(0, Math.min(KEPT_HEAD, condition?.at ?? KEPT_HEAD)).replace(/ \S*$/, '');
+  return `${head} … ${tailOf(sql, condition)}`;
+};
+
+export const shortenedSql = (sql: string): string => {
+  if (sql.length <= KEPT_HEAD + KEPT_TAIL + 3) return sql;
+  const shortened = shortenedStatements.get(sql) ?? withoutMiddle(sql);
+  shortenedStatements.set(sql, shortened);
+  return shortened;
+};
 
 const MAX_TABLES = 12;
 
