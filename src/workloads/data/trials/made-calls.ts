@@ -177,8 +177,19 @@ export const hasSentVariant = ([call]: readonly AppCall[], at: CallQuery | undef
   );
 };
 
+/**
+ * Whether one script has created a key, and then run again without an effect. Two calls in one
+ * instance do that if the second is refused, which only looks like a lock and its release.
+ */
+const hasClaimedKey = (queries: readonly Exchange[]): boolean =>
+  locksIn(queries).some(
+    ({ acquire, release }) => release?.shape === acquire.shape && release.changes.length === 0,
+  );
+
 export const hasWritten = (made: readonly AppCall[], unanswered: Exchange | undefined): boolean =>
-  made.some((call) => lastingWrites(call.possibleQueries(), unanswered).length > 0);
+  made
+    .map((call) => call.possibleQueries())
+    .some((queries) => lastingWrites(queries, unanswered).length > 0 || hasClaimedKey(queries));
 
 /**
  * Why correct data would prove nothing after these calls. Undefined if a call has written, and the
