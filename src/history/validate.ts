@@ -400,6 +400,14 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         rows: list(fields({ what: text, inTurn: text, atOnce: text })),
         order: list(text),
         ignorable: list(text),
+        traits: optional(
+          fields({
+            timestamps: list(text),
+            counters: optional(list(fields({ what: text, change: text }))),
+            writtenBack: optional(list(text)),
+            contested: optional(list(text)),
+          }),
+        ),
       }),
     ),
   }),

@@ -46,6 +46,30 @@ export const HIDDEN_VALUES = ['one value', 'another value'] as const;
 /** The cell of a column in which no generated value occurs twice. */
 export const ALL_DIFFERENT = 'all different';
 
+/** A number to which each request adds its own amount, whichever comes first. */
+export interface Counter {
+  readonly what: string;
+  /** Such as `+ 1` or `- ?`. It has an amount other than 1 only with `--show-values`. */
+  readonly change: string;
+  /** It is a field within a key of Redis. */
+  readonly isField?: true;
+}
+
+/**
+ * What their values show about columns and keys, which are named as in `DifferenceRow.what`. The
+ * optional lists need a race without a fault, and both serial orders.
+ */
+export interface ColumnTraits {
+  /** In these, the requests only move a time with the clock. */
+  readonly timestamps: readonly string[];
+  /** The counters that have lost a step. */
+  readonly counters?: readonly Counter[];
+  /** Only one of the requests changes these, and the race has left them with their old values. */
+  readonly writtenBack?: readonly string[];
+  /** Both requests change these, in the same row. */
+  readonly contested?: readonly string[];
+}
+
 /**
  * The serial check's table. It compares the result of overlapping requests (`atOnce`) with the most
  * similar result of sending them one after the other (`inTurn`).
@@ -58,6 +82,8 @@ export interface Difference {
   readonly order: readonly string[];
   /** The values of `--ignore` that would accept it, such as `column:orders.views`. May be empty. */
   readonly ignorable: readonly string[];
+  /** Absent in the histories of older versions. */
+  readonly traits?: ColumnTraits;
 }
 
 /** A line of code that was running when a query was sent. */
@@ -96,6 +122,8 @@ export interface FindingLabel {
   readonly title: string;
   /** An effect is lost or doubled. Such findings come first. */
   readonly isGrave?: true;
+  /** Nothing but a timestamp goes wrong. Such bugs come last. */
+  readonly isOnlyTimestamp?: true;
 }
 
 /** A broken duty, as it is stored in a finding. */

@@ -22,6 +22,7 @@ import { changeLine } from '../duties/proof.ts';
 import type { DataBreach, Diagnosis, Remark } from './call-mistake.ts';
 import { diagnosisOf, titleOf } from './diagnosis.ts';
 import { causeQueriesOf, idsOfBug } from './finding-id.ts';
+import { harmsOnlyTimestamps } from './harm.ts';
 import {
   bothCalls,
   haveSameRequest,
@@ -30,8 +31,7 @@ import {
   type Race,
 } from './interleaving.ts';
 import { faultLines, QUERIES_SHOWN, queryLines } from './proof-lines.ts';
-import { hasRefusal, titleOfRace, titleUnderFault } from './race-title.ts';
-import { remedyAfterRefusal } from './remedies.ts';
+import { titleOfRace, titleUnderFault } from './race-title.ts';
 import { repeatedCallDiagnosisOf } from './repeated-call.ts';
 
 const LONGEST_INVARIANT = 100;
@@ -200,7 +200,7 @@ const remarkOnExpiry = (expiry: Change, { entries, begin }: RunState): string | 
 };
 
 const labelOf = (
-  { difference }: Answer,
+  { difference, invariant }: Answer,
   race: Race,
   calls: Interleaving,
   run: RunState,
@@ -208,8 +208,14 @@ const labelOf = (
 ): FindingLabel => ({
   ...idsOfBug(name, race, run),
   ...(name === 'data:race'
-    ? titleOfRace(difference, { ...causeQueriesOf(race, run), ofRival: lastingWrites(calls.rival) })
+    ? titleOfRace(difference, {
+        ...causeQueriesOf(race, run),
+        ofRival: lastingWrites(calls.rival),
+        names: race.names,
+      })
     : titleUnderFault(difference, title ?? BREACHES[name].title)),
+  // A timestamp matters if the user's own invariant depends on it.
+  ...(invariant === SERIAL_CHECK && harmsOnlyTimestamps(difference) && { isOnlyTimestamp: true }),
 });
 
 /** Keeps the proof, but makes the finding fail nothing. */
@@ -256,7 +262,7 @@ export const raceFinding = (
   run: RunState,
   { profile, inTurn, starts }: TrialEvidence,
 ): Finding | undefined => {
-  const calls = interleavingOf(race, run, profile);
+  const calls = { ...interleavingOf(race, run, profile), difference: answer.difference };
   const { held } = calls;
   if (race.request !== undefined && !held) return undefined;
   const differing = answer.difference?.rows.filter((row) => row.inTurn !== row.atOnce) ?? [];
@@ -277,9 +283,7 @@ export const raceFinding = (
   const wording = {
     label: labelOf(answer, race, calls, run, diagnosis),
     ...(title && { title }),
-    ...(advice !== undefined && {
-      advice: hasRefusal(answer.difference) ? remedyAfterRefusal(advice) : advice,
-    }),
+    ...(advice !== undefined && { advice }),
   };
   return withRoleNames(findingFor(name, answer, happened, lines, wording), run);
 };

@@ -12,6 +12,7 @@ import {
   profilesOfTrial,
   type RaceLine,
 } from '../../model/data.ts';
+import type { Difference } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import { instanceInWords, workerOf } from '../../model/workers.ts';
@@ -43,6 +44,8 @@ export interface Interleaving {
   readonly profile?: CallProfile | undefined;
   /** The application's roles. Absent for a single command. */
   readonly roles?: readonly string[] | undefined;
+  /** How the two calls have ended, if the serial check has failed. */
+  readonly difference?: Difference | undefined;
 }
 
 /** The name of an instance that users read, such as `c1` or `worker-2`. */

@@ -19,10 +19,11 @@ import type { Exchange } from '../../history/traffic.ts';
 import type { RaceCause } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import type { CallMistake, Remark } from './call-mistake.ts';
+import { remedyOf, remedyOnWatch, remedyOnWriteBack, type StaleRead } from './choose-remedy.ts';
 import { dataOf } from './finding-id.ts';
 import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { differentKeys, READ_BEFORE_LOCK, releaseBeforeCommit } from './lock-mistakes.ts';
-import { OLD_SNAPSHOT, remedyOf, type StaleRead } from './remedies.ts';
+import { needsFreshSnapshot, remedyInWords } from './remedies.ts';
 import {
   announcedBeforeCommit,
   checkInOneStatement,
@@ -35,6 +36,7 @@ const MOST_READS_SHOWN = 3;
 
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
+const OLD_SNAPSHOT = remedyInWords({ name: 'oldSnapshot' });
 
 export const shownWithoutComment = (queries: readonly (Exchange | undefined)[]): Remark[] =>
   queries.flatMap((query) => (query ? [[query, ''] as const] : []));
@@ -80,15 +82,24 @@ const lateLockOf = ({ read, write }: StaleRead, { first, rival }: Interleaving) 
   return shared.find(({ line }) => line < write.line);
 };
 
-const wordingOf = (staleRead: StaleRead, calls: Interleaving): CallMistake => {
+const wordingOf = (staleRead: StaleRead, { cause }: Race, calls: Interleaving): CallMistake => {
+  const hasOldSnapshot = typeof cause === 'object' && cause.kind === 'old-snapshot';
+  const withFreshSnapshot = (mistake: CallMistake): CallMistake =>
+    hasOldSnapshot ? { ...mistake, advice: `${mistake.advice} ${OLD_SNAPSHOT}` } : mistake;
   const lateLock = lateLockOf(staleRead, calls);
-  if (lateLock) return { ...READ_BEFORE_LOCK, remarks: [[lateLock, 'locks only now']] };
+  if (lateLock) {
+    return withFreshSnapshot({ ...READ_BEFORE_LOCK, remarks: [[lateLock, 'locks only now']] });
+  }
   const isUnderLock = locksIn(calls.first).some(
     ({ acquire, release }) =>
       acquire.line < staleRead.read.line && staleRead.write.line < (release?.line ?? 0),
   );
   const [keyMistake] = isUnderLock ? differentKeys(calls.first, calls.rival) : [];
-  return keyMistake ?? { advice: remedyOf(staleRead, calls) ?? NO_REMEDY, remarks: [] };
+  if (keyMistake) return withFreshSnapshot(keyMistake);
+  const remedy = remedyOf(staleRead, calls);
+  if (!remedy) return { advice: NO_REMEDY, remarks: [] };
+  const mistake = { advice: remedyInWords(remedy), remarks: [] };
+  return needsFreshSnapshot(remedy) ? withFreshSnapshot(mistake) : mistake;
 };
 
 interface CauseQueries {
@@ -117,9 +128,12 @@ const ofStaleRead = (queries: CauseQueries, race: Race, calls: Interleaving): Ca
   const writer = missed[0]?.by ?? read.by;
   const whose = writer === read.by ? "the other request's" : `${nameOf(writer, calls)}'s`;
   const alike = missed.filter(({ shape }) => shape === write?.shape);
-  const wording = write && wordingOf({ read, write, missed }, calls);
+  const wording = write && wordingOf({ read, write, missed }, race, calls);
+  // An ORM may load the row again to see what it must save. The harm then ends at that second
+  // read, so no write is marked.
+  const remedy = !write && remedyOnWriteBack(read, lastingWrites(calls.first), calls);
   return {
-    advice: NO_REMEDY,
+    advice: remedy ? remedyInWords(remedy) : NO_REMEDY,
     ...wording,
     remarks: [
       ...(wording?.remarks ?? []),
@@ -141,12 +155,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
   // reported as an ordinary stale read.
   if (staleRead && !(lock && lock.line < staleRead.line)) {
     const mistake = ofStaleRead({ ...queries, opening: staleRead }, race, calls);
-    const advice = mistake.advice && `${mistake.advice} ${OLD_SNAPSHOT}`;
-    return {
-      ...mistake,
-      advice: advice ?? NO_REMEDY,
-      remarks: [[opening, snapshotComment], ...mistake.remarks],
-    };
+    return { ...mistake, remarks: [[opening, snapshotComment], ...mistake.remarks] };
   }
   const outdated = laterReads.filter(
     (read) => !locksRows(read) && writesMissedBy([read], race, calls).length > 0,
@@ -231,10 +240,12 @@ export const mistakeShownBy = (
     race,
     calls,
   );
+  const watchRemedy = remedyOnWatch(opening, closing, calls);
   // A second bug of one request needs its own title, because a report groups bugs by their titles.
   const title = `It also writes ${dataOf(write) ?? 'data'} after a stale read of ${dataOf(opening) ?? 'data'}`;
   return {
     ...mistake,
+    ...(watchRemedy && { advice: remedyInWords(watchRemedy) }),
     ...(cause.isFurther && { title }),
     remarks: [...shownWithoutComment(writesOfHarm(calls, harm)), ...mistake.remarks],
     isWholeProof: true,

@@ -10,7 +10,9 @@ import {
   type DifferenceRow,
   type FindingLabel,
 } from '../../model/duty.ts';
+import { preferring } from './conflict.ts';
 import { dataOf } from './finding-id.ts';
+import { acceptsTooMany, differingRowsOf, isTimestamp } from './harm.ts';
 
 type Title = Omit<FindingLabel, 'id'>;
 
@@ -19,13 +21,16 @@ interface RaceFacts {
   readonly write?: Exchange | undefined;
   /** The writes of the other request. */
   readonly ofRival: readonly Exchange[];
-  readonly acceptsMoreRequests: boolean;
+  /** The names of the two requests. Undefined if the test has a single `--load`. */
+  readonly names?: readonly string[] | undefined;
 }
 
 /** Matches a cell that counts new rows, removed rows, or calls to the work address. */
 const COUNT = /^(\d+) (new|removed|call)/;
 
 const grave = (title: string): Title => ({ title, isGrave: true });
+
+const lostUpdate = (what: string): Title => grave(`An update of ${what} is lost`);
 
 const haveSameTarget = (query: Exchange | undefined, other: Exchange): boolean =>
   query !== undefined && targetOf(query) === targetOf(other);
@@ -51,9 +56,8 @@ const replacesValue = ({ text, traits }: Exchange): boolean =>
   !/(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);
 
 const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
-  const { read, write, ofRival, acceptsMoreRequests } = facts;
+  const { read, write, ofRival } = facts;
   if (inTurn === ALL_DIFFERENT && atOnce !== inTurn) return grave(`Two rows get the same ${what}`);
-  if (acceptsMoreRequests) return grave(`${what} is changed by a request that should be refused`);
   const isLost =
     write !== undefined &&
     read !== undefined &&
@@ -62,7 +66,7 @@ const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts
     replacesValue(write) &&
     isNamedIn([what], write) &&
     ofRival.some((other) => haveSameTarget(write, other) && isNamedIn([what], other));
-  return isLost ? grave(`An update of ${what} is lost`) : { title: `${what} gets a wrong value` };
+  return isLost ? lostUpdate(what) : { title: `${what} gets a wrong value` };
 };
 
 const isCount = ({ inTurn, atOnce }: DifferenceRow): boolean =>
@@ -80,39 +84,32 @@ const mainRowOf = (rows: readonly DifferenceRow[], { read, write }: RaceFacts) =
   rows.find(({ what }) => read && isNamedIn([what], read)) ??
   rows[0];
 
-const acceptedIn = (replies: string): number =>
-  replies.split(', ').filter((reply) => /^(?:[23]\d\d|exit code 0)$/.test(reply)).length;
+const rowsForTitle = (difference: Difference | undefined): readonly DifferenceRow[] =>
+  preferring(differingRowsOf(difference), (row) => !isTimestamp(row, difference));
 
-/** Whether one of the requests at once was refused or has failed. */
-export const hasRefusal = (difference: Difference | undefined): boolean => {
-  const replies = difference?.rows[0]?.atOnce;
-  return replies !== undefined && acceptedIn(replies) < replies.split(', ').length;
-};
+const doubleSuccessInWords = ([
+  one = 'The request',
+  other = one,
+]: readonly string[] = []): string =>
+  one === other ? `${one} succeeds twice` : `${[one, other].sort().join(' and ')} both succeed`;
 
 /** Adds the affected data to `mistake`, the general title of a bug that needs a fault. */
 export const titleUnderFault = (difference: Difference | undefined, mistake: string): Title => {
-  const row = difference?.rows.slice(1).find(({ inTurn, atOnce }) => inTurn !== atOnce);
+  const [row] = rowsForTitle(difference);
   const isOfData = row !== undefined && COUNT.exec(row.atOnce)?.[2] !== 'call';
   return { title: isOfData ? `${mistake}, and ${row.what} goes wrong` : mistake };
 };
 
 /** @param difference undefined if only an invariant was checked */
-export const titleOfRace = (
-  difference: Difference | undefined,
-  queries: Omit<RaceFacts, 'acceptsMoreRequests'>,
-): Title => {
-  const { write } = queries;
-  const [replies, ...rows] = difference?.rows ?? [];
-  if (!replies) {
+export const titleOfRace = (difference: Difference | undefined, facts: RaceFacts): Title => {
+  const { write, names } = facts;
+  if (!difference) {
     const table = write && mayWrite(write) && dataOf(write);
     return { title: `${table ? `A write to ${table}` : 'A race'} breaks your invariant` };
   }
-  const facts = {
-    ...queries,
-    acceptsMoreRequests: acceptedIn(replies.atOnce) > acceptedIn(replies.inTurn),
-  };
-  const differing = rows.filter(({ inTurn, atOnce }) => inTurn !== atOnce);
-  const row = mainRowOf(differing, facts);
-  if (!row) return { title: 'Both requests succeed, although one should be refused' };
+  const row = mainRowOf(rowsForTitle(difference), facts);
+  if (!row) return { title: doubleSuccessInWords(names) };
+  if (acceptsTooMany(difference)) return grave(doubleSuccessInWords(names));
+  if (difference.traits?.writtenBack?.includes(row.what)) return lostUpdate(row.what);
   return isCount(row) ? titleOfCount(row, facts) : titleOfColumn(row, facts);
 };

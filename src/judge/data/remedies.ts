@@ -1,108 +1,160 @@
 /**
- * Chooses the remedy for a stale read, from what that read returned, what the other request wrote,
- * and what the dependent write did. If no remedy fits, the report gives no advice.
+ * The remedies for a stale read. Each says what the problem is, and then lists its fixes, the
+ * simplest first. tests/services/remedies applies every fix to a service, word for word.
  */
 
-import { targetOf, touches } from '../../history/call-effects.ts';
-import { isSqlWork, locksRows, signatureOf, useOf } from '../../history/call-queries.ts';
-import type { Exchange } from '../../history/traffic.ts';
-import type { Interleaving } from './interleaving.ts';
+const FOR_UPDATE = 'with SELECT … FOR UPDATE in the same transaction as the write';
+const PARENT_ROW = `lock a row that both requests need, such as the parent row, ${FOR_UPDATE}. Both must do so before they read.`;
+const LOCK_IN_BOTH = `Read it ${FOR_UPDATE}. The other request must lock that row in the same way, before its first write.`;
+const ROW_CHANGED = 'The other request changed the row after it was read.';
 
-export interface StaleRead {
-  readonly read: Exchange;
-  /** The write that depends on it, or the commit of that write. */
-  readonly write: Exchange;
-  /** The other request's writes to what was read. */
-  readonly missed: readonly Exchange[];
+export const REMEDIES = {
+  // A limit that the test's data never reaches cannot be observed, so a counter's remedy names it.
+  counter: {
+    problem: 'Both requests computed {columns} from the same old value.',
+    fixes: {
+      add: 'Let the database compute it, as in SET {change}.',
+      limit:
+        'If the request checks a limit first, move that check into the WHERE clause, and go on only if a row has changed.',
+      lock: `If it uses the value for anything else, read it ${FOR_UPDATE}.`,
+    },
+  },
+  writtenBack: {
+    problem:
+      "The request wrote back the old value of {columns}, which it does not mean to change. An ORM's save() often does that.",
+    fixes: { ownColumns: 'Write only the columns that you change.' },
+  },
+  changedState: {
+    problem: 'Both requests passed their check before either had changed the row.',
+    fixes: {
+      condition:
+        'Use a conditional UPDATE, whose WHERE clause requires the value of {columns} that was read. Send it before any other write, and refuse the request if it changes no row.',
+      lock: `Or read the row ${FOR_UPDATE}.`,
+    },
+  },
+  changedRow: {
+    problem: ROW_CHANGED,
+    fixes: {
+      lock: `Read it ${FOR_UPDATE}.`,
+      condition:
+        'Or change that row with a conditional UPDATE, whose WHERE clause has the value that was read, and go on only if it has changed a row.',
+    },
+  },
+  changedOtherData: { problem: ROW_CHANGED, fixes: { lock: LOCK_IN_BOTH } },
+  endedLock: {
+    problem: 'The read locks its rows, but that row lock had ended before the write.',
+    fixes: { transaction: 'Put the read and the write into one transaction.' },
+  },
+  deletedRow: {
+    problem: 'The other request deleted the row after it was read.',
+    fixes: {
+      lock: LOCK_IN_BOTH,
+      foreignKey:
+        'Or, if the new row refers to it, add a foreign key with ON DELETE CASCADE, and treat its error as if the row had not been found.',
+    },
+  },
+  doubledRow: {
+    problem:
+      'Both requests checked for the row before either had inserted it, and a row that does not exist yet cannot be locked.',
+    fixes: {
+      unique:
+        'Add a unique index to {table} if it must never have two such rows, and treat its error as if the row had been found.',
+      lockParent: `Or ${PARENT_ROW}`,
+    },
+  },
+  missedRow: {
+    problem:
+      'The read missed a row that the other request wrote afterwards, and only the rows that a read finds can be locked.',
+    fixes: { lockParent: `So ${PARENT_ROW}` },
+  },
+  countedRows: {
+    problem:
+      'The request counted or summed rows that the other request then changed, and such a query cannot lock its result.',
+    fixes: {
+      lockParent: `So ${PARENT_ROW}`,
+      unique: 'Or, if there may be only one such row, add a unique index, and handle its error.',
+    },
+  },
+  uncheckedWrite: {
+    problem:
+      'The write changed no row, because the other request had come first, but the request went on.',
+    fixes: { check: 'Check how many rows it has changed, and roll back if there are none.' },
+  },
+  refusedWriter: {
+    problem: 'The request is refused at this write, but its other writes stay.',
+    fixes: {
+      transaction: 'Put them into one transaction with it, and roll that back.',
+      reorder: 'Or make them only after it has changed a row.',
+    },
+  },
+  oldSnapshot: {
+    problem:
+      'The first read of this transaction fixes its snapshot, and no lock makes a later plain read see newer data.',
+    fixes: {
+      readCommitted: 'So use READ COMMITTED, and read after a lock.',
+      serializable: 'Or use SERIALIZABLE, and retry a transaction that fails.',
+    },
+  },
+  staleCache: {
+    problem: 'The cache was filled with a value that the other request had already replaced.',
+    fixes: {
+      writeThrough:
+        'Let the writer store the new value in the cache just before it commits, while the row is still locked, and delete the entry if that commit fails. Let readers fill only a missing entry, as with SET NX.',
+      version:
+        'Or put the version of the row into the key, and store each value under the version that the same query has returned.',
+    },
+  },
+  keyCounter: {
+    problem: 'Both requests computed {columns} from the same old value.',
+    fixes: {
+      add: 'Let Redis compute it, with {change}, which returns the new value.',
+      limit:
+        'If the request checks a limit first, put the check and the write into one Lua script.',
+    },
+  },
+  missingKey: {
+    problem: 'Both requests looked for the key before either had set it.',
+    fixes: {
+      setNx: 'If only one of them may set it, use SET NX, and go on only if that succeeds.',
+      script: 'Otherwise read and write in one Lua script.',
+    },
+  },
+  changedKey: {
+    problem: 'The other request changed the key after it was read.',
+    fixes: {
+      script: 'Read and write in one step, with an atomic command or a Lua script.',
+      watch:
+        'Or send WATCH before the read, on a connection that no other request uses. Then write between MULTI and EXEC, and begin again if EXEC returns nil.',
+    },
+  },
+  lateWatch: {
+    problem: 'WATCH notices only the changes that come after it.',
+    fixes: { watchFirst: 'Send it before the read.' },
+  },
+  uncheckedExec: {
+    problem:
+      'Redis refused the transaction, because a watched key had changed, but the request went on.',
+    fixes: { check: 'Check the reply to EXEC, and begin again with WATCH if it is nil.' },
+  },
+} as const;
+
+export type RemedyName = keyof typeof REMEDIES;
+
+/** A remedy, with the user's own names for the placeholders in its text. */
+export interface Remedy {
+  readonly name: RemedyName;
+  readonly table?: string;
+  readonly columns?: string;
+  readonly change?: string;
 }
 
-export const OLD_SNAPSHOT =
-  'The first read of this transaction fixes its snapshot, and no lock makes a later plain read see newer data. So use READ COMMITTED, and read after a lock. Or use SERIALIZABLE, and retry a transaction that fails.';
-const UNCHECKED_EXEC =
-  'Redis refused the transaction, because a watched key had changed, but the request went on. Check the reply to EXEC, and begin again with WATCH if it is nil.';
-const LATE_WATCH = 'WATCH notices only the changes that come after it, so send it before the read.';
-const STALE_CACHE =
-  'The cache was filled with a value that the other request had already replaced. Let the writer store the new value in the cache, and let readers fill only a missing entry, as with SET NX. Or put the version of the row into the key.';
-const ATOMIC_COMMAND =
-  'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
-const UNCHECKED_WRITE =
-  'The write changed no row, because the other request had come first, but the request went on. Check how many rows it has changed, and roll back if there are none.';
-const REFUSED_WRITER =
-  'The request is refused at this write, but its other writes stay. Put them into one transaction with it, or make them only after it has changed a row.';
-const LOCK_PARENT =
-  'First lock a row that both requests need, such as the parent row, with SELECT … FOR UPDATE in the same transaction.';
-const COUNTED_ROWS = `The request counted or summed rows that the other request then changed, and such a query cannot lock its result. ${LOCK_PARENT} Or enforce the rule with a constraint.`;
-const DOUBLED_ROW =
-  'Both requests checked for the row before either had inserted it, and a row that does not exist yet cannot be locked. Add a unique index or another constraint. Or first lock a row that both requests need, such as the parent row.';
-const MISSED_ROW = `The read missed a row that the other request wrote afterwards, and only the rows that a read finds can be locked. ${LOCK_PARENT}`;
-const DELETED_ROW =
-  'The other request deleted the row after it was read. Read it with SELECT … FOR UPDATE in the same transaction as the write. If the new row refers to it, a foreign key refuses that write too.';
-const ENDED_LOCK =
-  'The read locks its rows, but that row lock had ended before the write. Put the read and the write into one transaction.';
-const CHANGED_ROW =
-  'The other request changed the row after it was read. Read it with SELECT … FOR UPDATE in the same transaction as the write. Or change that row with a conditional UPDATE, whose WHERE clause has the value that was read, and go on only if it has changed a row.';
-
-const hasVerb =
-  (verb: string) =>
-  ({ traits }: Exchange): boolean =>
-    traits.verb === verb;
-
-/** The remedy if the read has returned rows. */
-const remedyOnRows = ({ read, write, missed }: StaleRead): string | undefined => {
-  const missedInReadTable = missed.filter((other) => targetOf(other) === targetOf(read));
-  const rivalChangesExistingRows = !missedInReadTable.every(hasVerb('INSERT'));
-  // An ORM may add a count to the rows that it loads, and those rows can be locked.
-  const isCount = read.traits.aggregates && !(read.traits.hasSubquery && rivalChangesExistingRows);
-  if (missed.length > 0 && missed.every(hasVerb('DELETE')) && hasVerb('INSERT')(write)) {
-    return DELETED_ROW;
-  }
-  if (isCount) return COUNTED_ROWS;
-  if (missed.length === 0) return undefined;
-  if (missed.every(hasVerb('INSERT'))) return MISSED_ROW;
-  if (locksRows(read)) return missed.some(hasVerb('INSERT')) ? undefined : ENDED_LOCK;
-  return missedInReadTable.some(hasVerb('DELETE')) && hasVerb('INSERT')(write)
-    ? DELETED_ROW
-    : CHANGED_ROW;
+export const remedyInWords = (remedy: Remedy): string => {
+  const { problem, fixes } = REMEDIES[remedy.name];
+  return [problem, ...Object.values(fixes)]
+    .join(' ')
+    .replaceAll(/\{(\w+)\}/g, (placeholder, name: keyof Remedy) => remedy[name] ?? placeholder);
 };
 
-const remedyOnKey = ({ read, write }: StaleRead, { first }: Interleaving): string | undefined => {
-  if (read.node !== write.node || !read.keys?.length) return undefined;
-  if (write.commits && write.reply?.refused) return UNCHECKED_EXEC;
-  const watch = first.find(
-    (command) => hasVerb('WATCH')(command) && touches(command, targetOf(read)),
-  );
-  if (!watch) return ATOMIC_COMMAND;
-  return watch.line > read.line ? LATE_WATCH : undefined;
-};
-
-/**
- * Whether the write stores a key that the call had looked up before it read the data, as after a
- * cache miss.
- */
-const fillsCache = ({ read, write }: StaleRead, { first }: Interleaving): boolean =>
-  targetOf(read) !== targetOf(write) &&
-  first.some(
-    (lookup) =>
-      lookup.line < read.line && useOf(lookup) === 'read' && touches(lookup, write.keys?.[0]),
-  );
-
-export const remedyOf = (staleRead: StaleRead, calls: Interleaving): string | undefined => {
-  const { read, write, missed } = staleRead;
-  if (isSqlWork(read) && fillsCache(staleRead, calls)) return STALE_CACHE;
-  if (!isSqlWork(read)) return remedyOnKey(staleRead, calls);
-  const usuallyChangesNothing = calls.usual.includes(signatureOf(write));
-  if (isSqlWork(write) && write.reply?.refused && !usuallyChangesNothing) return UNCHECKED_WRITE;
-  const hasFoundRows = !read.reply?.refused;
-  if (hasFoundRows) return remedyOnRows(staleRead);
-  const isDoubled = missed.some(
-    (other) => [other, write].every(hasVerb('INSERT')) && targetOf(other) === targetOf(write),
-  );
-  return isDoubled ? DOUBLED_ROW : MISSED_ROW;
-};
-
-/**
- * Corrects the remedy if the service has refused one of the requests. That request has then noticed
- * that its write changed no row, which the queries alone do not show.
- */
-export const remedyAfterRefusal = (remedy: string): string =>
-  remedy.replace(UNCHECKED_WRITE, REFUSED_WRITER);
+/** Whether a fix relies on a plain read after a lock, which an old snapshot would defeat. */
+export const needsFreshSnapshot = ({ name }: Remedy): boolean =>
+  'lockParent' in REMEDIES[name].fixes;

@@ -15,10 +15,11 @@ import {
 import { locksIn, useOf } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Remark } from './call-mistake.ts';
+import { remedyOf, type StaleRead } from './choose-remedy.ts';
 import { preferring } from './conflict.ts';
 import { bothCalls, type Interleaving, nameOf } from './interleaving.ts';
 import { shownWithoutComment, writesOfHarm } from './race-cause.ts';
-import { remedyOf, type StaleRead } from './remedies.ts';
+import { remedyInWords } from './remedies.ts';
 
 const MOST_QUERIES_SHOWN = 3;
 
@@ -89,10 +90,11 @@ export const staleWriteIn = (
     .map((other) => other.write)
     .filter((other) => targetOf(other) === targetOf(write));
   const isAmbiguous = alike.some(({ shape }) => shape !== write.shape);
+  const remedy = read && remedyOf(chosen, { ...calls, first: own });
   return {
     write: isAmbiguous ? effectOf(write, own) : write,
     read,
-    remedy: read && remedyOf(chosen, { ...calls, first: own }),
+    remedy: remedy && remedyInWords(remedy),
     remarks: [
       ...shownWithoutComment([
         ...writesOfHarm(calls, harm),

@@ -96,6 +96,27 @@ const alias = z.exactOptional(
   z.string().describe('its id in earlier releases, which other findings may share'),
 );
 
+const columnTraits = z
+  .looseObject({
+    timestamps: z.array(z.string()).describe('their times only move with the clock'),
+    counters: z.exactOptional(
+      z.array(
+        z.looseObject({
+          what: z.string(),
+          change: z.string().describe('such as + 1; other amounts only with --show-values'),
+          isField: z.exactOptional(z.literal(true).describe('it is a field within a key of Redis')),
+        }),
+      ),
+    ),
+    writtenBack: z.exactOptional(
+      z.array(z.string()).describe('the race has restored their old values'),
+    ),
+    contested: z.exactOptional(
+      z.array(z.string()).describe('both requests change these in the same row'),
+    ),
+  })
+  .describe('what their values show about the columns');
+
 const difference = z
   .looseObject({
     rows: z.array(
@@ -110,6 +131,7 @@ const difference = z
       .array(z.string())
       .describe('the names of the requests, in the order that inTurn shows'),
     ignorable: z.array(z.string()).describe('the values of --ignore that would accept it'),
+    traits: z.exactOptional(columnTraits),
   })
   .describe('from the serial check: how requests at once ended, beside the most similar order');
 
@@ -143,6 +165,7 @@ const breach = z.looseObject({
       alias,
       title: z.string().describe('what happens to the data'),
       isGrave: z.exactOptional(z.literal(true).describe('an effect is lost or doubled')),
+      isOnlyTimestamp: z.exactOptional(z.literal(true).describe('only a timestamp goes wrong')),
     }),
   ),
   code: z.exactOptional(codeLocation),

@@ -18,7 +18,7 @@ export const LEVELS = {
 export const placeInWords = (frame: CodeFrame | undefined): string =>
   frame ? `${frame.file}:${frame.line}` : '';
 
-/** Such as `2 bugs and 1 warning, in 15 pairs of requests`. */
+/** Such as `2 bugs and 1 warning (15 pairs of requests tested)`. */
 export const countsInWords = (
   findings: readonly TestFinding[],
   pairs: number | undefined,
@@ -27,7 +27,7 @@ export const countsInWords = (
     isOpen(finding) ? LEVELS[finding.level].noun : 'accepted finding',
   );
   const counts = list([...nouns].map(([noun, { length }]) => plural(length, noun)));
-  return pairs ? `${counts}, in ${plural(pairs, 'pair')} of requests` : counts;
+  return pairs ? `${counts} (${plural(pairs, 'pair')} of requests tested)` : counts;
 };
 
 /** What a list shows of a finding beside its title and its id. */

@@ -34,11 +34,12 @@ const byRanks =
 
 /**
  * Open findings come first, then the worse level, and then the grave ones, which lose or double an
- * effect.
+ * effect. Those that spoil only a timestamp come last in their level.
  */
 const ranksOf = ({ accepted, level, breach }: Omit<Occurrence, 'pair'>) => [
   accepted !== undefined,
   FINDING_LEVELS.indexOf(level),
+  breach.label?.isOnlyTimestamp === true,
   !breach.label?.isGrave,
 ];
 

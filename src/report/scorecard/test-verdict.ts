@@ -27,7 +27,7 @@ import { workLeftOf } from './work-left.ts';
 export interface TestVerdict {
   /** What the test has found in the data, the worst first. */
   readonly findings: readonly TestFinding[];
-  /** Such as `2 bugs and 1 warning, in 15 pairs of requests`. */
+  /** Such as `2 bugs and 1 warning (15 pairs of requests tested)`. */
   readonly counts: string;
   /** The options that accept the findings. */
   readonly toAccept: string;

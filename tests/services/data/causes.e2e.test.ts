@@ -29,7 +29,10 @@ it.concurrent.each<[keyof typeof RACES, ...object[]]>([
   ['cache', finding('SELECT fee', 'SET', 'The cache was filled')],
   [
     'wholeRow',
-    { ...finding('SELECT requests', 'SET is_reserved', 'FOR UPDATE'), differs: ['books.requests'] },
+    {
+      ...finding('SELECT requests', 'SET is_reserved', 'Write only the columns'),
+      differs: ['books.requests'],
+    },
   ],
   [
     'twoMistakes',

@@ -1,11 +1,13 @@
 /** Reduces the effects of some requests to the facts on which repeats agree. */
 
 import { createHash } from 'node:crypto';
+import { grouped } from '../../../model/grouped.ts';
 import { type TableRow, textOfRow } from '../../../model/table-changes.ts';
 import { without } from '../../../model/without.ts';
 import {
   type Effects,
   type Field,
+  type Groups,
   namePartsIn,
   type Repeat,
   type Row,
@@ -36,6 +38,8 @@ export interface Agreement {
   factsOf(effects: Effects, now: Period): Facts;
   /** The columns whose values, or some leaves of them, are not compared. */
   readonly varying: readonly { readonly table: string; readonly column: string }[];
+  /** The columns of changed rows in which a time only ever moves with the clock. */
+  readonly renewed: Agreement['varying'];
 }
 
 const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: ClockFacts) => {
@@ -98,6 +102,16 @@ const factsIn = ({ rows }: Repeat, rules: PlaceRules, now: ClockFacts): Facts =>
   };
 };
 
+const rootOf = ({ row, column }: Field) => ({ table: row.table, column: splitColumn(column).root });
+
+const renewedIn = (repeats: Groups, now: ClockFacts): Agreement['renewed'] => {
+  const rows = repeats.flat().flatMap((repeat) => repeat.rows);
+  const changed = rows.flatMap(({ fields }) => fields).filter(({ old }) => old);
+  return [...grouped(changed, (field) => JSON.stringify(rootOf(field))).values()]
+    .filter((fields) => fields.every((field) => isRenewal(field, now)))
+    .map(([field]) => rootOf(field));
+};
+
 /** @param groups the repeats of each serial order */
 export const agreementOf = (groups: readonly (readonly Effects[])[], period: Period): Agreement => {
   const vocabulary = vocabularyOf(groups.map((group) => group.map(namePartsIn)));
@@ -114,10 +128,8 @@ export const agreementOf = (groups: readonly (readonly Effects[])[], period: Per
         factsIn(repeatOf(effects, vocabulary), rules, { ...clock, ...now });
       return { changes, relations: relations.filter(({ name }) => !disputed.has(name)) };
     },
-    varying: rules.varying.map(({ row, column }) => ({
-      table: row.table,
-      column: splitColumn(column).root,
-    })),
+    varying: rules.varying.map(rootOf),
+    renewed: renewedIn(repeats, clock),
   };
 };
 

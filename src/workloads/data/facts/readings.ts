@@ -13,6 +13,7 @@ import { amountIn, hasTime, hoursAhead, isClockReading, type Period } from './ti
  */
 export const DESCRIBED = '\0';
 export const ANY_VALUE = `${DESCRIBED}some value`;
+export const MOVED_BY = `${DESCRIBED}moved by `;
 export const NOW = `${DESCRIBED}the present time`;
 
 /**
@@ -59,9 +60,7 @@ export const read = (
 ): string | null | undefined => {
   if (reading === 'none' || isRenewal(field, now)) return undefined;
   if (reading === 'step')
-    return Number.isNaN(stepOf(field))
-      ? read(field, 'changed', now)
-      : `${DESCRIBED}moved by ${stepOf(field)}`;
+    return Number.isNaN(stepOf(field)) ? read(field, 'changed', now) : MOVED_BY + stepOf(field);
   const text = textOfLeaves(field.leaves, reading, now);
   const isUnchanged =
     field.old && reading !== 'changed' && text === textOfLeaves(field.old, reading, now);

@@ -41,7 +41,7 @@ interface DifferenceOptions {
 type Line = DifferenceRow & { readonly ignorable: string };
 
 /** The name of a line about a column, or else about a whole table. */
-const subjectOf = (table: string, column?: string): Pick<Line, 'what' | 'ignorable'> => {
+export const subjectOf = (table: string, column?: string): Pick<Line, 'what' | 'ignorable'> => {
   const { root, path } = splitColumn(column ?? '');
   if (isReplyTable(table)) return { what: path ? `the field ${path}` : 'the body', ignorable: '' };
   if (isKeyName(table)) return { what: table, ignorable: table.toLowerCase() };

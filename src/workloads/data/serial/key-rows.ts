@@ -54,9 +54,11 @@ export const patternAmong = (patterns: readonly string[], key: string): string |
   );
 };
 
+export const EXPIRES = 'an expiry';
+
 const rowOf = ({ value, ttl }: StoredKey): TableRow => ({
   value,
-  expiry: ttl === undefined ? 'no expiry' : 'an expiry',
+  expiry: ttl === undefined ? 'no expiry' : EXPIRES,
 });
 
 export const rowChangeOfKey = ({ key, before, after }: KeyChange): RowChange => {

@@ -80,6 +80,8 @@ export interface Reference {
   readonly irregularities: readonly Irregularity[];
   /** The columns and keys whose values are not compared, such as `orders.id`. */
   readonly varying: readonly string[];
+  /** The columns in which the calls only move a time with the clock, such as `users.updated_at`. */
+  readonly renewed: readonly string[];
   /** The patterns of the changed keys that are not compared at all. */
   readonly keysLeftOut: readonly string[];
   /** Whether any call has changed any data that the check reads, even if that is not compared. */
@@ -173,6 +175,9 @@ const isDataPredicateFor = (
       : !isReplyTable(table);
 };
 
+const nameOfColumn = ({ table, column }: { table: string; column: string }): string =>
+  isKeyName(table) ? table : `${table}.${column}`;
+
 const isSerial = ({ order }: SampleResult): boolean => !order.turns && !order.lateJob;
 
 export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): Reference => {
@@ -214,7 +219,7 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
   const serial = compared.filter(isSerial);
   const varying = agreement.varying
     .filter(({ table }) => !isReplyTable(table) && isCompared(table))
-    .map(({ table, column }) => (isKeyName(table) ? table : `${table}.${column}`));
+    .map(nameOfColumn);
   const keysLeftOut = [
     ...repeats.flat().flatMap((repeat) => repeat.keysLeftOut),
     ...tablesLeftOut.filter(isKeyName).map((name) => name.slice(KEY_PREFIX.length)),
@@ -224,6 +229,7 @@ export const referenceFrom = (rawSamples: readonly Sample[], setting: Setting): 
     interleaved: compared.filter((sample) => !isSerial(sample)),
     irregularities: irregularities.filter(({ what }) => isCompared(what)),
     varying: [...new Set(varying)],
+    renewed: agreement.renewed.map(nameOfColumn),
     keysLeftOut: [...new Set(keysLeftOut)],
     hasChanges: repeats.flat().some(({ hasChanges }) => hasChanges),
     clientOf: setting.clientOf,

@@ -10,6 +10,7 @@ import type { Difference } from '../../../model/duty.ts';
 import type { ServiceOptions } from '../../../model/service.ts';
 import { type RepeatedCall, WORK_NODE } from '../../../model/work-route.ts';
 import { differingFacts, within } from '../facts/facts.ts';
+import { columnTraitsOf } from './column-traits.ts';
 import {
   fittingSamples,
   type Mismatch,
@@ -103,13 +104,17 @@ export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
   );
 };
 
-const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => ({
-  ...differenceOf(mismatch, {
-    nameOf: (side) => nameOf(evidence, side),
-    showsValues: evidence.options.showValues === true,
-  }),
-  ...(evidence.fault !== 'race' && { hasFault: true }),
-});
+const differenceIn = (evidence: Evidence, mismatch: Mismatch): Difference => {
+  const showsValues = evidence.options.showValues === true;
+  const hasFault = evidence.fault !== 'race';
+  // After a fault, a missing change may also be that of a request which did not finish.
+  const serial = hasFault ? [] : dataOf(evidence, evidence.reference.serial);
+  return {
+    ...differenceOf(mismatch, { nameOf: (side) => nameOf(evidence, side), showsValues }),
+    ...(hasFault && { hasFault }),
+    traits: columnTraitsOf(mismatch, { ...evidence.reference, serial }, showsValues),
+  };
+};
 
 const withDifference = (text: WarningText, evidence: Evidence, mismatch: Mismatch): Warning =>
   warningFrom(text, harmOf(mismatch), differenceIn(evidence, mismatch));

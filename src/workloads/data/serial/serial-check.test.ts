@@ -61,6 +61,12 @@ describe('a lost update', () => {
           { what: 'orders', inTurn: '2 new rows', atOnce: '2 new rows' },
         ],
         order: ['buy', 'buy'],
+        traits: {
+          timestamps: [],
+          counters: [{ what: 'shop.stock', change: '- 1' }],
+          writtenBack: [],
+          contested: ['shop.stock'],
+        },
         ignorable: ['column:shop.stock'],
       },
     });

@@ -44,6 +44,11 @@ export interface Warning {
   readonly query?: Exchange | undefined;
 }
 
+const mainHarmOf = (harm: readonly string[], { traits }: Difference): string => {
+  const data = harm.filter((name) => name !== REPLIES);
+  return data.find((name) => !traits?.timestamps.includes(name)) ?? data[0] ?? 'the replies';
+};
+
 export const warningFrom = (
   { kind, text }: WarningText,
   harm: readonly string[],
@@ -51,7 +56,7 @@ export const warningFrom = (
 ): Warning => ({
   kind,
   needsFault: 'needsFault' in KINDS[kind] && difference.hasFault === true,
-  title: KINDS[kind].title(harm.find((name) => name !== REPLIES) ?? 'the replies'),
+  title: KINDS[kind].title(mainHarmOf(harm, difference)),
   text,
   harm,
   difference: { ...difference, ignorable: [] },
