@@ -74,6 +74,10 @@ const otherPathsIn = (sample: Result, trial: Result): number => {
   return without(trial.calls, sample.calls, pathOf).length;
 };
 
+/** The samples in which every call of the trial takes part, and makes the same writes. */
+export const samplesOnSamePaths = (trial: Result, samples: readonly Result[]): Result[] =>
+  samples.filter((sample) => otherPathsIn(sample, trial) === 0);
+
 /** Undefined if a sample explains the trial. */
 export const mismatchOf = (
   trial: Result,

@@ -18,6 +18,7 @@ import {
   mayBeStray,
   mismatchOf,
   type Result,
+  samplesOnSamePaths,
 } from './comparison.ts';
 import {
   dependentDataOf,
@@ -93,6 +94,21 @@ const mismatchInData = (evidence: Evidence, samples: readonly Result[]): Mismatc
 };
 
 /**
+ * A refused request may count as not having run, but not if it has made its usual write to a
+ * counter. For example, a failed login adds to `attempts`, and a race loses that step.
+ */
+const lostStepOfRefusal = (evidence: Evidence): Mismatch | undefined => {
+  const { trial, reference } = evidence;
+  if (!trial.calls.some(({ outcome, writes }) => outcome === 'refused' && writes.length > 0))
+    return undefined;
+  const mismatch = mismatchInData(evidence, samplesOnSamePaths(trial, reference.serial));
+  const hasAllCalls = mismatch?.nearest.calls.length === trial.calls.length;
+  return hasAllCalls && columnTraitsOf(mismatch, reference, false).counters?.length
+    ? mismatch
+    : undefined;
+};
+
+/**
  * Undefined if a sample explains the trial, even a sample with interleaved HTTP requests. A fault
  * may rightly change a cache or a reply, so after a fault only the data is compared.
  */
@@ -100,7 +116,9 @@ export const mismatchIn = (evidence: Evidence): Mismatch | undefined => {
   const { trial, reference, fault } = evidence;
   return (
     mismatchInData(evidence, [...reference.serial, ...reference.interleaved]) ??
-    (fault === 'race' ? mismatchBesideData(trial, reference) : undefined)
+    (fault === 'race'
+      ? (lostStepOfRefusal(evidence) ?? mismatchBesideData(trial, reference))
+      : undefined)
   );
 };
 
@@ -211,6 +229,8 @@ export const warningOn = (evidence: Evidence, mismatch: Mismatch): WarningText |
   const what = differenceInWords(mismatch);
   if (tables.some(isReplyTable)) return words.otherBodies(names, what);
   if (!tables.every(reference.isData)) return words.otherKeys(names, tables);
+  // The order without the refused request would fit every excuse.
+  if (fault === 'race' && lostStepOfRefusal(evidence)) return undefined;
   const excuse = excuseFor(evidence.trial, reference, fault);
   if (excuse && excuse.kind !== 'added-rows') return words.excused(excuse.kind, names, what);
   const queueWarning = isBookkeeping(evidence, mismatch) ? words.inQueue(names, what) : undefined;

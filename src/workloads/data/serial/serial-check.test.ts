@@ -72,6 +72,19 @@ describe('a lost update', () => {
     });
   });
 
+  it.each([
+    [true, 'broken'],
+    [false, 'holds'],
+  ])('counts in a request that is refused afterwards (racy: %s)', async (isRacy, result) => {
+    const answer = await raceOf(function* attempt(database) {
+      yield* buying(isRacy)(database);
+      if (database.read('views') > 0) return 429;
+      database.update({ views: 1 });
+      return 200;
+    });
+    expect(answer.result).toBe(result);
+  });
+
   it('has its values in the difference with --show-values, and none in the output', async () => {
     const shop = new Application({ handlers: [buying(true)], options: { showValues: true } });
     const { difference, output } = await shop.race();
