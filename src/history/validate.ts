@@ -157,6 +157,10 @@ const begin = z.object({
   coverage: z.object({ faultsMeetLiveLock: z.union([z.boolean(), z.array(z.string())]) }),
 });
 
+const codeFrames = list(
+  fields({ file: text, line: count, function: optional(text), isOutside: optional(isTrue) }),
+);
+
 const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
   begin: (value) => {
     const { data } = begin.safeParse(value);
@@ -419,14 +423,9 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
     omitted: optional(values(count)),
     code: optional(
       fields({
-        frames: list(
-          fields({
-            file: text,
-            line: count,
-            function: optional(text),
-            isOutside: optional(isTrue),
-          }),
-        ),
+        frames: codeFrames,
+        write: optional(codeFrames),
+        edit: optional(codeFrames),
         hint: optional(text),
       }),
     ),

@@ -96,11 +96,18 @@ export interface CodeFrame {
   readonly isOutside?: true;
 }
 
-/** Where the application sends the marked query of a race. */
+/** Where the application sends the marked queries of a race. */
 export interface CodeLocation {
-  /** At most three, the innermost first. */
+  /** Those of the stale read, or of the only marked query. At most three, the innermost first. */
   readonly frames: readonly CodeFrame[];
-  /** If there are no frames, this sentence says why, or how to get them. */
+  /** The same for the write that depends on that read. */
+  readonly write?: readonly CodeFrame[];
+  /**
+   * The line to edit, or the lines of the read and of the write if one function has both. The runs
+   * of older versions lack it.
+   */
+  readonly edit?: readonly CodeFrame[];
+  /** This sentence says why there are no frames, or how to get better ones. */
   readonly hint?: string;
 }
 

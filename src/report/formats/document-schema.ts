@@ -135,21 +135,31 @@ const difference = z
   })
   .describe('from the serial check: how requests at once ended, beside the most similar order');
 
+const codeFrames = z.array(
+  z.looseObject({
+    file: z.string().describe('relative to the project, unless isOutside is set'),
+    line: count,
+    function: z.exactOptional(z.string()),
+    isOutside: z.exactOptional(z.literal(true).describe("it is none of the project's files")),
+  }),
+);
+
 const codeLocation = z
   .looseObject({
-    frames: z
-      .array(
-        z.looseObject({
-          file: z.string().describe('relative to the project, unless isOutside is set'),
-          line: count,
-          function: z.exactOptional(z.string()),
-          isOutside: z.exactOptional(z.literal(true).describe("it is none of the project's files")),
-        }),
-      )
-      .describe('at most three, the innermost first'),
-    hint: z.exactOptional(z.string().describe('without frames: why, or how to get them')),
+    frames: codeFrames.describe(
+      'of the stale read or the only marked query: at most three, the innermost first',
+    ),
+    write: z.exactOptional(codeFrames.describe('the same for the write that depends on that read')),
+    edit: z.exactOptional(
+      codeFrames.describe(
+        'the line to edit, or the lines of the read and the write in one function',
+      ),
+    ),
+    hint: z.exactOptional(
+      z.string().describe('why there are no frames, or how to get better ones'),
+    ),
   })
-  .describe('where the application sends the marked query of a race');
+  .describe('where the application sends the marked queries of a race');
 
 const breach = z.looseObject({
   title: z.exactOptional(
@@ -193,7 +203,7 @@ const occurrence = z.object({
 const testFinding = occurrence.omit({ pair: true }).extend({
   title: z.string().describe('what happens to the data'),
   pairs: names('the pairs of requests that show it'),
-  places: codeLocation.shape.frames.describe('the lines of code that have the mistake'),
+  places: codeFrames.describe('the lines of code that have the mistake'),
   folders: names('the run folders of all its pairs'),
 });
 

@@ -61,7 +61,8 @@ const annotationOf = (
   finding: TestFinding,
   { cwd, repository = cwd }: Reported['display'],
 ): Annotation => {
-  const frame = finding.breach.code?.frames.find(({ isOutside }) => !isOutside);
+  const { edit = [], write = [], frames = [] } = finding.breach.code ?? {};
+  const frame = [...edit, ...write, ...frames].find(({ isOutside }) => !isOutside);
   return {
     title: `${finding.title} (${finding.id})`,
     lines: findingInWords(finding),

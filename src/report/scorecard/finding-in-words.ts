@@ -1,10 +1,10 @@
 /** The texts of a finding that all formats share. Each format escapes them itself. */
 
-import type { CodeFrame } from '../../model/duty.ts';
 import { grouped } from '../../model/grouped.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { differenceTable, orderInWords } from '../outcome/difference-in-words.ts';
 import { proofInWords } from '../outcome/proof-in-words.ts';
+import { codeInWords, placeInWords } from './code-in-words.ts';
 import { isOpen, type TestFinding } from './findings.ts';
 
 const MAX_PAIRS = 6;
@@ -14,9 +14,6 @@ export const LEVELS = {
   'seen-once': { noun: 'unconfirmed failure', colour: 'yellow' },
   warning: { noun: 'warning', colour: 'yellow' },
 } as const;
-
-export const placeInWords = (frame: CodeFrame | undefined): string =>
-  frame ? `${frame.file}:${frame.line}` : '';
 
 /** Such as `2 bugs and 1 warning (15 pairs of requests tested)`. */
 export const countsInWords = (
@@ -36,19 +33,6 @@ export const cellsOfFinding = ({ places, pairs }: TestFinding): [place: string, 
   plural(pairs.length, 'pair'),
 ];
 
-const frameInWords = (frame: CodeFrame): string =>
-  `${placeInWords(frame)}${frame.function ? ` in ${frame.function}` : ''}`;
-
-const codeInWords = ({ breach: { code }, places }: TestFinding): string[] => {
-  const frames = code?.frames ?? [];
-  // If there are `frames`, they already name the first of the `places`.
-  const otherPlaces = places.slice(frames.length > 0 ? 1 : 0);
-  return [
-    frames.length > 0 ? `Code: ${frames.map(frameInWords).join(', called from ')}` : code?.hint,
-    otherPlaces.length > 0 && `The same mistake is at ${list(otherPlaces.map(frameInWords))}`,
-  ].filter((line) => typeof line === 'string');
-};
-
 /** The lines between the title and the proof. */
 export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): string[] => {
   const { breach, pairs, notes, accepted } = finding;
@@ -62,7 +46,7 @@ export const introductionOf = (finding: TestFinding, maxPairs = MAX_PAIRS): stri
     breach.title?.toLowerCase().endsWith(finding.title.toLowerCase()) ?? true;
   const requests = pairInProof && titleAddsNothing ? `Requests: ${pairInProof}` : breach.title;
   return [
-    ...codeInWords(finding),
+    ...codeInWords(breach.code, finding.places),
     ...(requests
       ? [`${requests}.${otherPairs.length > 0 ? ` It also shows in: ${shown.join('; ')}.` : ''}`]
       : []),

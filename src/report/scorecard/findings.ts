@@ -6,15 +6,13 @@ import { grouped } from '../../model/grouped.ts';
 import { FINDING_LEVELS, idsOf, type Occurrence } from '../../model/occurrence.ts';
 import type { TestFacts } from '../../model/test-facts.ts';
 import type { RunResult } from '../../model/verdict.ts';
+import { linesToEdit } from './code-in-words.ts';
 
 export interface TestFinding extends Omit<Occurrence, 'pair'> {
   readonly title: string;
   /** The first pair is the one in the proof. */
   readonly pairs: readonly string[];
-  /**
-   * The innermost frame of each place that has the mistake. The first place is the one in the
-   * proof.
-   */
+  /** The line to edit in each place that has the mistake. The first is the one in the proof. */
   readonly places: readonly CodeFrame[];
   /** The run folders of all its occurrences. */
   readonly folders: readonly string[];
@@ -50,7 +48,7 @@ const ranksOf = ({ accepted, level, breach }: Omit<Occurrence, 'pair'>) => [
 const clearestFirst = byRanks<Occurrence>(
   (occurrence) => [
     ...ranksOf(occurrence),
-    !occurrence.breach.code?.frames.length,
+    linesToEdit(occurrence.breach.code).length === 0,
     !occurrence.pair.endsWith(' with itself'),
   ],
   ({ pair }) => pair,
@@ -68,7 +66,7 @@ const findingOf = (alike: readonly Occurrence[]): TestFinding => {
   // Open occurrences are sorted first.
   const areAllAccepted = first.accepted !== undefined;
   const shown = sorted.filter(({ accepted }) => areAllAccepted || accepted === undefined);
-  const frames = shown.flatMap(({ breach }) => breach.code?.frames[0] ?? []);
+  const frames = shown.flatMap(({ breach }) => linesToEdit(breach.code)[0] ?? []);
   return {
     ...first,
     title: first.breach.label?.title ?? first.id,

@@ -66,6 +66,7 @@ export class DataBed implements AsyncDisposable {
   /** It has the variables of the first instance, and bypasses the proxy and all faults. */
   readonly shell: Shell;
   readonly hasSetup: boolean;
+  readonly source: Source;
   /** Empty if the application is a single command. */
   readonly roles: RoleNames;
   /** The instances of all roles, including the `workers`. */
@@ -97,6 +98,7 @@ export class DataBed implements AsyncDisposable {
     { shell, shellOfStores }: Readonly<Record<'shell' | 'shellOfStores', Shell>>,
     close: () => Promise<void>,
   ) {
+    this.source = source;
     this.options = serviceOptionsOf(source);
     this.hasSetup = source.setup !== undefined;
     this.roles = rolesOf(source).map(({ name }) => name);

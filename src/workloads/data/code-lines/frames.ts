@@ -7,7 +7,11 @@ export interface Frame {
   readonly path: string;
   /** It is 0 for native and generated code. */
   readonly line: number;
+  /** Only Node.js prints it. It counts from 1. */
+  readonly column?: number | undefined;
   readonly function?: string | undefined;
+  /** Node.js has printed it as `at async`. */
+  readonly isAwaiting?: boolean;
   /** Undefined if the frame comes from the comment of a query. */
   readonly runtime?: Runtime;
 }
@@ -25,11 +29,14 @@ const PATTERNS: readonly (readonly [Runtime, RegExp])[] = [
     'jvm',
     /\bat (?:\S*\/)?(?<folders>(?:[\w$]+\.)*)(?<name>[\w$]+\.[\w$<>-]+)\((?<path>[^():]*)(?::(?<line>\d+))?\)/,
   ],
-  ['node', /\s\sat (?:async )?(?<name>[^()]+) \((?<path>.+?)(?::(?<line>\d+):\d+)?\)[ ,{]*$/],
-  ['node', /\s\sat (?:async )?(?<path>.+):(?<line>\d+):\d+[ ,{]*$/],
+  [
+    'node',
+    /\s\sat (?:async )?(?<name>[^()]+) \((?<path>.+?)(?::(?<line>\d+):(?<column>\d+))?\)[ ,{]*$/,
+  ],
+  ['node', /\s\sat (?:async )?(?<path>.+):(?<line>\d+):(?<column>\d+)[ ,{]*$/],
 ];
 
-const decoded = (text: string): string => {
+export const decoded = (text: string): string => {
   try {
     return decodeURIComponent(text);
   } catch {
@@ -37,16 +44,20 @@ const decoded = (text: string): string => {
   }
 };
 
+export const pathOfUrl = (url: string): string =>
+  url.replace(/^file:\/\/([^?]*).*/, (_, escaped) => decoded(escaped));
+
 export const frameIn = (text: string): Frame | undefined => {
   if (text.length > LONGEST_FRAME || text.includes(QUERY_LOG)) return undefined;
   for (const [runtime, pattern] of PATTERNS) {
-    const { folders = '', path, line = 0, name } = pattern.exec(text)?.groups ?? {};
+    const { folders = '', path, line = 0, column, name } = pattern.exec(text)?.groups ?? {};
     if (path === undefined) continue;
-    const file = path.replace(/^file:\/\/([^?]*).*/, (_, escaped) => decoded(escaped));
     return {
-      path: folders.replaceAll('.', '/') + file,
+      path: folders.replaceAll('.', '/') + pathOfUrl(path),
       line: Number(line),
+      column: column ? Number(column) : undefined,
       function: name,
+      isAwaiting: text.includes(' at async '),
       runtime,
     };
   }
@@ -55,9 +66,10 @@ export const frameIn = (text: string): Frame | undefined => {
 
 /** The tags of Rails' query logs, of Marginalia and of sqlcommenter. */
 const LOCATION_TAG =
-  /\b(?:source_location|line|file)[:=]'?(?<path>[^\s:,']+):(?<line>\d+)(?::in[ +]\\?[`'](?<name>[^'\\]+))?/;
+  /\b(?:source_location|line|file)[:=]'?(?<path>[^\s:,']+):(?<line>\d+)(?::(?<column>\d+))?(?::in[ +]\\?[`'](?<name>[^'\\]+))?/;
 
 export const frameInComment = (comment: string): Frame | undefined => {
-  const { path, line, name } = LOCATION_TAG.exec(decoded(comment))?.groups ?? {};
-  return path === undefined ? undefined : { path, line: Number(line), function: name };
+  const { path, line, column, name } = LOCATION_TAG.exec(decoded(comment))?.groups ?? {};
+  if (path === undefined) return undefined;
+  return { path, line: Number(line), column: column ? Number(column) : undefined, function: name };
 };

@@ -1,74 +1,137 @@
-/** Finds the line of code that sends the query which the proof of a race marks. */
+/** Finds the lines that send the marked queries of a finding, and the line to edit. */
 
 import type { Side } from '../../../model/app-request.ts';
-import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
-import type { CodeLocation } from '../../../model/duty.ts';
-import type { DataCase } from '../plan/plan-data.ts';
-import { chooseFrames, needsControl } from './choose-frames.ts';
-import { NOT_TRIED } from './hints.ts';
-import type { FailedQuery, QueryToFail } from './query-failer.ts';
+import type { CallQuery } from '../../../model/data.ts';
+import type { CodeFrame, CodeLocation } from '../../../model/duty.ts';
+import {
+  linesOfSharedFunction,
+  ownFramesAmong,
+  withoutHelper,
+  withoutWrapper,
+} from './choose-frames.ts';
+import { controlFor, counterpartOf, standInFor } from './choose-queries.ts';
+import { CUT_OFF } from './hints.ts';
+import type { QueryLocation } from './read-location.ts';
+import { isSameLine, type SourceFrame } from './source-text.ts';
 
+const MOST_FRAMES = 3;
+
+/** Its numbers are positions in the profile of that side's request. */
 export interface QueryOfTrial {
   readonly side: Side;
-  /** Its position in the profile of that side's request. */
   readonly position: number;
+  /** The write that depends on this read. */
+  readonly write?: number | undefined;
+  /** The query with which the harm ends. */
+  readonly closesWith?: number | undefined;
 }
 
-interface Run {
-  failQuery(query: QueryToFail): Promise<FailedQuery | undefined>;
+interface Located extends QueryLocation {
+  readonly at: CallQuery;
 }
 
-/**
- * Prefers a query on other data, which is least likely to come from the same line. Among those, it
- * prefers a read for a read and a write for a write, which go through the same wrappers.
- */
-const controlFor = (
-  marked: CallQuery,
-  { requests: places }: CallProfile,
-): CallQuery | undefined => {
-  const touchesOtherData = ({ touches = [] }: CallQuery): boolean =>
-    touches.length > 0 && !touches.some((name) => marked.touches?.includes(name));
-  // The control must be a query that every call sends from its own code. That rules out commits,
-  // and the queries of background work, of a queue and of a cold instance.
-  const candidates = places
-    .filter(({ node, worker }) => node === marked.node && worker === marked.worker)
-    .filter(
-      ({ role, isShared, isQueue, isFirstOnly }) =>
-        role !== 'commit' && !isShared && !isQueue && !isFirstOnly,
-    )
-    .filter((other) => other.shape !== marked.shape || touchesOtherData(other));
-  const onOtherData = candidates.filter(touchesOtherData);
-  return (
-    onOtherData.find(({ writes }) => writes === marked.writes) ?? onOtherData[0] ?? candidates[0]
-  );
+interface Call {
+  readonly places: readonly CallQuery[];
+  /** Lets the query fail, which takes a few requests, and perhaps a new run. It has a cache. */
+  readonly locate: (at: CallQuery) => Promise<QueryLocation>;
+}
+
+const located = async (at: CallQuery, { locate }: Call): Promise<Located> => {
+  const location = await locate(at);
+  return { ...location, at, frames: ownFramesAmong(location.frames) };
 };
 
-/**
- * @param runFor gives a run that could play this race. Each experiment may end its run.
- */
-export const locateCode = async (
-  { trial: { data } }: DataCase,
-  { side, position }: QueryOfTrial,
-  { profile, signal }: { readonly profile: CallProfile; readonly signal: AbortSignal },
-  runFor: () => Promise<Run>,
-): Promise<CodeLocation | undefined> => {
-  const { pair } = data;
-  const heldProfile = profilesOfTrial(profile, { ...data, heldSide: side }).held;
-  const marked = heldProfile.requests[position];
-  if (!marked) return undefined;
-  const locate = async (at: CallQuery | undefined): Promise<CodeLocation> => {
-    // Errors are ignored, since a proved race must be reported even if no further run can start.
-    const failed =
-      at && !signal.aborted
-        ? await runFor()
-            .then((run) => run.failQuery({ at, profile: heldProfile, pair, side }))
-            .catch(() => undefined)
-        : undefined;
-    return failed?.location ?? { frames: [], hint: NOT_TRIED };
+const hasFrames = (query: Located | undefined): boolean => Boolean(query?.frames.length);
+
+const stored = (frames: readonly SourceFrame[]): CodeFrame[] =>
+  frames.slice(0, MOST_FRAMES).map(({ source: _source, ...frame }) => frame);
+
+/** A commit is often sent by the framework, from no line of the application. */
+const statementAt = ({ places }: Call, position = -1): CallQuery | undefined =>
+  places[position]?.role === 'commit' ? undefined : places[position];
+
+const partnerOf = (marked: Located, query: QueryOfTrial, call: Call): CallQuery | undefined => {
+  const write = statementAt(call, query.write);
+  // Any other partner only helps to choose a frame, and a single frame leaves no choice.
+  if (write || marked.frames.length === 1) return write;
+  const closing = statementAt(call, query.closesWith);
+  // The line of a counterpart is not proved to matter, so it must not be the only one.
+  return closing ?? (hasFrames(marked) ? counterpartOf(marked.at, call.places) : undefined);
+};
+
+const orStandIn = async (other: Located | undefined, traced: Located, call: Call) => {
+  if (!other || hasFrames(other)) return other;
+  const standIn = traced.frames.length > 1 && standInFor(other.at, traced.at, call.places);
+  return standIn ? located(standIn, call) : undefined;
+};
+
+/** Stacks that never part do not show where a wrapper ends, and each server has its own. */
+const showsWrapperOf = ({ at, frames }: Located, other: Located): boolean =>
+  other.at.node === at.node &&
+  other.frames.slice(0, frames.length).some((frame, index) => !isSameLine(frame, frames[index]));
+
+const unwrapped = async (
+  query: Located,
+  other: Located | undefined,
+  call: Call,
+): Promise<Located> => {
+  const comparedWith = ({ frames }: Located): Located => ({
+    ...query,
+    frames: withoutWrapper(query.frames, frames),
+  });
+  if (other && showsWrapperOf(query, other)) return comparedWith(other);
+  const control = query.frames.length > 1 && controlFor(query.at, call.places);
+  return control ? comparedWith(await located(control, call)) : query;
+};
+
+/** The line of `one` in the function that it shares with `other`, and then that of `other`. */
+const sharedLinesOf = (one: Located, other: Located, { places }: Call): SourceFrame[] =>
+  places.indexOf(one.at) < places.indexOf(other.at)
+    ? linesOfSharedFunction(one.frames, other.frames)
+    : linesOfSharedFunction(other.frames, one.frames).toReversed();
+
+/** @param traced the marked query, or its partner if only that has frames */
+const locationFrom = (
+  traced: Located,
+  other: Located | undefined,
+  query: QueryOfTrial,
+  call: Call,
+): CodeLocation => {
+  const framesAt = (position = -1): readonly SourceFrame[] =>
+    [traced, other].find((one) => one?.at === call.places[position])?.frames ?? [];
+  const write = framesAt(query.write);
+  // The second line is shown only if it leads to the write, and not to some other partner.
+  const shared = (other ? sharedLinesOf(traced, other, call) : []).filter(
+    (frame, index) => index === 0 || write.includes(frame),
+  );
+  // A read in middleware serves every route, so it is the write that has to change.
+  const unshared = withoutHelper(write.length > 0 ? write : traced.frames).slice(0, 1);
+  const mayLackSharedFunction = other && shared.length === 0 && (traced.isCutOff || other.isCutOff);
+  const hint = traced.hint ?? (mayLackSharedFunction ? CUT_OFF : undefined);
+  return {
+    frames: stored(framesAt(query.position)),
+    ...(write.length > 0 && { write: stored(write) }),
+    edit: stored(shared.length > 0 ? shared : unshared),
+    ...(hint && { hint }),
   };
-  const location = await locate(marked);
-  const control = needsControl(location.frames)
-    ? await locate(controlFor(marked, heldProfile))
-    : undefined;
-  return { ...location, frames: chooseFrames(location.frames, control?.frames ?? []) };
+};
+
+export const locateCode = async (
+  query: QueryOfTrial,
+  call: Call,
+): Promise<CodeLocation | undefined> => {
+  const markedAt = call.places[query.position];
+  if (!markedAt) return undefined;
+  const marked = await located(markedAt, call);
+  const partnerAt = partnerOf(marked, query, call);
+  const partner = partnerAt && (await located(partnerAt, call));
+  const traced = [marked, partner].find(hasFrames);
+  if (!traced) return { frames: [], ...(marked.hint && { hint: marked.hint }) };
+  const other = await orStandIn(traced === marked ? partner : marked, traced, call);
+  return locationFrom(
+    await unwrapped(traced, other, call),
+    other && (await unwrapped(other, traced, call)),
+    query,
+    call,
+  );
 };

@@ -1,20 +1,30 @@
 /** Finds the project's file behind a frame. A frame that fits several files gets none. */
 
 import { posix, relative } from 'node:path';
-import type { CodeFrame } from '../../../model/duty.ts';
 import type { ProjectFiles } from '../../../testbed/project-files.ts';
 import type { Frame } from './frames.ts';
 import { isOfLibrary, isOfRuntime, pathInPackage } from './packages.ts';
+import { SourceMaps } from './source-maps.ts';
+import { hasWord, type SourceFrame, shortNameOf } from './source-text.ts';
 import type { Stack } from './stacks.ts';
 
 /** The packages of the JVM make deep folders. */
 const DEEPEST_FOLDER = 16;
 const JVM_PACKAGE = /^package\s+([\w.]+)/m;
 const MAKES_ERROR = /^\s*raise\b|\b(?:throw new|new \w*(?:Error|Exception))\b/;
+/** A minifier gives its functions names of up to this length. */
+const MINIFIED_NAME = 2;
+
+/** A build may rename a function, and the new name would mean nothing to the user. */
+const hasNameOfSource = (frame: Frame, source: readonly string[]): boolean => {
+  const name = shortNameOf(frame) ?? '';
+  return name.length > MINIFIED_NAME && source.some((text) => hasWord(text, name));
+};
 
 export class ProjectCode {
   readonly #files: ProjectFiles;
   readonly #folder: string;
+  readonly #maps: SourceMaps;
   #paths: readonly string[] | undefined;
 
   /**
@@ -24,6 +34,7 @@ export class ProjectCode {
   constructor(files: ProjectFiles, folder: string) {
     this.#files = files;
     this.#folder = folder;
+    this.#maps = new SourceMaps(files);
   }
 
   #endingWith(end: string): string[] {
@@ -45,26 +56,42 @@ export class ProjectCode {
     return this.#endingWith(runtime ? path : path.replace(/^\//, ''));
   }
 
-  #sourceOf(frame: Frame): { readonly file: string; readonly text: string } | undefined {
-    if (isOfRuntime(frame) || pathInPackage(frame) !== undefined) return undefined;
+  #inProject(frame: Frame): Pick<SourceFrame, 'file' | 'source'> | undefined {
+    if (pathInPackage(frame) !== undefined) return undefined;
     const [path, ...others] = this.#candidatesFor(frame);
     if (path === undefined || others.length > 0) return undefined;
     const file = relative(this.#folder, this.#files.locate(path));
-    const text = this.#files.read(path).split('\n')[frame.line - 1];
-    return text === undefined || file.startsWith('../') ? undefined : { file, text };
+    const source = this.#files.read(path).split('\n');
+    return frame.line > source.length || file.startsWith('../') ? undefined : { file, source };
+  }
+
+  #outsideProject(frame: Frame): Omit<SourceFrame, 'line'> | undefined {
+    if (isOfLibrary(frame)) return undefined;
+    const source = this.#files.read(frame.path).split('\n');
+    return { file: pathInPackage(frame) ?? frame.path, isOutside: true, source };
+  }
+
+  #resolve(printed: Frame): SourceFrame | undefined {
+    if (isOfRuntime(printed)) return undefined;
+    const origin = pathInPackage(printed) === undefined ? this.#maps.originOf(printed) : undefined;
+    const frame = origin ?? printed;
+    const found = this.#inProject(frame) ?? this.#outsideProject(frame);
+    if (!found) return undefined;
+    const name = !origin || hasNameOfSource(frame, found.source) ? frame.function : undefined;
+    return { ...found, line: frame.line, ...(name && { function: name }) };
   }
 
   /** The frames that may be worth showing, in the project or outside it. */
-  framesOf(stack: Stack): CodeFrame[] {
+  framesOf(stack: Stack): SourceFrame[] {
+    const frames = stack.map((frame) => this.#resolve(frame));
+    const [innermost] = frames;
     // If the application has thrown a new error in place of ours, the stack leads to its handler,
     // and not to the query.
-    if (stack[0]?.runtime && MAKES_ERROR.test(this.#sourceOf(stack[0])?.text ?? '')) return [];
-    return stack.flatMap((frame): CodeFrame[] => {
-      const location = { line: frame.line, ...(frame.function && { function: frame.function }) };
-      const source = this.#sourceOf(frame);
-      if (source) return [{ file: source.file, ...location }];
-      if (isOfRuntime(frame) || isOfLibrary(frame)) return [];
-      return [{ file: pathInPackage(frame) ?? frame.path, ...location, isOutside: true }];
-    });
+    const isOwnError =
+      stack[0]?.runtime &&
+      innermost &&
+      !innermost.isOutside &&
+      MAKES_ERROR.test(innermost.source[innermost.line - 1] ?? '');
+    return isOwnError ? [] : frames.flatMap((frame) => frame ?? []);
   }
 }

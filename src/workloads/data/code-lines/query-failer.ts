@@ -5,18 +5,19 @@ import { text } from 'node:stream/consumers';
 import { doesWorkOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
+import { commandOf } from '../../../model/custom-lock.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
-import type { CodeLocation } from '../../../model/duty.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Trap, TrappedQuery } from '../../../model/trap.ts';
-import { filesInFolder } from '../../../testbed/project-files.ts';
+import { filesInFolder, type ProjectFiles } from '../../../testbed/project-files.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { HOMES } from '../clients/clients.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
 import { NOT_FAILED } from './hints.ts';
+import { hasReadableTraces } from './language.ts';
 import { ProjectCode } from './project-code.ts';
-import { locationIn, type Reaction } from './read-location.ts';
+import { locationIn, type QueryLocation, type Reaction } from './read-location.ts';
 import { holdsAnything, mayBeRetried, mayHaveLeaked } from './recovery.ts';
 
 /**
@@ -48,7 +49,7 @@ export interface QueryToFail {
 }
 
 export interface FailedQuery {
-  readonly location: CodeLocation;
+  readonly location: QueryLocation;
   /** The run can go on to play trials. */
   readonly hasRecovered: boolean;
 }
@@ -109,6 +110,10 @@ export class QueryFailer {
     return { call, caught };
   }
 
+  #filesOf(instance: string): ProjectFiles {
+    return this.#bed.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
+  }
+
   /** Lets the query fail, and returns the function that reads the reaction so far. */
   async #reject(
     { instance, trap, trapped }: Caught,
@@ -121,6 +126,8 @@ export class QueryFailer {
     const marker = `redlock-chaos failed query ${this.#failures} to find its line of code`;
     await trap.reject(marker);
     await trap.lift();
+    const command = bed.source.kind === 'program' ? commandOf(bed.source, instance) : [];
+    const isReadable = hasReadableTraces(command, this.#filesOf(instance));
     return async () => {
       const printed = await text(createReadStream(output, { start, end: start + MOST_LOG_BYTES }));
       const { json = '', errorBody, outcome } = call.returned()?.reply ?? {};
@@ -132,6 +139,7 @@ export class QueryFailer {
         comments: trapped.comments ?? [],
         failed: errors.some(({ id }) => id === trapped.id) ? howFailed : 'not',
         isSwallowed: outcome === 'accepted' && instance === call.instance && !bed.isSelfDriven,
+        hasReadableTraces: isReadable,
       };
     };
   }
@@ -140,10 +148,9 @@ export class QueryFailer {
   async #awaitLocation(
     instance: string,
     readReaction: () => Promise<Reaction>,
-  ): Promise<CodeLocation> {
+  ): Promise<QueryLocation> {
     const bed = this.#bed;
-    const files = bed.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
-    const code = new ProjectCode(files, process.cwd());
+    const code = new ProjectCode(this.#filesOf(instance), process.cwd());
     let earlier: Reaction | undefined;
     const isComplete = async (): Promise<boolean> => {
       const reaction = await readReaction();

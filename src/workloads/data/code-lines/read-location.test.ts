@@ -36,7 +36,15 @@ const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCE
     '/app',
   );
   return locationIn(
-    { marker, texts: [text], comments: [], failed: 'alone', isSwallowed: false, ...reaction },
+    {
+      marker,
+      texts: [text],
+      comments: [],
+      failed: 'alone',
+      isSwallowed: false,
+      hasReadableTraces: true,
+      ...reaction,
+    },
     code,
   );
 };
@@ -103,7 +111,7 @@ it('does not choose between two files of one class', () => {
 
 it('marks the frames of an installed application, and skips its framework', () => {
   const text = recorded('django').replace('/app/shop/', '/app/venv/site-packages/shop/');
-  expect(locate(text).frames).toEqual([
+  expect(locate(text).frames).toMatchObject([
     { file: 'shop/urls.py', line: 7, function: 'redeem', isOutside: true },
   ]);
 });

@@ -1,11 +1,11 @@
 /** Works out where a failed query was sent, from what the application has said about it. */
 
-import type { CodeLocation } from '../../../model/duty.ts';
-import { projectFramesAmong } from './choose-frames.ts';
+import { ownFramesAmong, projectFramesAmong } from './choose-frames.ts';
 import { frameInComment } from './frames.ts';
-import { hintFor, NOT_FAILED } from './hints.ts';
+import { hintFor, hintOnBuild, NOT_FAILED } from './hints.ts';
 import type { ProjectCode } from './project-code.ts';
-import { stacksIn, unmarkedStacksIn } from './stacks.ts';
+import type { SourceFrame } from './source-text.ts';
+import { isCutOff, stacksIn, unmarkedStacksIn } from './stacks.ts';
 
 export interface Reaction {
   readonly marker: string;
@@ -15,11 +15,20 @@ export interface Reaction {
   /** Whether the query has failed, and whether any other query of the instance has. */
   readonly failed: 'not' | 'alone' | 'with-others';
   readonly isSwallowed: boolean;
+  /** The application is known to be in a language whose stack traces the test reads. */
+  readonly hasReadableTraces: boolean;
 }
 
-/** The location has all the frames, from which choose-frames.ts takes a few. */
-export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation => {
-  const { marker, texts, comments, failed, isSwallowed } = reaction;
+export interface QueryLocation {
+  /** All frames, from which locate-code.ts takes a few. */
+  readonly frames: readonly SourceFrame[];
+  readonly isCutOff?: boolean;
+  /** How to get frames, or better ones. */
+  readonly hint?: string | undefined;
+}
+
+export const locationIn = (reaction: Reaction, code: ProjectCode): QueryLocation => {
+  const { marker, texts, comments, failed } = reaction;
   const stacks = [
     ...texts.flatMap((text) => stacksIn(text, marker)),
     // A stack without the marker can be attributed to our query only if no other query has failed.
@@ -33,10 +42,16 @@ export const locationIn = (reaction: Reaction, code: ProjectCode): CodeLocation 
   const frames =
     candidates.find((candidate) => projectFramesAmong(candidate).length > 0) ??
     candidates.find((candidate) => candidate.length > 0);
-  if (frames) return { frames };
+  if (frames) {
+    return {
+      frames,
+      isCutOff: isCutOff(stacks[candidates.indexOf(frames)] ?? []),
+      hint: ownFramesAmong(frames).map(hintOnBuild)[0],
+    };
+  }
   const hasMessage = texts.some((text) => text.includes(marker));
   return {
     frames: [],
-    hint: failed === 'not' ? NOT_FAILED : hintFor({ stacks, hasMessage, isSwallowed }),
+    hint: failed === 'not' ? NOT_FAILED : hintFor({ ...reaction, stacks, hasMessage }),
   };
 };

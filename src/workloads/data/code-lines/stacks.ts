@@ -22,6 +22,15 @@ const JVM_OMISSION = /\.\.\. (\d+) (?:more|common frames omitted)/;
 const WITHOUT_MESSAGE = /(?:^|\s)Error:?\s*$|Error: Failed query: /;
 const HIDES_MESSAGE = /node_modules\/(?:sequelize|@sequelize|drizzle-orm)\//;
 
+const NODE_FRAME_LIMIT = 10;
+
+/**
+ * Whether Node.js may have dropped callers. A stack that begins in a callback of a socket has none
+ * to drop, and does not end with an awaiting function.
+ */
+export const isCutOff = (stack: Stack): boolean =>
+  stack.length === NODE_FRAME_LIMIT && stack.at(-1)?.isAwaiting === true;
+
 const isPython = ({ frames }: Block): boolean => frames[0]?.runtime === 'python';
 
 /**

@@ -33,7 +33,10 @@ const placedAmong = (queries: readonly Exchange[], { harmful }: Evidence): Place
     queries.includes(query) ? { position, query } : [],
   );
 
-const isStale = (position: number, { harmless, harmful }: Evidence): boolean => {
+export const isStale = (
+  position: number,
+  { harmless, harmful }: Pick<Evidence, 'harmless' | 'harmful'>,
+): boolean => {
   const query = harmful.queries.get(position);
   // An UPDATE that finds no row is a read too, as in "update, or else insert".
   if (!query || !(useOf(query) === 'read' || query.reply?.refused)) return false;

@@ -8,6 +8,7 @@ import type { RaceCause } from '../../../model/data.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { causeOf } from './causes.ts';
 import { subjectOf } from './subject.ts';
+import { boundsOf } from './parallel-reads.ts';
 import type { Stop, Walk } from './walk.ts';
 import { type HarmWindow, harmIn, windowsOf } from './windows.ts';
 
@@ -35,11 +36,14 @@ interface Candidate {
 }
 
 const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
-  const { opensWith, inside, closesWith, harm } = window;
+  const bounds = boundsOf(walk, window);
+  if (!bounds) return [];
+  const { opensWith, closesWith, control } = bounds;
+  const { inside, harm } = window;
   const { stops } = walk;
   const showsHarm = (stop: number): boolean =>
     harm.every((name) => harmIn(walk.outcomeAt(stop))?.includes(name));
-  const harmless = walk.outcomeAt(opensWith)?.trace;
+  const harmless = walk.outcomeAt(control)?.trace;
   const failure = walk.outcomeAt(inside);
   if (!harmless || failure?.result !== 'broken' || !failure.trace) return [];
   const { trace: harmful, dependentData = harm } = failure;
@@ -70,8 +74,8 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
     {
       walk,
       race: raceAt(failsAtWriteToo ? writeStop : inside),
-      control: raceAt(opensWith),
       cause: { ...cause, ...(subject && { subject }) },
+      control: raceAt(control),
       harm,
       clarity,
     },

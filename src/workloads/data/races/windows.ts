@@ -48,7 +48,9 @@ const failedToHold = (walk: Played, stop: number): boolean => {
 const neighboursOf = (walk: Played): { before: HarmAtStop; after: HarmAtStop }[] => {
   const harms = walk.stops.flatMap((_, stop) => {
     const harm = harmIn(walk.outcomeAt(stop));
-    return harm && !failedToHold(walk, stop) ? { stop, harm } : [];
+    // If a call begins with parallel branches, no earlier race could bound their window.
+    const isHarmlessStart = stop === 0 && harm?.length === 0;
+    return harm && (isHarmlessStart || !failedToHold(walk, stop)) ? { stop, harm } : [];
   });
   // A rival that comes after the last query makes a serial order, which does no harm.
   const serialOrder = { stop: walk.stops.length, harm: [] };

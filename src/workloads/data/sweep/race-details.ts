@@ -4,9 +4,11 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { type CallProfile, profilesIn } from '../../../model/data.ts';
+import { type CallProfile, type CallQuery, profilesOfTrial } from '../../../model/data.ts';
 import type { CodeLocation } from '../../../model/duty.ts';
+import { NOT_TRIED } from '../code-lines/hints.ts';
 import { locateCode, type QueryOfTrial } from '../code-lines/locate-code.ts';
+import type { QueryLocation } from '../code-lines/read-location.ts';
 import { type DataCase, inTurnOf, probeOf } from '../plan/plan-data.ts';
 import type { PlayedBatch } from './played-batch.ts';
 
@@ -58,7 +60,7 @@ export class DetailFinder {
    * A cache, since one query is often to blame in many pairs, and finding its line may take a new
    * run.
    */
-  readonly #locations = new Map<string, CodeLocation | undefined>();
+  readonly #locations = new Map<string, QueryLocation>();
 
   constructor(options: DetailsOptions) {
     this.#options = options;
@@ -70,19 +72,27 @@ export class DetailFinder {
     batch: PlayedBatch,
   ): Promise<CodeLocation | undefined> {
     const { currentProfile, signal } = this.#options;
-    const index = race.trial.data.pair?.[query.side - 1] ?? 0;
-    const { recorded, requests: places = [] } = profilesIn(currentProfile())[index] ?? {};
-    // The variants of a route share a line if they have sent the same queries up to that point.
-    const shapes = places.slice(0, query.position + 1).map(({ shape }) => shape);
-    const name = `${recorded?.request.route ?? index} ${shapes}`;
-    // One call without a fault is enough, so a failover's trial needs no fresh servers for this.
-    const code =
-      this.#locations.get(name) ??
-      (await locateCode(race, query, { profile: currentProfile(), signal }, () =>
-        batch.runFor(inTurnOf(race, [])),
-      ));
-    this.#locations.set(name, code);
-    return code;
+    const { side } = query;
+    const { pair } = race.trial.data;
+    const profile = profilesOfTrial(currentProfile(), { ...race.trial.data, heldSide: side }).held;
+    const { recorded, requests: places } = profile;
+    const fail = async (at: CallQuery): Promise<QueryLocation | undefined> => {
+      if (signal.aborted) return undefined;
+      // One call without a fault is enough, so a failover's trial needs no fresh servers for this.
+      const run = await batch.runFor(inTurnOf(race, []));
+      return (await run.failQuery({ at, profile, pair, side }))?.location;
+    };
+    const locate = async (at: CallQuery): Promise<QueryLocation> => {
+      // The variants of a route share a line if they have sent the same queries up to that point.
+      const shapes = places.slice(0, places.indexOf(at) + 1).map(({ shape }) => shape);
+      const name = `${recorded?.request.route ?? pair?.[side - 1] ?? 0} ${shapes}`;
+      // A proved race must be reported even if no further run can start.
+      const found = this.#locations.get(name) ?? (await fail(at).catch(() => undefined));
+      const location = found ?? { frames: [], hint: NOT_TRIED };
+      this.#locations.set(name, location);
+      return location;
+    };
+    return locateCode(query, { places, locate });
   }
 
   /** With `isProved`, another pair has shown the same mistake, and has tried it in one instance. */
@@ -101,8 +111,9 @@ export class DetailFinder {
       mayShareInstance &&
       !isProved &&
       (await batch.playAgain(inOneInstance(race))).result === 'holds';
+    const { opensWith, read = opensWith, write, closesWith } = cause;
     return {
-      code: await this.codeOf(race, { side, position: cause.read ?? cause.opensWith }, batch),
+      code: await this.codeOf(race, { side, position: read, write, closesWith }, batch),
       notes: passesInOneInstance ? [ONLY_ACROSS_INSTANCES, ...notes] : notes,
     };
   }

@@ -46,12 +46,20 @@ export const judgementOf = (
   if (!race) return { bug: undefined };
   const ended = { ...race, at: endedAt };
   const evidence = { invariant: harm.join(' '), inTurn: [] };
-  const { name: bug, staleRead } = isRepeatedCall
-    ? { name: bugOfRepeat(race.fault), staleRead: undefined }
+  const {
+    name: bug,
+    staleRead,
+    remarks,
+  } = isRepeatedCall
+    ? { name: bugOfRepeat(race.fault), staleRead: undefined, remarks: [] }
     : diagnosisOf(ended, interleavingOf(ended, run, profile), run, evidence);
+  const [staleWrite] = remarks?.find(([, , mark]) => mark === 'write') ?? [];
+  const [read, write] = [staleRead, staleWrite].map(
+    (query) => query && placeOf(query, made, profile),
+  );
   return {
     bug,
     ...idsOfBug(bug, race, run),
-    staleRead: staleRead && placeOf(staleRead, made, profile),
+    staleRead: read && { ...read, write: write?.side === read.side ? write.position : undefined },
   };
 };
