@@ -138,6 +138,13 @@ export interface RaceCause {
   readonly read?: number | undefined;
   /** The write that depends on the opening read. */
   readonly write?: number | undefined;
+  /**
+   * Among parallel branches: the queries around all stops with the harm. Earlier releases took them
+   * for the cause, so their baselines know the finding by them.
+   */
+  readonly window?:
+    | { readonly opensWith?: number | undefined; readonly closesWith?: number | undefined }
+    | undefined;
   /** A digest of what the write changes. It tells this mistake from others on the same tables. */
   readonly subject?: string | undefined;
   /** The same request of this pair has a clearer mistake, with a finding of its own. */

@@ -59,8 +59,15 @@ export const idsOfBug = (
 ): Pick<FindingLabel, 'id' | 'alias'> => {
   const { read, write } = causeQueriesOf(race, run);
   if (name !== 'data:race' || !read) return { id: idByRoutes(name, name !== 'data:race', race) };
-  const parts = [name, ...[read, write].map((query) => [query?.traits.verb, dataOf(query)])];
-  const idOfTables = idOf(false, parts);
-  const subject = typeof race.cause === 'object' && race.cause.subject;
-  return subject ? { id: idOf(false, [...parts, subject]), alias: idOfTables } : { id: idOfTables };
+  const partsOf = (queries: readonly (Exchange | undefined)[]) => [
+    name,
+    ...queries.map((query) => [query?.traits.verb, dataOf(query)]),
+  ];
+  const { subject, window } = typeof race.cause === 'object' ? race.cause : {};
+  const id = idOf(false, [...partsOf([read, write]), ...(subject ? [subject] : [])]);
+  const formerQueries = window
+    ? [window.opensWith, window.closesWith].map((query) => run.traffic.exchange(query))
+    : [read, write];
+  const alias = idOf(false, partsOf(formerQueries));
+  return alias === id ? { id } : { id, alias };
 };

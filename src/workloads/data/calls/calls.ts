@@ -23,6 +23,7 @@ import type { Caller } from './callers.ts';
 import { type DataBed, POLL_INTERVAL } from './data-bed.ts';
 import { Endings } from './endings.ts';
 import { jobStateIn } from './job-progress.ts';
+import { watchOutput } from './watch-output.ts';
 
 /** How long a call may take. It may have to wait for the lease of a dead lock holder. */
 export const CALL_LIMIT: Millis = WORK_LIMIT;
@@ -64,6 +65,8 @@ export interface AppCall {
   /** `queries`, plus the queries that could belong to either this call or a background job. */
   readonly possibleQueries: () => Exchange[];
   readonly signatures: () => string[];
+  /** What its instance has printed since it began. */
+  readonly printed: () => string;
   readonly isOver: () => boolean;
   /** It counts as over only because its work after the reply has gone on for too long. */
   readonly isRestless: () => boolean;
@@ -327,6 +330,7 @@ export class Calls implements Disposable {
       queries,
       possibleQueries: () => withoutBackground(sent(), unsharedBackground(rhythm())),
       signatures: () => queries().map(signatureOf),
+      printed: watchOutput(bed.outputOf(instance)),
       isOver: () => returned !== undefined && (isAtRest(returned.at) || isOverdue(returned.at)),
       isRestless: () => returned !== undefined && isOverdue(returned.at) && !isAtRest(returned.at),
       abandon: () => abandoned.abort(),

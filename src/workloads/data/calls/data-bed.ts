@@ -28,6 +28,7 @@ import { instanceInWords, type RoleNames, workerOf } from '../../../model/worker
 import { OutputTail } from '../../../testbed/drivers/output-tail.ts';
 import { showStart } from '../../../testbed/drivers/slow-start.ts';
 import type { LiveHistory } from '../../../testbed/live-history.ts';
+import { filesInFolder, type ProjectFiles } from '../../../testbed/project-files.ts';
 import type { Shell } from '../../../testbed/shell.ts';
 import { Stores } from '../../../testbed/stores.ts';
 import type { Testbed } from '../../../testbed/testbed.ts';
@@ -221,6 +222,10 @@ export class DataBed implements AsyncDisposable {
   /** The file that has everything that the instance prints. */
   outputOf(instance: string): string {
     return join(this.#logs, serviceOutputOf(instance));
+  }
+
+  filesOf(instance: string): ProjectFiles {
+    return this.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
   }
 
   /** Tells the user that the test waits for this instance, until the result is disposed of. */

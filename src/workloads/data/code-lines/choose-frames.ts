@@ -1,5 +1,6 @@
 /** Compares the stacks of two queries of one call. In each, the innermost frame comes first. */
 
+import type { CodeFrame } from '../../../model/duty.ts';
 import {
   isSameFunction,
   isSameLine,
@@ -11,6 +12,12 @@ import {
 } from './source-text.ts';
 
 type Frames = readonly SourceFrame[];
+
+const MOST_FRAMES = 3;
+
+/** The user's source must stay out of the history. */
+export const stored = (frames: Frames): CodeFrame[] =>
+  frames.slice(0, MOST_FRAMES).map(({ source: _source, ...frame }) => frame);
 
 export const projectFramesAmong = (frames: Frames): Frames =>
   frames.filter(({ isOutside }) => !isOutside);

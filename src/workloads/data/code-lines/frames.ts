@@ -21,6 +21,9 @@ const LONGEST_FRAME = 1_000;
 /** Rails logs a frame with this sign after every query, and it belongs to no error. */
 const QUERY_LOG = '↳';
 
+/** Node.js adds how a function was reached, as in `Object.pay [as handler]`. */
+const HOW_CALLED = /^Object\.| \[as .*/g;
+
 /** No pattern is tied to the start of its line, where a logger may have put a prefix. */
 const PATTERNS: readonly (readonly [Runtime, RegExp])[] = [
   ['python', /File "(?<path>[^"]+)", line (?<line>\d+), in (?<name>\S+)/],
@@ -56,7 +59,7 @@ export const frameIn = (text: string): Frame | undefined => {
       path: folders.replaceAll('.', '/') + pathOfUrl(path),
       line: Number(line),
       column: column ? Number(column) : undefined,
-      function: name,
+      function: runtime === 'node' ? name?.replaceAll(HOW_CALLED, '') : name,
       isAwaiting: text.includes(' at async '),
       runtime,
     };

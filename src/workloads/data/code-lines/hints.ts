@@ -8,6 +8,8 @@ export const NOT_FAILED =
   'The test could not make this query fail, which is how it finds the line of code.';
 export const CUT_OFF =
   'Node.js keeps only 10 frames of a stack trace, so give your application `NODE_OPTIONS=--stack-trace-limit=50` to see more of your code.';
+export const WRITE_NOT_FOUND =
+  'Where the test got no line for the write, it shows that of the read, which may not be the one to edit.';
 const OTHER_LANGUAGE =
   "The test found no line of code. It reads only the stack traces that Python, Node.js, Ruby and the JVM print. In any language, an SQL query can name its line in a comment of the form /*file='PATH:LINE'*/.";
 

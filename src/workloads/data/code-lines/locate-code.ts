@@ -2,19 +2,18 @@
 
 import type { Side } from '../../../model/app-request.ts';
 import type { CallQuery } from '../../../model/data.ts';
-import type { CodeFrame, CodeLocation } from '../../../model/duty.ts';
+import type { CodeLocation } from '../../../model/duty.ts';
 import {
   linesOfSharedFunction,
   ownFramesAmong,
+  stored,
   withoutHelper,
   withoutWrapper,
 } from './choose-frames.ts';
 import { controlFor, counterpartOf, standInFor } from './choose-queries.ts';
-import { CUT_OFF } from './hints.ts';
+import { CUT_OFF, WRITE_NOT_FOUND } from './hints.ts';
 import type { QueryLocation } from './read-location.ts';
 import { isSameLine, type SourceFrame } from './source-text.ts';
-
-const MOST_FRAMES = 3;
 
 /** Its numbers are positions in the profile of that side's request. */
 export interface QueryOfTrial {
@@ -43,26 +42,25 @@ const located = async (at: CallQuery, { locate }: Call): Promise<Located> => {
 
 const hasFrames = (query: Located | undefined): boolean => Boolean(query?.frames.length);
 
-const stored = (frames: readonly SourceFrame[]): CodeFrame[] =>
-  frames.slice(0, MOST_FRAMES).map(({ source: _source, ...frame }) => frame);
-
 /** A commit is often sent by the framework, from no line of the application. */
 const statementAt = ({ places }: Call, position = -1): CallQuery | undefined =>
   places[position]?.role === 'commit' ? undefined : places[position];
 
 const partnerOf = (marked: Located, query: QueryOfTrial, call: Call): CallQuery | undefined => {
   const write = statementAt(call, query.write);
-  // Any other partner only helps to choose a frame, and a single frame leaves no choice.
-  if (write || marked.frames.length === 1) return write;
+  // Any other partner only helps to choose a frame, and a read with a single one leaves no choice.
+  if (write || (marked.frames.length === 1 && !marked.at.writes)) return write;
   const closing = statementAt(call, query.closesWith);
-  // The line of a counterpart is not proved to matter, so it must not be the only one.
-  return closing ?? (hasFrames(marked) ? counterpartOf(marked.at, call.places) : undefined);
+  // The harm may end at a read, as when an ORM loads a row again in order to save it.
+  if (closing) return closing.writes ? closing : (counterpartOf(closing, call.places) ?? closing);
+  // The line of this counterpart is not proved to matter, so it must not be the only one.
+  return hasFrames(marked) ? counterpartOf(marked.at, call.places) : undefined;
 };
 
 const orStandIn = async (other: Located | undefined, traced: Located, call: Call) => {
   if (!other || hasFrames(other)) return other;
   const standIn = traced.frames.length > 1 && standInFor(other.at, traced.at, call.places);
-  return standIn ? located(standIn, call) : undefined;
+  return standIn ? located(standIn, call) : other;
 };
 
 /** Stacks that never part do not show where a wrapper ends, and each server has its own. */
@@ -90,6 +88,11 @@ const sharedLinesOf = (one: Located, other: Located, { places }: Call): SourceFr
     ? linesOfSharedFunction(one.frames, other.frames)
     : linesOfSharedFunction(other.frames, one.frames).toReversed();
 
+const hintOnUnshared = (traced: Located, other: Located | undefined, lacksWrite: boolean) => {
+  if (other && (traced.isCutOff || other.isCutOff || other.hint === CUT_OFF)) return CUT_OFF;
+  return lacksWrite ? WRITE_NOT_FOUND : undefined;
+};
+
 /** @param traced the marked query, or its partner if only that has frames */
 const locationFrom = (
   traced: Located,
@@ -106,8 +109,9 @@ const locationFrom = (
   );
   // A read in middleware serves every route, so it is the write that has to change.
   const unshared = withoutHelper(write.length > 0 ? write : traced.frames).slice(0, 1);
-  const mayLackSharedFunction = other && shared.length === 0 && (traced.isCutOff || other.isCutOff);
-  const hint = traced.hint ?? (mayLackSharedFunction ? CUT_OFF : undefined);
+  const lacksWrite = statementAt(call, query.write) !== undefined && write.length === 0;
+  const hint =
+    traced.hint ?? (shared.length > 0 ? undefined : hintOnUnshared(traced, other, lacksWrite));
   return {
     frames: stored(framesAt(query.position)),
     ...(write.length > 0 && { write: stored(write) }),

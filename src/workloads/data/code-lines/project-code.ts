@@ -83,15 +83,13 @@ export class ProjectCode {
 
   /** The frames that may be worth showing, in the project or outside it. */
   framesOf(stack: Stack): SourceFrame[] {
-    const frames = stack.map((frame) => this.#resolve(frame));
-    const [innermost] = frames;
-    // If the application has thrown a new error in place of ours, the stack leads to its handler,
-    // and not to the query.
-    const isOwnError =
-      stack[0]?.runtime &&
-      innermost &&
-      !innermost.isOutside &&
-      MAKES_ERROR.test(innermost.source[innermost.line - 1] ?? '');
-    return isOwnError ? [] : frames.flatMap((frame) => frame ?? []);
+    return stack.flatMap((frame) => this.#resolve(frame) ?? []);
+  }
+
+  /** Whether the error of this stack was made by a line of the project. */
+  makesError([innermost]: Stack): boolean {
+    const frame = innermost && this.#resolve(innermost);
+    if (!frame || frame.isOutside) return false;
+    return MAKES_ERROR.test(frame.source[frame.line - 1] ?? '');
   }
 }

@@ -1,7 +1,5 @@
 /** Makes one call on restored data, lets one of its queries fail, and reads the reaction. */
 
-import { createReadStream, statSync } from 'node:fs';
-import { text } from 'node:stream/consumers';
 import { doesWorkOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { Pair, Side } from '../../../model/app-request.ts';
@@ -9,9 +7,9 @@ import { commandOf } from '../../../model/custom-lock.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Trap, TrappedQuery } from '../../../model/trap.ts';
-import { filesInFolder, type ProjectFiles } from '../../../testbed/project-files.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { watchOutput } from '../calls/watch-output.ts';
 import { HOMES } from '../clients/clients.ts';
 import type { RoundStarter } from '../trials/round-starter.ts';
 import { NOT_FAILED } from './hints.ts';
@@ -33,7 +31,6 @@ const LATE_REPLY: Millis = 5_000;
 /** How long to wait for a log after the reply. Nothing shows that none will come. */
 const LATE_LOG: Millis = 1_000;
 const LOG_INTERVAL: Millis = 50;
-const MOST_LOG_BYTES = 2_000_000;
 /**
  * How many calls may pass until the failed connection is used again, since a pool may hand out its
  * other connections first. These calls are much quicker than a new run.
@@ -110,32 +107,23 @@ export class QueryFailer {
     return { call, caught };
   }
 
-  #filesOf(instance: string): ProjectFiles {
-    return this.#bed.testbed.containers?.filesOf(instance) ?? filesInFolder(process.cwd());
-  }
-
   /** Lets the query fail, and returns the function that reads the reaction so far. */
-  async #reject(
-    { instance, trap, trapped }: Caught,
-    call: AppCall,
-  ): Promise<() => Promise<Reaction>> {
+  async #reject({ instance, trap, trapped }: Caught, call: AppCall): Promise<() => Reaction> {
     const bed = this.#bed;
-    const output = bed.outputOf(instance);
-    const start = statSync(output).size;
+    const printed = watchOutput(bed.outputOf(instance));
     this.#failures += 1;
     const marker = `redlock-chaos failed query ${this.#failures} to find its line of code`;
     await trap.reject(marker);
     await trap.lift();
     const command = bed.source.kind === 'program' ? commandOf(bed.source, instance) : [];
-    const isReadable = hasReadableTraces(command, this.#filesOf(instance));
-    return async () => {
-      const printed = await text(createReadStream(output, { start, end: start + MOST_LOG_BYTES }));
+    const isReadable = hasReadableTraces(command, bed.filesOf(instance));
+    return () => {
       const { json = '', errorBody, outcome } = call.returned()?.reply ?? {};
       const errors = bed.sentBy(instance, call.from).filter(({ reply }) => reply?.error);
       const howFailed = errors.length === 1 ? 'alone' : 'with-others';
       return {
         marker,
-        texts: [printed, errorBody?.() ?? json],
+        texts: [printed(), errorBody?.() ?? json],
         comments: trapped.comments ?? [],
         failed: errors.some(({ id }) => id === trapped.id) ? howFailed : 'not',
         isSwallowed: outcome === 'accepted' && instance === call.instance && !bed.isSelfDriven,
@@ -145,21 +133,18 @@ export class QueryFailer {
   }
 
   /** A trace may be printed in parts, so it counts once the output has stopped growing. */
-  async #awaitLocation(
-    instance: string,
-    readReaction: () => Promise<Reaction>,
-  ): Promise<QueryLocation> {
+  async #awaitLocation(instance: string, readReaction: () => Reaction): Promise<QueryLocation> {
     const bed = this.#bed;
-    const code = new ProjectCode(this.#filesOf(instance), process.cwd());
+    const code = new ProjectCode(bed.filesOf(instance), process.cwd());
     let earlier: Reaction | undefined;
-    const isComplete = async (): Promise<boolean> => {
-      const reaction = await readReaction();
+    const isComplete = (): boolean => {
+      const reaction = readReaction();
       const isAtRest = reaction.texts[0] === earlier?.texts[0];
       earlier = reaction;
       return isAtRest && locationIn(reaction, code).frames.length > 0;
     };
     await bed.until(isComplete, LATE_LOG, LOG_INTERVAL);
-    return locationIn(await readReaction(), code);
+    return locationIn(readReaction(), code);
   }
 
   /**

@@ -4,8 +4,10 @@ import { ownFramesAmong, projectFramesAmong } from './choose-frames.ts';
 import { frameInComment } from './frames.ts';
 import { hintFor, hintOnBuild, NOT_FAILED } from './hints.ts';
 import type { ProjectCode } from './project-code.ts';
-import type { SourceFrame } from './source-text.ts';
+import { isSameLine, type SourceFrame } from './source-text.ts';
 import { isCutOff, stacksIn, unmarkedStacksIn } from './stacks.ts';
+
+type Frames = readonly SourceFrame[];
 
 export interface Reaction {
   readonly marker: string;
@@ -21,11 +23,21 @@ export interface Reaction {
 
 export interface QueryLocation {
   /** All frames, from which locate-code.ts takes a few. */
-  readonly frames: readonly SourceFrame[];
+  readonly frames: Frames;
   readonly isCutOff?: boolean;
   /** How to get frames, or better ones. */
   readonly hint?: string | undefined;
 }
+
+/** An ORM's error and that of its driver may both be printed, and be cut off at different frames. */
+const longestFormOf = (frames: Frames, candidates: readonly Frames[]): Frames =>
+  candidates.reduce((longest, candidate) => {
+    const known = ownFramesAmong(longest);
+    const own = ownFramesAmong(candidate);
+    const goesFurther =
+      own.length > known.length && known.every((frame, index) => isSameLine(frame, own[index]));
+    return goesFurther ? candidate : longest;
+  }, frames);
 
 export const locationIn = (reaction: Reaction, code: ProjectCode): QueryLocation => {
   const { marker, texts, comments, failed } = reaction;
@@ -35,14 +47,17 @@ export const locationIn = (reaction: Reaction, code: ProjectCode): QueryLocation
     ...(failed === 'alone' ? texts.flatMap((text) => unmarkedStacksIn(text, marker)) : []),
   ];
   const candidates = [
-    ...stacks.map((stack) => code.framesOf(stack)),
+    // If the application has thrown a new error in place of ours, the stack leads to its handler,
+    // and not to the query.
+    ...stacks.map((stack) => (code.makesError(stack) ? [] : code.framesOf(stack))),
     // A value in the query may look like a comment, so only a file of the project counts.
     projectFramesAmong(code.framesOf(comments.flatMap((comment) => frameInComment(comment) ?? []))),
   ];
-  const frames =
+  const first =
     candidates.find((candidate) => projectFramesAmong(candidate).length > 0) ??
     candidates.find((candidate) => candidate.length > 0);
-  if (frames) {
+  if (first) {
+    const frames = longestFormOf(first, candidates);
     return {
       frames,
       isCutOff: isCutOff(stacks[candidates.indexOf(frames)] ?? []),

@@ -22,10 +22,10 @@ const STORES_ANYTHING = /^_?(?:save|update|create|insert|persist|query|sql|exec|
 const textOf = ({ source, line }: SourceFrame): string => source[line - 1] ?? '';
 const indentOf = (text: string): number => text.search(/\S/);
 
-/** `Shop.pay [as handler]` gives `pay`. Undefined for a function without a name. */
+/** `Shop.pay` gives `pay`. Undefined for a function without a name. */
 export const shortNameOf = (frame: {
   readonly function?: string | undefined;
-}): string | undefined => /([\w$]+)[!?]?(?: \[as .*)?$/.exec(frame.function ?? '')?.[1];
+}): string | undefined => /([\w$]+)[!?]?$/.exec(frame.function ?? '')?.[1];
 
 export const hasWord = (text: string, word: string | undefined): boolean =>
   word !== undefined && text.split(/[^\w$]+/).includes(word);

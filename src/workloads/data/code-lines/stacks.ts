@@ -22,6 +22,8 @@ const JVM_OMISSION = /\.\.\. (\d+) (?:more|common frames omitted)/;
 const WITHOUT_MESSAGE = /(?:^|\s)Error:?\s*$|Error: Failed query: /;
 const HIDES_MESSAGE = /node_modules\/(?:sequelize|@sequelize|drizzle-orm)\//;
 
+/** No line has it. */
+const NO_MARKER = '\n';
 const NODE_FRAME_LIMIT = 10;
 
 /**
@@ -108,6 +110,12 @@ export const stacksIn = (text: string, marker: string): Stack[] => {
   );
   return blocks.some(isPython) ? stacks : stacks.toReversed();
 };
+
+/** The stacks of all exceptions. Of a chain in Python, only the last one was left unhandled. */
+export const allStacksIn = (text: string): Stack[] =>
+  blocksIn(plainLinesOf(text, NO_MARKER), NO_MARKER)
+    .filter(({ after }) => !after.some((line) => PYTHON_CHAIN.test(line)))
+    .map(({ frames }) => frames);
 
 /** The stacks of failed queries that do not say which error the server gave. */
 export const unmarkedStacksIn = (text: string, marker: string): Stack[] =>

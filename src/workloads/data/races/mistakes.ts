@@ -7,8 +7,8 @@ import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
 import type { RaceCause } from '../../../model/data.ts';
 import type { DataCase } from '../plan/plan-data.ts';
 import { causeOf } from './causes.ts';
-import { subjectOf } from './subject.ts';
 import { boundsOf } from './parallel-reads.ts';
+import { subjectOf } from './subject.ts';
 import type { Stop, Walk } from './walk.ts';
 import { type HarmWindow, harmIn, windowsOf } from './windows.ts';
 
@@ -34,6 +34,11 @@ interface Candidate {
   /** How directly the cause accounts for the harm, from 0 to 3. Higher is clearer. */
   readonly clarity: number;
 }
+
+const positionsOf = ({ opensWith, closesWith = -1 }: HarmWindow, stops: readonly Stop[]) => ({
+  opensWith: stops[opensWith]?.position,
+  closesWith: stops[closesWith]?.position,
+});
 
 const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   const bounds = boundsOf(walk, window);
@@ -74,7 +79,11 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
     {
       walk,
       race: raceAt(failsAtWriteToo ? writeStop : inside),
-      cause: { ...cause, ...(subject && { subject }) },
+      cause: {
+        ...cause,
+        ...(subject && { subject }),
+        ...(opensWith !== window.opensWith && { window: positionsOf(window, stops) }),
+      },
       control: raceAt(control),
       harm,
       clarity,

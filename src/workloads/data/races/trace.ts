@@ -121,5 +121,11 @@ export const causeIn = (
     closesWith: idAt(cause.closesWith),
     read: idAt(cause.read),
     write: idAt(cause.write),
+    ...(cause.window && {
+      window: {
+        opensWith: idAt(cause.window.opensWith),
+        closesWith: idAt(cause.window.closesWith),
+      },
+    }),
   };
 };

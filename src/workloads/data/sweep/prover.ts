@@ -61,8 +61,8 @@ export class Prover {
     for (const warning of warnings) {
       let proof: RunResult | undefined;
       const found = await this.occurrences.addWarning(warning, outcome.race, async () => {
-        const { failed } = warning;
-        const code = failed && (await this.#details.codeOf(dataCase, failed, batch));
+        const { marked, locateError } = warning;
+        const code = marked ? await this.#details.codeOf(dataCase, marked, batch) : locateError?.();
         const subject = { about: [outcome.step], ...(code && { code }) };
         proof = await batch.runs[0].saveExcerpt(dataCase, subject);
         return proof;

@@ -46,7 +46,12 @@ import { type Round, UnprovedError } from './round.ts';
 import { RoundStarter, type SharedByRuns } from './round-starter.ts';
 import { type Script, type StoredTrial, scriptOf, scriptOfOrder } from './script.ts';
 import type { TrialOutcome } from './trial-outcome.ts';
-import { failuresIn, recordWarning, type TrialWarning } from './trial-warnings.ts';
+import {
+  failuresIn,
+  recordWarning,
+  type TrialWarning,
+  withLeftoverWrite,
+} from './trial-warnings.ts';
 
 /**
  * After this many wasted rounds, as when the trap catches background work, the trial is given up.
@@ -375,7 +380,8 @@ export class TrialPlayer {
       fault === 'race'
         ? failuresIn(round, this.#profile, (side) => check?.failsInTurn(pair, side))
         : [];
-    const warnings = [serial?.repeatWarning, serial?.warning, ...failures].flatMap((warning) =>
+    const ofData = serial?.warning && withLeftoverWrite(serial.warning, round, this.#profile);
+    const warnings = [serial?.repeatWarning, ofData, ...failures].flatMap((warning) =>
       warning ? recordWarning(this.#bed, race, warning) : [],
     );
     return warnings.length > 0 ? { warnings } : {};

@@ -2,16 +2,20 @@
  * Finds the calls that fail only in a race, and writes the warnings of a trial into its history.
  */
 
+import { isNamedIn, lastingWrites } from '../../../history/call-effects.ts';
 import { doesWorkOf, signatureOf } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { idByRoutes } from '../../../judge/data/finding-id.ts';
 import { queryInWords } from '../../../judge/data/proof-lines.ts';
 import type { Side } from '../../../model/app-request.ts';
 import { type CallProfile, profilesIn, type RaceLine, SERIAL_CHECK } from '../../../model/data.ts';
+import type { CodeLocation } from '../../../model/duty.ts';
 import type { AppCall } from '../calls/calls.ts';
 import type { DataBed } from '../calls/data-bed.ts';
 import { noReply } from '../clients/reply.ts';
 import type { QueryOfTrial } from '../code-lines/locate-code.ts';
+import { locationOfOwnError } from '../code-lines/own-error.ts';
+import { ProjectCode } from '../code-lines/project-code.ts';
 import { REPLIES } from '../serial/difference.ts';
 import type { Warning } from '../serial/warning.ts';
 import type { Round } from './round.ts';
@@ -77,9 +81,57 @@ const failureInRace = (
 
 export interface TrialWarning extends Pick<Warning, 'text' | 'harm'> {
   readonly id: string;
-  /** The position of the failed query in the profile of this side's request. */
-  readonly failed?: QueryOfTrial | undefined;
+  /** The query that has failed, or the write that the warning is about. */
+  readonly marked?: QueryOfTrial | undefined;
+  /** Finds the line at which the request has failed, if no query has. */
+  readonly locateError?: (() => CodeLocation | undefined) | undefined;
 }
+
+interface BlamedWarning extends Warning, Pick<TrialWarning, 'marked'> {
+  /** The call that has failed, although none of its queries has. */
+  readonly failedCall?: AppCall;
+}
+
+const placeOf = (
+  query: Exchange,
+  call: AppCall,
+  profile: CallProfile,
+): QueryOfTrial | undefined => {
+  const { requests: places } = profilesIn(profile)[call.requestIndex] ?? profile;
+  const count =
+    call
+      .possibleQueries()
+      .filter(({ shape }) => shape === query.shape)
+      .indexOf(query) + 1;
+  const position = places.findIndex(
+    (place) => place.shape === query.shape && place.count === count,
+  );
+  return position === -1 ? undefined : { side: call.side, position };
+};
+
+/** Adds the write that an unsuccessful request has left behind in a race, if only one fits. */
+export const withLeftoverWrite = (
+  warning: Warning,
+  { made, race }: Round,
+  profile: CallProfile,
+): BlamedWarning => {
+  if (warning.kind !== 'added-rows' || race?.fault !== 'race') return warning;
+  const [marked, ...others] = made
+    .filter((call) => call.returned()?.reply.outcome !== 'accepted')
+    .flatMap((call) =>
+      lastingWrites(call.queries())
+        .filter((write) => isNamedIn(warning.harm, write))
+        .map((write) => placeOf(write, call, profile)),
+    );
+  return others.length === 0 ? { ...warning, marked } : warning;
+};
+
+/** The output is read now, before later trials add to it. Few warnings need their line. */
+const errorLocatorOf = (bed: DataBed, call: AppCall): TrialWarning['locateError'] => {
+  const texts = [call.printed(), call.returned()?.reply.errorBody?.() ?? ''];
+  const files = bed.filesOf(call.instance);
+  return () => locationOfOwnError(texts, new ProjectCode(files, process.cwd()));
+};
 
 /**
  * @param failsInTurn whether a side fails one after the other too. Undefined without the serial
@@ -89,7 +141,7 @@ export const failuresIn = (
   { race, made }: Round,
   profile: CallProfile,
   failsInTurn: (side: Side) => boolean | undefined,
-): (Warning & Pick<TrialWarning, 'failed'>)[] =>
+): BlamedWarning[] =>
   made.slice(0, 2).flatMap((call, index) => {
     const name = race?.names?.[index];
     const otherName = race?.names?.[1 - index];
@@ -101,11 +153,6 @@ export const failuresIn = (
     const how =
       query && isDeadlock(query) ? 'deadlocks with' : `fails with ${replies[index]} beside`;
     const row = { what: REPLIES, inTurn: 'no such failure', atOnce: replies.join(', ') };
-    const queriesOfSameShape = call.possibleQueries().filter(({ shape }) => shape === query?.shape);
-    const count = query && queriesOfSameShape.indexOf(query) + 1;
-    const position = ownProfile.requests.findIndex(
-      (place) => place.shape === query?.shape && place.count === count,
-    );
     return {
       ...failure,
       kind: 'failure',
@@ -113,16 +160,16 @@ export const failuresIn = (
       title: `${name ?? 'A request'} ${how} ${name === otherName ? 'itself' : otherName}`,
       harm: [],
       difference: { rows: [row], order: [], ignorable: [] },
-      ...(position !== -1 && { failed: { side: call.side, position } }),
+      ...(query ? { marked: placeOf(query, call, profile) } : { failedCall: call }),
     };
   });
 
 export const recordWarning = (
   bed: DataBed,
   race: RaceLine,
-  warning: Warning & Pick<TrialWarning, 'failed'>,
+  warning: BlamedWarning,
 ): TrialWarning => {
-  const { kind, needsFault, title, text, harm, difference, query, failed } = warning;
+  const { kind, needsFault, title, text, harm, difference, query, marked, failedCall } = warning;
   const id = idByRoutes(kind, needsFault, race);
   bed.write({
     type: 'verify',
@@ -134,5 +181,5 @@ export const recordWarning = (
     difference,
     warning: { id, title, ...(query && { query: query.id }) },
   });
-  return { id, text, harm, failed };
+  return { id, text, harm, marked, locateError: failedCall && errorLocatorOf(bed, failedCall) };
 };
