@@ -52,6 +52,13 @@ it('names the line of the handler, and not that of its helper', { tags: ['quick'
   expectLines('logged', POSTGRESQL),
 );
 
+it('names the read and the write in one of two parallel branches', async () => {
+  const lines = sourceOf(TIPS)
+    .split('\n')
+    .flatMap((text, index) => (text.endsWith(' parallel') ? { line: index + 1 } : []));
+  expect(await codeOf('parallel', POSTGRESQL)).toMatchObject([{ edit: lines }]);
+});
+
 it('names the line on MySQL', () => expectLines('logged', ['--on', 'mysql']));
 
 it('names the line on Redis', () => expectLines('redis', REDIS));

@@ -15,12 +15,20 @@ const routes = {
     const count = await sql(payments); // logged
     await pay(count);
   },
+  async '/parallel'() {
+    await sql('SELECT vacant FROM hotels');
+    const tip = async () => {
+      const count = await sql(payments); // parallel
+      await pay(count); // the write of parallel
+    };
+    await Promise.all([tip(), sql('UPDATE hotels SET vacant = vacant + 1')]);
+  },
   async '/redis'() {
     const tips = await redis.get('tips'); // redis
     await redis.set('tips', Number(tips) + 1);
   },
   async '/ignored'() {
-    await pay(await sql(payments).catch(() => 0));
+    await pay(await sql(payments).catch(() => 0)).catch(() => 0);
   },
   async '/commented'() {
     const [place] = new Error('here').stack.match(/tips\.mjs:\d+/); // commented

@@ -3,6 +3,7 @@ import { posix } from 'node:path';
 import { expect, it } from 'vitest';
 import { filesInFolder } from '../../../testbed/project-files.ts';
 import { projectFramesAmong } from './choose-frames.ts';
+import { locationOfOwnError } from './own-error.ts';
 import { ProjectCode } from './project-code.ts';
 import { locationIn, type Reaction } from './read-location.ts';
 
@@ -23,9 +24,9 @@ const SOURCES: Sources = Object.fromEntries(
 const recorded = (name: string): string =>
   readFileSync(new URL(`recorded/${name}.txt`, import.meta.url), 'utf8');
 
-const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCES) => {
+const codeOf = (sources: Sources): ProjectCode => {
   const read = (path: string): string => sources[path.replace(/^\/app\//, '')] ?? '';
-  const code = new ProjectCode(
+  return new ProjectCode(
     {
       ...filesInFolder('/app'),
       read,
@@ -35,7 +36,10 @@ const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCE
     },
     '/app',
   );
-  return locationIn(
+};
+
+const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCES) =>
+  locationIn(
     {
       marker,
       texts: [text],
@@ -45,9 +49,8 @@ const locate = (text: string, reaction: Partial<Reaction> = {}, sources = SOURCE
       hasReadableTraces: true,
       ...reaction,
     },
-    code,
+    codeOf(sources),
   );
-};
 
 const lineIn = (...given: Parameters<typeof locate>): string | undefined =>
   projectFramesAmong(locate(...given).frames).map(({ file, line }) => `${file}:${line}`)[0];
@@ -123,4 +126,34 @@ it.each([
 ])('reads the comment %s', (comment) => {
   expect(lineIn('', { comments: [comment] })).toBe('app/models/voucher.rb:3');
   expect(locate('', { comments: [comment] }, {}).frames).toEqual([]);
+});
+
+const traceAt = (message: string, ...lines: number[]): string =>
+  [`Error: ${message}`, ...lines.map((line) => `    at async /app/server.js:${line}:3`), ''].join(
+    '\n',
+  );
+
+it('takes the longer of two traces of one error', () => {
+  expect(locate(traceAt(marker, 4, 9) + traceAt(marker, 4)).frames).toHaveLength(2);
+});
+
+it('names the limit of Node.js if a library has used up all frames', () => {
+  const frame = '\n    at async load (/app/node_modules/typeorm/loader.js:8:2)';
+  expect(locate(`Error: ${marker}${frame.repeat(10)}`).hint).toContain('--stack-trace-limit');
+});
+
+it.each([
+  '',
+  `pq: ${marker}`,
+  `Npgsql.PostgresException: ${marker}\n   at Shop.Seats.Book() in /app/Seats.cs:line 9`,
+])('asks for no trace that it could not read: %j', (text) => {
+  expect(locate(text, { hasReadableTraces: false }).hint).toContain('in a comment');
+});
+
+it('names the line of an error of the application, unless there are different ones', () => {
+  const code = codeOf({ 'server.js': 'throw new Error("gone");\n' });
+  expect(locationOfOwnError([traceAt('gone', 1, 2)], code)?.edit).toEqual([
+    { file: 'server.js', line: 1 },
+  ]);
+  expect(locationOfOwnError([traceAt('gone', 1) + traceAt('other', 2)], code)).toBeUndefined();
 });

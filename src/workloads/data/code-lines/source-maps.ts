@@ -58,7 +58,10 @@ export class SourceMaps {
   #pathOfBundled(url: string, bundleFolder: string): string | undefined {
     const [, name] = BUNDLER_URL.exec(url) ?? [];
     if (name === undefined) return undefined;
-    const paths = [name, name.replace(/^(?:@[^/]+\/)?[^/]+\//, '')];
+    // Otherwise the `index.js` of a library could be taken for that of the project.
+    if (name.includes('node_modules/')) return name;
+    // The name of a package has up to two parts.
+    const paths = [0, 1, 2].map((parts) => name.split('/').slice(parts).join('/')).filter(Boolean);
     const folders = bundleFolder.split('/').map((_, up) => `${bundleFolder}${'/..'.repeat(up)}`);
     const candidates = [...folders.slice(1), '.'].flatMap((folder) =>
       paths.map((path) => posix.join(folder, path)),

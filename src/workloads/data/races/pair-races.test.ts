@@ -35,6 +35,8 @@ interface Script {
   /** The first query fixes what all later ones see. */
   readonly hasSnapshot?: boolean;
   readonly keptOut?: 'refused';
+  /** The later queries that are answered while each query is held, by their numbers from 1. */
+  readonly overtaking?: Readonly<Record<number, number[]>>;
 }
 
 const same = (table: string): Query => sql(`SELECT ${table}`, { reply: { answer: 1 } });
@@ -43,8 +45,9 @@ const RUN = Symbol();
 
 const outcomeOf = (script: Script, profile: CallProfile, position: number): TrialOutcome => {
   const { held, rival, harm, indirectNames = [], hasFreshRuns } = script;
+  const overtaking = script.overtaking?.[position + 1]?.map((number) => number - 1) ?? [];
   const own = held.map((query, index) =>
-    (script.hasSnapshot ? 0 : index) >= position && query.afterRival
+    (script.hasSnapshot ? 0 : index) >= position && !overtaking.includes(index) && query.afterRival
       ? { ...query, reply: query.afterRival }
       : query,
   );
@@ -63,7 +66,11 @@ const outcomeOf = (script: Script, profile: CallProfile, position: number): Tria
   const trace = traceOf(calls, releasedAt, { run: hasFreshRuns ? Symbol() : RUN, indirectNames });
   const shown = harm?.[position + 1];
   const outcome = shown ? { ...breaking('data:race'), harm: shown } : HOLDS;
-  return { ...outcome, race: { releasedAt, keptOut: script.keptOut } as RaceLine, trace };
+  return {
+    ...outcome,
+    race: { releasedAt, keptOut: script.keptOut } as RaceLine,
+    trace: trace && { ...trace, overtaking },
+  };
 };
 
 const searchOf = (script: Script) => {
@@ -204,6 +211,38 @@ describe('the cause', () => {
   it('is no stale read if the rival has written nothing that it reads', () => {
     const { causes } = searchOf({ held: [same('users'), SALE], rival: [SALE], harm: { 2: LOST } });
     expect(causes).toEqual(['exposure 1']);
+  });
+
+  describe('among parallel branches', () => {
+    const TILL = sql('UPDATE tills');
+
+    it('is the read, and not the query before the branches', () => {
+      const { causes, races } = searchOf({
+        held: [sql('INSERT orders'), changed('stock'), changed('stock'), SALE, SALE],
+        rival: [SALE],
+        overtaking: { 2: [3, 4], 3: [4], 4: [5] },
+        harm: { 4: LOST, 5: LOST },
+      });
+      expect(causes).toEqual(['stale-read 2, write 4']);
+      expect(races.mistakes[0]?.proof.trial.data.cause?.window).toEqual({
+        opensWith: 0,
+        closesWith: 4,
+      });
+    });
+
+    it('is found if the call begins with them', () => {
+      const held = [changed('stock'), changed('stock'), SALE, SALE];
+      const overtaking = { 1: [2, 3], 2: [3], 3: [4] };
+      const { causes } = searchOf({ held, rival: [SALE], overtaking, harm: { 3: LOST, 4: LOST } });
+      expect(causes).toEqual(['stale-read 1, write 3']);
+    });
+
+    it('is in the branch that does the harm', () => {
+      const held = [changed('tills'), changed('stock'), TILL, SALE];
+      const overtaking = { 1: [2, 4], 2: [3], 3: [4] };
+      const { causes } = searchOf({ held, rival: [TILL, SALE], overtaking, harm: { 4: LOST } });
+      expect(causes).toEqual(['stale-read 2, write 4']);
+    });
   });
 
   it('is unknown if no race has passed before the harm', () => {
