@@ -91,6 +91,17 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
   ];
 };
 
+/** Parallel branches that run the same code send one write several times, in any order. */
+const haveSameWrite = (one: Candidate, other: Candidate): boolean => {
+  const [write, otherWrite] = [one, other].map(({ walk, cause }) =>
+    walk.stops.find(({ position }) => position === cause.write),
+  );
+  const isParallel = one.cause.window ?? other.cause.window;
+  return isParallel
+    ? write?.place.shape === otherWrite?.place.shape
+    : one.cause.write === other.cause.write;
+};
+
 /**
  * Whether `one` is a mistake of its own. In one walk, two stale reads that feed the same write are
  * mended together. In two walks, windows with a common harm are two views of one mistake.
@@ -98,7 +109,7 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
 const isApartFrom = (one: Candidate, other: Candidate): boolean =>
   one.cause.write !== undefined &&
   (one.walk === other.walk
-    ? one.cause.write !== other.cause.write
+    ? !haveSameWrite(one, other)
     : !one.harm.some((name) => other.harm.includes(name)));
 
 const isFinal = ({ race, cause }: Candidate): boolean =>

@@ -237,6 +237,13 @@ describe('the cause', () => {
       expect(causes).toEqual(['stale-read 1, write 3']);
     });
 
+    it('stays one if the branches take turns', () => {
+      const held = [changed('stock'), changed('stock'), SALE, sql('INSERT audit'), SALE];
+      const overtaking = { 1: [2, 3, 4], 2: [3, 4], 3: [4, 5], 4: [5] };
+      const { causes } = searchOf({ held, rival: [SALE], overtaking, harm: { 3: LOST, 5: LOST } });
+      expect(causes).toEqual(['stale-read 1, write 3']);
+    });
+
     it('is in the branch that does the harm', () => {
       const held = [changed('tills'), changed('stock'), TILL, SALE];
       const overtaking = { 1: [2, 4], 2: [3], 3: [4] };
