@@ -33,7 +33,9 @@ export const raceCauseSchema = z.strictObject({
   kind: z.enum(CAUSE_KINDS),
   opensWith: position,
   closesWith: position.optional(),
-  window: z.strictObject({ opensWith: position.optional(), closesWith: position.optional() }).optional(),
+  window: z
+    .strictObject({ opensWith: position.optional(), closesWith: position.optional() })
+    .optional(),
   read: position.optional(),
   write: position.optional(),
   subject: z.string().optional(),
