@@ -13,10 +13,13 @@ const found = (id: string, pair: string, folder: string, more = {}) => {
   return { id, level: 'bug', pair, columns: [], folder, ...more };
 };
 
-const store = (occurrences: object[], recheck?: object) =>
+const store = (occurrences: object[], recheck?: object, flags = {}) =>
   writeEarlierTest(
     { data: { occurrences }, recheck } as unknown as TestFacts,
-    { command: ['node'], flags: { client: './journey', yes: true, env: { KEY: 'hunter2' } } },
+    {
+      command: ['node'],
+      flags: { client: './journey', yes: true, env: { KEY: 'hunter2' }, ...flags },
+    },
     expect.unreachable,
   );
 
@@ -37,6 +40,18 @@ it('loses no pair of any finding to a recheck', () => {
   store(again, { id: 'race-1111', occurrences: own, others: [] });
   expect(pairsOf('race-1111')).toEqual(['a with b', 'a with c']);
   expect(pairsOf('race-2222')).toEqual(['a with c', 'd with e']);
+});
+
+it.each([
+  ['a part of --shard', { shard: {} }, ['a with c', 'a with b']],
+  ['a test of some routes', { route: ['/a'] }, ['a with c', 'a with b']],
+  ['a whole test', {}, ['a with c']],
+])('knows the pairs of a finding after %s', (_, flags, pairs) => {
+  store([found('race-1111', 'a with b', 'one')]);
+  utimesSync(fileIn('one'), 1, 1);
+  store([found('race-1111', 'a with c', 'two')], undefined, flags);
+  expect(pairsOf('race-1111')).toEqual(pairs);
+  expect(readEarlierTest('race-1111').flags.route).toBeUndefined();
 });
 
 it('refuses a failure that was seen once, and reads past a damaged file', () => {

@@ -28,11 +28,13 @@ const STORED_OPTIONS = [
 ];
 
 const schema = recheckSchema.omit({ id: true, others: true }).extend({
+  isPartial: z.boolean().default(false),
   command: z.array(z.string()),
   flags: z.record(z.string(), z.unknown()),
 });
 
-type EarlierTest = Omit<z.output<typeof schema>, keyof Configuration> & Configuration;
+type EarlierTest = Omit<z.output<typeof schema>, keyof Configuration> &
+  Configuration & { readonly folder: string };
 
 const summaryOf = ({ level, pair, fault, columns, ...found }: Occurrence): EarlierOccurrence => ({
   ...idsOf(found),
@@ -52,55 +54,78 @@ const findingIn = (folder: string) => {
   }
 };
 
-/**
- * The latest test that has proved this finding.
- * @throws UsageError if there is none
- */
-export const readEarlierTest = (id: string): EarlierTest & { readonly folder: string } => {
-  const [{ folder } = {}] = withId(foldersWith(TEST_FILE).flatMap(findingIn), id);
-  if (folder === undefined) {
-    throw new UsageError(`--recheck ${id}: no test in ${RUNS} has recorded this finding`, {
-      hint: `Go to the folder in which you ran the test, or copy ${RUNS} from your CI job. Otherwise run the whole test.`,
-    });
-  }
+const readTestIn = (folder: string, id: string): EarlierTest => {
   const file = join(folder, TEST_FILE);
   const { data, error } = schema.safeParse(readJson(file));
-  if (data && withId(data.occurrences, id).length > 0) return { ...(data as EarlierTest), folder };
+  if (data && withId(data.occurrences, id).length > 0) return { ...data, folder } as EarlierTest;
   throw new UsageError(`${file}: ${error ? firstIssue(error, 'the file') : `it lacks ${id}`}`, {
-    hint: 'Run the whole test.',
+    hint: 'Remove that file, and run the whole test.',
   });
 };
 
-/** A recheck has seen only some pairs, so the earlier test still speaks for the others. */
-const knowledgeAfter = ({ data, recheck }: TestFacts, proved: readonly Occurrence[]) => {
-  const ofOtherPairs = recheck
-    ? readEarlierTest(recheck.id).occurrences.filter(({ pair }) => !isRechecked(recheck, pair))
-    : [];
+/** Adds the pairs in which only the older test has seen the finding. */
+const withOlder = (newer: EarlierTest, older: EarlierTest, id: string): EarlierTest => {
+  const showsIn = (test: EarlierTest, pair: string): boolean =>
+    isRechecked({ occurrences: withId(test.occurrences, id) }, pair);
+  const { route, ...flags } = newer.flags;
+  const routes = route && older.flags.route && [...new Set([...route, ...older.flags.route])];
   return {
-    occurrences: [...proved.map(summaryOf), ...ofOtherPairs],
-    working: { ...recheck?.working, ...data?.recording?.working },
-    changed: { ...recheck?.changed, ...data?.serial?.changed },
-    hosts: { ...data?.recording?.hosts, ...recheck?.hosts },
+    ...newer,
+    flags: { ...flags, ...(routes && { route: routes }) },
+    isPartial: older.isPartial,
+    occurrences: [
+      ...newer.occurrences.filter(({ pair }) => showsIn(newer, pair)),
+      ...older.occurrences.filter(({ pair }) => !showsIn(newer, pair)),
+    ],
+    working: { ...older.working, ...newer.working },
+    changed: { ...older.changed, ...newer.changed },
+    hosts: { ...newer.hosts, ...older.hosts },
   };
 };
 
 /**
- * A finding that a recheck knew of keeps its former file, so that the next check again covers all
- * of its pairs. If a file cannot be written, `say` gets a warning.
- * @param typed the command line. The configuration file is read anew, since a fix may change it.
+ * The latest test that has proved this finding. If that has searched only some pairs, the tests
+ * before it are added, back to a whole one.
+ * @throws UsageError if there is none
+ */
+export const readEarlierTest = (id: string): EarlierTest => {
+  const [latest, ...older] = withId(foldersWith(TEST_FILE).flatMap(findingIn), id);
+  if (!latest) {
+    throw new UsageError(`--recheck ${id}: no test in ${RUNS} has recorded this finding`, {
+      hint: `Go to the folder in which you ran the test, or copy ${RUNS} from your CI job. Otherwise run the whole test.`,
+    });
+  }
+  return older.reduce(
+    (test, { folder }) => (test.isPartial ? withOlder(test, readTestIn(folder, id), id) : test),
+    readTestIn(latest.folder, id),
+  );
+};
+
+/**
+ * A finding that a recheck knew of keeps its former file, so that each attempt at a fix is compared
+ * with the same test. If a file cannot be written, `say` gets a warning.
+ *
+ * Only the command line is stored. The configuration file is read anew, since a fix may change it.
  */
 export const writeEarlierTest = (
-  facts: TestFacts,
-  typed: Configuration,
+  { data, recheck }: TestFacts,
+  { command, flags }: Configuration,
   say: (line: string) => void,
 ): void => {
-  const { occurrences = [], others = [] } = facts.recheck ?? {};
-  const known = [...occurrences, ...others].map(({ id }) => id);
+  const known = [...(recheck?.occurrences ?? []), ...(recheck?.others ?? [])].map(({ id }) => id);
   // If a failure cannot be repeated, its absence says nothing about a fix.
-  const proved = (facts.data?.occurrences ?? []).filter(({ level }) => level !== 'seen-once');
-  const flags = valuesOf(typed.flags, STORED_OPTIONS);
+  const proved = (data?.occurrences ?? []).filter(({ level }) => level !== 'seen-once');
+  const isUnfinished = data?.pairs?.unfinished || data?.recording?.pairs.left;
+  const test = {
+    command,
+    flags: valuesOf(flags, STORED_OPTIONS),
+    isPartial: Boolean(recheck || flags.shard || flags.route || isUnfinished),
+    occurrences: proved.map(summaryOf),
+    working: data?.recording?.working,
+    hosts: data?.recording?.hosts,
+    changed: data?.serial?.changed,
+  };
   try {
-    const test = { command: typed.command, flags, ...knowledgeAfter(facts, proved) };
     for (const found of proved.filter(({ id }) => !known.includes(id))) {
       const text = JSON.stringify(commandMask.data({ ...idsOf(found), ...test }));
       writeIn(join(RUNS, found.folder), TEST_FILE, `${text}\n`);

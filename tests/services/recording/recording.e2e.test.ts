@@ -48,7 +48,7 @@ it('races a session in memory within its instance, and still names the cause', a
     '--env',
     'SESSIONS=memory',
   );
-  expect(findings, said).toMatchObject([{ id: 'race-efb3' }]);
+  expect(findings, said).toMatchObject([{ alias: 'race-efb3' }]);
   expect(recording.sticky).toEqual([REFUND]);
 });
 
