@@ -72,8 +72,12 @@ const candidateOf = (walk: Walk, window: HarmWindow): Candidate[] => {
     dependentWrite !== undefined,
     dependentWrite !== undefined && isNamedIn(harm, dependentWrite),
   ].filter(Boolean).length;
-  const write = dependentWrite ?? harmful.queries.get(cause.closesWith ?? -1);
-  const subject = write && subjectOf({ write, harm, updated: failure.updated });
+  const subject = subjectOf({
+    ...failure,
+    harm,
+    read: harmful.queries.get(cause.read ?? cause.opensWith),
+    write: dependentWrite ?? harmful.queries.get(cause.closesWith ?? -1),
+  });
   const raceAt = (stop: number): DataCase => (stops[stop] as Stop).race;
   return [
     {

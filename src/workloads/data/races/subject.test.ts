@@ -6,7 +6,10 @@ import { fieldsUpdatedBy } from '../serial/updated-fields.ts';
 import { subjectOf } from './subject.ts';
 
 const writeOf = (verb: string, sets?: string[], keys?: string[]) =>
-  ({ traits: { verb, target: 'users', sets }, keys }) as unknown as Exchange;
+  ({
+    traits: { verb, use: verb === 'SELECT' ? 'read' : 'write', target: 'users', sets },
+    keys,
+  }) as unknown as Exchange;
 
 const subjectAfter = (values: object, write = writeOf('UPDATE'), table = 'users') => {
   const before = { 'value->credit': '0', 'value->name': 'Ann' };
@@ -47,4 +50,15 @@ it('tells an insert of wrong values from an insert too many, which keeps its for
   const ofHarm = (...harm: string[]) => subjectOf({ write: writeOf('INSERT'), harm, updated: [] });
   expect(ofHarm('users', 'users.number')).toBeUndefined();
   expect(ofHarm('users.number')).toBeDefined();
+});
+
+it('goes by the harm if no write is marked, and by the updates if only the replies differ', () => {
+  const read = writeOf('SELECT');
+  const subjectWith = (name: string, ...harm: string[]) => {
+    const updated = [{ name, member: '', isNew: false, isClock: false }];
+    return subjectOf({ read, write: read, harm, timestamps: ['users.seen'], updated });
+  };
+  expect(subjectWith('users.a', 'users.c', 'users.seen')).toBe(subjectWith('users.b', 'users.c'));
+  expect(subjectWith('users.a', 'users.c')).not.toBe(subjectWith('users.a', 'users.d'));
+  expect(subjectWith('users.a', 'replies')).not.toBe(subjectWith('users.b', 'replies'));
 });

@@ -34,6 +34,8 @@ export type TrialOutcome = {
        * The data that ends differently if the rival comes first. Only the serial check knows it.
        */
       readonly dependentData?: readonly string[] | undefined;
+      /** The part of the harm that only moves with the clock. */
+      readonly timestamps?: readonly string[] | undefined;
       /** What the held request updates when it runs alone. Only the serial check knows it. */
       readonly updated?: readonly UpdatedField[] | undefined;
       /** No invariant has failed, but only the serial check. */

@@ -406,6 +406,7 @@ export class TrialPlayer {
         output,
         harm,
         dependentData: serial?.dependentData,
+        timestamps: serial?.difference?.traits?.timestamps,
         updated: race && this.#check?.fieldsUpdatedBy(race.pair ?? ONLY_PAIR, race.heldSide ?? 1),
         isRestoreInDoubt: tables.some((table) => this.#starter.writtenLate.has(table)),
         calls,

@@ -27,7 +27,6 @@ const MYSQL_ERRORS: Readonly<Record<string, string>> = {
   'error 1205': 'lock wait timeout',
   'error 1213': 'deadlock',
 };
-const LONGEST_QUERY = 80;
 
 const isDeadlock = ({ reply }: Exchange): boolean =>
   /deadlock|^error 1213$/.test(reply?.text ?? '');
@@ -74,7 +73,7 @@ const failureInRace = (
     ? 'Lock rows in the same order everywhere, or retry the transaction.'
     : 'Let that error undo all writes of the request, and then retry or refuse it.';
   return {
-    text: `${sentenceStart}: ${failed.node} answered "${error}" to ${queryInWords(failed).slice(0, LONGEST_QUERY)}. ${remedy}`,
+    text: `${sentenceStart}: ${failed.node} answered "${error}" to ${queryInWords(failed)}. ${remedy}`,
     query: failed,
   };
 };
