@@ -196,7 +196,10 @@ const learnData = async (
       learns: requestIndex,
       ...common,
       onDoing: statusLine.doing,
-      onLearning: (requestCount) => spareRuns.startFor(requestCount),
+      onLearning: (requestCount) =>
+        flags.rechecked
+          ? spareRuns.startUpTo(flags.rechecked.occurrences.length - 1)
+          : spareRuns.startFor(requestCount),
     });
   const profileOf = async (run: LiveRun): Promise<CallProfile> => {
     signal.throwIfAborted();

@@ -148,9 +148,7 @@ export const learnRecording = async (
   using calls = new Calls(bed, caller, [{ background: [], gap: 0, isAsync: false }]);
   await endOfLoadingAll(bed);
   await checkData(bed, step);
-  const { recording, busySince } = await recordings.forRun(bed, true, (routeCount) =>
-    onLearning?.(recordings.scope.routes?.length ?? routeCount),
-  );
+  const { recording, busySince } = await recordings.forRun(bed, true, onLearning);
   calls.addBusyTime(busySince);
   await checkDatabaseIsUsed(bed);
   if (await bed.invariants.verify(step, 'turns')) return undefined;

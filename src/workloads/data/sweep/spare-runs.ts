@@ -28,7 +28,11 @@ export class SpareRuns implements AsyncDisposable {
 
   /** Starts as many runs as this number of requests is worth. Earlier ones count too. */
   startFor(requestCount: number): void {
-    while (this.#started < Math.min(this.#most, Math.floor(requestCount / REQUESTS_PER_RUN))) {
+    this.startUpTo(Math.floor(requestCount / REQUESTS_PER_RUN));
+  }
+
+  startUpTo(count: number): void {
+    while (this.#started < Math.min(this.#most, count)) {
       this.#started += 1;
       const unwanted = new AbortController();
       // If it cannot start, an ordinary run takes its place, and reports any error that persists.
