@@ -77,6 +77,9 @@ export const recheckAnswerOf = (facts: TestFacts, usual: Judgement): RecheckAnsw
     objections: [...reasons.map((text) => ({ title, text, exitCode })), ...gaps],
     method: [
       `This test is only about the requests of ${recheck.id}: ${pairsIn(recheck.occurrences)}.`,
+      ...(outcome === 'remains'
+        ? ['If your code has a build step, make sure that it has run.']
+        : []),
       ...(known.length > 0 ? [`They still have other findings: ${list(idsIn(known))}.`] : []),
     ],
     untested: [

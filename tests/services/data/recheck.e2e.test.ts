@@ -45,6 +45,7 @@ it.concurrent.each([
     once(child, 'close'),
   ]);
   expect(code, stderr).toBe(exitCode);
-  expect(JSON.parse(stdout).answer).toMatchObject({ recheck, exitCode });
-  expect(stdout).not.toContain('POST /gift with');
+  const { answer, test } = JSON.parse(stdout);
+  expect(answer).toMatchObject({ recheck, exitCode });
+  expect(test.data.recording.routes).not.toContain('POST /gift');
 });

@@ -10,6 +10,7 @@ export const CUT_OFF =
   'Node.js keeps only 10 frames of a stack trace, so give your application `NODE_OPTIONS=--stack-trace-limit=50` to see more of your code.';
 export const WRITE_NOT_FOUND =
   'Where the test got no line for the write, it shows that of the read, which may not be the one to edit.';
+const HOW_LINES_ARE_FOUND = 'To find the line of code, the test has made a marked query fail.';
 const OTHER_LANGUAGE =
   "The test found no line of code. It reads only the stack traces that Python, Node.js, Ruby and the JVM print. In any language, an SQL query can name its line in a comment of the form /*file='PATH:LINE'*/.";
 
@@ -57,9 +58,9 @@ export const hintFor = (symptoms: Symptoms): string => {
   }
   if (!hasReadableTraces) return OTHER_LANGUAGE;
   if (hasMessage) {
-    return 'Your application reported the error of this query without a stack trace that the test can read, so log the whole exception to see the line of code.';
+    return `${HOW_LINES_ARE_FOUND} Your application reported that error without a stack trace that the test can read, so log the whole exception.`;
   }
   return isSwallowed
-    ? 'Your application ignored an error of this query, so log that exception to stderr to see the line of code.'
-    : 'Your application did not print the error when this query failed, so let it log exceptions to stdout or stderr to see the line of code.';
+    ? `${HOW_LINES_ARE_FOUND} Your application ignored an error there, so log that exception to stderr.`
+    : `${HOW_LINES_ARE_FOUND} Your application did not print the error, so let it log exceptions to stdout or stderr.`;
 };
