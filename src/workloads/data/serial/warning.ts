@@ -6,7 +6,9 @@ import { REPLIES } from './difference.ts';
 
 /** Each title gets what differs. The names of the kinds are a part of the ids of findings. */
 const KINDS = {
-  'added-rows': { title: (what) => `A request that does not succeed still writes ${what}` },
+  'added-rows': {
+    title: (what) => `An unsuccessful request keeps some writes, and ${what} differs`,
+  },
   numbers: { title: (what) => `The numbers in ${what} have a gap or another order` },
   'token-gap': { title: (what) => `${what} skips a number`, needsFault: true },
   'other-rows': { title: (what) => `A change of ${what} goes to another row` },
