@@ -1,8 +1,7 @@
 /** Works out which servers `--on` and `--data` imply together. */
 
-import { DATA_NODE, DATABASES } from '../model/data.ts';
+import { DATA_NODE, DATABASES, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
-import { MYSQL } from '../model/options/server-options.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import { databaseVariables } from '../servers/data-server.ts';
 
@@ -15,18 +14,18 @@ const hasOwnServers = ({ server, servers, nodes }: ServerChoice): boolean =>
   Boolean(server ?? servers ?? nodes);
 
 /**
- * `--on mysql` starts a MariaDB, which is not among the built-in topologies. So the option becomes
- * the special `--server mysql`, with variables such as DATABASE_URL. `{host}` and `{port}` are
- * filled in when the server starts.
+ * Turns an option such as `--on mysql` into the special `--server mysql`, with variables such as
+ * DATABASE_URL. `{host}` and `{port}` are filled in when the server starts.
  */
-const withMysqlAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
+const withDatabaseAsServer = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
-  if (on !== MYSQL || hasOwnServers(flags)) return flags;
+  const database = standaloneDatabaseIn(on);
+  if (!database || hasOwnServers(flags)) return flags;
   return {
     ...rest,
     ...(data && { data }),
-    server: [MYSQL],
-    env: { ...databaseVariables(MYSQL, '{host}', '{port}'), ...flags.env },
+    server: [database],
+    env: { ...databaseVariables(database, '{host}', '{port}'), ...flags.env },
   } as unknown as Flags;
 };
 
@@ -44,7 +43,7 @@ const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
     return { ...rest, server: [`${DATA_NODE}=${data}`] } as unknown as Flags;
   }
   const isInfraUndecided = (flags.infra ?? 'auto') === 'auto';
-  return withMysqlAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
+  return withDatabaseAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
 };
 
 const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
@@ -58,8 +57,8 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const hasOtherLockServer = hasOwnServers(flags) || (on !== undefined && !lockDatabase);
   if (hasOtherLockServer) return flags;
   // One database serves both the lock and the data, so `--data` is dropped in favour of `--on`.
-  const defaultServers = data === MYSQL ? MYSQL : 'postgresql-single';
-  return withMysqlAsServer({ ...rest, on: on ?? defaultServers } as Flags);
+  const defaultServers = standaloneDatabaseIn(data) ?? 'postgresql-single';
+  return withDatabaseAsServer({ ...rest, on: on ?? defaultServers } as Flags);
 };
 
 /**
@@ -68,7 +67,7 @@ const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
  * @throws UsageError if the options contradict each other
  */
 export const withImpliedServers = <Flags extends ServerChoice>(flags: Flags): Flags => {
-  if (flags.data === undefined) return withMysqlAsServer(flags);
+  if (flags.data === undefined) return withDatabaseAsServer(flags);
   const isKnownDatabase = DATABASES.some((name) => name === flags.data);
   return isKnownDatabase ? withDatabase(flags) : withDataCommand(flags);
 };

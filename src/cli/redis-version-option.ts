@@ -1,7 +1,7 @@
 /** Refuses `--redis-version` where the test starts no Redis for the user's program. */
 
+import { DATABASE_NAMES, standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
-import { MYSQL } from '../model/options/server-options.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import { ARRANGEMENTS, hasAbility, type TopologyKind } from '../model/topology.ts';
 
@@ -12,7 +12,8 @@ interface ServerChoice extends Pick<ParsedOptions, 'server' | 'servers' | 'infra
 
 const whyNoEffect = ({ server, servers, infra, on }: ServerChoice): string | undefined => {
   if (servers) return 'the compose file of --stack names its own images';
-  if (server?.join() === MYSQL) return 'this command uses MariaDB, and no Redis';
+  const database = standaloneDatabaseIn(server);
+  if (database) return `this command uses ${DATABASE_NAMES[database]}, and no Redis`;
   if (server) return '--server names a server of your own';
   if (infra === 'external') return 'your own Redis is already running';
   if (on === undefined || hasAbility(on, 'redis')) return undefined;

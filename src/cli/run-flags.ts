@@ -5,8 +5,8 @@
 
 import { availableParallelism } from 'node:os';
 import type { ContractFlags } from '../model/contract.ts';
+import { standaloneDatabaseIn } from '../model/data.ts';
 import { UsageError } from '../model/errors.ts';
-import { MYSQL } from '../model/options/server-options.ts';
 import type { ParsedOptions } from '../model/options/table.ts';
 import type { Recheck } from '../model/recheck.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
@@ -69,8 +69,8 @@ const infraOfStack = ({ infra = DEFAULTS.infra }: Partial<RunFlags>): Infra => {
  * @throws UsageError if `--infra` contradicts that
  */
 const infraOfServerOption = ({ infra = DEFAULTS.infra, server = [] }: Partial<RunFlags>): Infra => {
-  // `--on mysql` is stored as `--server mysql`. We start that server, in Docker or locally.
-  if (server.join() === MYSQL) return infra;
+  // We start such a database ourselves, in Docker or locally.
+  if (standaloneDatabaseIn(server)) return infra;
   // A start command contradicts `--infra docker`. That value is kept, so that `readServerOption`
   // can report it.
   if (server.some(isServerCommand)) return infra === 'docker' ? infra : 'local';
@@ -100,12 +100,12 @@ export const withDefaults = (flags: Partial<RunFlags>): RunFlags => {
 /**
  * Whether `--setup` runs with the environment of the user's program. Otherwise it runs as part of
  * starting the servers of `--server`. It needs the program's variables whenever it must reach the
- * application's data: with `--data`, `--on mysql`, an invariant, or the serial check.
+ * application's data: with `--data`, a standalone database, an invariant, or the serial check.
  */
 export const setsUpAsProgram = (flags: Partial<RunFlags>): boolean =>
   !serverOrStackOption(flags) ||
   flags.data !== undefined ||
-  flags.server?.join() === MYSQL ||
+  standaloneDatabaseIn(flags.server) !== undefined ||
   asksForDataCheck(flags);
 
 /** The scenario name that stands for all built-in scenarios. */

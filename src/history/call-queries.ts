@@ -23,8 +23,8 @@ export const isWork = (exchange: Exchange): boolean =>
   !['chatter', 'control'].includes(useOf(exchange)) &&
   exchange.reply?.errorKind !== 'unknown-script';
 
-/** Only SQL statements that do work have `reads`, which is an empty list if they read no table. */
-export const isSqlWork = ({ traits }: Exchange): boolean => traits.reads !== undefined;
+/** Only the queries that work on rows have `reads`, which is an empty list if they read no table. */
+export const usesRows = ({ traits }: Exchange): boolean => traits.reads !== undefined;
 
 export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
 

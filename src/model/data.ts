@@ -17,6 +17,24 @@ export const DATA_NODE = 'data';
 export const DATABASES = ['postgresql', 'mysql'] as const;
 export type Database = (typeof DATABASES)[number];
 
+/** What the test really starts for each. */
+export const DATABASE_NAMES: Readonly<Record<Database, string>> = {
+  postgresql: 'PostgreSQL',
+  mysql: 'MariaDB',
+};
+
+/**
+ * The databases that `--on` takes although they have no topology. Such a database is tested like a
+ * server of the user, so `--on mysql` is stored as `--server mysql`.
+ */
+export const STANDALONE_DATABASES = ['mysql'] as const satisfies readonly Database[];
+export type StandaloneDatabase = (typeof STANDALONE_DATABASES)[number];
+
+/** @param value of `--on` or `--server` */
+export const standaloneDatabaseIn = (
+  value: string | readonly string[] | undefined,
+): StandaloneDatabase | undefined => STANDALONE_DATABASES.find((name) => name === String(value));
+
 /** How long a false invariant may take to come true, unless `--settle` says otherwise. */
 export const DEFAULT_SETTLE: Millis = 3_000;
 export const LONGEST_SETTLE: Millis = 300_000;

@@ -5,6 +5,7 @@
  * names are a public format.
  */
 
+import type { StandaloneDatabase } from './data.ts';
 import type { Breach, Proof, ProofLine } from './duty.ts';
 import type { ViolationClass } from './expectation.ts';
 import type { CheckName, PrecautionName } from './failures.ts';
@@ -213,8 +214,8 @@ export interface RunResult {
   readonly scenario: string;
   readonly lock: string;
   readonly topology: string;
-  /** The topology is `other`, but the server is the built-in MariaDB. */
-  readonly on?: 'mysql';
+  /** The topology is `other`, but the server is this built-in database. */
+  readonly on?: StandaloneDatabase;
   /** The server of `--data` in words, such as `PostgreSQL`. */
   readonly dataServer?: string;
   /** The servers of the user's compose file, by their products where those are known. */

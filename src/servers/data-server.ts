@@ -1,12 +1,12 @@
 /**
  * Adds servers for the application's data to a cluster plan. With `--data postgresql`, for example,
  * a PostgreSQL starts beside the servers of the lock. That server has no links and stores no locks,
- * so only faults in the proxy reach it. The file also puts MariaDB into the plan for `--on mysql`.
+ * so only faults in the proxy reach it. The file also plans the standalone databases of `--on`.
  */
 
-import { DATA_NODE, DATABASES, type Database } from '../model/data.ts';
+import { DATA_NODE, DATABASES, type Database, type StandaloneDatabase } from '../model/data.ts';
 import { commandNode } from './kinds/other/server-command.ts';
-import { postgresVariables } from './kinds/postgresql/clients.ts';
+import { STORE_PRODUCTS } from './products.ts';
 import { replaceServers } from './replace-servers.ts';
 import { type ComposeService, readComposeFile } from './runtime/compose/file.ts';
 import { servicePlan } from './runtime/compose/plan-cluster.ts';
@@ -15,45 +15,38 @@ import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
 
 export const DATA_PORT = 16_499;
 
-/**
- * Plans a database from our docker-compose.yml under another name, network namespace and port. The
- * port is simply appended to the command, because both databases obey their last `--port`.
- */
+/** Plans a database from our docker-compose.yml under another name, network namespace and port. */
 const planDatabase = (
   database: Database,
   place: Pick<NodePlan, 'name' | 'namespace' | 'port'>,
 ): NodePlan => {
-  const service = readComposeFile(composePath()).services[
-    database === 'mysql' ? 'mysql' : 'postgres-1'
-  ] as ComposeService;
+  const { service: serviceName, program, role } = STORE_PRODUCTS[database];
+  const service = readComposeFile(composePath()).services[serviceName] as ComposeService;
   const command = [...service.command, `--port=${place.port}`];
   return {
     ...place,
-    // The test treats this server as a black box.
-    role: 'other',
+    role,
     processControls: false, // no fault steps its clock or slows its disk
-    program: database === 'mysql' ? 'mariadbd' : 'postgres',
+    program,
+    database,
     service: servicePlan(place.name, service, command),
   };
 };
 
 /**
- * Applies `--on mysql`: MariaDB replaces the plan's standalone Redis servers, as a server from
- * `--server` would.
+ * Applies an option such as `--on mysql`: the database replaces the plan's standalone Redis servers,
+ * as a server from `--server` would.
  */
-export const useMysql = (plan: ClusterPlan): ClusterPlan => {
-  // `places` are the plans of the removed Redis servers. MariaDB takes the first one's address.
-  const { places, nodes, namespaces } = replaceServers(plan, ['mysql']);
-  return {
-    ...plan,
-    namespaces,
-    nodes: [...nodes, planDatabase('mysql', { ...(places[0] as NodePlan), name: 'mysql' })],
-  };
+export const useDatabase = (plan: ClusterPlan, database: StandaloneDatabase): ClusterPlan => {
+  // `places` are the plans of the removed Redis servers. The database takes the first one's address.
+  const { places, nodes, namespaces } = replaceServers(plan, [database]);
+  const node = planDatabase(database, { ...(places[0] as NodePlan), name: database });
+  return { ...plan, namespaces, nodes: [...nodes, node] };
 };
 
 /**
  * Adds the server of `--data` to the plan's first network namespace. `data` is the option's value:
- * `postgresql`, `mysql`, or a shell command that starts some other server.
+ * the name of a database, or a shell command that starts some other server.
  */
 export const withDataServer = (plan: ClusterPlan, data: string | undefined): ClusterPlan => {
   const [first, ...otherNamespaces] = plan.namespaces;
@@ -64,15 +57,12 @@ export const withDataServer = (plan: ClusterPlan, data: string | undefined): Clu
     namespace: first.name,
     port: DATA_PORT,
   });
-  // For a shell command, PostgreSQL's plan is only a template, and its program is dropped.
-  const { program: _, ...place } = node;
+  // For a shell command, PostgreSQL's plan is only a template.
+  const { program: _program, database: _database, ...place } = node;
   return {
     ...plan,
     namespaces: [{ ...first, ports: [...first.ports, DATA_PORT] }, ...otherNamespaces],
-    // PostgreSQL has the node role `database`, whereas MariaDB stays a black box.
-    dataNode: database
-      ? { ...node, role: database === 'mysql' ? 'other' : 'database' }
-      : commandNode(data, place),
+    dataNode: database ? node : commandNode(data, place),
   };
 };
 
@@ -84,12 +74,4 @@ export const databaseVariables = (
   database: Database,
   host: string,
   port: string,
-): Record<string, string> =>
-  database === 'postgresql'
-    ? postgresVariables(host, port)
-    : {
-        DATABASE_URL: `mysql://app@${host}:${port}/app`,
-        JDBC_DATABASE_URL: `jdbc:mysql://${host}:${port}/app?user=app`,
-        MYSQL_HOST: host,
-        MYSQL_TCP_PORT: port,
-      };
+): Record<string, string> => STORE_PRODUCTS[database].variables(host, port);

@@ -2,7 +2,7 @@
  * The interfaces for saving and restoring a server's data. A test of the application's data runs
  * many trials, and all must start from the same state. So the test saves the data after `--setup`,
  * compares fingerprints after a trial, and restores the parts (tables or keys) that have changed.
- * Redis, PostgreSQL and MySQL implement this in `kinds/`.
+ * Each product of `products.ts` implements this in `kinds/`.
  *
  * Id generators, such as sequences, are not a part of the data, and keep running. An instance may
  * hold a block of ids in memory. If a restore set the generator back, another instance would get
@@ -57,16 +57,11 @@ export interface Store<Saved = unknown> extends Disposable {
   restore(saved: Saved, includes: (name: string) => boolean): Promise<void>;
 }
 
-export interface SqlStore<Saved = unknown> extends Store<Saved> {
+/** A store whose data consists of rows, which the test compares one by one. */
+export interface RowStore<Saved = unknown> extends Store<Saved> {
+  readonly holds: 'tables';
   /** The rows by which two saved states differ. */
   changesBetween(before: Saved, after: Saved): TableChanges[];
-  /**
-   * The statements that advance the id generators of another server to the values that they have on
-   * this one.
-   */
-  generators(): Promise<readonly string[]>;
-  /** Runs the statements from another store's `generators`. They never move a generator back. */
-  advanceGenerators(statements: readonly string[]): Promise<void>;
   /**
    * The statements that are waiting for a lock of another session, without their values. A long one
    * may be cut at its end. If the server will not tell, this throws or gives undefined.
@@ -76,10 +71,10 @@ export interface SqlStore<Saved = unknown> extends Store<Saved> {
    * Remembers the committed rows as they are now, and returns a function that reads the changes
    * since then.
    *
-   * Each read sees one snapshot, and waits for no transaction unless that has locked a whole table
-   * against readers. Materialized views, large objects and id generators are left out. The database
-   * need not be restorable. The server's other databases are included, each with a snapshot of its
-   * own.
+   * Each read of an SQL database sees one snapshot, and waits for no transaction unless that has
+   * locked a whole table against readers. Materialized views, large objects and id generators are
+   * left out. The database need not be restorable. The server's other databases are included, each
+   * with a snapshot of its own.
    * @throws UnrestorableData if the main database has too many rows, as does a read of the changes
    */
   watchRows(): Promise<ReadChanges>;
@@ -98,6 +93,17 @@ export interface SqlStore<Saved = unknown> extends Store<Saved> {
   indirectNames(): Promise<readonly string[]>;
   /** Whether it has no table and no sequence. */
   isEmpty(): Promise<boolean>;
+}
+
+export interface SqlStore<Saved = unknown> extends RowStore<Saved> {
+  readonly holds: 'tables';
+  /**
+   * The statements that advance the id generators of another server to the values that they have on
+   * this one.
+   */
+  generators(): Promise<readonly string[]>;
+  /** Runs the statements from another store's `generators`. They never move a generator back. */
+  advanceGenerators(statements: readonly string[]): Promise<void>;
   /**
    * The statements that recreate this database in an empty one, with the values of its id
    * generators. Undefined if they would miss a part of it.

@@ -8,7 +8,7 @@
 import { UsageError } from '../model/errors.ts';
 import type { StoredOptions } from '../model/stored-options.ts';
 import type { TopologyKind } from '../model/topology.ts';
-import { useMysql } from '../servers/data-server.ts';
+import { useDatabase } from '../servers/data-server.ts';
 import { useServerCommands } from '../servers/kinds/other/server-command.ts';
 import { useStack } from '../servers/kinds/other/use-stack.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
@@ -50,9 +50,8 @@ export const withUsersServers = (
       const redis = topology === 'single' ? soleRedisOf(usersServers) : undefined;
       return redis ? useStackRedis(plan, usersServers, redis) : useStack(plan, usersServers);
     }
-    // `--on mysql`: a MariaDB of ours, which is treated like a server of the user.
-    case 'mysql':
-      return useMysql(plan);
+    case 'database':
+      return useDatabase(plan, usersServers.servers[0].name);
     case 'commands':
       return useServerCommands(plan, usersServers.servers, usersServers.setup);
   }

@@ -9,38 +9,34 @@ import {
   type KnownServer,
   type TopologyKind,
 } from '../model/topology.ts';
-import { mysqlStore } from '../servers/kinds/mysql/store.ts';
 import { postgresStore } from '../servers/kinds/postgresql/store.ts';
 import { type RedisStore, redisStore } from '../servers/kinds/redis/store.ts';
-import type { SqlStore } from '../servers/store.ts';
+import type { ProductStore } from '../servers/product.ts';
+import { STORE_PRODUCTS } from '../servers/products.ts';
+import type { RowStore, SqlStore } from '../servers/store.ts';
 import type { Shell } from './shell.ts';
 
 export const POSTGRESQL = 'postgresql';
 
 export type ServerAccess = Pick<Shell, 'variables' | 'servers'>;
 
-export interface DataServer {
+export interface DataServer<Kind = ProductStore | undefined> {
   readonly name: string;
   /** Undefined if the test has no client for this server. */
-  readonly store: RedisStore | SqlStore | undefined;
+  readonly store: Kind;
 }
 
-export interface SqlServer extends DataServer {
-  readonly store: SqlStore;
-}
+export const isRedis = (server: DataServer): server is DataServer<RedisStore> =>
+  server.store?.holds === 'keys';
 
-export const isSql = (server: DataServer): server is SqlServer =>
-  server.store !== undefined && 'read' in server.store;
+export const hasRows = (server: DataServer): server is DataServer<RowStore> =>
+  server.store !== undefined && !isRedis(server);
 
-export interface KeyServer extends DataServer {
-  readonly store: RedisStore;
-}
+export const isSql = (server: DataServer): server is DataServer<SqlStore> =>
+  server.store?.holds === 'tables';
 
-export const isRedis = (server: DataServer): server is KeyServer =>
-  server.store !== undefined && !isSql(server);
-
-/** Captures the kind and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
-const URL_OF_STORE = /^(?:jdbc:)?(postgres|mysql|mariadb|redis)[\w+]*(:\/\/.+)/;
+/** Captures the scheme and the rest of a URL such as `mysql+pymysql://app@host:3306/shop`. */
+const URL_PARTS = /^(?:jdbc:)?([\w+]+)(:\/\/.+)/;
 
 /** JDBC passes the credentials in the query of its URL. */
 const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
@@ -55,19 +51,17 @@ const endpointOf = ({ host, port }: Address, url: URL): Endpoint => {
  */
 const storeAt = (address: Address, variables: readonly string[]): DataServer['store'] => {
   for (const text of variables.flatMap((value) => value.split(','))) {
-    const [, kind, rest] = URL_OF_STORE.exec(text) ?? [];
-    if (!kind || !URL.canParse(`db${rest}`)) continue;
+    const [, scheme = '', rest] = URL_PARTS.exec(text) ?? [];
+    const product = Object.values(STORE_PRODUCTS).find((known) => known.scheme.test(scheme));
+    if (!product || !URL.canParse(`db${rest}`)) continue;
     const url = new URL(`db${rest}`);
     const isThisServer =
       Number(url.port) === address.port &&
       [address.host, 'localhost', '127.0.0.1'].includes(url.hostname);
     if (!isThisServer) continue;
     const endpoint = endpointOf(address, url);
-    if (kind === 'redis') return redisStore(endpoint);
     const database = unescapeText(url.pathname.slice(1)) || (endpoint.username ?? '');
-    return kind === 'postgres'
-      ? postgresStore({ endpoint, database, hasStandby: false })
-      : mysqlStore(endpoint, database);
+    return product.openStore(endpoint, database);
   }
   return undefined;
 };
@@ -76,13 +70,7 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
 const storeOfKnown = (
   { host, port }: Address,
   { product, database, ...login }: KnownServer,
-): RedisStore | SqlStore => {
-  const endpoint = { host, port, ...login };
-  if (product === 'redis') return redisStore(endpoint);
-  return product === 'postgresql'
-    ? postgresStore({ endpoint, database, hasStandby: false })
-    : mysqlStore(endpoint, database);
-};
+): ProductStore => STORE_PRODUCTS[product].openStore({ host, port, ...login }, database);
 
 /**
  * The servers that may have data of the application. `nodes` are the lock's servers, and `data` is

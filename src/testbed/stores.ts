@@ -13,16 +13,22 @@ import type { KeyChange, ReadChanges, TableChanges, TableColumns } from '../mode
 import type { Millis } from '../model/time.ts';
 import type { TopologyKind } from '../model/topology.ts';
 import { keyChangesBetween, type Primaries } from '../servers/kinds/redis/key-changes.ts';
-import { type SqlStore, STATEMENT_LIMIT, type Store, UnrestorableData } from '../servers/store.ts';
+import type { RedisStore } from '../servers/kinds/redis/store.ts';
+import {
+  type RowStore,
+  type SqlStore,
+  STATEMENT_LIMIT,
+  type Store,
+  UnrestorableData,
+} from '../servers/store.ts';
 import {
   type DataServer,
   dataServersOf,
+  hasRows,
   isRedis,
   isSql,
-  type KeyServer,
   POSTGRESQL,
   type ServerAccess,
-  type SqlServer,
 } from './stores-servers.ts';
 
 /**
@@ -78,13 +84,13 @@ export interface StoredParts {
   readonly unreadServers: readonly string[];
 }
 
-const watchServer = async (server: SqlServer): Promise<ReadChanges> => {
+const watchServer = async (server: DataServer<RowStore>): Promise<ReadChanges> => {
   const readChanges = await withStore(server, 'comparing', () => server.store.watchRows());
   return () => withStore(server, 'comparing', readChanges);
 };
 
 /** The keys of each Redis primary that answers. */
-const readPrimaries = async (servers: readonly KeyServer[]): Promise<Primaries> => {
+const readPrimaries = async (servers: readonly DataServer<RedisStore>[]): Promise<Primaries> => {
   const limit = servers.length > 1 ? SILENCE_LIMIT : STATEMENT_LIMIT;
   const answers = servers.map(async (server) => {
     const keys = await withStore(server, 'comparing', () => server.store.readKeys(limit));
@@ -104,8 +110,8 @@ export class Stores implements AsyncDisposable {
     this.#servers = dataServersOf(shell, on);
   }
 
-  get #databases(): SqlStore[] {
-    return this.#servers.filter(isSql).map(({ store }) => store);
+  get #databases(): RowStore[] {
+    return this.#servers.filter(hasRows).map(({ store }) => store);
   }
 
   /** The names of the servers that `watchKeys` sees. */
@@ -123,20 +129,25 @@ export class Stores implements AsyncDisposable {
     return [...new Set(this.#databases.flatMap((store) => [...store.unreadDatabases]))].sort();
   }
 
-  /** Whether the server of this name, as the history has it, is an SQL database. */
-  isSqlServer(node: string): boolean {
+  /** Whether the server of this name, as the history has it, is a database with rows. */
+  isDatabase(node: string): boolean {
     const server = this.#servers.find(({ name }) => name === node);
     // The nodes of our PostgreSQL are not listed by their names, since they share one store.
-    return server ? isSql(server) : this.#servers.some(({ name }) => name === POSTGRESQL);
+    return server ? hasRows(server) : this.#servers.some(({ name }) => name === POSTGRESQL);
+  }
+
+  /** The SQL database, or else the first other one with rows. */
+  get database(): RowStore | undefined {
+    return this.sql ?? this.#databases[0];
   }
 
   /** The first SQL database, in which `--verify-sql` runs. */
   get sql(): SqlStore | undefined {
-    return this.#databases[0];
+    return this.#servers.find(isSql)?.store;
   }
 
   /**
-   * The statements that are waiting for a lock of another session right now, in all SQL databases.
+   * The statements that are waiting for a lock of another session right now, in all databases.
    * Each is without its values, as the proxy records it, and a long one may be cut at its end.
    * Undefined if there is no such database, or if one does not tell in time. It never throws.
    */
@@ -181,7 +192,7 @@ export class Stores implements AsyncDisposable {
       if (parts instanceof StoreError) unreadServers.push(server.name);
       for (const [part, checksum] of parts instanceof StoreError ? [] : parts) {
         // A Redis store puts the number of the database before each key, as in `0:orders`.
-        const name = isSql(server) ? plainName(part) : part.replace(/^\d+:/, '');
+        const name = hasRows(server) ? plainName(part) : part.replace(/^\d+:/, '');
         // Tables or keys of the same name, in several schemas or servers, share one entry.
         checksums.set(name, `${checksums.get(name) ?? ''}${checksum}`);
       }
@@ -190,11 +201,11 @@ export class Stores implements AsyncDisposable {
   }
 
   /**
-   * Remembers the committed rows of all SQL databases, so that their changes can be listed.
+   * Remembers the committed rows of all databases, so that their changes can be listed.
    * @throws StoreError, as does a read of the changes
    */
   async watchRows(): Promise<ReadChanges> {
-    const watches = await Promise.all(this.#servers.filter(isSql).map(watchServer));
+    const watches = await Promise.all(this.#servers.filter(hasRows).map(watchServer));
     return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
   }
 
@@ -218,20 +229,20 @@ export class Stores implements AsyncDisposable {
    */
   async columns(): Promise<TableColumns[]> {
     const lists = this.#servers
-      .filter(isSql)
+      .filter(hasRows)
       .map((server) => withStore(server, 'comparing', () => server.store.columns()));
     return (await Promise.all(lists)).flat();
   }
 
   /**
-   * The lower-case names of the views and tables, in all SQL databases, on which a statement may
+   * The lower-case names of the views and tables, in all databases, on which a statement may
    * touch other tables than it names.
    * @throws StoreError
    */
   async indirectNames(): Promise<readonly string[]> {
     const lists = await Promise.all(
       this.#servers
-        .filter(isSql)
+        .filter(hasRows)
         .map((server) => withStore(server, 'reading', () => server.store.indirectNames())),
     );
     return [...new Set(lists.flat())].sort();
@@ -263,10 +274,10 @@ export class Stores implements AsyncDisposable {
     );
   }
 
-  /** The rows of the SQL databases by which two saved states differ. */
+  /** The rows of the databases by which two saved states differ. */
   changesBetween(before: SavedData, after: SavedData): TableChanges[] {
     return this.#servers
-      .filter(isSql)
+      .filter(hasRows)
       .flatMap(({ name, store }) => store.changesBetween(before.get(name), after.get(name)));
   }
 

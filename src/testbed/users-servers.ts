@@ -3,6 +3,7 @@
  * by default. For example, `--server 'memcached -p {port}'` has each run start a Memcached.
  */
 
+import type { StandaloneDatabase } from '../model/data.ts';
 import { announcesLink, type ServerCommand } from '../servers/kinds/other/server-command.ts';
 import type { ExternalServer } from '../servers/kinds/redis/external/external-server.ts';
 import type { Stack } from '../servers/runtime/stack/stack.ts';
@@ -16,8 +17,11 @@ export type UsersServers =
       readonly servers: readonly ServerCommand[];
       readonly setup?: string | undefined;
     }
-  /** `--on mysql`: our MariaDB, which is tested as a server of an unknown kind. */
-  | { readonly kind: 'mysql'; readonly servers: readonly [{ readonly name: 'mysql' }] }
+  /** A database of ours that is tested as a server of an unknown kind, as with `--on mysql`. */
+  | {
+      readonly kind: 'database';
+      readonly servers: readonly [{ readonly name: StandaloneDatabase }];
+    }
   /** Each run starts them in Docker: `--stack compose.yml`. */
   | ({ readonly kind: 'compose' } & Stack);
 

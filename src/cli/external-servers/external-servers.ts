@@ -9,9 +9,9 @@
  */
 
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
+import { standaloneDatabaseIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
 import { names } from '../../model/options/parsers.ts';
-import { MYSQL } from '../../model/options/server-options.ts';
 import { flagOf } from '../../model/options/table.ts';
 import { list, plural } from '../../model/phrases.ts';
 import { placeholderNamesIn } from '../../model/placeholder.ts';
@@ -160,8 +160,8 @@ const readServerOption = (
   yes: boolean,
   setup: string | undefined,
 ): UsersServers => {
-  // `--on mysql` is stored as `--server mysql`, a server that we start ourselves.
-  if (server.join() === MYSQL) return { kind: MYSQL, servers: [{ name: MYSQL }] };
+  const database = standaloneDatabaseIn(server);
+  if (database) return { kind: 'database', servers: [{ name: database }] };
   if (!server.some(isServerCommand)) {
     return { kind: 'external', servers: readRunningServers(server, yes) };
   }

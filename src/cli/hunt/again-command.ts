@@ -5,7 +5,7 @@
 import { relative } from 'node:path';
 import { type Contract, MUTEX } from '../../model/contract.ts';
 import { type Source, type SourceOptions, serviceOptionsOf } from '../../model/custom-lock.ts';
-import { MYSQL } from '../../model/options/server-options.ts';
+import { standaloneDatabaseIn } from '../../model/data.ts';
 import {
   flagOf,
   ONLY_OF_TEST,
@@ -57,8 +57,8 @@ const wordsOfSource = (source: Source): string[] => {
 
 const wordsOfServers = (source: Source, on: string, flags: RunFlags): string[] => {
   const { server = [], servers = [] } = flags;
-  // `--on mysql` was rewritten to a `--server`.
-  if (server.join() === MYSQL) return ['--on', MYSQL];
+  const database = standaloneDatabaseIn(server);
+  if (database) return ['--on', database];
   if (on !== 'other' && !runsInContainers(source)) return ['--on', on];
   return [
     ...server.flatMap((address) => ['--server', address]),

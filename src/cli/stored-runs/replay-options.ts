@@ -4,8 +4,8 @@
  * replay reads that file again.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { standaloneDatabaseIn } from '../../model/data.ts';
 import { UsageError } from '../../model/errors.ts';
-import { MYSQL } from '../../model/options/server-options.ts';
 import { list } from '../../model/phrases.ts';
 import { shellWords } from '../../model/shell-words.ts';
 import type { StoredOptions } from '../../model/stored-options.ts';
@@ -18,14 +18,13 @@ import { isPlainVariable } from './secrets.ts';
 type Flags = Partial<RunFlags>;
 type Variables = Readonly<Record<string, string>>;
 
-const isMysql = (server: RunFlags['server']): boolean => server?.join() === MYSQL;
-
 /**
  * The variables that the user gave with `--env` on the command line. `env` also has the variables
- * of the configuration file and of `--on mysql`.
+ * of the configuration file and of a standalone database.
  */
 const typedVariables = ({ env = {}, server }: Flags, configured: Flags): Variables => {
-  const implied = isMysql(server) ? databaseVariables(MYSQL, '{host}', '{port}') : {};
+  const database = standaloneDatabaseIn(server);
+  const implied = database && databaseVariables(database, '{host}', '{port}');
   const supplied: Variables = { ...implied, ...configured.env };
   return Object.fromEntries(
     Object.entries(env).filter(([name, value]) => supplied[name] !== value),
@@ -72,8 +71,9 @@ export const withStoredOptions = <Complete extends RunFlags>(
 const restoredServers = ({ server, stack, setup }: StoredOptions, typed: Flags): Flags => {
   const hasTypedServers = typed.on !== undefined || SERVER_OPTIONS.some((option) => typed[option]);
   if (hasTypedServers) return {};
+  const database = standaloneDatabaseIn(server);
   // `withDefaults` turns this back into a server and its variables.
-  if (isMysql(server)) return { on: MYSQL as string as NonNullable<RunFlags['on']> };
+  if (database) return { on: database as string as NonNullable<RunFlags['on']> };
   return {
     ...(server && { server }),
     ...(stack && { servers: stack }),

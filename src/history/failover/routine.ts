@@ -13,7 +13,7 @@ import { grouped } from '../../model/grouped.ts';
 import type { Nanos } from '../../model/time.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import { workerOf } from '../../model/workers.ts';
-import { hasSucceeded, isSqlWork } from '../call-queries.ts';
+import { hasSucceeded, usesRows } from '../call-queries.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
 import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
@@ -141,7 +141,7 @@ const signsOfJobs = (calm: Calm): string[] => {
   if (!application || application.leads) return [];
   const writes = contenders
     .flatMap((instance) => commandsIn(instance, calm))
-    .filter((command) => isSqlWork(command) && command.traits.use === 'write');
+    .filter((command) => usesRows(command) && command.traits.use === 'write');
   return ongoing(sightingsOf(writes, calm.begin), calm);
 };
 

@@ -5,7 +5,7 @@
  */
 
 import { isNamedIn, targetOf, touches } from '../../history/call-effects.ts';
-import { isSqlWork, locksRows, signatureOf, useOf } from '../../history/call-queries.ts';
+import { locksRows, signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Counter } from '../../model/duty.ts';
 import { list } from '../../model/phrases.ts';
@@ -177,10 +177,10 @@ export const remedyOnWatch = (
 
 export const remedyOf = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
   const { read, write, missed } = staleRead;
-  if (isSqlWork(read) && fillsCache(staleRead, calls)) return { name: 'staleCache' };
-  if (!isSqlWork(read)) return remedyOnKey(staleRead, calls);
+  if (usesRows(read) && fillsCache(staleRead, calls)) return { name: 'staleCache' };
+  if (!usesRows(read)) return remedyOnKey(staleRead, calls);
   const usuallyChangesNothing = calls.usual.includes(signatureOf(write));
-  if (isSqlWork(write) && write.reply?.refused && !usuallyChangesNothing) {
+  if (usesRows(write) && write.reply?.refused && !usuallyChangesNothing) {
     // A request that was refused has noticed that its write changed no row.
     return { name: hasRefusal(calls.difference) ? 'refusedWriter' : 'uncheckedWrite' };
   }

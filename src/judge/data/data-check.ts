@@ -15,7 +15,7 @@
  */
 
 import { targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, useOf } from '../../history/call-queries.ts';
+import { hasSucceeded, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
@@ -62,7 +62,7 @@ const doubt = (text: string, { line }: { readonly line: number }): Finding => ({
 const writesOfWork = (queries: readonly Exchange[], faultAt: Nanos): Exchange[] => {
   const possibleWrites = queries.filter(
     (query) =>
-      ['write', 'unknown'].includes(useOf(query)) && (query.topic !== 'lock' || isSqlWork(query)),
+      ['write', 'unknown'].includes(useOf(query)) && (query.topic !== 'lock' || usesRows(query)),
   );
   // Drops the writes to tables that seem to hold the lock. If the application writes nowhere else,
   // those tables must hold its data too, and all writes are kept.

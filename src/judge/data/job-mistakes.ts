@@ -5,7 +5,7 @@
  */
 
 import { doneAt, effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../history/call-queries.ts';
+import { signatureOf, usesRows } from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { interruptsCall } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
@@ -45,7 +45,7 @@ export const missingJob = (race: Race, calls: Interleaving): CallMistake | undef
   );
   const ofWeb = first.filter(({ by }) => !workerOf(roles, by));
   const writes = writesOf(ofWeb, race, calls);
-  const write = writes.findLast(isSqlWork);
+  const write = writes.findLast(usesRows);
   if (!held || !usuallyEnqueues || !write || writes.some((query) => namesQueue(query, calls))) {
     return undefined;
   }
@@ -58,7 +58,7 @@ export const missingJob = (race: Race, calls: Interleaving): CallMistake | undef
 
 /** The wording if the write that web has repeated is the one that enqueues the job. */
 export const doubledJob = (held: Exchange, calls: Interleaving): Partial<CallMistake> =>
-  namesQueue(held, calls) && !isSqlWork(held)
+  namesQueue(held, calls) && !usesRows(held)
     ? {
         title: 'The job is enqueued twice when a reply is lost, and is done twice',
         advice: BREACHES['data:repeated-job'].advice,

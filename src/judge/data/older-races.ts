@@ -5,7 +5,7 @@
  */
 
 import { effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, locksRows } from '../../history/call-queries.ts';
+import { hasSucceeded, locksRows, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { workerOf } from '../../model/workers.ts';
@@ -109,10 +109,10 @@ const decisiveRead = (
 
 /** Whether locking the rows of this read cannot help, so that another row has to be locked. */
 const needsParentRow = (write: Exchange, read: Exchange): boolean =>
-  isSqlWork(write) && (write.traits.verb === 'INSERT' || read.traits.aggregates === true);
+  usesRows(write) && (write.traits.verb === 'INSERT' || read.traits.aggregates === true);
 
 const adviceOn = (write: Exchange, read: Exchange): string => {
-  if (!isSqlWork(write)) {
+  if (!usesRows(write)) {
     return 'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
   }
   if (write.traits.verb === 'INSERT') {
@@ -175,4 +175,4 @@ export const mistakeOfOlderRace = (
   checkInOneStatement(calls) ??
   decidingQueries(calls, evidence) ??
   despiteRowLocks(calls) ??
-  (bothCalls(calls).some(isSqlWork) ? undefined : { advice: ADVICE_WITHOUT_SQL });
+  (bothCalls(calls).some(usesRows) ? undefined : { advice: ADVICE_WITHOUT_SQL });

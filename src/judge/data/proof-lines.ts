@@ -12,13 +12,7 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import {
-  hasSucceeded,
-  isSqlWork,
-  locksIn,
-  signatureOf,
-  useOf,
-} from '../../history/call-queries.ts';
+import { hasSucceeded, locksIn, signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -86,7 +80,7 @@ const withoutCacheTraffic = (queries: readonly Exchange[], remarks: Remarks): Ex
     .flatMap(({ keys = [] }) => keys);
   const isCacheTraffic = ({ keys = [] }: Exchange): boolean =>
     keys.length > 0 && !keys.some((key) => keysThatMatter.includes(key));
-  return queries.some(isSqlWork) ? queries.filter((query) => !isCacheTraffic(query)) : [...queries];
+  return queries.some(usesRows) ? queries.filter((query) => !isCacheTraffic(query)) : [...queries];
 };
 
 /** The last read of the same table or key that the instance made before this write. */

@@ -12,7 +12,7 @@ import {
   touches,
   writesCache,
 } from '../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../history/call-queries.ts';
+import { signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
@@ -94,7 +94,7 @@ export const announcedBeforeCommit = (
   const usuallyFinds = (read: Exchange): boolean =>
     !calls.usual.includes(signatureOf(read)) &&
     calls.usual.includes(signatureOf(read).replace(/empty$/, 'done'));
-  for (const write of writes.filter(isSqlWork)) {
+  for (const write of writes.filter(usesRows)) {
     const commit = commitAfter(write, queries);
     if (!commit) continue;
     const enqueue = writes.find(

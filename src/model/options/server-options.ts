@@ -2,7 +2,7 @@
  * The options that say what is tested, on which servers, and where those run. option.ts explains
  * the fields of each entry, such as `stored` and `changesVerdict`.
  */
-import { DATABASES, type Database } from '../data.ts';
+import { DATABASES, type Database, STANDALONE_DATABASES } from '../data.ts';
 import { UsageError } from '../errors.ts';
 import { hasPlaceholder } from '../placeholder.ts';
 import { redisVersionIn, versionAsOption } from '../redis-version.ts';
@@ -30,9 +30,6 @@ import {
   text,
 } from './rules.ts';
 
-/** The value of `--on` for MariaDB. */
-export const MYSQL = 'mysql';
-
 /** The built-in servers. The kind `other` stands for servers that the user supplies. */
 export const CUSTOM_LOCK_SERVERS: readonly TopologyKind[] = TOPOLOGY_KINDS.filter(
   (kind) => kind !== 'other',
@@ -40,7 +37,7 @@ export const CUSTOM_LOCK_SERVERS: readonly TopologyKind[] = TOPOLOGY_KINDS.filte
 
 export const INFRA_CHOICES = ['auto', 'docker', 'local'] as const;
 
-export const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, MYSQL] as const;
+export const ON_CHOICES = [...CUSTOM_LOCK_SERVERS, ...STANDALONE_DATABASES] as const;
 
 /** What the values of `--on` mean, where their names do not say it. */
 const MEANINGS: Readonly<Record<string, string>> = {
@@ -84,11 +81,11 @@ export const parseOnOption = offering(ON_CHOICES, (text: string, earlier?: strin
   );
 });
 
-const DATABASE_NAMES: Readonly<Record<string, Database>> = {
+const DATABASE_SPELLINGS: Readonly<Record<string, Database>> = {
   postgresql: 'postgresql',
   postgres: 'postgresql',
-  mysql: MYSQL,
-  mariadb: MYSQL,
+  mysql: 'mysql',
+  mariadb: 'mysql',
 };
 
 /**
@@ -102,7 +99,7 @@ export const dataServerIn = (text: string, earlier?: string): string => {
     });
   }
   const name = text.trim().toLowerCase();
-  if (Object.hasOwn(DATABASE_NAMES, name)) return DATABASE_NAMES[name] as Database;
+  if (Object.hasOwn(DATABASE_SPELLINGS, name)) return DATABASE_SPELLINGS[name] as Database;
   if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
     hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",

@@ -7,6 +7,7 @@
 
 import { z } from 'zod';
 import type { DataFault } from '../../model/data.ts';
+import { STANDALONE_DATABASES } from '../../model/data.ts';
 import { FAILOVER_IDS, type FailoverId, type FailoverName } from '../../model/failovers.ts';
 import type { BreachName, CheckName, OverlapClass, PrecautionName } from '../../model/failures.ts';
 import { FINDING_LEVELS } from '../../model/occurrence.ts';
@@ -555,7 +556,7 @@ export const runSchema: z.ZodType<RunResult> = z.looseObject({
   ),
   on: z.exactOptional(
     z
-      .literal('mysql')
+      .enum(STANDALONE_DATABASES)
       .describe('the value of --on, where the topology is other and the server is built in'),
   ),
   dataServer: z.exactOptional(z.string().describe('the server of --data, in words')),

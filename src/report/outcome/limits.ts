@@ -4,6 +4,7 @@
  */
 
 import { LOCKS } from '../../locks/built-in/catalogue.ts';
+import { DATABASE_NAMES } from '../../model/data.ts';
 import { list } from '../../model/phrases.ts';
 import { type SubjectWords, subjectOfRuns, wordsOfRuns } from '../../model/subject.ts';
 import { topologyInWords } from '../../model/topology.ts';
@@ -25,10 +26,10 @@ const serverNamesOf = (runs: readonly OnServers[]): string[] => {
   const composeServers = runs.find((run) => run.composeServers?.length)?.composeServers;
   if (composeServers) return [...composeServers];
   const all = new Set(runs.flatMap(({ topology }) => topology || []));
-  // The built-in MariaDB (`--on mysql`) has the topology `other`, like an unknown server.
-  const isMariaDb = runs.some(({ on }) => on === 'mysql');
+  // A standalone database has the topology `other`, like an unknown server.
+  const database = runs.find(({ on }) => on)?.on;
   const inWords = (topology: string): string =>
-    topology === 'other' && isMariaDb ? 'MariaDB' : topologyInWords(topology);
+    topology === 'other' && database ? DATABASE_NAMES[database] : topologyInWords(topology);
   const isSingleBesideCluster = (topology: string): boolean =>
     topology.endsWith('-single') && all.has(topology.replace('-single', ''));
   return [...all].filter((topology) => !isSingleBesideCluster(topology)).map(inWords);

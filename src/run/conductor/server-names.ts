@@ -4,14 +4,14 @@
  */
 
 import type { Source } from '../../model/custom-lock.ts';
+import { DATABASE_NAMES, DATABASES } from '../../model/data.ts';
 import { PRODUCT_NAMES } from '../../model/topology.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import type { Deployment } from '../../testbed/deployment.ts';
 
-/** The server behind `--data mysql` is MariaDB. Any other value is the command of a server. */
 const dataServerOf = (data: string): string => {
-  if (data === 'postgresql') return PRODUCT_NAMES.postgresql;
-  return data === 'mysql' ? 'MariaDB' : 'your data server';
+  const database = DATABASES.find((name) => name === data);
+  return database ? DATABASE_NAMES[database] : 'your data server';
 };
 
 export const serversBesideTopology = (
@@ -27,7 +27,7 @@ export const serversBesideTopology = (
     return { composeServers: [...new Set(names)] };
   }
   return {
-    ...(usersServers?.kind === 'mysql' && { on: 'mysql' }),
+    ...(usersServers?.kind === 'database' && { on: usersServers.servers[0].name }),
     ...(source?.data !== undefined && { dataServer: dataServerOf(source.data) }),
   };
 };

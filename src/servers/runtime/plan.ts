@@ -1,5 +1,6 @@
 /** The types of the plan that a runtime starts for one run. */
 
+import type { Database } from '../../model/data.ts';
 import type { RedisVersion } from '../../model/redis-version.ts';
 import type { Servers } from '../../model/scenario.ts';
 import type { Credentials, Endpoint, NodeRole } from '../../model/topology.ts';
@@ -103,6 +104,8 @@ export interface NodePlan {
   readonly processControls: boolean;
   /** A program that must be installed, if `role` does not say which. */
   readonly program?: string;
+  /** Set if it is one of our own databases that `data-server.ts` has planned. */
+  readonly database?: Database;
   /**
    * Set if the node is a service of the stack. Then `port` is that of a forward to the server, and
    * `service` only provides the image for the idle containers.

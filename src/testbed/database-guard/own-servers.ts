@@ -24,7 +24,7 @@ export const ownSqlServerOf = (
   if (DATABASES.some((name) => name === source.data)) {
     return { prefix: `${DATA_NODE}.`, setsUrl: true };
   }
-  if (on.startsWith('postgresql') || plan.nodes.some(({ program }) => program === 'mariadbd')) {
+  if (on.startsWith('postgresql') || plan.nodes.some(({ database }) => database === 'mysql')) {
     return { prefix: '', setsUrl: true };
   }
   const [name] =

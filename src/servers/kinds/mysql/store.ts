@@ -105,6 +105,7 @@ export const mysqlStore = (
     cache.read(session, await checksumsOf(session, tables));
   const readWatched = () => readAll(watchedTablesOf, readRows, (names) => others.read(names));
   return {
+    holds: 'tables',
     async fingerprints() {
       const checksums = await readAll(restorableTablesOf, checksumsOf, (names) =>
         others.fingerprints(names),

@@ -106,6 +106,7 @@ export const postgresStore = (target: StoreTarget): SqlStore<SavedData> => {
       return { main: reading.tables, others: await others.read(session, reading) };
     });
   return {
+    holds: 'tables',
     fingerprints: () => withAllData(fingerprintsOf),
     save: (earlier) => withAllData((session, reading) => saveData(session, reading, earlier)),
     restore: (saved, shouldRestore) =>

@@ -26,6 +26,7 @@ import { stateCommandsOf } from './state-commands.ts';
 import { WATCH_CLIENT } from './watch-client.ts';
 
 export interface RedisStore extends Store<Dumps> {
+  readonly holds: 'keys';
   /**
    * Undefined if the server is a replica, is down, or does not begin to answer within `limit`.
    * @throws UnrestorableData if there are too many keys, or the error with which Redis refuses
@@ -142,6 +143,7 @@ export const redisStore = (endpoint: Endpoint): RedisStore => {
     return info.includes('role:master') ? dumps.read(client, info) : { keys: new Map(), at: 0 };
   };
   return {
+    holds: 'keys',
     readKeys: (limit) =>
       withClient((client) => readPrimary(client, texts, limit)).catch((error: Error) =>
         isOutage(error) ? undefined : Promise.reject(error),

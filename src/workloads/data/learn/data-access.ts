@@ -4,7 +4,7 @@
  */
 
 import { mayWrite } from '../../../history/call-effects.ts';
-import { isSqlWork, useOf } from '../../../history/call-queries.ts';
+import { useOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { DataAccess } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
@@ -13,7 +13,7 @@ import { WORK_NODE } from '../../../model/work-route.ts';
 /** The tables of a query, or its keys with `*` in place of their ids. */
 export const namesIn = (query: Exchange): string[] => {
   const { target = [], writes = [], reads = [] } = query.traits;
-  return isSqlWork(query)
+  return usesRows(query)
     ? [...new Set([target, writes, reads].flat())]
     : (query.keys ?? []).map((key) => keyFamilyOf({ keys: [key] }));
 };
@@ -28,7 +28,7 @@ const writtenBy = (write: Exchange): readonly string[] => {
 };
 
 const isKeyValueRead = (query: Exchange): boolean =>
-  useOf(query) === 'read' && !isSqlWork(query) && query.node !== WORK_NODE;
+  useOf(query) === 'read' && !usesRows(query) && query.node !== WORK_NODE;
 
 /**
  * Whether the query may use tables or keys that it does not name. Besides a query with unknown

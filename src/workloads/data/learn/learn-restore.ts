@@ -9,7 +9,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { lastingWrites, targetOf } from '../../../history/call-effects.ts';
-import { isSqlWork, missingFrom, signatureOf } from '../../../history/call-queries.ts';
+import { missingFrom, signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import { type SavedData, StoreError } from '../../../testbed/stores.ts';
@@ -131,7 +131,7 @@ const matchRealPreparation = ({ first }: WarmCalls, [prepared]: RestoreTest['fre
   // calling instance count.
   const rowWritesOf = ({ queries }: FinishedCall): string[] =>
     lastingWrites(queries.filter(({ by }) => by === VICTIM))
-      .filter(isSqlWork)
+      .filter(usesRows)
       .map(signatureOf);
   return first.every(
     (call) =>

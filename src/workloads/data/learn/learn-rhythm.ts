@@ -12,7 +12,7 @@ import {
   withoutBackground,
 } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../../history/call-queries.ts';
+import { signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import { grouped } from '../../../model/grouped.ts';
@@ -60,7 +60,7 @@ const writingRhythmOf = (
   const queries = bed.queriesOf(bed.instances, since);
   const ofCalls = new Set(withoutBackground(queries, background));
   const writes = lastingWrites(queries).filter(
-    (write) => !ofCalls.has(write) && (isSqlWork(write) || bed.options.state !== undefined),
+    (write) => !ofCalls.has(write) && (usesRows(write) || bed.options.state !== undefined),
   );
   if (!bed.options.verifySerial || writes.length === 0) return {};
   const periods = [...grouped(writes, ({ shape }) => shape).values()].map((alike) =>
@@ -77,7 +77,7 @@ const pollingScriptsOf = (bed: DataBed, calls: Calls): Exchange[] =>
   bed
     .queriesOf(bed.workers, 0)
     .filter(({ at, reply }) => at < calls.busySince && reply !== undefined)
-    .filter((query) => useOf(query) === 'unknown' && !isSqlWork(query));
+    .filter((query) => useOf(query) === 'unknown' && !usesRows(query));
 
 /**
  * Call it right after `firstCall` has returned. It waits for `--settle`, since the call's late work

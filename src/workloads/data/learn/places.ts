@@ -16,7 +16,7 @@ import {
   touches,
   writesCache,
 } from '../../../history/call-effects.ts';
-import { isSqlWork, locksIn, signatureOf, useOf } from '../../../history/call-queries.ts';
+import { locksIn, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
@@ -33,12 +33,12 @@ const updatesUnderLock = (write: Exchange, queries: readonly Exchange[]): boolea
   locksIn(queries).some(({ acquire, release }) => {
     const earlier = queries.filter(({ line }) => acquire.line < line && line < write.line);
     const isUnderLock = followsRead(write, earlier) && write.line < (release?.line ?? 0);
-    return isUnderLock && !earlier.some((query) => isSqlWork(query) || query.node === WORK_NODE);
+    return isUnderLock && !earlier.some((query) => usesRows(query) || query.node === WORK_NODE);
   });
 
 const purposeOfWrite = (write: Exchange, queries: readonly Exchange[]): QueryPurpose => {
   if (write.reply?.deferred || commitAfter(write, queries)) return 'write';
-  if (isSqlWork(write)) return 'statement';
+  if (usesRows(write)) return 'statement';
   return writesCache(write, queries) && !updatesUnderLock(write, queries) ? 'cache' : 'command';
 };
 
@@ -163,7 +163,7 @@ export const profileOfCall = (
   const locks = senders.flatMap(({ own }) => locksIn(withoutBackground(own, background)));
   // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
-  const sqlServers = [...new Set(queries.filter(isSqlWork).map(({ node }) => node))];
+  const sqlServers = [...new Set(queries.filter(usesRows).map(({ node }) => node))];
   return {
     requests: senders.flatMap(({ own, ...sender }) => placesOf(own, background, sender)),
     first: certain.map(signatureOf),

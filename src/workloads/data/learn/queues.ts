@@ -7,7 +7,7 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { lastingWrites, mayWrite, transactionOf } from '../../../history/call-effects.ts';
-import { isSqlWork, isWork, locksIn } from '../../../history/call-queries.ts';
+import { isWork, locksIn, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
@@ -31,7 +31,7 @@ const REGISTERS = /^(?:[SZ]ADD|HM?SET|PUBLISH)/;
 
 /** The keys from which workers take entries, except their locks and their lists of workers. */
 const keyQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence): string[] => {
-  const commands = sent.filter((query) => isByWorker(query) && !isSqlWork(query));
+  const commands = sent.filter((query) => isByWorker(query) && !usesRows(query));
   const registries = commands
     .filter(({ at, traits }) => at < busySince && REGISTERS.test(traits.verb))
     .flatMap(namesIn);
@@ -51,11 +51,11 @@ const keyQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence): string[] =
 const tableQueuesIn = ({ sent, isByWorker, busySince }: QueueEvidence, profile: CallProfile) => {
   const work = sent.filter(isWork);
   const ofCalls = withoutBackground(work, profile).filter(({ at }) => at >= busySince);
-  const written = lastingWrites(ofCalls).filter(isSqlWork).flatMap(namesIn);
+  const written = lastingWrites(ofCalls).filter(usesRows).flatMap(namesIn);
   const callQueries = new Set(ofCalls);
   return work
     .filter((query) => !callQueries.has(query) && (isByWorker(query) || query.at >= busySince))
-    .filter(isSqlWork)
+    .filter(usesRows)
     .flatMap(namesIn)
     .filter((table) => written.includes(table));
 };
@@ -79,7 +79,7 @@ export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallP
   const isAboutQueue = (query: Exchange): boolean =>
     namesIn(query).some((name) => queues.includes(name));
   const writesOtherTables = lastingWrites(ofJobs).some(
-    (write) => write.at >= evidence.busySince && isSqlWork(write) && !isAboutQueue(write),
+    (write) => write.at >= evidence.busySince && usesRows(write) && !isAboutQueue(write),
   );
   // The `shape` of a commit's place is that of a statement in its transaction.
   const managesQueue = ({ worker, shape, touches }: CallQuery): boolean => {
@@ -89,7 +89,7 @@ export const withQueues = (profile: CallProfile, evidence: QueueEvidence): CallP
     );
     if (!worker || !query || !isAboutQueue(query)) return false;
     return (
-      !isSqlWork(query) || (writesOtherTables && writesWith(query, ofWorkers).every(isAboutQueue))
+      !usesRows(query) || (writesOtherTables && writesWith(query, ofWorkers).every(isAboutQueue))
     );
   };
   const places = profile.requests.map((place) =>

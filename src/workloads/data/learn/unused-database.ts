@@ -15,7 +15,7 @@ const hasReached = (bed: DataBed, isServer: (node: string) => boolean): boolean 
   bed.instances.some((instance) => bed.sentBy(instance, 0).some(({ node }) => isServer(node)));
 
 const hasHadNoQuery = (bed: DataBed): boolean =>
-  bed.stores.sql !== undefined && !hasReached(bed, (node) => bed.stores.isSqlServer(node));
+  bed.stores.sql !== undefined && !hasReached(bed, (node) => bed.stores.isDatabase(node));
 
 /**
  * Many requests need no Redis, so this is only a remark.

@@ -8,7 +8,7 @@
  *   expense pays it. No profile has that write, so no race holds it back.
  */
 
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import {
   type CallProfile,
@@ -59,7 +59,7 @@ const placesOfUnusualWrites = (overlap: PlayedOverlap): CallQuery[] => {
   const { unusual } = compareWithUsual(dataWritesIn(ofRival, rivalProfile), rivalProfile);
   if (unusual.length === 0) return [];
   // A queue in Redis sends other commands whenever it has two jobs.
-  const writes = unusual.filter((write) => !at.worker || isSqlWork(write));
+  const writes = unusual.filter((write) => !at.worker || usesRows(write));
   const { requests: places } = profileOfCall(ofRival, rivalProfile, roles);
   const isUnusual = (place: CallQuery | undefined): boolean =>
     writes.some((write) => place && write === queryAt(place, ofRival));

@@ -5,7 +5,7 @@
  */
 
 import { commitAfter, mayWrite, transactionOf } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf, useOf } from '../../../history/call-queries.ts';
+import { signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallQuery } from '../../../model/data.ts';
 import { namesIn } from '../learn/data-access.ts';
@@ -45,7 +45,7 @@ const dataOf = (query: Exchange, { indirectNames }: RaceTrace): readonly string[
   // whole range of keys.
   const isOpaque =
     useOf(query) === 'unknown' && query.reply?.answer === undefined && !query.reply?.deferred;
-  if (!isSqlWork(query)) return keys.length > 0 && !isOpaque ? keys : undefined;
+  if (!usesRows(query)) return keys.length > 0 && !isOpaque ? keys : undefined;
   const names = namesIn(query);
   if (traits.hasUnknownEffects || names.some((name) => indirectNames.includes(name))) {
     return undefined;
@@ -65,7 +65,7 @@ export const meets = (query: Exchange, others: readonly Exchange[], trace: RaceT
   const names = dataOf(query, trace);
   return others.some((other) => {
     // Only the kinds of store are compared, because a primary and its replica have the same data.
-    if (isSqlWork(other) !== isSqlWork(query) || useOf(other) === 'commit') return false;
+    if (usesRows(other) !== usesRows(query) || useOf(other) === 'commit') return false;
     const otherNames = dataOf(other, trace);
     if (!names || !otherNames) return true;
     return !(onlyAdds(query) && onlyAdds(other)) && names.some((name) => otherNames.includes(name));
@@ -76,7 +76,7 @@ export const meets = (query: Exchange, others: readonly Exchange[], trace: RaceT
 export const mayFixSnapshot = (query: Exchange, trace: RaceTrace): boolean => {
   const transaction = transactionOf(query, trace.own);
   return (
-    isSqlWork(query) &&
+    usesRows(query) &&
     transaction.some(({ commits, reply }) => commits || reply?.deferred) &&
     transaction.find(isPlainRead) === query
   );
@@ -101,7 +101,7 @@ const ofWriteOrLock = (query: Exchange, trace: RaceTrace): Dependence => {
   const { meanwhile, waiting } = trace;
   const isDeferred = query.reply?.deferred || commitAfter(query, trace.own) !== undefined;
   // Redis only queues this command, and carries it out at the end of the transaction.
-  if (isDeferred && !isSqlWork(query)) return 'none';
+  if (isDeferred && !usesRows(query)) return 'none';
   const showsAtOnce = (mayWrite(query) && !isDeferred) || query.traits.releasesLock;
   // Until its commit, a write can affect only the queries that write or lock too.
   const affected = showsAtOnce ? [...meanwhile, ...waiting] : meanwhile.filter(writesOrLocks);

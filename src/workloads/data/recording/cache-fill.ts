@@ -8,7 +8,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import { type TableChanges, textOfRow } from '../../../model/table-changes.ts';
 import { RIVAL } from '../../../model/trial.ts';
 import { haveSameItems } from './race-plan.ts';
@@ -41,7 +41,7 @@ export const hasOnlyFilledCache = async (
   const { reply, queries, changes } = await replayer.replay(sending, RIVAL);
   return (
     hasUsualAnswer(reply, request) &&
-    lastingWrites(queries).every(isSqlWork) &&
+    lastingWrites(queries).every(usesRows) &&
     onlyAddsKeyedRows(changes) &&
     haveSameItems(addedRowsOf(recorded), addedRowsOf(changes))
   );

@@ -7,7 +7,7 @@
 
 import { withoutBackground } from '../../../history/background.ts';
 import { doneAt, lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { RouteLeftOut } from '../../../model/recording.ts';
@@ -248,7 +248,7 @@ export class ReplayCheck {
     const waiting = requests.filter(({ hasWaited }) => hasWaited);
     const writes = lastingWrites(withoutBackground(strays, background)).filter(
       (write) =>
-        isSqlWork(write) && !waiting.some(({ from, to }) => from <= write.at && write.at <= to),
+        usesRows(write) && !waiting.some(({ from, to }) => from <= write.at && write.at <= to),
     );
     const names = namesOfWrites(writes).filter((name) => !ofJobs.includes(name));
     if (names.length > 0) bed.warn(words.strayWrites(names));

@@ -5,7 +5,7 @@
  */
 
 import { effectOf, lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork, locksRows, signatureOf } from '../../../history/call-queries.ts';
+import { locksRows, signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { onlyAdds } from '../races/dependence.ts';
@@ -48,7 +48,7 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
   const isAffected = (query: Exchange, position: number): boolean => {
     const names = namesIn(query);
     const usesWrittenData = names.some((name) => written.includes(name));
-    if (usesWrittenData && !isSqlWork(query)) return true;
+    if (usesWrittenData && !usesRows(query)) return true;
     if (names.some((name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name))))
       return true;
     const answer = query.reply?.answer;

@@ -4,7 +4,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import { signatureOf, usesRows } from '../../../history/call-queries.ts';
 import { columnsOf, rowChangesOf, textOfChange } from '../facts/row-changes.ts';
 import { withoutTimes } from '../facts/times.ts';
 import { locatorOf, type RecordedRequest } from './recording.ts';
@@ -31,7 +31,7 @@ export const digestOfMeeting = (
   { route, message }: RecordedRequest,
   [alone, afterHost]: readonly [Behaviour, Behaviour],
 ): string | undefined => {
-  if (alone.queries.some((query) => query.keys?.length && !isSqlWork(query))) return undefined;
+  if (alone.queries.some((query) => query.keys?.length && !usesRows(query))) return undefined;
   if (alone.changes.length === 0) return undefined;
   const behaviour = [textOf(alone), afterHost.queries.map(signatureOf)];
   return createHash('sha256')

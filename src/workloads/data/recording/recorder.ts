@@ -6,7 +6,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { withoutBackground } from '../../../history/background.ts';
 import { mayWrite } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import { pause } from '../../../model/deadline.ts';
 import { messageOf, UsageError } from '../../../model/errors.ts';
@@ -99,7 +99,7 @@ class Recorder {
     if (writtenIn({ sent, tables }, this.#jobs.background).length > 0) return { hasWritten: true };
     const silent = withoutBackground(sent, this.#jobs.background).filter(
       (query) =>
-        mayWrite(query) && !isSqlWork(query) && query.reply?.refused && query.changes.length === 0,
+        mayWrite(query) && !usesRows(query) && query.reply?.refused && query.changes.length === 0,
     );
     if (silent.length === 0) return { hasWritten: false };
     const changed = this.#bed.stores.keysChangedBetween(before, after);

@@ -1,7 +1,7 @@
 /** Replays recorded requests alone, and learns their profiles. */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import type { RecordedCall, StateLocator, UsualAnswer } from '../../../model/recording.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
@@ -225,7 +225,7 @@ export class Replayer {
     const writeShapes = distinctShapesOf(
       lastingWrites(queriesOfEveryCall(latest, earlier, rhythm, bed.roles)),
     );
-    const effect = lastingWrites(latest.queries).every(isSqlWork)
+    const effect = lastingWrites(latest.queries).every(usesRows)
       ? [latest, second]
           .map(({ reply, changes }) => `${hasUsualAnswer(reply, usual)} ${changesInWords(changes)}`)
           .join()

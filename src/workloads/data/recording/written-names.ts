@@ -2,7 +2,7 @@
 
 import { type Background, withoutBackground } from '../../../history/background.ts';
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import type { Activity } from './recording.ts';
@@ -17,7 +17,7 @@ const nameOfKeys = ({ keys: [key = ''] = [] }: Exchange): string =>
 
 /** The tables and keys that these writes name. */
 export const namesOfWrites = (writes: readonly Exchange[]): string[] => [
-  ...new Set(writes.flatMap((write) => (isSqlWork(write) ? namesIn(write) : nameOfKeys(write)))),
+  ...new Set(writes.flatMap((write) => (usesRows(write) ? namesIn(write) : nameOfKeys(write)))),
 ];
 
 /** The changed tables and keys. A table or key that only background work wrote is left out. */
@@ -28,7 +28,7 @@ export const writtenIn = ({ sent, tables }: Activity, background: Background): s
   const ownNames = namesOfWrites(ownWrites);
   const ofBackground = namesOfWrites(writes).filter((name) => !ownNames.includes(name));
   // A trigger or a cascade changes tables that no query names.
-  const ownTables = ownWrites.some(isSqlWork)
+  const ownTables = ownWrites.some(usesRows)
     ? tables.filter((table) => !ofBackground.includes(table))
     : [];
   return [...ownTables, ...ownNames.filter((name) => name.startsWith(KEYS))];

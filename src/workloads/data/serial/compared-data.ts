@@ -1,5 +1,5 @@
 /**
- * Reads the data that the serial check compares: the rows of the SQL databases, the keys of Redis,
+ * Reads the data that the serial check compares: the rows of the databases, the keys of Redis,
  * and the JSON that the command of `--state` prints.
  */
 
@@ -91,8 +91,8 @@ export class ComparedData {
   /** @throws UsageError if the serial check is the only check, and has no data to compare */
   constructor(options: ComparedDataOptions) {
     this.#options = options;
-    const { sql, redisServers } = options.stores;
-    const hasData = sql !== undefined || redisServers.length > 0;
+    const { database, redisServers } = options.stores;
+    const hasData = database !== undefined || redisServers.length > 0;
     if (options.options.verifySerial && !hasData && !hasOtherCheck(options.options)) {
       throw new UsageError(
         'the test finds races by comparing data, and it has no PostgreSQL, MySQL or Redis to read it from',
@@ -121,7 +121,7 @@ export class ComparedData {
     const { options, stores } = this.#options;
     const ignoresPartOfState =
       options.state !== undefined && options.ignoredData?.some((name) => !isKeyName(name));
-    return !stores.sql && stores.unreadableServers.length === 0 && !ignoresPartOfState;
+    return !stores.database && stores.unreadableServers.length === 0 && !ignoresPartOfState;
   }
 
   /**

@@ -4,7 +4,7 @@
  */
 
 import { mayWrite } from '../../../history/call-effects.ts';
-import { isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import { signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type CallProfile, profilesIn } from '../../../model/data.ts';
 import { KEY_PREFIX } from '../../../model/data-names.ts';
@@ -24,7 +24,7 @@ const KEYS_OF_LIBRARY = 3;
  */
 export const backgroundKeysOf = (profile: CallProfile, sent: readonly Exchange[]): string[] => {
   // A worker within the web process has no queues in the profile, but its blocking reads name them.
-  const awaited = sent.filter((query) => query.listens && !isSqlWork(query)).flatMap(namesIn);
+  const awaited = sent.filter((query) => query.listens && !usesRows(query)).flatMap(namesIn);
   const isOnlyRead = (pattern: string): boolean => {
     const idleQueries = sent.filter(
       (query) => keyFamilyOf(query) === pattern && profile.background.includes(signatureOf(query)),

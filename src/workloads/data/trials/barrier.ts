@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites } from '../../../history/call-effects.ts';
-import { isSqlWork } from '../../../history/call-queries.ts';
+import { usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { namesIn } from '../learn/data-access.ts';
@@ -13,7 +13,7 @@ import { compareWithUsual } from './call-progress.ts';
 /** Whether the query tries, renews or releases one of the locks that a usual call takes. */
 const isAboutLock = (query: Exchange, { requests: places }: CallProfile): boolean => {
   const { takesLock, releasesLock } = query.traits;
-  if (isSqlWork(query)) return Boolean(takesLock ?? releasesLock);
+  if (usesRows(query)) return Boolean(takesLock ?? releasesLock);
   const lockKeys = places.flatMap(({ role, touches = [] }) => (role === 'lock' ? touches : []));
   return namesIn(query)
     .slice(0, 1)

@@ -10,7 +10,7 @@
  */
 
 import { doneAt } from '../../../history/call-effects.ts';
-import { hasSucceeded, isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import { hasSucceeded, signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, KeptOut } from '../../../model/data.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -96,7 +96,7 @@ const askDatabase = async (
 ): Promise<Obstacle | 'running' | undefined> => {
   const pending = call
     .possibleQueries()
-    .filter((query) => !query.reply && (isSqlWork(query) || query.commits));
+    .filter((query) => !query.reply && (usesRows(query) || query.commits));
   if (pending.length === 0) return undefined;
   if (pending.every(({ at }) => bed.since(at) < ASK_AFTER)) return 'running';
   const statements = await bed.stores.blockedStatements();

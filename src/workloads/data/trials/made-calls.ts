@@ -12,11 +12,11 @@ import {
 } from '../../../history/call-effects.ts';
 import {
   hasSucceeded,
-  isSqlWork,
   locksIn,
   missingFrom,
   signatureOf,
   useOf,
+  usesRows,
 } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile, CallQuery } from '../../../model/data.ts';
@@ -47,7 +47,7 @@ const ownQueriesOf = (call: AppCall, made: readonly AppCall[]): Exchange[] => {
   });
 };
 
-const changesRows = (write: Exchange): boolean => isSqlWork(write) || write.node === WORK_NODE;
+const changesRows = (write: Exchange): boolean => usesRows(write) || write.node === WORK_NODE;
 
 const observedWriteOf = (write: Exchange, call: AppCall): ObservedWrite => {
   const namesItsTable =

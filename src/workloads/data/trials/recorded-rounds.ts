@@ -4,7 +4,7 @@
  */
 
 import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
-import { doesWorkOf, isSqlWork, signatureOf } from '../../../history/call-queries.ts';
+import { doesWorkOf, signatureOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { type Pair, SIDES, type Side } from '../../../model/app-request.ts';
 import { type CallProfile, isStickyPair, profilesIn } from '../../../model/data.ts';
@@ -71,7 +71,7 @@ const triesItsWork = (call: AppCall, { recorded }: RecordedProfile): boolean => 
 
 /** Writes to caches and queues are left out, since they vary anyway. */
 const sqlWritesIn = (queries: readonly Exchange[]): string[] =>
-  lastingWrites(queries).filter(isSqlWork).map(signatureOf);
+  lastingWrites(queries).filter(usesRows).map(signatureOf);
 
 /** Equal for two calls of one request that have sent the same queries, and got the same status. */
 const courseOf = (call: AppCall): string =>

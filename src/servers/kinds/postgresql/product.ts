@@ -1,0 +1,12 @@
+import type { DatabaseProduct } from '../../product.ts';
+import { postgresVariables } from './clients.ts';
+import { postgresStore } from './store.ts';
+
+export const postgresProduct: DatabaseProduct = {
+  scheme: /^postgres/,
+  openStore: (endpoint, database) => postgresStore({ endpoint, database, hasStandby: false }),
+  service: 'postgres-1',
+  program: 'postgres',
+  role: 'database',
+  variables: postgresVariables,
+};

@@ -1,0 +1,16 @@
+/** The registry of the products whose data the test can save, restore and compare. */
+
+import type { Database } from '../model/data.ts';
+import type { Product } from '../model/topology.ts';
+import { mysqlProduct } from './kinds/mysql/product.ts';
+import { postgresProduct } from './kinds/postgresql/product.ts';
+import { redisProduct } from './kinds/redis/product.ts';
+import type { DatabaseProduct, StoreProduct } from './product.ts';
+
+export const STORE_PRODUCTS: Readonly<
+  Record<Product, StoreProduct> & Record<Database, DatabaseProduct>
+> = {
+  redis: redisProduct,
+  postgresql: postgresProduct,
+  mysql: mysqlProduct,
+};
