@@ -68,6 +68,8 @@ export const environmentOfPrograms = (
   // Node.js connects programs by sockets. bash takes that for a remote login, and would run
   // ~/.bashrc each time.
   SHLVL: '1',
+  // An ORM uses up the 10 frames that Node.js keeps of a stack, and a finding needs the user's own.
+  NODE_OPTIONS: '--stack-trace-limit=50',
   // Rails would hand its commands to a preloader that is connected to the user's own database.
   DISABLE_SPRING: '1',
   ...userVariables,

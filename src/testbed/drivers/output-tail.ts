@@ -4,6 +4,8 @@
  */
 
 const LINES_SHOWN = 20;
+/** A longer stack trace would push its own error out of the lines that are shown. */
+const FRAMES_SHOWN = 10;
 const LONGEST_LINE = 300;
 /**
  * The frames that end a stack trace of Java or JavaScript say less than the error above them. So
@@ -23,12 +25,14 @@ export class OutputTail {
   /** The last lines, without blank ones. */
   readonly lines: string[] = [];
   readonly #withoutFrames: string[] = [];
+  #framesInRow = 0;
 
   add(text: string): void {
     const line = text.slice(0, LONGEST_LINE).replaceAll('\t', '  ').trimEnd();
     if (line === '') return;
-    append(this.lines, line);
-    if (!STACK_FRAME.test(line)) append(this.#withoutFrames, line);
+    this.#framesInRow = STACK_FRAME.test(line) ? this.#framesInRow + 1 : 0;
+    if (this.#framesInRow <= FRAMES_SHOWN) append(this.lines, line);
+    if (this.#framesInRow === 0) append(this.#withoutFrames, line);
   }
 
   /**
