@@ -130,6 +130,8 @@ module.exports = {
     home('ioredis', '^src/(servers|locks)/'),
     home('pg', '^src/servers/kinds/postgresql/'),
     home('mysql2', '^src/servers/kinds/mysql/'),
+    home('mongodb', '^src/servers/kinds/mongodb/'),
+    home('bson', '^src/servers/kinds/mongodb/'),
     home('commander', '^src/cli/'),
     home('uplot', '^src/report/html/page/'),
     home('chokidar', '^src/cli/watch/'),

@@ -548,6 +548,28 @@ services:
       - mariadbd
     command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}"]
 
+  # MongoDB, for `--data mongodb` and `--on mongodb`. A run places it as it does MariaDB, and then makes it a replica set of one member. It asks for
+  # no password. Its journal is small and never synced, since no fault takes the machine's cache away. It logs no slow commands, because those
+  # lines have values, and the log is kept in the run's folder.
+  mongodb:
+    <<: *process
+    image: ${MONGO_IMAGE:-mongo:8.0}
+    mem_limit: 768m
+    pids_limit: 1024
+    labels: { redlock-chaos.role: mongodb, redlock-chaos.port: "27017" }
+    profiles: [mongodb]
+    entrypoint:
+      - sh
+      - -c
+      - |
+        set -e
+        [ -s kept ] || { rm -rf data; mkdir data; echo yes >kept; }
+        exec mongod --dbpath=data --replSet=rs0 --oplogSize=64 --nounixsocket --quiet --slowOpSampleRate=0 --wiredTigerCacheSizeGB=0.25 \
+          --wiredTigerEngineConfigString='log=(file_max=4MB,prealloc=false),transaction_sync=(method=none)' \
+          --setParameter=diagnosticDataCollectionEnabled=false "$$@"
+      - mongod
+    command: ["--bind_ip=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}"]
+
   # Three ZooKeepers that decide together, each in a pod of its own. They speak to each other over two ports: one for elections, one for all else.
   pod-zookeeper-1:
     <<: *pod

@@ -46,16 +46,20 @@ const withDataCommand = <Flags extends ServerChoice>(flags: Flags): Flags => {
   return withDatabaseAsServer(isInfraUndecided ? { ...flags, infra: 'local' } : flags);
 };
 
+const setsDatabaseUrl = (value: string | undefined): boolean =>
+  DATABASES.some((name) => name === value && 'DATABASE_URL' in databaseVariables(name, '', ''));
+
 const withDatabase = <Flags extends ServerChoice>(flags: Flags): Flags => {
   const { on, data, ...rest } = flags;
   const lockDatabase = DATABASES.find((name) => on?.startsWith(name));
-  if (lockDatabase && lockDatabase !== data) {
+  const isSameDatabase = lockDatabase === data;
+  if (!isSameDatabase && [lockDatabase, data].every(setsDatabaseUrl)) {
     throw new UsageError(`--on ${on} and --data ${data} would both be DATABASE_URL`, {
       hint: 'Leave out one of them.',
     });
   }
-  const hasOtherLockServer = hasOwnServers(flags) || (on !== undefined && !lockDatabase);
-  if (hasOtherLockServer) return flags;
+  const hasOtherLockServer = hasOwnServers(flags) || (on !== undefined && !isSameDatabase);
+  if (hasOtherLockServer) return withDatabaseAsServer(flags);
   // One database serves both the lock and the data, so `--data` is dropped in favour of `--on`.
   const defaultServers = standaloneDatabaseIn(data) ?? 'postgresql-single';
   return withDatabaseAsServer({ ...rest, on: on ?? defaultServers } as Flags);

@@ -3,6 +3,7 @@
  * from the first call, and filtered out of later ones.
  */
 
+import { sessionOf } from '../model/conversation.ts';
 import type { CallProfile } from '../model/data.ts';
 import { grouped } from '../model/grouped.ts';
 import type { Nanos } from '../model/time.ts';
@@ -78,7 +79,7 @@ export const withoutBackground = (
   queries: readonly Exchange[],
   { background, idleKeys = [] }: Background = { background: [] },
 ): Exchange[] => {
-  const connectionsWithWork = new Set<number>();
+  const sessionsWithWork = new Set<number | string>();
   // A background query may still lack its reply.
   const idleSignatures = new Set(
     background.flatMap((signature) => [signature, withOutcome(signature, 'pending')]),
@@ -89,7 +90,7 @@ export const withoutBackground = (
   };
   return queries.filter((query) => {
     if (useOf(query) === 'commit') {
-      const hadWork = connectionsWithWork.delete(query.connection);
+      const hadWork = sessionsWithWork.delete(sessionOf(query));
       return hadWork;
     }
     // Bytes that the proxy cannot parse all look alike, so they are always kept.
@@ -97,7 +98,7 @@ export const withoutBackground = (
     const isBackground =
       isParsed && idleSignatures.has(signatureOf(query)) && hasIdleKeyOrNone(query);
     if (isBackground) return false;
-    connectionsWithWork.add(query.connection);
+    sessionsWithWork.add(sessionOf(query));
     return true;
   });
 };

@@ -4,6 +4,7 @@
  * stock, COMMIT the UPDATE is a write to `stock`, and it takes effect with the COMMIT.
  */
 
+import { sessionOf } from '../model/conversation.ts';
 import { coversKey } from '../model/data-names.ts';
 import type { Nanos } from '../model/time.ts';
 import { WORK_NODE } from '../model/work-route.ts';
@@ -53,10 +54,13 @@ export const isNamedIn = (texts: readonly string[], write: Exchange): boolean =>
 export const mayWrite = (query: Exchange): boolean =>
   ['write', 'unknown'].includes(useOf(query)) || query.traits.hasUnknownEffects === true;
 
+export const shareTransaction = (one: Exchange, other: Exchange): boolean =>
+  one.segment === other.segment && sessionOf(one) === sessionOf(other);
+
 /**
  * The commit of the transaction that this query was part of. Undefined if the query was outside a
- * transaction, if that was rolled back, or if `queries` lacks its commit. The queries of one
- * transaction have the same `connection` and `segment`.
+ * transaction, if that was rolled back, or if `queries` lacks its commit. A driver may send a commit
+ * again after a lost reply, and then the last one counts.
  */
 export const commitAfter = (
   query: Exchange,
@@ -67,9 +71,8 @@ export const commitAfter = (
   const mayBeInTransaction =
     query.reply?.deferred || !hasSucceeded(query) || query.traits.hasUnknownEffects;
   if (!mayBeInTransaction) return undefined;
-  return queries.find(
-    ({ commits, connection, segment, line }) =>
-      commits && connection === query.connection && segment === query.segment && line > query.line,
+  return queries.findLast(
+    (commit) => commit.commits && commit.line > query.line && shareTransaction(commit, query),
   );
 };
 
@@ -82,9 +85,7 @@ export const effectOf = (write: Exchange, queries: readonly Exchange[]): Exchang
  * the next transaction.
  */
 export const transactionOf = (query: Exchange, sent: readonly Exchange[]): Exchange[] =>
-  sent.filter(
-    ({ connection, segment }) => connection === query.connection && segment === query.segment,
-  );
+  sent.filter((other) => shareTransaction(other, query));
 
 export const lockQueriesIn = (queries: readonly Exchange[]): Exchange[] =>
   locksIn(queries).flatMap(({ acquire, release }) => (release ? [acquire, release] : [acquire]));

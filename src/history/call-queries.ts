@@ -26,6 +26,8 @@ export const isWork = (exchange: Exchange): boolean =>
 /** Only the queries that work on rows have `reads`, which is an empty list if they read no table. */
 export const usesRows = ({ traits }: Exchange): boolean => traits.reads !== undefined;
 
+export const isSql = (query: Exchange): boolean => usesRows(query) && !query.traits.isOnDocuments;
+
 export const locksRows = ({ traits }: Exchange): boolean => traits.rowLock === 'update';
 
 export const deletesKeys = ({ traits }: Exchange): boolean =>

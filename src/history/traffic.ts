@@ -19,7 +19,7 @@ export interface Exchange extends EventOf<'request'>, TimeSpan {
   readonly traits: QueryTraits;
   /**
    * A counter of its connection, which goes up after each BEGIN, COMMIT and ROLLBACK. So a write
-   * and its commit have the same number.
+   * and its commit have the same number. It is 0 for a query with a `transactionId`.
    */
   readonly segment?: number;
   reply?: EventOf<'reply'>;
@@ -64,7 +64,9 @@ export class Traffic {
   readonly #segments = new Map<number, number>();
   readonly #traitsOf = createTraitsReader();
 
-  #segmentOf({ connection, commits }: EventOf<'request'>, { transaction }: QueryTraits): number {
+  #segmentOf(query: EventOf<'request'>, { transaction }: QueryTraits): number {
+    const { connection, commits, transactionId } = query;
+    if (transactionId !== undefined) return 0;
     const segment = this.#segments.get(connection) ?? 0;
     const beginsOrEndsTransaction = commits || transaction;
     if (beginsOrEndsTransaction) this.#segments.set(connection, segment + 1);

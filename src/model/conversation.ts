@@ -58,7 +58,7 @@ export interface QueryLine extends OnConnection {
    * `script 3f2a1b`, `create`.
    */
   readonly shape: string;
-  /** Absent in the lines of older versions, and for protocols other than SQL and Redis. */
+  /** Absent in the lines of older versions, and for a server that is neither a database nor Redis. */
   readonly traits?: QueryTraits;
   /**
    * The keys and channels of the lock that it names. A very long one ends in `…`. Only the lines of
@@ -78,6 +78,11 @@ export interface QueryLine extends OnConnection {
    * It commits a transaction: the earlier queries whose replies were `deferred` now take effect.
    */
   readonly commits?: true;
+  /**
+   * The `id` of the first query of its transaction. It is recorded only for a server on which a
+   * transaction may use several connections.
+   */
+  readonly transactionId?: number;
   /**
    * It is a release that may be refused: `pg_advisory_unlock`, or a script that only compares and
    * deletes.
@@ -102,6 +107,12 @@ export interface QueryLine extends OnConnection {
   /** Recorded only in a run that watches a failover. */
   readonly client?: ClientClue;
 }
+
+/** Equal for queries that can be in one transaction. That is usually those of one connection. */
+export const sessionOf = (
+  query: Pick<QueryLine, 'connection' | 'transactionId'>,
+): number | string =>
+  query.transactionId === undefined ? query.connection : `transaction ${query.transactionId}`;
 
 /** Whether the query names this key, in full or by a beginning that ends in `…`. */
 export const namesKey = ({ keys = [] }: Pick<QueryLine, 'keys'>, key: string): boolean =>
@@ -141,6 +152,8 @@ export interface ReplyLine extends OnConnection {
   readonly refused?: true;
   /** The query is part of a transaction, and takes effect with its commit. */
   readonly deferred?: true;
+  /** The write has found its row, but may have left it as it was, and its client can see that. */
+  readonly mayBeNoOp?: true;
   /**
    * Numbers the different contents of the replies to one `shape`, from 1. So within a run, two
    * replies to that shape are equal exactly if they have the same number.

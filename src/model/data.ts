@@ -14,20 +14,21 @@ import { type RepeatedCall, WORK_NODE } from './work-route.ts';
 export const DATA_NODE = 'data';
 
 /** The databases that `--data` takes by name. Any other value is a start command. */
-export const DATABASES = ['postgresql', 'mysql'] as const;
+export const DATABASES = ['postgresql', 'mysql', 'mongodb'] as const;
 export type Database = (typeof DATABASES)[number];
 
 /** What the test really starts for each. */
 export const DATABASE_NAMES: Readonly<Record<Database, string>> = {
   postgresql: 'PostgreSQL',
   mysql: 'MariaDB',
+  mongodb: 'MongoDB',
 };
 
 /**
  * The databases that `--on` takes although they have no topology. Such a database is tested like a
  * server of the user, so `--on mysql` is stored as `--server mysql`.
  */
-export const STANDALONE_DATABASES = ['mysql'] as const satisfies readonly Database[];
+export const STANDALONE_DATABASES = ['mysql', 'mongodb'] as const satisfies readonly Database[];
 export type StandaloneDatabase = (typeof STANDALONE_DATABASES)[number];
 
 /** @param value of `--on` or `--server` */

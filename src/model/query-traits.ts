@@ -1,7 +1,7 @@
 /**
- * What an SQL query or a Redis command does. The proxy records this with each query, so that
- * nothing later has to parse a text. The traits have names of tables and functions, and never a
- * value.
+ * What a query to a database or a command of Redis does. The proxy records this with each query, so
+ * that nothing later has to parse a text. The traits have names of tables and functions, and never
+ * a value.
  */
 
 /**
@@ -11,6 +11,12 @@
  */
 export const QUERY_USES = ['chatter', 'control', 'commit', 'read', 'write', 'unknown'] as const;
 export type QueryUse = (typeof QUERY_USES)[number];
+
+/**
+ * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
+ * list would only fill the history.
+ */
+export const MAX_SET_COLUMNS = 8;
 
 export interface QueryTraits {
   readonly use: QueryUse;
@@ -51,6 +57,15 @@ export interface QueryTraits {
   /** It has `count`, `sum`, `max` or `exists`, whose result no row lock can protect. */
   readonly aggregates?: true;
   readonly hasSubquery?: true;
-  /** It is an INSERT that changes an existing row instead, if it meets one. */
+  /** It is an upsert: it changes an existing row if it meets one, and otherwise inserts one. */
   readonly updatesOnConflict?: true;
+  /**
+   * Its tables are collections, and its rows are documents. Its verb is that of SQL, except that a
+   * read has `FIND`. Only such a query has the two traits below.
+   */
+  readonly isOnDocuments?: true;
+  /** It is an update that builds on a stored value, as an increment does. */
+  readonly isRelative?: true;
+  /** It is a write that also returns its row. */
+  readonly returnsRows?: true;
 }

@@ -18,6 +18,8 @@ export interface TableChanges {
   readonly table: string;
   /** Set if it is not in the application's main database. Its name is then `database.table`. */
   readonly isInOtherDatabase?: true;
+  /** It is a collection, so a report calls its rows documents. */
+  readonly hasDocuments?: true;
   /** The columns of its primary key. Empty if it has none. */
   readonly key: readonly string[];
   /** For each column that is a foreign key by itself, the table to which it refers. */

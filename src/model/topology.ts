@@ -66,15 +66,16 @@ export interface Credentials {
 export type Endpoint = Address & Credentials;
 
 /** The servers that the test can recognise among the user's own. */
-export const PRODUCTS = ['redis', 'postgresql', 'mysql'] as const;
+export const PRODUCTS = ['redis', 'postgresql', 'mysql', 'mongodb'] as const;
 export type Product = (typeof PRODUCTS)[number];
 export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
   redis: 'Redis',
   postgresql: 'PostgreSQL',
   mysql: 'MySQL',
+  mongodb: 'MongoDB',
 };
 
-/** What the user's compose file tells about one of its servers, if the test knows its protocol. */
+/** What a compose file or a start command tells about a server, if the test knows its protocol. */
 export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
   readonly product: Product;
   /** The database that the application uses. Absent if the file does not say. */
@@ -96,7 +97,7 @@ export interface LockServers {
     readonly address: Endpoint;
     readonly unproxied?: Endpoint;
   }[];
-  /** The recognised servers of the user's compose file, by name. */
+  /** The servers whose product is known, by name. */
   readonly known?: Readonly<Record<string, KnownServer>>;
   /** The sentinels, each through the contender's link. Empty without Sentinel. */
   readonly sentinels: readonly Address[];

@@ -21,7 +21,7 @@ export interface TrapSpec {
   /** It springs at the `count`-th such query from now on. */
   readonly count: number;
   /**
-   * If set, the `count`-th query passes. The trap springs at the next query on its connection that
+   * If set, the `count`-th query passes. The trap springs at the next query of its session that
    * has this shape, such as `COMMIT`.
    */
   readonly followedBy?: string;

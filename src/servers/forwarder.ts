@@ -24,8 +24,11 @@ export interface ServerConnection {
 export interface ForwarderOptions {
   /** Connects a new client to a server. If this fails, the client's connection is closed. */
   readonly connect: () => Promise<ServerConnection>;
-  /** Called for each connection. It returns a function that rewrites the server's data. */
-  readonly answers?: () => (chunk: Buffer) => Buffer;
+  /**
+   * Called for each connection, with the address to which its client has connected. It returns a
+   * function that rewrites the server's data.
+   */
+  readonly answers?: ((address: Address) => (chunk: Buffer) => Buffer) | undefined;
   /**
    * Called for each connection. The watch that it returns sees each chunk before it is forwarded.
    */
@@ -66,7 +69,7 @@ export class Forwarder implements AsyncDisposable {
       server.on('data', (chunk: Buffer) => tlsWatch.fromServer(chunk));
     }
     client.pipe(server);
-    const rewrite = answers?.();
+    const rewrite = answers?.({ host: client.localAddress ?? '', port: client.localPort ?? 0 });
     server.on('data', (chunk: Buffer) => {
       const filtered = filter(chunk);
       client.write(rewrite ? rewrite(filtered) : filtered);

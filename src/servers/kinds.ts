@@ -7,6 +7,7 @@ import type { ClientSupport, ConnectedKind, ServerKind, StartedKind } from './ki
 import { consul } from './kinds/consul/kind.ts';
 import { etcd } from './kinds/etcd/kind.ts';
 import { kubernetes } from './kinds/kubernetes/kind.ts';
+import { mongodb } from './kinds/mongodb/kind.ts';
 import { mysql } from './kinds/mysql/kind.ts';
 import { other } from './kinds/other/kind.ts';
 import { postgresql } from './kinds/postgresql/kind.ts';
@@ -26,6 +27,7 @@ export const KINDS: readonly ServerKind[] = [
   consul,
   ...kubernetes,
   mysql,
+  mongodb,
 ];
 
 const BY_ROLE: Readonly<Partial<Record<NodeRole, ConnectedKind>>> = Object.fromEntries(

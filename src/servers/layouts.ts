@@ -6,6 +6,7 @@
 import { consul } from './kinds/consul/layout.ts';
 import { etcd } from './kinds/etcd/layout.ts';
 import { kubernetes } from './kinds/kubernetes/layout.ts';
+import { mongodb } from './kinds/mongodb/layout.ts';
 import { mysql } from './kinds/mysql/layout.ts';
 import { other } from './kinds/other/layout.ts';
 import { postgresql } from './kinds/postgresql/layout.ts';
@@ -22,5 +23,6 @@ export const LAYOUTS = [
   consul,
   kubernetes,
   mysql,
+  mongodb,
   other,
 ] as const;

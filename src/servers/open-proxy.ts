@@ -8,11 +8,11 @@ import { DATA_NODE } from '../model/data.ts';
 import { InfrastructureError, messageOf } from '../model/errors.ts';
 import { KEY_STORING_ROLES } from '../model/topology.ts';
 import type { Cluster } from './cluster.ts';
+import { knownServersOf } from './known-servers.ts';
 import type { ProxiedServer } from './links/proxy/protocol.ts';
 import { type ProxyOptions, QueryProxy } from './links/proxy/proxy.ts';
 import { programOf } from './runtime/package-root.ts';
 import type { ClusterPlan } from './runtime/plan.ts';
-import { knownServersOf } from './stack-addresses.ts';
 import { ignoresHandshakes } from './tls-trouble.ts';
 
 let thread: Worker | undefined;
@@ -63,9 +63,11 @@ export const openProxy = async (
   options: Omit<ProxyOptions, 'links' | 'servers'>,
 ): Promise<QueryProxy> => {
   const known = knownServersOf(plan);
+  const isInStack = (name: string): boolean =>
+    [...plan.nodes, plan.dataNode].some((node) => node?.name === name && node.stack);
   const servers = cluster.withRole(...KEY_STORING_ROLES).map((node): ProxiedServer => {
     const { name, role } = node;
-    // The product is known only for a server of a stack, whose role is `other`.
+    // The product is known only for some servers whose role is `other`.
     const { product, password } = known[name] ?? {};
     const isOurs = role !== 'other' && plan.nodes.some((planned) => planned.name === name);
     const admin = isOurs || product === 'redis' ? cluster.addresses.get(name) : undefined;
@@ -75,6 +77,7 @@ export const openProxy = async (
       name,
       role,
       ignoresHandshakes: !speaksTls && ignoresHandshakes(node, product),
+      isInStack: isInStack(name),
       ...(admin && { admin: { ...admin, ...(password && { password }) } }),
     };
   });
@@ -96,7 +99,7 @@ export const openProxy = async (
   const { recordsAll, failingServer } = options.keys;
   const dataAddress = (recordsAll || failingServer === DATA_NODE) && cluster.serversFor('').data;
   if (dataAddress) {
-    servers.push({ name: DATA_NODE, role: 'other' });
+    servers.push({ name: DATA_NODE, role: 'other', isInStack: isInStack(DATA_NODE) });
     links.push({
       name: `contenders>${DATA_NODE}`,
       from: 'contenders',

@@ -2,6 +2,7 @@
 
 import type { Database } from '../model/data.ts';
 import type { Product } from '../model/topology.ts';
+import { mongoProduct } from './kinds/mongodb/product.ts';
 import { mysqlProduct } from './kinds/mysql/product.ts';
 import { postgresProduct } from './kinds/postgresql/product.ts';
 import { redisProduct } from './kinds/redis/product.ts';
@@ -13,4 +14,5 @@ export const STORE_PRODUCTS: Readonly<
   redis: redisProduct,
   postgresql: postgresProduct,
   mysql: mysqlProduct,
+  mongodb: mongoProduct,
 };

@@ -1,15 +1,16 @@
 /**
- * Chooses how the proxy reads a server of unknown kind, such as one from `--server` or `--data`. In
- * a test of the application's data or of its recovery, the first bytes of each connection show
- * whether it speaks Redis, PostgreSQL or MySQL. For any other protocol, and in tests of a lock, the
- * proxy records only bursts.
+ * Chooses how the proxy reads a server of unknown kind, such as one from `--server` or `--data`.
+ * The first bytes of each connection show whether it speaks the protocol of a known product. For any
+ * other protocol, and in tests of a lock, the proxy records only bursts.
  */
 
 import type { Product } from '../model/topology.ts';
+import { openMongoProxy } from './kinds/mongodb/proxy/mongo-proxy.ts';
 import { mysqlProtocol } from './kinds/mysql/proxy.ts';
 import { MysqlTls } from './kinds/mysql/proxy-tls.ts';
 import { openPostgresProxy } from './kinds/postgresql/proxy/postgres-proxy.ts';
 import { openRedisProxy } from './kinds/redis/proxy/redis-proxy.ts';
+import { isMongoGreeting } from './links/mongodb-greeting.ts';
 import { isMysqlGreeting } from './links/mysql-greeting.ts';
 import { bursts } from './links/proxy/bursts.ts';
 import type {
@@ -46,25 +47,29 @@ const labelled = (connection: ConnectionContext, product: Product): ConnectionCo
 
 const productOfClient = (firstChunk: Buffer): Product | undefined => {
   if (isRedisCommand(firstChunk)) return 'redis';
+  if (isMongoGreeting(firstChunk)) return 'mongodb';
   return isPostgresStart(firstChunk) ? 'postgresql' : undefined;
 };
 
 export const openRecognisedProxy: OpenKindProxy = (context) => {
   const { recordsAll, watchesFailover } = context.keys;
-  if (!recordsAll && !watchesFailover) return {}; // without a protocol, the proxy records bursts
   const mysqlTls = new MysqlTls();
-  const kinds: Readonly<Record<Product, KindProxy>> = {
-    redis: openRedisProxy(context),
-    postgresql: openPostgresProxy(context),
-    mysql: { protocol: (connection) => mysqlProtocol(connection, context.clock, mysqlTls) },
+  const kinds: Readonly<Partial<Record<Product, KindProxy>>> = {
+    // Its proxy has work to do even where it records only bursts.
+    mongodb: openMongoProxy(context),
+    ...((recordsAll || watchesFailover) && {
+      redis: openRedisProxy(context),
+      postgresql: openPostgresProxy(context),
+      mysql: { protocol: (connection) => mysqlProtocol(connection, context.clock, mysqlTls) },
+    }),
   };
   return {
     // Only a Redis of the user's stack has a watch, which records the changes of its keys.
-    ...(kinds.redis.watch && { watch: kinds.redis.watch }),
+    ...(kinds.redis?.watch && { watch: kinds.redis.watch }),
     protocol(connection) {
       const parserOf = (product: Product | undefined): Protocol =>
         (product &&
-          kinds[product].protocol?.(
+          kinds[product]?.protocol?.(
             watchesFailover ? labelled(connection, product) : connection,
           )) ??
         bursts(connection, context.clock);
@@ -76,7 +81,7 @@ export const openRecognisedProxy: OpenKindProxy = (context) => {
           chosen.fromClient(chunk);
         },
         fromServer(chunk) {
-          // Of the three protocols, only in MySQL's does the server speak first.
+          // Only in MySQL's protocol does the server speak first.
           chosen ??= parserOf(isMysqlGreeting(chunk) ? 'mysql' : undefined);
           chosen.fromServer(chunk);
         },

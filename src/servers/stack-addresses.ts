@@ -5,12 +5,12 @@
  */
 
 import { BypassError } from '../model/errors.ts';
-import type { AnnouncedAddress, KnownServer } from '../model/topology.ts';
+import type { AnnouncedAddress } from '../model/topology.ts';
 import type { ClientLink } from './links/links.ts';
 import { recentConnections } from './runtime/connections.ts';
-import type { ClusterPlan, NodePlan } from './runtime/plan.ts';
+import type { NodePlan } from './runtime/plan.ts';
 import type { Runtime } from './runtime/runtime.ts';
-import { type Access, accessOf, loginsOf } from './runtime/stack/access.ts';
+import { type Access, loginsOf } from './runtime/stack/access.ts';
 import { portOf, type StackServer } from './runtime/stack/stack.ts';
 
 /**
@@ -27,19 +27,11 @@ interface RunningServer extends StackServer {
 }
 
 /** Pairs each of these nodes that comes from a stack with its server there. */
-const inStack = (nodes: readonly (NodePlan | undefined)[]) =>
+export const inStack = (nodes: readonly (NodePlan | undefined)[]) =>
   nodes.flatMap((node) => {
     const server = node?.stack?.servers.find(({ name }) => name === node.stackService);
     return node?.stack && server ? [{ node: node.name, stack: node.stack, server }] : [];
   });
-
-/** The nodes from a stack whose protocol the test knows, each with its login. */
-export const knownServersOf = ({ nodes, dataNode }: ClusterPlan): Record<string, KnownServer> =>
-  Object.fromEntries(
-    inStack([...nodes, dataNode]).flatMap(({ node, stack, server }) =>
-      server.product ? [[node, { product: server.product, ...accessOf(stack, server) }]] : [],
-    ),
-  );
 
 /** Undefined unless the node is a MySQL server of a stack. */
 export const mysqlAccountsOf = (node: NodePlan): Access[] | undefined => {

@@ -16,14 +16,16 @@ import { StackMysql } from './kinds/mysql/stack-server.ts';
 import { OtherServer } from './kinds/other/server.ts';
 import { checkStartedVersion } from './kinds/redis/version.ts';
 import { kindOf, startedKindsOf } from './kinds.ts';
+import { knownServersOf } from './known-servers.ts';
 import { type ClientLink, type Link, type NamespaceLinks, openLinks } from './links/links.ts';
 import type { LockKeySpec } from './links/proxy/lock-keys.ts';
 import { lockNodesOf } from './lock-nodes.ts';
+import { STORE_PRODUCTS } from './products.ts';
 import type { ClusterPlan, ExternalNode, NodePlan } from './runtime/plan.ts';
 import type { Program } from './runtime/programs.ts';
 import type { Runtime } from './runtime/runtime.ts';
 import type { Probe, Server } from './server.ts';
-import { knownServersOf, mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
+import { mysqlAccountsOf, StackAddresses } from './stack-addresses.ts';
 
 const ANSWER_LIMIT: Millis = 2_000;
 const READY_LIMIT: Millis = 30_000;
@@ -191,19 +193,22 @@ class ProgressDisplay {
   }
 }
 
-const connect = (runtime: Runtime, plan: NodePlan): Node => {
-  const { name, role, namespace, port, access } = plan;
+const adminLinkTo = (runtime: Runtime, plan: NodePlan): Server => {
+  const { name, role, namespace, port, access, database } = plan;
   const endpoint = { ...runtime.address(namespace, port), ...access };
   const accounts = mysqlAccountsOf(plan);
-  return {
-    name,
-    role,
-    server: accounts
-      ? new StackMysql(name, endpoint, accounts)
-      : kindOf(role).connect(name, endpoint),
-    runs: async () => (await runtime.state(name)) === 'running',
-  };
+  if (accounts) return new StackMysql(name, endpoint, accounts);
+  const ownAddress = runtime.mode === 'docker' ? { host: '127.0.0.1', port } : endpoint;
+  const ofProduct = database && STORE_PRODUCTS[database].connect?.(name, endpoint, ownAddress);
+  return ofProduct ?? kindOf(role).connect(name, endpoint);
 };
+
+const connect = (runtime: Runtime, plan: NodePlan): Node => ({
+  name: plan.name,
+  role: plan.role,
+  server: adminLinkTo(runtime, plan),
+  runs: async () => (await runtime.state(plan.name)) === 'running',
+});
 
 /** A server of a stack may first create its data folder, which takes MySQL a long time. */
 const readyLimitOf = ({ stack }: NodePlan): Millis => (stack ? STACK_READY_LIMIT : READY_LIMIT);

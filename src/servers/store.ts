@@ -22,7 +22,7 @@ const MOST_SAVED_ROWS = 200_000;
 export class UnrestorableData extends Error {}
 
 /** @throws UnrestorableData if there are too many rows or keys to keep in memory */
-export const checkSize = (count: number, unit: 'rows' | 'keys'): void => {
+export const checkSize = (count: number, unit: 'rows' | 'keys' | 'documents'): void => {
   if (count <= MOST_SAVED_ROWS) return;
   throw new UnrestorableData(`over ${MOST_SAVED_ROWS.toLocaleString('en-US')} ${unit}`);
 };
@@ -59,14 +59,21 @@ export interface Store<Saved = unknown> extends Disposable {
 
 /** A store whose data consists of rows, which the test compares one by one. */
 export interface RowStore<Saved = unknown> extends Store<Saved> {
-  readonly holds: 'tables';
+  /** A collection of documents counts as a table, and each of its documents as a row. */
+  readonly holds: 'tables' | 'documents';
   /** The rows by which two saved states differ. */
   changesBetween(before: Saved, after: Saved): TableChanges[];
   /**
    * The statements that are waiting for a lock of another session, without their values. A long one
-   * may be cut at its end. If the server will not tell, this throws or gives undefined.
+   * may be cut at its end. `orders.…` stands for any statement on that collection. If the
+   * server will not tell, this throws or gives undefined.
    */
   blockedStatements(): Promise<readonly string[] | undefined>;
+  /**
+   * Aborts the transactions that have gone idle. Only for a server on which a transaction outlives
+   * its connection.
+   */
+  endAbandonedTransactions?(): Promise<void>;
   /**
    * Remembers the committed rows as they are now, and returns a function that reads the changes
    * since then.

@@ -15,6 +15,7 @@ import type { Cluster } from '../servers/cluster.ts';
 import { Forwarder } from '../servers/forwarder.ts';
 import { clientsOf } from '../servers/kinds.ts';
 import { type TlsSign, TlsWatch } from '../servers/links/tls-watch.ts';
+import { STORE_PRODUCTS } from '../servers/products.ts';
 import { procStat } from '../servers/runtime/proc-stat.ts';
 import {
   endFamily,
@@ -139,13 +140,16 @@ export const withoutLinks = async (
       const wouldWait = node && ignoresHandshakes(node, servers.known?.[name]?.product);
       if (sign === 'hello' && wouldWait) client.destroy();
     });
-  const forwarderTo = (name: string, { host, port }: Address) =>
-    open(
+  const forwarderTo = (name: string, { host, port }: Address) => {
+    const product = servers.known?.[name]?.product;
+    return open(
       new Forwarder({
         connect: async () => ({ socket: connect(port, host) }),
+        answers: product && STORE_PRODUCTS[product].editReplies,
         watch: (client) => watchOf(name, client),
       }),
     ).listening();
+  };
   const nodes = withOwnAddresses(cluster, servers).nodes.map(async ({ name, address }) => ({
     name,
     address: { ...address, ...(await forwarderTo(name, address)) },

@@ -66,7 +66,7 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
   return undefined;
 };
 
-/** The store of a server that was recognised in the user's compose file. */
+/** The store of a server that was recognised by its command, or in the user's compose file. */
 const storeOfKnown = (
   { host, port }: Address,
   { product, database, ...login }: KnownServer,

@@ -50,7 +50,7 @@ const withStore = async <T>(
 ): Promise<T> => {
   if (!store) {
     throw new StoreError(
-      `no variable has a PostgreSQL, MySQL or Redis URL of the server "${name}"`,
+      `no variable has a PostgreSQL, MySQL, MongoDB or Redis URL of the server "${name}"`,
     );
   }
   try {
@@ -75,6 +75,9 @@ export type SavedData = ReadonlyMap<string, unknown>;
  * sequences, up to the values in this run.
  */
 export type Generators = ReadonlyMap<string, readonly string[]>;
+
+/** The databases whose rows are wanted. */
+export type RowScope = 'all' | 'sql';
 
 /** What the servers store at one moment. */
 export interface StoredParts {
@@ -108,6 +111,10 @@ export class Stores implements AsyncDisposable {
   /** `shell` must reach the servers directly, so that no fault affects the stores. */
   constructor(shell: ServerAccess, on: TopologyKind) {
     this.#servers = dataServersOf(shell, on);
+  }
+
+  #serversIn(scope: RowScope): DataServer<RowStore>[] {
+    return this.#servers.filter(hasRows).filter((server) => scope === 'all' || isSql(server));
   }
 
   get #databases(): RowStore[] {
@@ -158,6 +165,12 @@ export class Stores implements AsyncDisposable {
     return lists.flatMap((list) => list ?? []);
   }
 
+  /** Call this when an instance has died, so that the others need not wait for its transactions. */
+  async endAbandonedTransactions(): Promise<void> {
+    // If that fails, the server ends them itself in the end.
+    await Promise.allSettled(this.#databases.map((store) => store.endAbandonedTransactions?.()));
+  }
+
   /**
    * A text that is equal for equal data, on all servers but that of `except`.
    * @throws StoreError if the test cannot see all of that data
@@ -204,8 +217,8 @@ export class Stores implements AsyncDisposable {
    * Remembers the committed rows of all databases, so that their changes can be listed.
    * @throws StoreError, as does a read of the changes
    */
-  async watchRows(): Promise<ReadChanges> {
-    const watches = await Promise.all(this.#servers.filter(hasRows).map(watchServer));
+  async watchRows(scope: RowScope = 'all'): Promise<ReadChanges> {
+    const watches = await Promise.all(this.#serversIn(scope).map(watchServer));
     return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
   }
 
@@ -227,10 +240,10 @@ export class Stores implements AsyncDisposable {
    * The tables and columns that `watchRows` sees.
    * @throws StoreError
    */
-  async columns(): Promise<TableColumns[]> {
-    const lists = this.#servers
-      .filter(hasRows)
-      .map((server) => withStore(server, 'comparing', () => server.store.columns()));
+  async columns(scope: RowScope = 'all'): Promise<TableColumns[]> {
+    const lists = this.#serversIn(scope).map((server) =>
+      withStore(server, 'comparing', () => server.store.columns()),
+    );
     return (await Promise.all(lists)).flat();
   }
 

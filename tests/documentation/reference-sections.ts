@@ -134,6 +134,7 @@ const SERVERS: Record<
   'consul-single': ['one Consul', ['CONSUL_HTTP_ADDR']],
   kubernetes: ['one API server of Kubernetes, without controllers', ['KUBECONFIG']],
   mysql: ['one MariaDB', Object.keys(databaseVariables('mysql', '', ''))],
+  mongodb: ['one MongoDB, as a replica set', Object.keys(databaseVariables('mongodb', '', ''))],
 };
 
 /** An image is written as `${NAME:-default}`. */

@@ -44,7 +44,7 @@ interface LockOptions
   readonly setup?: string;
   /** How long the setup may take, in milliseconds. Default: 10 minutes. */
   readonly setupTimeout?: Millis;
-  /** A server for the data, beside those of the lock: `postgresql`, `mysql`, or a start command. */
+  /** A server for the data, beside those of the lock: `postgresql`, `mysql`, `mongodb`, or a start command. */
   readonly data?: string;
   /**
    * Databases that your application may use and change, although the test has not started them.
@@ -80,7 +80,7 @@ export type LockToTest = LockOptions &
         readonly command: readonly [program: string, ...words: string[]];
         readonly module?: never;
         /** The servers that it needs. */
-        readonly on: TopologyKind | 'mysql';
+        readonly on: TopologyKind | 'mysql' | 'mongodb';
       }
   );
 

@@ -68,7 +68,7 @@ const WORKER: HelpGroup = {
 const COMPOSE_PROJECT: HelpGroup = {
   title: 'A compose project',
   introduction:
-    'The test builds your images, and recognises Redis, PostgreSQL and MySQL among your services. You need neither `--on` nor a command after `--`.',
+    'The test builds your images, and recognises Redis, PostgreSQL, MySQL and MongoDB among your services. You need neither `--on` nor a command after `--`.',
   options: optionsIn('test', 'compose'),
   example: {
     purpose: 'For example, race a request, and the jobs that it enqueues, in your containers:',

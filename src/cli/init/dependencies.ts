@@ -16,7 +16,7 @@ export interface Servers {
   readonly hasMongo: boolean;
 }
 
-/** A project with both drivers mostly offers a choice, and the test can do more with SQL. */
+/** A project with both drivers mostly offers a choice, and the test can do a little more with SQL. */
 export const isOnMongo = ({ sql, hasMongo }: Servers): boolean => hasMongo && sql === undefined;
 
 export const hasAnyServer = ({ sql, hasRedis, hasMongo }: Servers): boolean =>
@@ -28,7 +28,7 @@ const MYSQL = /^(mysql[\w-]*|pymysql|mariadb(-java-client)?|r2dbc-(mysql|mariadb
 const REDIS =
   /^(ioredis|([\w-]+[-_])?redis|redisson[\w-]*|predis|jedis|redigo|bull(mq)?|bee-queue|sidekiq|resque|(django[-_])?rq|asynq|redis-(rs|session|client|store|rails|om)[\w-]*|redix|valkey|stackexchangeredis)$/;
 const MONGO =
-  /^(mongo(ose|id|engine|-driver)?|([\w-]+-)?(mongodb|pymongo|mongoengine)|motor|beanie)$/;
+  /^(mongo(ose|id|engine|-driver)?|([\w-]+-)?(mongodb|pymongo|mongoengine)|mongodb-?driver[\w-]*|motor|beanie)$/;
 
 const serversAmong = (names: readonly string[]): Servers => {
   const has = (library: RegExp): boolean => names.some((name) => library.test(name));

@@ -49,19 +49,19 @@ export const UNKNOWN_SETUP: Setting = {
   isExample: true,
 };
 
-/** Without PostgreSQL, MySQL or Redis, the test has nothing else to compare. */
+/** Without a server whose product it knows, the test has nothing else to compare. */
 export const BLANK_STATE: Setting = {
   key: 'state',
   value: BLANK,
   comment:
-    'Write a command that prints your data as JSON. It gets the variables of your application.\nFor example: mongoexport --quiet --uri "$MONGODB_URI" --collection orders',
+    'Write a command that prints your data as JSON. It gets the variables of your application.\nFor example: curl -s "$COUCHDB_URL/orders/_all_docs?include_docs=true"',
 };
 
 export const NO_MIGRATION =
   'Found nothing that creates the tables. Unless your application does that when it starts, put the command into `setup`.';
 
-export const NO_SQL =
-  'The test compares the data of PostgreSQL, MySQL and Redis by itself. For data elsewhere, add an invariant with --verify, or a command that prints the data with --state.';
+export const NO_DATABASE =
+  'The test compares the data of PostgreSQL, MySQL, MongoDB and Redis by itself. For data elsewhere, add an invariant with --verify, or a command that prints the data with --state.';
 
 const commented = (text: string): string => text.replace(/^(?=.)/gm, '# ');
 

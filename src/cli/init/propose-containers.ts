@@ -21,8 +21,8 @@ import {
 } from './migrations.ts';
 import {
   BLANK_STATE,
+  NO_DATABASE,
   NO_MIGRATION,
-  NO_SQL,
   type Proposal,
   type Setting,
   UNKNOWN_SETUP,
@@ -35,7 +35,9 @@ const INIT_FOLDER = '/docker-entrypoint-initdb.d';
 const DOCUMENTATION_FILE = /^(Makefile|justfile|(readme|contributing|develop\w*)\.(md|rst))$/i;
 
 const sqlServersOf = ({ servers }: Stack): string[] =>
-  servers.filter(({ product }) => product && product !== 'redis').map(({ name }) => name);
+  servers
+    .filter(({ product }) => product === 'postgresql' || product === 'mysql')
+    .map(({ name }) => name);
 
 const runsMigration = (project: Project, name: string): boolean =>
   migrates(programOf(project, name).command, filesInContainer(project, name));
@@ -174,6 +176,7 @@ export const proposeContainers = (project: Project): Proposal => {
   const stack = chooseApplicationStack(project, { ...choice, variables: variables.env });
   const setup = proposeSetup(stack);
   const unrestorable = stack.servers.filter(({ product }) => !product).map(({ name }) => name);
+  const hasDatabase = stack.servers.some(({ product }) => product && product !== 'redis');
   const needsState = unrestorable.length === stack.servers.length;
   return {
     findings: [
@@ -200,7 +203,7 @@ export const proposeContainers = (project: Project): Proposal => {
       ...setup.settings,
       ...(needsState ? [BLANK_STATE] : []),
     ],
-    todo: [...variables.todo, ...(sqlServersOf(stack).length > 0 || needsState ? [] : [NO_SQL])],
+    todo: [...variables.todo, ...(hasDatabase || needsState ? [] : [NO_DATABASE])],
     unrestorable,
     pageChanges: variables.pageChanges,
   };

@@ -1,66 +1,67 @@
 /** Proposes the servers that the test starts for an application that runs on this machine. */
+import type { Database } from '../../model/data.ts';
 import { list } from '../../model/phrases.ts';
 import { PRODUCT_NAMES } from '../../model/topology.ts';
 import { BLANK } from '../configuration/blanks.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
-import { BLANK_STATE, NO_SQL, type Proposal, type Setting } from './proposal.ts';
+import { NO_DATABASE, type Proposal, type Setting } from './proposal.ts';
 
-const COMMENT = 'The test starts its own servers, and passes DATABASE_URL or REDIS_URL.';
 const REDIS: Setting = {
   key: 'on',
   value: 'single',
-  comment: `${COMMENT}\n\`single\` is one Redis.`,
-};
-
-const MONGO: Setting = {
-  key: 'data',
-  value: 'mongod --bind_ip {host} --port {port} --dbpath {folder} --nounixsocket',
-  comment: 'The test starts its own MongoDB with this command.',
+  comment: 'The test starts its own Redis, and passes REDIS_URL. `single` is one server.',
 };
 
 const UNKNOWN_SERVERS: Proposal = {
-  findings: ['Found no sign of PostgreSQL, MySQL or Redis.'],
+  findings: ['Found no sign of PostgreSQL, MySQL, MongoDB or Redis.'],
   settings: [
     {
       key: 'on',
       value: BLANK,
       comment:
-        'Write the server that has your data: postgresql-single, mysql or single (one Redis).\nFor another server, replace the line by `server: COMMAND`. SQLite cannot be tested.',
+        'Write the server that has your data: postgresql-single, mysql, mongodb or single (one Redis).\nFor another server, replace the line by `server: COMMAND`. SQLite cannot be tested.',
     },
   ],
   todo: [],
 };
 
-const settingsFor = ({ sql, hasRedis }: Servers): Setting[] => {
-  if (sql === undefined) return hasRedis ? [REDIS] : [];
-  return hasRedis
-    ? [REDIS, { key: 'data', value: sql, comment: 'The database beside Redis.' }]
-    : [{ key: 'on', value: sql === 'mysql' ? 'mysql' : 'postgresql-single', comment: COMMENT }];
+const ON_DATABASE: Readonly<Record<Database, string>> = {
+  postgresql: 'postgresql-single',
+  mysql: 'mysql',
+  mongodb: 'mongodb',
 };
+
+const settingsFor = (database: Database | undefined, hasRedis: boolean): Setting[] => {
+  if (database === undefined) return [REDIS];
+  const variable = database === 'mongodb' ? 'MONGODB_URL and MONGODB_URI' : 'DATABASE_URL';
+  return hasRedis
+    ? [
+        REDIS,
+        { key: 'data', value: database, comment: `The database beside Redis, in ${variable}.` },
+      ]
+    : [
+        {
+          key: 'on',
+          value: ON_DATABASE[database],
+          comment: `The test starts its own database, and passes ${variable}.`,
+        },
+      ];
+};
+
+const MONGO_BESIDE_SQL =
+  'It also has a client for MongoDB. If it uses both databases, name the SQL one under `on`, and write `data: mongodb`.';
 
 export const proposeServers = (servers: Servers): Proposal => {
   const { sql, hasRedis, hasMongo } = servers;
-  const names = [
-    ...(sql ? [PRODUCT_NAMES[sql]] : []),
-    ...(isOnMongo(servers) ? ['MongoDB'] : []),
-    ...(hasRedis ? ['Redis'] : []),
-  ];
+  const database = isOnMongo(servers) ? 'mongodb' : sql;
+  const names = [...(database ? [PRODUCT_NAMES[database]] : []), ...(hasRedis ? ['Redis'] : [])];
   if (names.length === 0) return UNKNOWN_SERVERS;
-  const findings = [`Its dependencies and settings show that it uses ${list(names)}.`];
-  const settings = settingsFor(servers);
-  if (isOnMongo(servers)) {
-    return {
-      findings,
-      settings: [...settings, MONGO, BLANK_STATE],
-      todo: ['Install `mongod`, unless it is on your PATH.'],
-      unrestorable: ['MongoDB'],
-    };
-  }
-  const mongoNote =
-    'It also has a client for MongoDB. The test starts none, and does not keep your application away from your own.';
   return {
-    findings: hasMongo ? [...findings, mongoNote] : findings,
-    settings,
-    todo: sql ? [] : [NO_SQL],
+    findings: [
+      `Its dependencies and settings show that it uses ${list(names)}.`,
+      ...(sql && hasMongo ? [MONGO_BESIDE_SQL] : []),
+    ],
+    settings: settingsFor(database, hasRedis),
+    todo: database ? [] : [NO_DATABASE],
   };
 };

@@ -10,7 +10,7 @@ import { firstFew } from './clients/client.ts';
 import { isOnMongo, type Servers } from './dependencies.ts';
 import type { Proposal } from './proposal.ts';
 import { type LocalUrls, localUrlsIn, portValues } from './variables/local-urls.ts';
-import { MONGO_URL, mongoValues } from './variables/mongo-variables.ts';
+import { mongoValues } from './variables/mongo-variables.ts';
 import { type ProjectVariable, variablesOfProject } from './variables/project-variables.ts';
 import { redisAddressesIn, redisValues, siblingsOf } from './variables/redis-variables.ts';
 import { sqlValues } from './variables/sql-variables.ts';
@@ -81,13 +81,14 @@ const mongoOfProcesses = (
   servers: Servers,
 ): StoreProposal => {
   if (!isOnMongo(servers)) return { env: {}, todo: [] };
-  const found = mongoValues(variables);
-  const names = list(Object.keys(found)) || 'MONGODB_URI';
+  const found = mongoValues(variables, servers);
+  const names = list(Object.keys(found)) || 'MONGODB_URL or MONGODB_URI';
+  // The test sets these two itself.
+  const { MONGODB_URL: _, MONGODB_URI: __, ...env } = found;
   return {
-    // The example of `state` reads MONGODB_URI.
-    env: { ...found, MONGODB_URI: MONGO_URL },
+    env,
     todo: [
-      `Make sure that your application takes its MongoDB from ${names}, or add its variable under \`env\`. The test cannot keep it away from your own MongoDB.`,
+      `Your application must take its MongoDB from ${names}. If it reads another variable, that must be under \`env\`.`,
     ],
   };
 };

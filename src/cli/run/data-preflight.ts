@@ -69,7 +69,7 @@ export interface LearnedData extends AsyncDisposable {
 
 const noDatabaseError = (cause: unknown): UsageError =>
   new UsageError('the test does not know which database to start', {
-    hint: 'Add --on postgresql-single or --on mysql. If it also uses Redis, add --on single --data postgresql. To test a failover of Redis, use --on managed, sentinel or cluster.',
+    hint: 'Add --on postgresql-single, --on mysql or --on mongodb. If it also uses Redis, add --on single --data postgresql. To test a failover of Redis, use --on managed, sentinel or cluster.',
     cause,
   });
 

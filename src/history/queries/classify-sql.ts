@@ -3,7 +3,7 @@
  * and records the result in the history, whose own text of a long query lacks the middle.
  */
 
-import type { QueryTraits, QueryUse } from '../../model/query-traits.ts';
+import { MAX_SET_COLUMNS, type QueryTraits, type QueryUse } from '../../model/query-traits.ts';
 import { functionsIn, touchesNoTable } from './sql-functions.ts';
 import { isHousekeeping, type SqlDialect } from './sql-housekeeping.ts';
 import { plainName, tablesIn } from './sql-names.ts';
@@ -94,12 +94,6 @@ const tablesWrittenBy = (write: string): string[] => {
   // then replaced by `into`, after which `tablesIn` expects a table.
   return tablesIn(/^\w+ (?:ignore )?\S+$/.test(head) ? head.replace(/^\w+/, 'into') : head);
 };
-
-/**
- * The columns of an UPDATE are recorded up to this number. With more, it saves a whole row, and the
- * list would only fill the history.
- */
-const MAX_SET_COLUMNS = 8;
 
 const columnsSetBy = (work: string): Pick<QueryTraits, 'sets'> => {
   const maskedSql = maskQuotedNames(work);

@@ -11,7 +11,7 @@ import type { Counter } from '../../model/duty.ts';
 import { list } from '../../model/phrases.ts';
 import { acceptsTooMany, differingRowsOf, hasRefusal } from './harm.ts';
 import type { Interleaving } from './interleaving.ts';
-import type { Remedy } from './remedies.ts';
+import { type Remedy, remedyFor } from './remedies.ts';
 
 export interface StaleRead {
   readonly read: Exchange;
@@ -43,9 +43,12 @@ const isAllHarm = (
 
 const namesOf = (counters: readonly Counter[]): string[] => counters.map(({ what }) => what);
 
-const assignmentOf = ({ what, change }: Counter): string => {
+/** Such as `posts = posts + 1`, or `posts: 1` for a document. */
+const assignmentOf = ({ what, change }: Counter, { traits }: Exchange): string => {
   const column = what.split('.').at(-1);
-  return `${column} = ${column} ${change}`;
+  return traits.isOnDocuments
+    ? `${column}: ${change.replace(/^\+ | /, '')}`
+    : `${column} = ${column} ${change}`;
 };
 
 /** The remedy if one of these writes does all the harm, by writing back what `read` has returned. */
@@ -60,7 +63,7 @@ export const remedyOnWriteBack = (
     write.line > read.line &&
     isAllHarm([...writtenBack, ...timestamps], { read, write }, calls);
   return writtenBack.length > 0 && writes.some(isWriteBack)
-    ? { name: 'writtenBack', columns: list(writtenBack) }
+    ? remedyFor(read, { name: 'writtenBack', columns: list(writtenBack) })
     : undefined;
 };
 
@@ -68,7 +71,7 @@ const remedyOnChangedRow = (staleRead: StaleRead, calls: Interleaving): Remedy =
   const { read, write } = staleRead;
   const { counters = [], contested } = calls.difference?.traits ?? {};
   if (hasVerb('UPDATE')(write) && isAllHarm(namesOf(counters), staleRead, calls)) {
-    const change = counters.map(assignmentOf).join(', ');
+    const change = counters.map((counter) => assignmentOf(counter, write)).join(', ');
     return { name: 'counter', columns: list(namesOf(counters)), change };
   }
   const ofWriteBack = remedyOnWriteBack(read, [write], calls);
@@ -175,7 +178,7 @@ export const remedyOnWatch = (
   return hasVerb('WATCH')(opening) && isIgnored ? { name: 'uncheckedExec' } : undefined;
 };
 
-export const remedyOf = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
+const remedyOnStaleRead = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
   const { read, write, missed } = staleRead;
   if (usesRows(read) && fillsCache(staleRead, calls)) return { name: 'staleCache' };
   if (!usesRows(read)) return remedyOnKey(staleRead, calls);
@@ -192,4 +195,9 @@ export const remedyOf = (staleRead: StaleRead, calls: Interleaving): Remedy | un
   return isDoubled
     ? { name: 'doubledRow', table: targetOf(write) ?? 'the table' }
     : { name: 'missedRow' };
+};
+
+export const remedyOf = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
+  const remedy = remedyOnStaleRead(staleRead, calls);
+  return remedy && remedyFor(staleRead.read, remedy);
 };

@@ -8,6 +8,7 @@ import {
   doneAt,
   effectOf,
   lastingWrites,
+  shareTransaction,
   targetOf,
   touches,
   writesCache,
@@ -42,8 +43,7 @@ const keepsRowsLocked = (read: Exchange, write: Exchange): boolean =>
   locksRows(read) &&
   write.traits.verb !== 'INSERT' &&
   write.reply?.deferred === true &&
-  read.connection === write.connection &&
-  read.segment === write.segment;
+  shareTransaction(read, write);
 
 /** The conflicts in which `call` writes last, at most one for each of its writes. */
 export const conflictsOf = (

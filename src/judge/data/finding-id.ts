@@ -34,6 +34,14 @@ export const idByRoutes = (kind: string, needsFault: boolean, race: RaceLine | u
     needsFault && race?.home !== undefined,
   ]);
 
+/**
+ * The ids of all races whose queries the proxy could not read, with and without a second query. A
+ * baseline may have them from a release that did not know its store's protocol.
+ */
+export const IDS_OF_UNREAD_RACES = ['burst', undefined].map((secondVerb) =>
+  idOf(false, ['data:race', ['burst', undefined], [secondVerb, undefined]]),
+);
+
 /** The stale read and its write, or else the queries between which the other request does harm. */
 export const causeQueriesOf = ({ cause }: RaceLine, { traffic }: RunState) => {
   if (typeof cause !== 'object') return {};

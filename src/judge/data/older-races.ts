@@ -5,7 +5,7 @@
  */
 
 import { effectOf, lastingWrites, targetOf } from '../../history/call-effects.ts';
-import { hasSucceeded, locksRows, usesRows } from '../../history/call-queries.ts';
+import { hasSucceeded, isSql, locksRows, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { workerOf } from '../../model/workers.ts';
@@ -112,6 +112,7 @@ const needsParentRow = (write: Exchange, read: Exchange): boolean =>
   usesRows(write) && (write.traits.verb === 'INSERT' || read.traits.aggregates === true);
 
 const adviceOn = (write: Exchange, read: Exchange): string => {
+  if (write.traits.isOnDocuments) return ADVICE_WITHOUT_SQL;
   if (!usesRows(write)) {
     return 'Read and write in one step: with an atomic command such as INCR or SET NX, with a Lua script, or between WATCH and EXEC.';
   }
@@ -175,4 +176,4 @@ export const mistakeOfOlderRace = (
   checkInOneStatement(calls) ??
   decidingQueries(calls, evidence) ??
   despiteRowLocks(calls) ??
-  (bothCalls(calls).some(usesRows) ? undefined : { advice: ADVICE_WITHOUT_SQL });
+  (bothCalls(calls).some(isSql) ? undefined : { advice: ADVICE_WITHOUT_SQL });

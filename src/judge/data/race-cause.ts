@@ -23,7 +23,7 @@ import { remedyOf, remedyOnWatch, remedyOnWriteBack, type StaleRead } from './ch
 import { dataOf } from './finding-id.ts';
 import { bothCalls, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { differentKeys, READ_BEFORE_LOCK, releaseBeforeCommit } from './lock-mistakes.ts';
-import { needsFreshSnapshot, remedyInWords } from './remedies.ts';
+import { needsFreshSnapshot, remedyFor, remedyInWords } from './remedies.ts';
 import {
   announcedBeforeCommit,
   checkInOneStatement,
@@ -36,7 +36,9 @@ const MOST_READS_SHOWN = 3;
 
 /** A race whose cause is unknown gets no remedy. */
 const NO_REMEDY = '';
-const OLD_SNAPSHOT = remedyInWords({ name: 'oldSnapshot' });
+
+const adviceOnSnapshot = (read: Exchange): string =>
+  remedyInWords(remedyFor(read, { name: 'oldSnapshot' }));
 
 export const shownWithoutComment = (queries: readonly (Exchange | undefined)[]): Remark[] =>
   queries.flatMap((query) => (query ? [[query, ''] as const] : []));
@@ -85,7 +87,9 @@ const lateLockOf = ({ read, write }: StaleRead, { first, rival }: Interleaving) 
 const wordingOf = (staleRead: StaleRead, { cause }: Race, calls: Interleaving): CallMistake => {
   const hasOldSnapshot = typeof cause === 'object' && cause.kind === 'old-snapshot';
   const withFreshSnapshot = (mistake: CallMistake): CallMistake =>
-    hasOldSnapshot ? { ...mistake, advice: `${mistake.advice} ${OLD_SNAPSHOT}` } : mistake;
+    hasOldSnapshot
+      ? { ...mistake, advice: `${mistake.advice} ${adviceOnSnapshot(staleRead.read)}` }
+      : mistake;
   const lateLock = lateLockOf(staleRead, calls);
   if (lateLock) {
     return withFreshSnapshot({ ...READ_BEFORE_LOCK, remarks: [[lateLock, 'locks only now']] });
@@ -163,7 +167,7 @@ const ofOldSnapshot = (queries: CauseQueries, race: Race, calls: Interleaving): 
   const shown = staleRead ? [staleRead] : outdated.slice(0, MOST_READS_SHOWN);
   return {
     title: 'It reads from an old snapshot',
-    advice: OLD_SNAPSHOT,
+    advice: adviceOnSnapshot(opening),
     remarks: [
       ...shownWithoutComment([lock]),
       ...shown.map((read): Remark => [read, 'sees that snapshot']),

@@ -30,6 +30,9 @@ const COUNT = /^(\d+) (new|removed|call)/;
 
 const grave = (title: string): Title => ({ title, isGrave: true });
 
+const nounOf = ({ write, ofRival }: RaceFacts): string =>
+  (write ?? ofRival[0])?.traits.isOnDocuments ? 'document' : 'row';
+
 const lostUpdate = (what: string): Title => grave(`An update of ${what} is lost`);
 
 const haveSameTarget = (query: Exchange | undefined, other: Exchange): boolean =>
@@ -39,7 +42,8 @@ const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts)
   const [, count, kind] = COUNT.exec(atOnce) ?? [];
   const hasMore = Number(count) > Number.parseInt(inTurn, 10);
   if (kind === 'call') return grave(`A call to the API is ${hasMore ? 'made too often' : 'lost'}`);
-  const row = isKeyName(what) ? what : `A row of ${what}`;
+  const noun = nounOf(facts);
+  const row = isKeyName(what) ? what : `A ${noun} of ${what}`;
   if (kind === 'removed')
     return grave(`${row} ${hasMore ? 'is wrongly deleted' : 'outlives its deletion'}`);
   if (!hasMore) return grave(`${row} is missing`);
@@ -47,17 +51,19 @@ const titleOfCount = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts)
     Number(count) > 1 &&
     facts.ofRival.some((write) => write.traits.verb === 'INSERT' && isNamedIn([what], write));
   if (isKeyName(what)) return grave(`${what} is wrongly written`);
-  return grave(`${isSecond ? 'A second' : 'An extra'} row is inserted into ${what}`);
+  return grave(`${isSecond ? 'A second' : 'An extra'} ${noun} is inserted into ${what}`);
 };
 
 /** A write such as `units = units - 1` or INCR builds on the latest value, and so loses nothing. */
 const replacesValue = ({ text, traits }: Exchange): boolean =>
   /^(?:UPDATE|[HMP]*SET(?:EX)?)$/.test(traits.verb) &&
+  !traits.isRelative &&
   !/(\w+)["`]?\s*=\s*(?:coalesce)?[("`]*(?:\w+["`]?\.["`]?)?\1\b/i.test(text);
 
 const titleOfColumn = ({ what, inTurn, atOnce }: DifferenceRow, facts: RaceFacts): Title => {
   const { read, write, ofRival } = facts;
-  if (inTurn === ALL_DIFFERENT && atOnce !== inTurn) return grave(`Two rows get the same ${what}`);
+  if (inTurn === ALL_DIFFERENT && atOnce !== inTurn)
+    return grave(`Two ${nounOf(facts)}s get the same ${what}`);
   const isLost =
     write !== undefined &&
     read !== undefined &&

@@ -3,6 +3,9 @@
  * simplest first. tests/services/remedies applies every fix to a service, word for word.
  */
 
+import type { Exchange } from '../../history/traffic.ts';
+import { DOCUMENT_REMEDIES } from './document-remedies.ts';
+
 const FOR_UPDATE = 'with SELECT … FOR UPDATE in the same transaction as the write';
 const PARENT_ROW = `lock a row that both requests need, such as the parent row, ${FOR_UPDATE}. Both must do so before they read.`;
 const LOCK_IN_BOTH = `Read it ${FOR_UPDATE}. The other request must lock that row in the same way, before its first write.`;
@@ -138,23 +141,41 @@ export const REMEDIES = {
   },
 } as const;
 
-export type RemedyName = keyof typeof REMEDIES;
+export type RemedyName = keyof typeof REMEDIES | keyof typeof DOCUMENT_REMEDIES;
 
 /** A remedy, with the user's own names for the placeholders in its text. */
 export interface Remedy {
   readonly name: RemedyName;
+  /** Its text is that of `document-remedies.ts`. */
+  readonly isOnDocuments?: true;
   readonly table?: string;
   readonly columns?: string;
   readonly change?: string;
 }
 
-export const remedyInWords = (remedy: Remedy): string => {
-  const { problem, fixes } = REMEDIES[remedy.name];
-  return [problem, ...Object.values(fixes)]
-    .join(' ')
-    .replaceAll(/\{(\w+)\}/g, (placeholder, name: keyof Remedy) => remedy[name] ?? placeholder);
+type Wording = { readonly problem: string; readonly fixes: Readonly<Record<string, string>> };
+
+/** Undefined if the remedy does not exist for this kind of store. */
+const wordingOf = ({ name, isOnDocuments }: Remedy): Wording | undefined => {
+  const table: Partial<Record<RemedyName, Wording>> = isOnDocuments ? DOCUMENT_REMEDIES : REMEDIES;
+  return table[name];
 };
 
+export const remedyInWords = (remedy: Remedy): string => {
+  const wording = wordingOf(remedy);
+  if (!wording) return '';
+  return [wording.problem, ...Object.values(wording.fixes)]
+    .join(' ')
+    .replaceAll(
+      /\{(table|columns|change)\}/g,
+      (placeholder, name: 'table' | 'columns' | 'change') => remedy[name] ?? placeholder,
+    );
+};
+
+/** The remedy in the words of the store that this query has gone to. */
+export const remedyFor = ({ traits }: Exchange, remedy: Remedy): Remedy =>
+  traits.isOnDocuments ? { ...remedy, isOnDocuments: true } : remedy;
+
 /** Whether a fix relies on a plain read after a lock, which an old snapshot would defeat. */
-export const needsFreshSnapshot = ({ name }: Remedy): boolean =>
-  'lockParent' in REMEDIES[name].fixes;
+export const needsFreshSnapshot = (remedy: Remedy): boolean =>
+  'lockParent' in (wordingOf(remedy)?.fixes ?? {});

@@ -6,6 +6,7 @@ import { isServerFault } from '../../model/data.ts';
 import { BREACHES } from '../../model/failures.ts';
 import type { Diagnosis, Remark } from './call-mistake.ts';
 import { preferring } from './conflict.ts';
+import { CONDITION_IN_FILTER } from './document-remedies.ts';
 import { haveSameRequest, type Interleaving, nameOf, type Race } from './interleaving.ts';
 import { ignoredRefusal, isSurelyData } from './lock-mistakes.ts';
 import { queryInWords } from './proof-lines.ts';
@@ -42,10 +43,20 @@ const repeatedDrawsIn = ({ first, rival }: Interleaving): Exchange[] => {
   });
 };
 
-const adviceOn = (race: Race, stale: StaleWrite | undefined, hasRepeatedDraw: boolean): string =>
+const generalAdviceOn = ({ first }: Interleaving): string =>
+  first.some(({ traits }) => traits.isOnDocuments)
+    ? `${LOCK_IS_NOT_ENOUGH} ${CONDITION_IN_FILTER}`
+    : BREACHES['data:stale-holder'].advice;
+
+const adviceOn = (
+  race: Race,
+  calls: Interleaving,
+  stale: StaleWrite | undefined,
+  hasRepeatedDraw: boolean,
+): string =>
   [
     hasRepeatedDraw && REPEATED_TOKEN,
-    stale?.remedy ? `${LOCK_IS_NOT_ENOUGH} ${stale.remedy}` : BREACHES['data:stale-holder'].advice,
+    stale?.remedy ? `${LOCK_IS_NOT_ENOUGH} ${stale.remedy}` : generalAdviceOn(calls),
     stale?.remedy && race.rivalHeld && !hasRepeatedDraw && FENCE_THE_READ,
   ]
     .filter(Boolean)
@@ -131,7 +142,7 @@ export const staleHolder = (race: Race, calls: Interleaving, lostLock: LostLock)
       ...(refusedWrite ? [[refusedWrite, 'refused, but the request goes on'] as const] : []),
     ],
     ...((writesData || isOnlyKey) && { title: `It writes after ${ending}` }),
-    advice: adviceOn(race, stale, draws.length > 0),
+    advice: adviceOn(race, calls, stale, draws.length > 0),
     ...(writesToOtherService && { advice: OTHER_SERVICE }),
     ...(refusedWrite && { advice: HEED_REFUSAL }),
     staleRead: stale?.read,

@@ -35,7 +35,9 @@ export interface StaleWrite {
 
 /** A holder may read its row with the same statement that stores its fencing token. */
 const returnsRows = (query: Exchange): boolean =>
-  useOf(query) === 'read' || (query.traits.verb === 'UPDATE' && /\bRETURNING\b/i.test(query.text));
+  useOf(query) === 'read' ||
+  query.traits.returnsRows ||
+  (query.traits.verb === 'UPDATE' && /\bRETURNING\b/i.test(query.text));
 
 /** Each write of `own` to harmed data, with each earlier read that `other` has outdated by then. */
 const staleReadsOf = (

@@ -16,7 +16,9 @@ import { signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { CallMistake } from './call-mistake.ts';
+import { CONDITION_IN_FILTER } from './document-remedies.ts';
 import { bothCalls, countOfShape, type Interleaving, isUsual, type Race } from './interleaving.ts';
+import { remedyInWords } from './remedies.ts';
 
 /** One connection got a second BEGIN while its transaction was still open. */
 export const sharedConnection = (race: Race, { traffic }: RunState): CallMistake | undefined => {
@@ -57,7 +59,10 @@ export const checkInOneStatement = (
   const [write, ...furtherWrites] = suspect ? [suspect] : lastingWrites(first);
   const otherWrite = lastingWrites(rival).find(({ shape }) => shape === write?.shape);
   if (!write || !otherWrite || furtherWrites.length > 0) return undefined;
-  const hasOwnCheck = write.traits.hasUnknownEffects || write.traits.hasSubquery;
+  const { hasUnknownEffects, hasSubquery, isOnDocuments, updatesOnConflict } = write.traits;
+  // An upsert of SQL cannot exist without a unique index, but one on documents can.
+  const isUpsertOfDocument = isOnDocuments && updatesOnConflict;
+  const hasOwnCheck = hasUnknownEffects || hasSubquery || isUpsertOfDocument;
   const hasEarlierRead = first.some(
     (read) => read.line < write.line && useOf(read) === 'read' && touches(read, targetOf(write)),
   );
@@ -69,8 +74,9 @@ export const checkInOneStatement = (
     doneAt(write) < doneAt(otherWrite) ? [write, otherWrite] : [otherWrite, write];
   return {
     title: 'The check inside a statement does not see the other request',
-    advice:
-      'One statement does not see what another has yet to commit. Enforce the condition with a unique index or another constraint, as in INSERT … ON CONFLICT, or take a lock before the statement.',
+    advice: isUpsertOfDocument
+      ? remedyInWords({ name: 'doubledUpsert', isOnDocuments, table: targetOf(write) ?? '' })
+      : 'One statement does not see what another has yet to commit. Enforce the condition with a unique index or another constraint, as in INSERT … ON CONFLICT, or take a lock before the statement.',
     remarks: [
       [earlier, ''],
       [later, 'the conflicting write', 'write'],
@@ -198,8 +204,9 @@ export const overtakenByTimeout = (calls: Interleaving): CallMistake | undefined
     if (!timeoutWrite) continue;
     return {
       title: 'A slow request still writes after the application has given up on it',
-      advice:
-        "Make each later write depend on the state that the request expects, as in UPDATE … WHERE state = 'reserved', and stop if it changes no row.",
+      advice: late.traits.isOnDocuments
+        ? CONDITION_IN_FILTER
+        : "Make each later write depend on the state that the request expects, as in UPDATE … WHERE state = 'reserved', and stop if it changes no row.",
       remarks: [
         [timeoutWrite, 'sent by a background job or a timeout'],
         [late, 'comes too late', 'write'],

@@ -86,6 +86,8 @@ const DATABASE_SPELLINGS: Readonly<Record<string, Database>> = {
   postgres: 'postgresql',
   mysql: 'mysql',
   mariadb: 'mysql',
+  mongodb: 'mongodb',
+  mongo: 'mongodb',
 };
 
 /**
@@ -102,7 +104,7 @@ export const dataServerIn = (text: string, earlier?: string): string => {
   if (Object.hasOwn(DATABASE_SPELLINGS, name)) return DATABASE_SPELLINGS[name] as Database;
   if (hasPlaceholder(text, '{port}')) return text;
   throw new UsageError(`--data ${text}: neither a known database nor a command with {port}`, {
-    hint: "Use postgresql, mysql, or a start command such as 'mongod --bind_ip {host} --port {port} --dbpath {folder}'.",
+    hint: "Use postgresql, mysql, mongodb, or a start command such as 'memcached -l {host} -p {port}'.",
   });
 };
 
@@ -165,10 +167,10 @@ export const SERVERS_OPTIONS = {
   data: {
     flags: '--data <database>',
     description:
-      'Start a database beside the servers of `--on`, and pass its address in `DATABASE_URL`. Give `postgresql`, `mysql` (which starts MariaDB), or a command that starts another database on `{port}`. The address of that one is `{data}`.',
+      'Start a database beside the servers of `--on`, and pass its address in `DATABASE_URL`, or in `MONGODB_URL` and `MONGODB_URI`. Give `postgresql`, `mysql` (which starts MariaDB), `mongodb`, or a command that starts another database on `{port}`. The address of that one is `{data}`.',
     parse: offering(DATABASES, dataServerIn),
     groups: { test: 'program', run: 'data', hunt: 'application' },
-    api: text("'postgresql', 'mysql' or a start command"),
+    api: text("'postgresql', 'mysql', 'mongodb' or a start command"),
     inFile: 'code',
     stored: 'source',
     changesVerdict: 'in part',
@@ -214,7 +216,7 @@ export const SERVERS_OPTIONS = {
   allowDatabase: {
     flags: '--allow-database <address>',
     description:
-      'Let your application use this SQL database or Redis, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
+      'Let your application use this database or Redis, although the test has not started it. The test may then change its data, and never restores it. Give a host with its port, such as `localhost:5432`, or the path of a Unix socket or a SQLite file. You can repeat this option.',
     parse: databaseAddresses,
     groups: { test: 'servers', run: 'ownServers', hunt: 'servers' },
     api: DATABASE_ADDRESSES,

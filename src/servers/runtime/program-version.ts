@@ -19,13 +19,13 @@ const versionOfJar = (jar: string): string => {
 /**
  * The version, or `unknown`. These outputs are understood: `Redis server v=7.0.15 …`,
  * `toxiproxy-server version 2.12.0`, `etcd Version: 3.4.23`, `postgres (PostgreSQL) 15.18 …`,
- * `PgBouncer 1.18.0`, `Consul v1.14.11` and `v22.1.0`.
+ * `PgBouncer 1.18.0`, `Consul v1.14.11`, `db version v8.0.4` and `v22.1.0`.
  */
 export const versionOf = async (program: string): Promise<string> => {
   if (program.endsWith('.jar')) return versionOfJar(program);
   const { stdout } = await promisify(execFile)(program, ['--version']);
   return (
-    /(?:v=|version:? |\(PostgreSQL\) |PgBouncer |^(?:\w+ )?v(?=\d))([\w.-]+)/i.exec(
+    /(?:v=|version:? (?:v(?=\d))?|\(PostgreSQL\) |PgBouncer |^(?:\w+ )?v(?=\d))([\w.-]+)/i.exec(
       stdout.split('\n')[0] ?? '',
     )?.[1] ?? 'unknown'
   );

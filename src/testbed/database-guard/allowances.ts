@@ -7,8 +7,8 @@ import { scriptsOf, templatesOf, templateTextsOf } from '../drivers/placeholders
 import { addressVariablesOf } from '../environment.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 import type { DatabaseAddress } from './database-address.ts';
-import { redisUrlsIn, sqlUrlsIn } from './database-urls.ts';
-import { ownRedisOf, ownSqlServerOf } from './own-servers.ts';
+import { databaseUrlsIn, redisUrlsIn } from './database-urls.ts';
+import { ownMongoOf, ownRedisOf, ownSqlServerOf } from './own-servers.ts';
 import { allowedDatabasesIn, passedDatabases } from './passed-databases.ts';
 
 export interface Allowances {
@@ -63,11 +63,11 @@ export const allowancesOf = (program: UsersProgram, plan: ClusterPlan): Allowanc
   ];
   const settings = {
     variables,
-    hasSqlServer: Boolean(ownSqlServerOf(program, plan)),
+    hasDatabase: Boolean(ownSqlServerOf(program, plan) ?? ownMongoOf(plan)),
     hasRedis: Boolean(ownRedisOf(program, plan)),
   };
   const declared = [
-    ...texts.flatMap((text) => [...sqlUrlsIn(text), ...redisUrlsIn(text)]),
+    ...texts.flatMap((text) => [...databaseUrlsIn(text), ...redisUrlsIn(text)]),
     ...(source.allowDatabase ?? []).flatMap(allowedDatabasesIn),
   ];
   return {

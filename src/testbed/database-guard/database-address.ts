@@ -6,7 +6,7 @@ import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { basename, dirname, resolve } from 'node:path';
 
-/** Without a port, it stands for the usual port of every SQL product. */
+/** Without a port, it stands for the usual port of every database. */
 export interface HostAddress {
   readonly host: string;
   readonly port?: number | undefined;
@@ -21,7 +21,17 @@ export type Destination =
   | { readonly path: string };
 
 export const REDIS_PORT = 6379;
-export const USUAL_PORTS = { postgresql: 5432, mysql: 3306, sqlserver: 1433, oracle: 1521 };
+export const USUAL_PORTS = {
+  postgresql: 5432,
+  mysql: 3306,
+  sqlserver: 1433,
+  oracle: 1521,
+  mongodb: 27_017,
+};
+
+/** MongoDB does not name itself in a TLS hello, but hosted ones such as Atlas have its usual port. */
+export const hasMongoPort = (address: DatabaseAddress): boolean =>
+  'port' in address && address.port === USUAL_PORTS.mongodb;
 
 const LOCAL_NAMES = ['localhost', '127.0.0.1', '::1', '0.0.0.0', '::'];
 

@@ -24,6 +24,7 @@ import {
   anyLeadsTo,
   type DatabaseAddress,
   type Destination,
+  hasMongoPort,
   isLocalhost,
 } from './database-address.ts';
 import { hostAddressIn } from './database-urls.ts';
@@ -33,7 +34,9 @@ import { ownerOf } from './listeners.ts';
 import type { OtherDatabases, UnguardedStart } from './other-databases.ts';
 import { isClient, OtherServers } from './other-servers.ts';
 import {
+  mongoAdviceFor,
   type OwnServer,
+  ownMongoOf,
   ownRedisOf,
   ownSqlServerOf,
   redisAdviceFor,
@@ -168,12 +171,16 @@ export class DatabaseGuard implements Disposable {
     if (protocol === 'TLS' && (await isAddressOfRedis(destination))) {
       return await this.#refusalOf({ ...trespass, protocol: 'Redis' });
     }
+    if (protocol === 'TLS' && hasMongoPort(destination)) {
+      return await this.#refusalOf({ ...trespass, protocol: 'MongoDB' });
+    }
     if (protocol === 'TLS' || protocol === 'HTTP read' || protocol === 'HTTP write') {
       return await this.otherServers.refusalOfRequest(trespass);
     }
     if (await anyLeadsTo(this.#allowances.passed, destination)) return undefined;
     // A server of the test may have begun to listen since the guard's first look.
     if (await this.#isOfTest(destination)) return undefined;
+    if (protocol === 'MongoDB') return await trespassError(trespass, this.advice.documents);
     if (protocol !== 'Redis') return await trespassError(trespass, this.advice.sql);
     if (this.#ownRedis) return await trespassError(trespass, this.advice.redis);
     const refusal = await this.#options.others.refusalOfRedis(trespass, this.advice.redis);
@@ -204,7 +211,11 @@ export class DatabaseGuard implements Disposable {
 
   /** Hints that tell the user how to point the application at the test's servers. */
   get advice(): UnguardedStart['advice'] {
-    return { sql: sqlAdviceFor(this.#ownSqlServer), redis: redisAdviceFor(this.#ownRedis) };
+    return {
+      sql: sqlAdviceFor(this.#ownSqlServer),
+      documents: mongoAdviceFor(ownMongoOf(this.#options.plan)),
+      redis: redisAdviceFor(this.#ownRedis),
+    };
   }
 
   /** Whether the user has said that the application uses another database. */

@@ -8,6 +8,7 @@ const PORTS_BY_SCHEME: readonly (readonly [RegExp, number])[] = [
   [/^(mysql|mariadb|trilogy)/, USUAL_PORTS.mysql],
   [/^(mssql|sqlserver)/, USUAL_PORTS.sqlserver],
   [/^oracle/, USUAL_PORTS.oracle],
+  [/^mongodb/, USUAL_PORTS.mongodb],
 ];
 
 /** The scheme, the hosts behind any credentials, and the rest. */
@@ -50,7 +51,7 @@ const urlsIn = (text: string, portOfScheme: typeof usualPortOf): DatabaseAddress
     return hosts.split(',').flatMap((hostAndPort) => hostAddressIn(hostAndPort, port) ?? []);
   });
 
-export const sqlUrlsIn = (text: string): DatabaseAddress[] => urlsIn(text, usualPortOf);
+export const databaseUrlsIn = (text: string): DatabaseAddress[] => urlsIn(text, usualPortOf);
 
 export const redisUrlsIn = (text: string): DatabaseAddress[] =>
   urlsIn(text, (scheme) => (/^(redis|valkey)s?$/i.test(scheme) ? REDIS_PORT : undefined));

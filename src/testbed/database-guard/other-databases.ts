@@ -16,6 +16,7 @@ import {
   type DatabaseAddress,
   type Destination,
   destinationsOf,
+  hasMongoPort,
 } from './database-address.ts';
 import type { Trespass } from './guard-server.ts';
 import { mayExist } from './listeners.ts';
@@ -64,7 +65,7 @@ export interface UnguardedStart {
   /** The names of the variables that the application gets from the test. */
   readonly variables: readonly string[];
   /** How to lead the application to each server of the test, as sentences. */
-  readonly advice: { readonly sql: string; readonly redis: string };
+  readonly advice: Readonly<Record<'sql' | 'documents' | 'redis', string>>;
 }
 
 const isAtRisk = async (
@@ -94,7 +95,11 @@ const databasesAtRisk = async (
   return open.filter((_, index) => risks[index]);
 };
 
-const sqlNamedFor = ({ runsProject, commands, hasSqlServer }: UnguardedStart): ProjectDatabase[] =>
+const databasesNamedFor = ({
+  runsProject,
+  commands,
+  hasSqlServer,
+}: UnguardedStart): ProjectDatabase[] =>
   [
     ...(runsProject ? projectDatabases() : []),
     ...commands.flatMap(databasesInSettings).map((address) => ({ address, file: 'your command' })),
@@ -164,9 +169,9 @@ export class OtherDatabases {
   async #ask(start: UnguardedStart): Promise<void> {
     const { ask, askAfterwards, say } = this.#options;
     const cannotStop = `the test cannot stop a connection to another database, because ${start.reason}`;
-    const sql = await databasesAtRisk(sqlNamedFor(start), start.allowed);
+    const databases = await databasesAtRisk(databasesNamedFor(start), start.allowed);
     const redis = await databasesAtRisk(redisNamedFor(start), start.allowed);
-    const found = [...sql, ...redis];
+    const found = [...databases, ...redis];
     if (found.length === 0) {
       // Only Linux gets this warning. Other systems never have a guard, as the manual says.
       if (process.platform === 'linux') say?.(`Take care: ${cannotStop}.`);
@@ -174,11 +179,14 @@ export class OtherDatabases {
     }
     const addresses = found.map(({ address }) => addressInWords(address));
     const warning = `your project names ${list(found.map(projectDatabaseInWords))}, and ${cannotStop}`;
-    const advice = [sql.length > 0 && start.advice.sql, redis.length > 0 && start.advice.redis]
-      .filter(Boolean)
-      .join(' ');
+    const advice = [
+      ...new Set(
+        databases.map(({ address }) => start.advice[hasMongoPort(address) ? 'documents' : 'sql']),
+      ),
+      ...(redis.length > 0 ? [start.advice.redis] : []),
+    ].join(' ');
     // A test without a Redis of its own may rely on the user's, so a script only gets a warning.
-    if (sql.length === 0 && !start.hasRedis && !askAfterwards) {
+    if (databases.length === 0 && !start.hasRedis && !askAfterwards) {
       return say?.(`Take care: ${warning}. ${advice}`);
     }
     const agreed = await ask?.(

@@ -1,17 +1,19 @@
-/** Knows the SQL server and the Redis of a run, and tells how an application reaches them. */
+/** Knows the databases and the Redis of a run, and tells how an application reaches them. */
 
-import { DATA_NODE, DATABASES } from '../../model/data.ts';
+import { DATA_NODE } from '../../model/data.ts';
 import { hasAbility } from '../../model/topology.ts';
+import { knownServersOf } from '../../servers/known-servers.ts';
 import type { ClusterPlan } from '../../servers/runtime/plan.ts';
-import { knownServersOf } from '../../servers/stack-addresses.ts';
 import type { UsersProgram } from '../instance-resources.ts';
 
 export interface OwnServer {
   /** What its placeholders begin with, such as `data.` for `{data.port}`. */
   readonly prefix: string;
-  /** Whether the test sets DATABASE_URL or REDIS_URL to it. */
+  /** Whether the test sets a usual variable, such as DATABASE_URL, to it. */
   readonly setsUrl: boolean;
 }
+
+const isSql = (name: string | undefined): boolean => name === 'postgresql' || name === 'mysql';
 
 /**
  * The server is that of `--data`, or else that of `--on`, or else one in the user's compose file.
@@ -21,14 +23,14 @@ export const ownSqlServerOf = (
   { source, on }: UsersProgram,
   plan: ClusterPlan,
 ): OwnServer | undefined => {
-  if (DATABASES.some((name) => name === source.data)) {
+  if (isSql(source.data)) {
     return { prefix: `${DATA_NODE}.`, setsUrl: true };
   }
   if (on.startsWith('postgresql') || plan.nodes.some(({ database }) => database === 'mysql')) {
     return { prefix: '', setsUrl: true };
   }
   const [name] =
-    Object.entries(knownServersOf(plan)).find(([, { product }]) => product !== 'redis') ?? [];
+    Object.entries(knownServersOf(plan)).find(([, { product }]) => isSql(product)) ?? [];
   return name === undefined ? undefined : { prefix: `${name}.`, setsUrl: false };
 };
 
@@ -42,6 +44,27 @@ export const sqlAdviceFor = (server: OwnServer | undefined): string => {
   return setsUrl
     ? `Let the application read its database from DATABASE_URL in the settings that it uses here, or set the variables that it does read. ${example}`
     : `Give the application the address of the test's copy in the variables that it reads. ${example}`;
+};
+
+/** The MongoDB of `--on` or `--data`, of the user's compose file, or of a command. */
+export const ownMongoOf = (plan: ClusterPlan): OwnServer | undefined => {
+  const known = knownServersOf(plan);
+  const node = [...plan.nodes, plan.dataNode ?? []]
+    .flat()
+    .find(({ name }) => known[name]?.product === 'mongodb');
+  return node && { prefix: `${node.name}.`, setsUrl: node.database !== undefined };
+};
+
+/** How to point the application at a MongoDB of the test, as sentences for a hint. */
+export const mongoAdviceFor = (server: OwnServer | undefined): string => {
+  if (!server) {
+    return 'Give the application a MongoDB of the test, with --data mongodb, and let it read the address from MONGODB_URL or MONGODB_URI.';
+  }
+  const { prefix, setsUrl } = server;
+  const example = `as in --env 'DB_URL=mongodb://{${prefix}host}:{${prefix}port}/app'`;
+  return setsUrl
+    ? `Let the application read its MongoDB from MONGODB_URL or MONGODB_URI, or set the variable that it does read, ${example}.`
+    : `Give the application the address of the test's MongoDB in the variable that it reads, ${example}.`;
 };
 
 const REDIS_PROGRAM = /\b(?:redis|redis-stack|valkey|keydb)-server\b|\bdragonfly\b/;

@@ -11,12 +11,12 @@ const SOCKET = { path: '/run/postgresql/.s.PGSQL.5432' };
 const allows = (
   passed: string | Record<string, string>,
   destination: Destination,
-  hasSqlServer = true,
+  hasDatabase = true,
 ): Promise<boolean> => {
   const variables = typeof passed === 'string' ? {} : passed;
   const texts = typeof passed === 'string' ? [passed] : Object.values(passed);
   return anyLeadsTo(
-    passedDatabases({ texts, variables, hasSqlServer, hasRedis: true }),
+    passedDatabases({ texts, variables, hasDatabase, hasRedis: true }),
     destination,
   );
 };

@@ -5,17 +5,17 @@
 
 import { existsSync } from 'node:fs';
 import { type DatabaseAddress, isLocalhost, REDIS_PORT } from './database-address.ts';
-import { addressAt, hostAddressIn, redisUrlsIn, sqlUrlsIn } from './database-urls.ts';
+import { addressAt, databaseUrlsIn, hostAddressIn, redisUrlsIn } from './database-urls.ts';
 
 export interface PassedSettings {
   /** Commands, the values of variables, and the files that variables name. */
   readonly texts: readonly string[];
   readonly variables: Readonly<Record<string, string>>;
   /**
-   * The test has an SQL server of its own. `DB_HOST=localhost` without a port is then probably
-   * meant for that one.
+   * The test has a database of its own. `DB_HOST=localhost` without a port is then probably meant
+   * for that one.
    */
-  readonly hasSqlServer: boolean;
+  readonly hasDatabase: boolean;
   /** The same for Redis and `REDIS_HOST=localhost`. */
   readonly hasRedis: boolean;
 }
@@ -30,9 +30,9 @@ interface HostAndPort {
 
 const HOST_WITH_PORT = /(?<![\w.{}$-])(\[[\da-f:]+\]|[\w.-]+):(\d{2,5})\b/gi;
 const DATABASE_CLIENT =
-  /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*|(redis|valkey)-cli)\s/;
+  /\b(psql|pg_\w+|pgbench|(create|drop)db|mysql\w*|mariadb[\w-]*|mongo(sh|import|restore)?|(redis|valkey)-cli)\s/;
 const REDIS_NAME = /redis|valkey/i;
-const DATABASE_VARIABLE = /(^|_)(db|pg)|db(_|$)|database|postgres|mysql|maria|sql/i;
+const DATABASE_VARIABLE = /(^|_)(db|pg)|db(_|$)|database|postgres|mysql|maria|mongo|sql/i;
 
 /** As in `psql -h db -p 5433`. MySQL's clients take `-P` for the port, and `-p` for a password. */
 const inOptions = (command: string): HostAndPort | undefined => {
@@ -98,14 +98,14 @@ const assignmentsIn = (text: string): PassedSettings['variables'] =>
 
 const addressOf = (
   { host, port, isRedis }: HostAndPort,
-  { hasSqlServer, hasRedis }: PassedSettings,
+  { hasDatabase, hasRedis }: PassedSettings,
 ): DatabaseAddress[] => {
   const hasPlaceholderOrVariable = /[{$]/.test(`${host}${port}`);
   if (hasPlaceholderOrVariable || (host === undefined && port === undefined)) return [];
   if (port !== undefined) return [addressAt(host ?? 'localhost', Number(port))];
   const isLocal = host === undefined || isLocalhost(host);
   if (isRedis) return isLocal && hasRedis ? [] : [addressAt(host ?? '', REDIS_PORT)];
-  return isLocal && hasSqlServer ? [] : [addressAt(host ?? '', undefined)];
+  return isLocal && hasDatabase ? [] : [addressAt(host ?? '', undefined)];
 };
 
 /**
@@ -133,7 +133,7 @@ export const passedDatabases = (settings: PassedSettings): DatabaseAddress[] => 
   return [
     ...pairs.flatMap((pair) => addressOf(pair, settings)),
     ...texts.flatMap((text) => [
-      ...sqlUrlsIn(text),
+      ...databaseUrlsIn(text),
       ...redisUrlsIn(text),
       ...[...text.matchAll(HOST_WITH_PORT)].flatMap(([address]) => hostAddressIn(address) ?? []),
       ...filesIn(text),
@@ -147,7 +147,7 @@ export const passedDatabases = (settings: PassedSettings): DatabaseAddress[] => 
  */
 export const allowedDatabasesIn = (text: string): DatabaseAddress[] => [
   { path: text },
-  // A host without a port stands for the usual SQL ports, and for that of Redis.
+  // A host without a port stands for the usual ports of the databases, and for that of Redis.
   ...[undefined, REDIS_PORT].flatMap(
     (port) => hostAddressIn(/^\d+$/.test(text) ? `:${text}` : text, port) ?? [],
   ),

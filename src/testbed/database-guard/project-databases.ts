@@ -64,7 +64,7 @@ const mentionsIn = (
       addressesIn(filesInFolder(folder).read(file)).map((address) => ({ address, file })),
     );
 
-/** The SQL databases. An address comes once for each place that names it. */
+/** The databases other than Redis. An address comes once for each place that names it. */
 export const mentionsOfDatabases = (folder = '.'): ProjectDatabase[] => {
   const paths = pathsIn(folder);
   return [

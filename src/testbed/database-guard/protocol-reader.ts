@@ -1,9 +1,10 @@
 /** Reads the bytes of one connection, and tells what its client is about to do. */
 
+import { isMongoGreeting } from '../../servers/links/mongodb-greeting.ts';
 import { OPENING_SIZE, type Opening, type SqlProduct, sqlProductOf } from './sql-greeting.ts';
 
 /** An `HTTP write` is a request whose method may change data, such as POST. */
-export type Protocol = SqlProduct | 'Redis' | 'TLS' | 'HTTP read' | 'HTTP write';
+export type Protocol = SqlProduct | 'MongoDB' | 'Redis' | 'TLS' | 'HTTP read' | 'HTTP write';
 
 /** Every client library sends a command as an array of strings, as in `*1\r\n$4\r\nPING\r\n`. */
 const REDIS_COMMAND = /^(?:PING\r?\n)?\*\d+\r\n\$/;
@@ -27,6 +28,7 @@ const OVERLAP = 16;
 const protocolOf = (opening: Opening): Protocol | undefined => {
   const product = sqlProductOf(opening);
   if (product) return product;
+  if (isMongoGreeting(opening.client)) return 'MongoDB';
   const text = opening.client.toString('latin1');
   if (text.startsWith('\x16\x03')) return 'TLS';
   if (REDIS_COMMAND.test(text)) return 'Redis';

@@ -5,7 +5,7 @@
  */
 
 import { type DatabaseAddress, REDIS_PORT } from './database-address.ts';
-import { addressAt, redisUrlsIn, sqlUrlsIn, usualPortOf } from './database-urls.ts';
+import { addressAt, databaseUrlsIn, redisUrlsIn, usualPortOf } from './database-urls.ts';
 
 /** As in `adapter: postgresql`, `'ENGINE': 'django.db.backends.mysql'` or `DB_CONNECTION=pgsql`. */
 const ENGINE =
@@ -160,7 +160,7 @@ export const databasesInSettings = (settings: string): DatabaseAddress[] => {
     addressAt('localhost', usualPortOf(client.startsWith('m') ? 'mysql' : 'postgresql')),
   );
   return [
-    ...sqlUrlsIn(text),
+    ...databaseUrlsIn(text),
     ...(blocks.length > 0 ? blocks : [...inVariables(text), ...inArguments(text)]),
     ...inConnectionStrings(text),
     ...underSudo,

@@ -1,15 +1,27 @@
 /** Recognises the variables that lead an application to MongoDB, and leads them to the test's. */
+import { databaseVariables } from '../../../servers/data-server.ts';
+import type { Servers } from '../dependencies.ts';
 import type { ProjectVariable } from './project-variables.ts';
 
 const URL_NAME = /(MONGO\w*|^DATABASE|^DB)_(UR[LI]|DSN|CONNECTION(_STRING)?)$/;
+const PART_NAME = /(?:MONGO_?(?:DB_)?|^DB_|^DATABASE_)(HOST|PORT)$/;
 
-export const MONGO_URL = 'mongodb://{data}/app';
-
-export const mongoValues = (variables: readonly ProjectVariable[]): Record<string, string> =>
-  Object.fromEntries(
+/** It includes the variables that the test sets by itself, if the project names them. */
+export const mongoValues = (
+  variables: readonly ProjectVariable[],
+  { hasRedis }: Servers,
+): Record<string, string> => {
+  const placeholderOf = (part: string): string => `{${hasRedis ? 'data.' : ''}${part}}`;
+  const { MONGODB_URL: url = '' } = databaseVariables(
+    'mongodb',
+    placeholderOf('host'),
+    placeholderOf('port'),
+  );
+  return Object.fromEntries(
     variables.flatMap(({ name, value }) => {
-      if (/^mongodb(\+srv)?:/.test(value) || URL_NAME.test(name)) return [[name, MONGO_URL]];
-      const [, part] = /MONGO_?(?:DB_)?(HOST|PORT)$/.exec(name) ?? [];
-      return part ? [[name, `{data.${part.toLowerCase()}}`]] : [];
+      if (/^mongodb(\+srv)?:/.test(value) || URL_NAME.test(name)) return [[name, url]];
+      const [, part] = PART_NAME.exec(name) ?? [];
+      return part ? [[name, placeholderOf(part.toLowerCase())]] : [];
     }),
   );
+};

@@ -48,6 +48,8 @@ export interface ConnectionContext {
   readonly node: string;
   /** The connection's number, which is unique in the run. */
   readonly connection: number;
+  /** The proxy's address to which the client has connected. */
+  readonly address?: Address;
   /** The id for the next query. */
   newId(): number;
   /** Numbers the contents of replies. Defined only in a test of the application's data. */
@@ -172,6 +174,8 @@ export interface ProxiedServer {
    * closes that connection, so that the client does not hang.
    */
   readonly ignoresHandshakes?: boolean;
+  /** It is a service of the user's compose file, whose own name leads a client to the proxy. */
+  readonly isInStack?: boolean;
 }
 
 export interface KindContext {

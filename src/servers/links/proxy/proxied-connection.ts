@@ -140,6 +140,7 @@ export class ProxiedConnection {
     // arrives, but a reply only when it is passed on (`#passReply`).
     const context: ConnectionContext = {
       ...name,
+      address: { host: client.localAddress ?? '', port: client.localPort ?? 0 },
       newId,
       answers,
       resume: () => this.pass(),

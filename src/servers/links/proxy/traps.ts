@@ -12,6 +12,7 @@
  * - `contender`: all traffic between the contender and the trap's servers (`nodes`).
  * - `machine`: all traffic of the contender, to any server.
  */
+import { sessionOf } from '../../../model/conversation.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   keyFamilyOf,
@@ -55,9 +56,9 @@ interface ActiveTrap {
   matchCount: number;
   /**
    * A trap with `spec.followedBy`, such as `COMMIT`, lets its matching query pass, and catches the
-   * next query of that shape on the same connection. This field is set at the match.
+   * next query of that shape in the same session. This field is set at the match.
    */
-  matchedConnection?: ProxiedConnection;
+  matchedSession?: number | string;
   caught?: CaughtQuery;
   /** The reply that the trap holds back. */
   reply?: Chunk<Reply>;
@@ -78,18 +79,19 @@ const covers = (
  * @returns whether it is the query that the trap waits for
  */
 const countAndMatch = (trap: ActiveTrap, connection: ProxiedConnection, query: Query): boolean => {
-  const { spec, matchedConnection } = trap;
+  const { spec, matchedSession } = trap;
+  const session = sessionOf({ ...connection.name, ...query });
   // The spec has its shapes and keys from the history, where long texts are cut, so these are cut
   // too.
   const shape = bounded(query.shape);
-  if (matchedConnection) return matchedConnection === connection && shape === spec.followedBy;
+  if (matchedSession !== undefined) return matchedSession === session && shape === spec.followedBy;
   // `notOn` excludes families of keys, in which `worker:*:alive` stands for `worker:17:alive`.
   if (spec.notOn?.includes(keyFamilyOf({ keys: boundedKeys(query.keys) }))) return false;
   if (spec.shape !== undefined && spec.shape !== shape) return false;
   trap.matchCount += 1;
   if (trap.matchCount < spec.count) return false;
   if (spec.followedBy === undefined) return true;
-  trap.matchedConnection = connection;
+  trap.matchedSession = session;
   return false;
 };
 

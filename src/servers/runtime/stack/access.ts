@@ -115,6 +115,21 @@ const mysqlLogins = (setting: ReadSetting): LoginWithBlanks[] => {
   return root.password !== undefined || allowsEmpty ? [root, user] : [user];
 };
 
+/** Without a root account, the server asks for no login. */
+const mongoLogin = (setting: ReadSetting): LoginWithBlanks => {
+  const password = setting(
+    'MONGO_INITDB_ROOT_PASSWORD',
+    'MONGODB_INITDB_ROOT_PASSWORD',
+    'MONGODB_ROOT_PASSWORD',
+  );
+  const username = setting(
+    'MONGO_INITDB_ROOT_USERNAME',
+    'MONGODB_INITDB_ROOT_USERNAME',
+    'MONGODB_ROOT_USER',
+  );
+  return password === undefined ? {} : { username: username ?? 'root', password };
+};
+
 /** Fills in `$NAME`, `${NAME}` and `$(cat FILE)`, as the shell in the container would. */
 const expanded = (text: string, variables: Variables, read: ReadFile): string =>
   text.replace(
@@ -184,6 +199,7 @@ export const loginsOf = (stack: Stack, server: StackServer): Access[] => {
     redis: () => [{ password: redisPassword(service, setting, read) }],
     postgresql: () => [postgresLogin(setting)],
     mysql: () => mysqlLogins(setting),
+    mongodb: () => [mongoLogin(setting)],
   }[server.product]();
   return logins.map(({ username, password, database: createdDatabase }) => {
     const database = databaseOfApplication(stack, server) ?? createdDatabase;

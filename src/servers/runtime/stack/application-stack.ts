@@ -50,6 +50,10 @@ interface Survey {
 const hasPurpose = ({ purposes }: Survey, name: string, ...wanted: Purpose[]): boolean =>
   wanted.includes(purposes.get(name) as Purpose);
 
+/** A database that is neither SQL nor Redis. */
+const isOtherStore = (survey: Survey, name: string): boolean =>
+  hasPurpose(survey, name, 'store') || productOf(survey.project, name) === 'mongodb';
+
 /** These services, and all that `next` leads to from them. */
 const reachedFrom = (names: readonly string[], next: (name: string) => string[]): string[] => {
   const reached = new Set(names);
@@ -72,8 +76,8 @@ const isUnclaimed = (survey: Survey, name: string): boolean => {
   );
   if (servesAnotherService) return false;
   // A server that uses another server is taken for its replica.
-  const isReplica = servicesUsedBy(project, name).some((other) =>
-    hasPurpose(survey, other, 'server'),
+  const isReplica = servicesUsedBy(project, name).some(
+    (other) => hasPurpose(survey, other, 'server') && !isOtherStore(survey, other),
   );
   return !isReplica;
 };
@@ -99,7 +103,7 @@ const chooseServers = (survey: Survey, named: readonly string[]): string[] => {
   const ofProducts = (...products: string[]): string[] =>
     usedOrUnclaimed(unlabelled.filter((name) => products.includes(productOf(project, name) ?? '')));
   const sql = ofProducts('postgresql', 'mysql');
-  const stores = usedOrUnclaimed(unlabelled.filter((name) => hasPurpose(survey, name, 'store')));
+  const stores = usedOrUnclaimed(unlabelled.filter((name) => isOtherStore(survey, name)));
   const labelled = available.filter(
     (name) => labelledKindOf(project, name) === 'server' && !hasPurpose(survey, name, 'setup'),
   );
@@ -131,7 +135,8 @@ const chooseOtherServices = (survey: Survey, servers: readonly string[]): string
     (name) =>
       ['setup', 'support'].includes(labelledKindOf(project, name) ?? '') ||
       (hasPurpose(survey, name, 'scheduler') && builderOf(project, name) !== undefined) ||
-      (hasPurpose(survey, name, 'backing', 'store') && isUnclaimed(survey, name)),
+      ((hasPurpose(survey, name, 'backing') || isOtherStore(survey, name)) &&
+        isUnclaimed(survey, name)),
   );
   const running = reachedFrom([...roles, ...servers, ...wanted], servicesNeededBy);
   const setups = available.filter((name) => {

@@ -1,15 +1,14 @@
 /**
- * Recognises Redis, PostgreSQL and MySQL among the services of the user's compose file, and their
- * compatible forks. The test knows the protocols of these products, so it can see each query, and
- * save and restore the data.
+ * Recognises Redis, PostgreSQL, MySQL and MongoDB among the services of the user's compose file, and
+ * their compatible forks. The test knows the protocols of these products, so it can see each query,
+ * and save and restore the data.
  *
  * The image alone does not decide. A service that runs `pg_dump` in the image `postgres` is no
  * server, but a service that is built `FROM postgres` is.
  */
+import { PRODUCTS, type Product } from '../../../model/topology.ts';
 import { isAwaitedToExit, type Project, type Service } from './project.ts';
 import { hasWord, type Program, programOf, variablesOf, wordsOf } from './service-program.ts';
-
-export type Product = 'redis' | 'postgresql' | 'mysql';
 
 interface Signs {
   /** A word in the name of the product's images. */
@@ -56,9 +55,17 @@ const SIGNS: Readonly<Record<Product, Signs>> = {
     portOption: /(?:--port[ =]|(?:^|\s)-P ?)(\d+)/,
     portVariables: ['MYSQL_TCP_PORT', 'MYSQL_PORT_NUMBER', 'MARIADB_PORT_NUMBER'],
   },
+  mongodb: {
+    image: /^mongo(db)?\d*$/,
+    server: /\bmongod\b/,
+    client: /(^|\s)mongo(sh|dump|restore|import|export|s)?\s/,
+    variable: /^(MONGO_INITDB_|MONGODB_ROOT_PASSWORD)/,
+    dataFolder: /^\/(data\/db|bitnami\/mongodb)/,
+    port: 27_017,
+    portOption: /--port[ =]["']?(\d+)/,
+    portVariables: ['MONGODB_PORT_NUMBER'],
+  },
 };
-
-const PRODUCTS = Object.keys(SIGNS) as Product[];
 
 /** Words that may follow the product's in the name of a server's image: `redis-stack-server`. */
 const EDITION =

@@ -10,9 +10,9 @@ import { hasWord, type Program, programOf } from './service-program.ts';
 import type { Stack } from './stack.ts';
 
 export type Purpose =
-  /** Redis, PostgreSQL or MySQL, or a service that the user has labelled as a server. */
+  /** A server of a known product, or a service that the user has labelled as a server. */
   | 'server'
-  /** Another database, such as MongoDB. */
+  /** Another database, such as Cassandra. */
   | 'store'
   /** A broker, a search engine, a mail server or the like. */
   | 'backing'
@@ -30,7 +30,7 @@ export type Purpose =
   | 'unknown';
 
 const STORE_IMAGE =
-  /^(mongo(db)?(-community-server|-atlas-local)?|percona-server-mongodb|cassandra|scylla|couchdb|cockroach|neo4j|arangodb|rethinkdb|surrealdb|dynamodb-local|etcd|azure-sql-edge)$/;
+  /^(mongodb-atlas-local|cassandra|scylla|couchdb|cockroach|neo4j|arangodb|rethinkdb|surrealdb|dynamodb-local|etcd|azure-sql-edge)$/;
 const BACKING_IMAGE =
   /^(rabbitmq|(cp-)?(kafka|zookeeper)|redpanda|nats|activemq.*|(eclipse-)?mosquitto|memcached|minio|localstack|azurite|elasticsearch|opensearch|solr|meilisearch|typesense|qdrant|clickhouse(-server)?|keycloak|mailhog|mailpit|maildev|mailcatcher)$/;
 const PROXY_IMAGE = /^(nginx(-unprivileged|-proxy)?|traefik|caddy|haproxy|envoy|httpd|varnish)$/;

@@ -11,10 +11,11 @@
 import { UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { Millis } from '../../../model/time.ts';
+import type { Product } from '../../../model/topology.ts';
 import { checkIsolable } from './check-isolable.ts';
 import { labelledKindOf, labelledPortOf } from './labels.ts';
 import { withHooksAsServices } from './pre-start.ts';
-import { configuredPortOf, type Product, productOf, usualPortOf } from './products.ts';
+import { configuredPortOf, productOf, usualPortOf } from './products.ts';
 import {
   dependenciesOf,
   hostNamesOf,

@@ -21,7 +21,8 @@ const LIBRARIES =
   drizzle-orm kysely @prisma @mikro-orm express router fastify koa @nestjs activerecord activemodel
   activesupport actionpack actionview railties rack puma sequel sidekiq java javax jakarta jdk sun
   kotlin org/springframework org/hibernate org/postgresql org/apache org/jooq org/mariadb org/redisson
-  com/mysql com/zaxxer io/lettuce io/netty`.split(/\s+/);
+  com/mysql com/zaxxer io/lettuce io/netty mongodb mongoose kareem mquery pymongo motor mongoengine
+  beanie mongo mongoid com/mongodb`.split(/\s+/);
 const LIBRARY = new RegExp(`^(?:${LIBRARIES.join('|')})[-/. ]`);
 
 /** The path from the package's name on. Undefined unless the file is in an installed package. */

@@ -52,7 +52,7 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Cloc
           return text === undefined ? [] : [[field.column, text]];
         }),
     );
-  const { kind, idColumn, values, references } = change;
+  const { kind, idColumn, values, references, isDocument } = change;
   return {
     table,
     kind,
@@ -60,6 +60,7 @@ const factsOfRow = ({ table, change, fields }: Row, rules: PlaceRules, now: Cloc
     values: partOf('values'),
     before: partOf('before'),
     references,
+    ...(isDocument && { isDocument }),
     ...(idColumn && { countedId: Number(values[idColumn]) }),
   };
 };

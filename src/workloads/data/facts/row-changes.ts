@@ -19,6 +19,7 @@ export interface RowChange {
   /** For a new row: the column that is its primary key and looks like a counter, such as `id`. */
   readonly idColumn?: string;
   readonly references?: TableChanges['references'];
+  readonly isDocument?: true;
 }
 
 /** The name of a column that identifies a row, or refers to one. */
@@ -37,7 +38,8 @@ export const textOfChange = (change: RowChange): string => {
   return text;
 };
 
-const changesOfTable = ({ table, key, added, removed, references }: TableChanges): RowChange[] => {
+const changesOfTable = (changes: TableChanges): RowChange[] => {
+  const { table, key, added, removed, references, hasDocuments } = changes;
   const idOf = (row: TableRow): TableRow => columnsOf(row, (column) => key.includes(column));
   const oldRows = new Map(key.length > 0 ? removed.map((row) => [textOfRow(idOf(row)), row]) : []);
   const updated = new Set<TableRow>();
@@ -60,7 +62,11 @@ const changesOfTable = ({ table, key, added, removed, references }: TableChanges
   const gone = removed
     .filter((row) => !updated.has(row))
     .map((values): RowChange => ({ table, kind: 'removed', id: {}, values }));
-  return [...written, ...gone].map((change) => (references ? { ...change, references } : change));
+  const ofTable = {
+    ...(references && { references }),
+    ...(hasDocuments && { isDocument: hasDocuments }),
+  };
+  return [...written, ...gone].map((change) => ({ ...change, ...ofTable }));
 };
 
 /**

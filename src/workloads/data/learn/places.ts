@@ -16,8 +16,9 @@ import {
   touches,
   writesCache,
 } from '../../../history/call-effects.ts';
-import { locksIn, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
+import { isSql, locksIn, signatureOf, useOf, usesRows } from '../../../history/call-queries.ts';
 import type { Exchange } from '../../../history/traffic.ts';
+import { sessionOf } from '../../../model/conversation.ts';
 import type { CallProfile, CallQuery, QueryPurpose } from '../../../model/data.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
 import { WORK_NODE } from '../../../model/work-route.ts';
@@ -91,15 +92,15 @@ const countedPlaceOf = (
 
 /**
  * Background work commits too, and may send the same writes as a call, so the proxy cannot find
- * those queries by counting. But a transaction has its connection to itself. So the proxy counts up
- * to an earlier statement of the transaction, the *anchor*, and then watches that connection.
+ * those queries by counting. But a transaction has its session to itself. So the proxy counts up to
+ * an earlier statement of the transaction, the *anchor*, and then watches that session.
  */
 const anchorOf = (
   query: Exchange,
   earlier: readonly Exchange[],
   certain: ReadonlySet<Exchange>,
 ): Exchange | undefined => {
-  const before = earlier.filter(({ connection }) => connection === query.connection);
+  const before = earlier.filter((other) => sessionOf(other) === sessionOf(query));
   const transaction = before.slice(before.findLastIndex(({ commits }) => commits) + 1);
   const anchor = transaction.findLast((statement) => certain.has(statement));
   return anchor ?? (query.commits ? transaction.at(-1) : undefined);
@@ -163,7 +164,7 @@ export const profileOfCall = (
   const locks = senders.flatMap(({ own }) => locksIn(withoutBackground(own, background)));
   // It is 0 if no lock has a time to live.
   const lease = Math.max(0, ...locks.map((lock) => lock.lease ?? 0));
-  const sqlServers = [...new Set(queries.filter(usesRows).map(({ node }) => node))];
+  const sqlServers = [...new Set(queries.filter(isSql).map(({ node }) => node))];
   return {
     requests: senders.flatMap(({ own, ...sender }) => placesOf(own, background, sender)),
     first: certain.map(signatureOf),

@@ -1,5 +1,5 @@
 /**
- * Notices that the application does not use the test's SQL server or Redis, and so may be using
+ * Notices that the application does not use the test's database or Redis, and so may be using
  * another. The database guard stops most such applications earlier, but it does not run everywhere,
  * and it cannot know every SQLite file.
  */
@@ -15,7 +15,7 @@ const hasReached = (bed: DataBed, isServer: (node: string) => boolean): boolean 
   bed.instances.some((instance) => bed.sentBy(instance, 0).some(({ node }) => isServer(node)));
 
 const hasHadNoQuery = (bed: DataBed): boolean =>
-  bed.stores.sql !== undefined && !hasReached(bed, (node) => bed.stores.isDatabase(node));
+  bed.stores.database !== undefined && !hasReached(bed, (node) => bed.stores.isDatabase(node));
 
 /**
  * Many requests need no Redis, so this is only a remark.
@@ -43,7 +43,7 @@ const remarksOnClient = ({ testbed }: DataBed): string[] =>
  * only if it is also empty.
  */
 const isUntouched = async (bed: DataBed): Promise<boolean> =>
-  hasHadNoQuery(bed) && (await bed.stores.sql?.isEmpty().catch(() => false)) === true;
+  hasHadNoQuery(bed) && (await bed.stores.database?.isEmpty().catch(() => false)) === true;
 
 /**
  * Whether the user may have meant the SQL server to stay unused. Their data may be in a database
@@ -55,10 +55,12 @@ const mayBeIntended = ({ testbed, options }: DataBed): boolean =>
   (testbed.databaseGuard?.hasAllowances === true ||
     testbed.cluster.runtime.stackServices !== undefined);
 
-const adviceIn = ({ testbed }: DataBed): string =>
+const databaseIn = ({ stores }: DataBed): string => (stores.sql ? 'SQL database' : 'database');
+
+const adviceIn = ({ testbed, stores }: DataBed): string =>
   testbed.containers
-    ? 'Let its service in the compose file use the SQL server of that file.'
-    : (testbed.databaseGuard?.advice.sql ?? '');
+    ? `Let its service in the compose file use the ${stores.sql ? 'SQL server' : 'database'} of that file.`
+    : (testbed.databaseGuard?.advice[stores.sql ? 'sql' : 'documents'] ?? '');
 
 /**
  * Call this after the first request, so that no second one goes to the wrong database.
@@ -67,7 +69,7 @@ const adviceIn = ({ testbed }: DataBed): string =>
 export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
   if (mayBeIntended(bed) || !(await isUntouched(bed))) return;
   throw new BypassError(
-    "neither the setup nor the first request has reached the test's SQL database, so the test has stopped",
+    `neither the setup nor the first request has reached the test's ${databaseIn(bed)}, so the test has stopped`,
     {
       hint: `${OTHER_DATABASE} ${adviceIn(bed)}`,
     },
@@ -88,7 +90,7 @@ export const warnOfOtherDatabases = (bed: DataBed, request?: string): void => {
     );
   }
   if (!hasHadNoQuery(bed)) return;
-  bed.warn(`No instance sent a query to the test's SQL database. ${OTHER_DATABASE}`);
+  bed.warn(`No instance sent a query to the test's ${databaseIn(bed)}. ${OTHER_DATABASE}`);
 };
 
 /**
@@ -102,11 +104,11 @@ export const withUnusedDatabase = async (bed: DataBed, error: unknown): Promise<
     (error instanceof UsageError && !(error instanceof BypassError)) ||
     (error instanceof CrashError && bed.hasSetup);
   if (!mayNeedHint) throw error;
-  const onSql = `Neither the setup nor an instance has reached the test's SQL database. ${OTHER_DATABASE} ${adviceIn(bed)}`;
+  const onDatabase = `Neither the setup nor an instance has reached the test's ${databaseIn(bed)}. ${OTHER_DATABASE} ${adviceIn(bed)}`;
   const notes = [
-    ...((await isUntouched(bed)) ? [onSql] : []),
-    // Beside an SQL database, an unused Redis is an unlikely cause.
-    ...(error instanceof UsageError && !bed.stores.sql ? remarksOnRedis(bed) : []),
+    ...((await isUntouched(bed)) ? [onDatabase] : []),
+    // Beside a database, an unused Redis is an unlikely cause.
+    ...(error instanceof UsageError && !bed.stores.database ? remarksOnRedis(bed) : []),
     ...remarksOnClient(bed),
   ];
   throw notes.length === 0 ? error : error.withHint([error.hint ?? [], notes].flat().join(' '));

@@ -6,6 +6,7 @@
 import { doneAt } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import { bothCalls, type Interleaving } from '../../../judge/data/interleaving.ts';
+import { sessionOf } from '../../../model/conversation.ts';
 import type { CallQuery, RaceCause } from '../../../model/data.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { keyFamilyOf } from '../../../model/trap.ts';
@@ -44,7 +45,7 @@ export const queryAt = (place: CallQuery, own: readonly Exchange[]): Exchange | 
   return own.find(
     (query) =>
       query.line > counted.line &&
-      query.connection === counted.connection &&
+      sessionOf(query) === sessionOf(counted) &&
       query.shape === followedBy,
   );
 };

@@ -14,7 +14,7 @@ import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import type { KeyChange, ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
-import { StoreError, type Stores } from '../../../testbed/stores.ts';
+import { type RowScope, StoreError, type Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
@@ -95,12 +95,20 @@ export class ComparedData {
     const hasData = database !== undefined || redisServers.length > 0;
     if (options.options.verifySerial && !hasData && !hasOtherCheck(options.options)) {
       throw new UsageError(
-        'the test finds races by comparing data, and it has no PostgreSQL, MySQL or Redis to read it from',
+        'the test finds races by comparing data, and it has no PostgreSQL, MySQL, MongoDB or Redis to read it from',
         {
-          hint: 'Add --data postgresql or --data mysql. For another store, give --state a command that prints its data as JSON. To compare only the requests that your application sends to {work}, name them with --call.',
+          hint: 'Add --data postgresql, --data mysql or --data mongodb. For another store, give --state a command that prints its data as JSON. To compare only the requests that your application sends to {work}, name them with --call.',
         },
       );
     }
+  }
+
+  /**
+   * `--state` takes the place of a store's documents. Its user has chosen what to print, and has
+   * written `--ignore` and baselines for those names.
+   */
+  get #comparedRows(): RowScope {
+    return this.#options.options.state === undefined ? 'all' : 'sql';
   }
 
   /** The servers whose data is not compared, such as `redis-1`. */
@@ -185,7 +193,10 @@ export class ComparedData {
       table,
       columns: [...names],
     }));
-    return warningsOnIgnored(options.ignoredData, [...(await stores.columns()), ...ofState]);
+    return warningsOnIgnored(options.ignoredData, [
+      ...(await stores.columns(this.#comparedRows)),
+      ...ofState,
+    ]);
   }
 
   /**
@@ -193,9 +204,9 @@ export class ComparedData {
    * instances use count there.
    * @throws StoreError, and so does the function that it returns
    */
-  async watchRows(): Promise<ReadChanges> {
+  async watchRows(scope: RowScope = 'all'): Promise<ReadChanges> {
     const { stores, usedTables } = this.#options;
-    const readRows = await stores.watchRows();
+    const readRows = await stores.watchRows(scope);
     return async () =>
       (await readRows()).filter(
         ({ table, isInOtherDatabase }) => !isInOtherDatabase || usedTables().has(plainName(table)),
@@ -208,7 +219,7 @@ export class ComparedData {
    */
   async watch(): Promise<ReadChanges> {
     const { options } = this.#options;
-    const readRows = await this.watchRows();
+    const readRows = await this.watchRows(this.#comparedRows);
     const { state } = options;
     if (state === undefined) return readRows;
     const before = await this.#readState(state);

@@ -136,8 +136,13 @@ const pairedLines = (
   return [...paired, ...[...unpaired].flatMap((row) => columnLines(undefined, row, showsValues))];
 };
 
-const countLine = ({ table, kind }: RowChange, inTurn: number, atOnce: number): Line => {
-  const unit = table === WORK_NODE ? 'call' : `${kind} ${isKeyName(table) ? 'key' : 'row'}`;
+const countLine = (
+  { table, kind, isDocument }: RowChange,
+  inTurn: number,
+  atOnce: number,
+): Line => {
+  const row = isDocument ? 'document' : 'row';
+  const unit = table === WORK_NODE ? 'call' : `${kind} ${isKeyName(table) ? 'key' : row}`;
   return { ...subjectOf(table), inTurn: plural(inTurn, unit), atOnce: plural(atOnce, unit) };
 };
 

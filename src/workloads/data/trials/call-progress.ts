@@ -82,9 +82,14 @@ export const lastProgressIn = (
   return { last, repeats: queries.slice(lastIndex + 1), isUnusual };
 };
 
-/** A long statement is recorded with `…` in its middle, and the database may cut its end. */
+/**
+ * A long statement is recorded with `…` in its middle, and the database may cut its end. It may also
+ * name only the collection, as in `orders.…`.
+ */
 const isSameStatement = ({ text }: Exchange, statement: string): boolean =>
-  statement.startsWith(text.split('…')[0]?.trimEnd() ?? text);
+  statement.endsWith('.…')
+    ? text.startsWith(statement.slice(0, -1))
+    : statement.startsWith(text.split('…')[0]?.trimEnd() ?? text);
 
 /**
  * Asks the database about the statements of the call that have no reply yet.

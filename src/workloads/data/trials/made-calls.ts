@@ -79,7 +79,11 @@ const isCertain = (
     reply?.deferred &&
     transactionOf(write, bed.sentBy(by, at)).some((query) => query.traits.verb === 'ROLLBACK');
   if (mayBeUndone) return false;
-  const isPlain = useOf(write) === 'write' && !traits.hasUnknownEffects && traits.verb !== 'WITH';
+  const isPlain =
+    useOf(write) === 'write' &&
+    !traits.hasUnknownEffects &&
+    traits.verb !== 'WITH' &&
+    !reply?.mayBeNoOp;
   const hasSameAnswer = (query: Exchange): boolean =>
     query !== write &&
     query.shape === shape &&

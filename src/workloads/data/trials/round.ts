@@ -41,6 +41,7 @@ import { hasPrefetched } from './prefetch.ts';
 import { Rival } from './rival.ts';
 import { RivalHold } from './rival-hold.ts';
 import type { Hold } from './script.ts';
+import { warnOfWholeUpsert } from './whole-upsert.ts';
 
 const REPAIR_INTERVAL: Millis = 2_000;
 /** If a reply is this much later than usual, the request is taken to be waiting for its job. */
@@ -184,6 +185,7 @@ export class Round implements Actions {
       return undefined;
     }
     this.#held = held;
+    if (hold.holds === 'commit') await warnOfWholeUpsert(bed, held.query);
     // The query is held already. Making a fault of it records that, and lets `heal` release it.
     const words =
       held.query.hasRun && `hold back the commit of ${held.instance}'s ${held.query.text}`;
@@ -329,8 +331,10 @@ export class Round implements Actions {
     if (fault.kind === 'kill') WEB_INSTANCES.forEach(this.#context.onDisturbed);
   }
 
-  heal(name: string): Promise<void> {
-    return this.#heal(`-${name}`);
+  async heal(name: string): Promise<void> {
+    await this.#heal(`-${name}`);
+    if (interruptsCall(this.#trial.fault))
+      await this.#context.bed.stores.endAbandonedTransactions();
   }
 
   async disconnect(): Promise<void> {
