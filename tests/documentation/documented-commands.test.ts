@@ -30,7 +30,7 @@ import { commandsIn, examplesIn, PAGES, ROOT } from './pages.fixture.ts';
  * tests of their own.
  */
 const ELSEWHERE =
-  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-7f3a/;
+  /redlock-chaos (down|clean|setup|completion)| --(open|watch)\b| tests\/libraries\/| race-[\da-f]{4}\b/;
 
 const COMMANDS = [...new Set(PAGES.flatMap(commandsIn))].filter(
   (command) => !ELSEWHERE.test(command),
