@@ -14,7 +14,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, normalize } from 'node:path';
 import type { Readable } from 'node:stream';
 import { promisify } from 'node:util';
 import type Docker from 'dockerode';
@@ -110,7 +110,8 @@ const tagOf = (version: string): string => `${version}-local`;
 
 /** The shared libraries and the loader of a program; a static one has none. */
 const librariesOf = async (program: string): Promise<string[]> => {
-  const { stdout } = await execute('ldd', [program]).catch(() => ({ stdout: '' }));
+  // Through a link, ldd would miss the libraries that the program finds by a relative path.
+  const { stdout } = await execute('ldd', [realpathSync(program)]).catch(() => ({ stdout: '' }));
   return [...stdout.matchAll(/(?:=> )?(\/\S+) \(0x/g)].map((match) => match[1] ?? '');
 };
 
@@ -119,26 +120,38 @@ const copyInto = (root: string, from: string, to: string): void => {
   cpSync(realpathSync(from), join(root, to), { dereference: true });
 };
 
+/** @returns the paths of the shared libraries, which are the same in the image as here */
 const fillRoot = async (
   root: string,
   { program, paths, folders, loads }: ImageRecipe,
-): Promise<void> => {
+): Promise<string[]> => {
   const mainProgram = realpathSync(requireProgram(program));
   for (const [name, to] of Object.entries(paths)) copyInto(root, requireProgram(name), to);
   const binaries = [...Object.keys(paths).map(requireProgram), ...(loads?.(mainProgram) ?? [])];
-  for (const binary of binaries) {
-    for (const library of await librariesOf(binary)) copyInto(root, library, library);
-  }
+  const libraries = (await Promise.all(binaries.map(librariesOf))).flat();
+  for (const library of libraries) copyInto(root, library, library);
   // The filter skips symbolic links whose target is not installed.
   const options = { recursive: true, dereference: true, filter: existsSync };
   for (const [from, to] of Object.entries(folders?.(mainProgram) ?? {})) {
     cpSync(from, join(root, to), options);
   }
   mkdirSync(join(root, 'etc'), { recursive: true });
-  mkdirSync(join(root, 'tmp'));
+  mkdirSync(join(root, 'tmp'), { recursive: true });
   chmodSync(join(root, 'tmp'), 0o1777); // mkdir's own mode is cut by the umask
   writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0::/:/bin/sh\nredis:x:999:999::/tmp:/bin/sh\n');
   writeFileSync(join(root, 'etc/group'), 'root:x:0:\nredis:x:999:\n');
+  return libraries;
+};
+
+/**
+ * A program from conda-forge finds its libraries by a path relative to its own, but it has another
+ * place in the image.
+ */
+const libraryPathOf = (libraries: readonly string[]): string[] => {
+  const folders = libraries
+    .map((library) => normalize(dirname(library)))
+    .filter((folder) => !/^(\/usr)?\/lib/.test(folder));
+  return folders.length > 0 ? [`ENV LD_LIBRARY_PATH=${[...new Set(folders)].join(':')}`] : [];
 };
 
 const importRoot = async (
@@ -146,6 +159,7 @@ const importRoot = async (
   root: string,
   { name, versionVariable }: ImageRecipe,
   version: string,
+  libraries: readonly string[],
 ): Promise<void> => {
   const repo = ownRepository(name);
   const tag = tagOf(version);
@@ -162,7 +176,12 @@ const importRoot = async (
   });
   const what = `importing ${repo}:${tag}`;
   const versionChange = versionVariable === undefined ? [] : [`ENV ${versionVariable}=${version}`];
-  const changes = ['ENV PATH=/usr/bin:/bin', 'LABEL redlock-chaos.image=local', ...versionChange];
+  const changes = [
+    'ENV PATH=/usr/bin:/bin',
+    'LABEL redlock-chaos.image=local',
+    ...versionChange,
+    ...libraryPathOf(libraries),
+  ];
   const importArchive = async (): Promise<void> => {
     // Podman reads the tag only if it is part of `repo`.
     const options = { repo: `${repo}:${tag}`, changes };
@@ -200,8 +219,8 @@ const build = async (docker: Docker, recipe: ImageRecipe): Promise<string> => {
   const replacedId = await imageId(docker, name);
   const root = makeTempFolder('redlock-chaos-images');
   try {
-    await fillRoot(root, recipe);
-    await importRoot(docker, root, recipe, version);
+    const libraries = await fillRoot(root, recipe);
+    await importRoot(docker, root, recipe, version, libraries);
   } finally {
     rmSync(root, { recursive: true, force: true });
   }
