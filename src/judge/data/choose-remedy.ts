@@ -5,7 +5,13 @@
  */
 
 import { isNamedIn, targetOf, touches } from '../../history/call-effects.ts';
-import { locksRows, signatureOf, useOf, usesRows } from '../../history/call-queries.ts';
+import {
+  hasSucceeded,
+  locksRows,
+  signatureOf,
+  useOf,
+  usesRows,
+} from '../../history/call-queries.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { Counter } from '../../model/duty.ts';
 import { list } from '../../model/phrases.ts';
@@ -189,6 +195,10 @@ const remedyOnStaleRead = (staleRead: StaleRead, calls: Interleaving): Remedy | 
   }
   const hasFoundRows = !read.reply?.refused;
   if (hasFoundRows) return remedyOnRows(staleRead, calls);
+  const { isOnDocuments, updatesOnConflict } = write.traits;
+  if (isOnDocuments && updatesOnConflict && touches(read, targetOf(write))) {
+    return { name: 'uncheckedUpsert' };
+  }
   const isDoubled = missed.some(
     (other) => [other, write].every(hasVerb('INSERT')) && targetOf(other) === targetOf(write),
   );
@@ -197,7 +207,18 @@ const remedyOnStaleRead = (staleRead: StaleRead, calls: Interleaving): Remedy | 
     : { name: 'missedRow' };
 };
 
+/** Whether the transaction would have had a write conflict, if it had included the read. */
+const lacksSession = ({ read, write, missed }: StaleRead): boolean =>
+  read.traits.isOnDocuments === true &&
+  read.transactionId === undefined &&
+  write.transactionId !== undefined &&
+  [write, ...missed].every((query) => hasVerb('UPDATE')(query) && touches(read, targetOf(query))) &&
+  !read.traits.aggregates &&
+  hasSucceeded(read);
+
 export const remedyOf = (staleRead: StaleRead, calls: Interleaving): Remedy | undefined => {
-  const remedy = remedyOnStaleRead(staleRead, calls);
+  const remedy = lacksSession(staleRead)
+    ? ({ name: 'missingSession' } as const)
+    : remedyOnStaleRead(staleRead, calls);
   return remedy && remedyFor(staleRead.read, remedy);
 };

@@ -58,6 +58,13 @@ export const DOCUMENT_REMEDIES = {
       'An upsert first looks for its document, and then inserts it. Both requests looked before either had inserted.',
     fixes: { unique: 'Add a unique index to {table}, on exactly the fields of the filter.' },
   },
+  uncheckedUpsert: {
+    problem: 'Both requests looked for the document before either upsert had inserted it.',
+    fixes: {
+      check:
+        'Let the upsert decide, with $setOnInsert and a unique index on the fields of its filter. Go on only if its upsertedCount is 1.',
+    },
+  },
   missedRow: {
     problem: 'The read missed a document that the other request wrote afterwards.',
     fixes: { sharedDocument: `So let ${SHARED_DOCUMENT}` },
@@ -83,6 +90,12 @@ export const DOCUMENT_REMEDIES = {
     fixes: {
       transaction: 'Put them into one transaction with it, and abort that.',
       reorder: 'Or make them only after it has matched a document.',
+    },
+  },
+  missingSession: {
+    problem: 'The write is a part of a transaction, but the read is not.',
+    fixes: {
+      session: "Make the read inside that transaction, and pass it the transaction's session.",
     },
   },
   oldSnapshot: {

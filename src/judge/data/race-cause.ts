@@ -100,6 +100,10 @@ const wordingOf = (staleRead: StaleRead, { cause }: Race, calls: Interleaving): 
   );
   const [keyMistake] = isUnderLock ? differentKeys(calls.first, calls.rival) : [];
   if (keyMistake) return withFreshSnapshot(keyMistake);
+  // No query on documents takes a lock, so this one is outside the transaction, and came too late.
+  if (hasOldSnapshot && isUnderLock && staleRead.read.traits.isOnDocuments) {
+    return { advice: adviceOnSnapshot(staleRead.read), remarks: [] };
+  }
   const remedy = remedyOf(staleRead, calls);
   if (!remedy) return { advice: NO_REMEDY, remarks: [] };
   const mistake = { advice: remedyInWords(remedy), remarks: [] };

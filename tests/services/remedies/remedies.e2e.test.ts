@@ -16,6 +16,9 @@ const SERVERS = {
   checks: ['--on', 'postgresql-single'],
   redis: ['--on', 'single'],
   cache: ['--on', 'single', '--data', 'postgresql', '--state', CACHED_PRICE],
+  documentUpdates: ['--on', 'mongodb'],
+  documentChecks: ['--on', 'mongodb'],
+  documentsAndRedis: ['--on', 'single', '--data', 'mongodb', '--state', CACHED_PRICE],
 } satisfies Record<Suite, string[]>;
 
 const tested = async (suite: Suite, stage: Stage) => {
