@@ -549,8 +549,8 @@ services:
     command: ["--bind-address=${REDLOCK_CHAOS_ADDRESS:-0.0.0.0}"]
 
   # MongoDB, for `--data mongodb` and `--on mongodb`. A run places it as it does MariaDB, and then makes it a replica set of one member. It asks for
-  # no password. Its journal is small and never synced, since no fault takes the machine's cache away. It logs no slow commands, because those
-  # lines have values, and the log is kept in the run's folder.
+  # no password. Its journal is small and never synced, since no fault takes the machine's cache away. Its log quotes the values of failed and slow
+  # commands, so it goes to a file that is not kept in the run's folder.
   mongodb:
     <<: *process
     image: ${MONGO_IMAGE:-mongo:8.0}
@@ -564,7 +564,7 @@ services:
       - |
         set -e
         [ -s kept ] || { rm -rf data; mkdir data; echo yes >kept; }
-        exec mongod --dbpath=data --replSet=rs0 --oplogSize=64 --nounixsocket --quiet --slowOpSampleRate=0 --wiredTigerCacheSizeGB=0.25 \
+        exec mongod --dbpath=data --replSet=rs0 --oplogSize=64 --nounixsocket --logpath=log --logappend --quiet --wiredTigerCacheSizeGB=0.25 \
           --wiredTigerEngineConfigString='log=(file_max=4MB,prealloc=false),transaction_sync=(method=none)' \
           --setParameter=diagnosticDataCollectionEnabled=false "$$@"
       - mongod

@@ -18,6 +18,15 @@ it.each([
     { on: 'single', data: MONGO },
     { on: 'single', data: MONGO, infra: 'local' },
   ],
+  [{ data: 'mongodb' }, { server: ['mongodb'], env: expect.anything() }],
+  [
+    { on: 'postgresql', data: 'mongodb' },
+    { on: 'postgresql', data: 'mongodb' },
+  ],
+  [
+    { on: 'mysql', data: 'mongodb' },
+    { server: ['mysql'], data: 'mongodb', env: expect.anything() },
+  ],
   [{ data: MONGO }, { server: [`data=${MONGO}`] }],
   [
     { on: 'mysql', env: { DATABASE_URL: 'mine' } },

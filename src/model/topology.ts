@@ -78,6 +78,8 @@ export const PRODUCT_NAMES: Readonly<Record<Product, string>> = {
 /** What a compose file or a start command tells about a server, if the test knows its protocol. */
 export interface KnownServer extends Pick<Credentials, 'username' | 'password'> {
   readonly product: Product;
+  /** Set if `--on` or `--data` has named it. */
+  readonly isBuiltIn?: true;
   /** The database that the application uses. Absent if the file does not say. */
   readonly database?: string;
 }

@@ -14,7 +14,7 @@ const knownServerOf = (node: NodePlan): KnownServer | undefined => {
   }
   const command = [...(node.service.entrypoint ?? []), ...node.service.command].join(' ');
   const product = PRODUCTS.find((name) => STORE_PRODUCTS[name].command?.test(command));
-  return product && { product };
+  return product && { product, ...(node.database && { isBuiltIn: true }) };
 };
 
 /** A compose file also tells the login. A start command tells only the product. */

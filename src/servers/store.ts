@@ -85,7 +85,7 @@ export interface RowStore<Saved = unknown> extends Store<Saved> {
    * @throws UnrestorableData if the main database has too many rows, as does a read of the changes
    */
   watchRows(): Promise<ReadChanges>;
-  /** The other databases that `watchRows` has left out so far, because it could not read them. */
+  /** The other databases, or time series, that `watchRows` has had to leave out so far. */
   readonly unreadDatabases: ReadonlySet<string>;
   /**
    * The tables and columns that `watchRows` sees.

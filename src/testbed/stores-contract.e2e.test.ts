@@ -2,18 +2,20 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Database } from '../model/data.ts';
-import { startStores } from './stores.fixture.ts';
+import { connectToMongo } from '../servers/kinds/mongodb/client.fixture.ts';
+import { connectTo, startServersAndStores } from './stores.fixture.ts';
 
 /** Each item has a name and a count. */
-interface Items {
+interface Items extends AsyncDisposable {
   set(name: string, count: number): Promise<unknown>;
   remove(name: string): Promise<unknown>;
   all(): Promise<Record<string, number>>;
 }
 
-type Bed = Awaited<ReturnType<typeof startStores>>;
+type Bed = Awaited<ReturnType<typeof startServersAndStores>>;
 
 const inRedis = async ({ redis }: Bed): Promise<Items> => ({
+  async [Symbol.asyncDispose]() {},
   set: (name, count) => redis.call('HSET', 'items', name, String(count)),
   remove: (name) => redis.call('HDEL', 'items', name),
   async all() {
@@ -23,28 +25,46 @@ const inRedis = async ({ redis }: Bed): Promise<Items> => ({
   },
 });
 
-const inSql = async ({ query }: Bed): Promise<Items> => {
-  await query('create table items (name varchar(9) primary key, count int)');
-  const remove = (name: string) => query(`delete from items where name = '${name}'`);
+const inSql =
+  (database: 'postgresql' | 'mysql') =>
+  async ({ data }: Bed): Promise<Items> => {
+    const session = await connectTo(database, data);
+    const { query } = session;
+    await query('create table items (name varchar(9) primary key, count int)');
+    const remove = (name: string) => query(`delete from items where name = '${name}'`);
+    return {
+      ...session,
+      remove,
+      set: (name, count) =>
+        remove(name).then(() => query(`insert into items values ('${name}', ${count})`)),
+      all: async () => Object.fromEntries(await query('select name, count from items')),
+    };
+  };
+
+const inMongo = async ({ data }: Bed): Promise<Items> => {
+  const session = await connectToMongo(data);
+  const { items } = session;
   return {
-    remove,
-    set: (name, count) =>
-      remove(name).then(() => query(`insert into items values ('${name}', ${count})`)),
-    all: async () => Object.fromEntries(await query('select name, count from items')),
+    ...session,
+    set: (_id, count) => items.replaceOne({ _id }, { count }, { upsert: true }),
+    remove: (_id) => items.deleteOne({ _id }),
+    all: async () =>
+      Object.fromEntries((await items.find().toArray()).map(({ _id, count }) => [_id, count])),
   };
 };
 
-const SUBJECTS: { name: string; database: Database; open: typeof inSql; tags: string[] }[] = [
+const SUBJECTS: { name: string; database: Database; open: typeof inRedis; tags: string[] }[] = [
   { name: 'Redis', database: 'postgresql', open: inRedis, tags: ['quick'] },
-  { name: 'PostgreSQL', database: 'postgresql', open: inSql, tags: ['quick'] },
-  { name: 'MySQL', database: 'mysql', open: inSql, tags: [] },
+  { name: 'PostgreSQL', database: 'postgresql', open: inSql('postgresql'), tags: ['quick'] },
+  { name: 'MySQL', database: 'mysql', open: inSql('mysql'), tags: [] },
+  { name: 'MongoDB', database: 'mongodb', open: inMongo, tags: [] },
 ];
 
 describe.for(SUBJECTS)('the store of $name', ({ database, open, tags }) => {
   it('saves, compares and restores the data', { tags }, async ({ signal }) => {
-    await using bed = await startStores(database, signal);
+    await using bed = await startServersAndStores(database, signal);
     const { stores } = bed;
-    const items = await open(bed);
+    await using items = await open(bed);
     for (const name of ['tea', 'milk', 'salt']) await items.set(name, 1);
     const fingerprint = await stores.fingerprint();
     const saved = await stores.save();

@@ -1,16 +1,15 @@
 /** An application may keep its data in several databases of one server. */
 
 import { describe, expect, it } from 'vitest';
-import type { Database } from '../model/data.ts';
 import { withNewClient } from '../servers/kinds/postgresql/store-connection.ts';
-import { startStores } from './stores.fixture.ts';
+import { type SqlDatabase, startStores } from './stores.fixture.ts';
 import { Stores } from './stores.ts';
 
 const WALLETS = `create table wallets (id int primary key, cents int);
   insert into wallets values (1, 9);
   create table entries (wallet int, foreign key (wallet) references wallets (id))`;
 
-const startWithBilling = async (kind: Database, signal: AbortSignal) => {
+const startWithBilling = async (kind: SqlDatabase, signal: AbortSignal) => {
   // The account of our MariaDB may not create databases.
   const bed = await startStores(kind, signal, kind === 'mysql' ? ['--skip-grant-tables'] : []);
   const runIn = (database: string, sql: string): Promise<unknown> =>

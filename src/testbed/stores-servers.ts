@@ -69,7 +69,7 @@ const storeAt = (address: Address, variables: readonly string[]): DataServer['st
 /** The store of a server that was recognised by its command, or in the user's compose file. */
 const storeOfKnown = (
   { host, port }: Address,
-  { product, database, ...login }: KnownServer,
+  { product, database, isBuiltIn: _, ...login }: KnownServer,
 ): ProductStore => STORE_PRODUCTS[product].openStore({ host, port, ...login }, database);
 
 /**

@@ -1,4 +1,4 @@
-/** Starts a Redis and an SQL database for the tests of the stores, and connects clients to them. */
+/** Starts a Redis and a database for the tests of the stores, and connects clients to them. */
 
 import type { Database } from '../model/data.ts';
 import { openTogether } from '../model/open-together.ts';
@@ -16,11 +16,13 @@ import { startCluster } from '../servers/start-cluster.ts';
 import { newProject } from './choose-mode.ts';
 import { Stores } from './stores.ts';
 
+export type SqlDatabase = Exclude<Database, 'mongodb'>;
+
 /** A session of the application. It runs statements, and returns the rows of a single query. */
 export type Query = (sql: string) => Promise<unknown[][]>;
 
-const connectTo = async (
-  database: Database,
+export const connectTo = async (
+  database: SqlDatabase,
   { host, port }: Address,
 ): Promise<AsyncDisposable & { query: Query }> => {
   if (database === 'postgresql') {
@@ -35,7 +37,7 @@ const connectTo = async (
 };
 
 /** `serverOptions` are added to the command of the database. */
-export const startStores = (
+export const startServersAndStores = (
   database: Database,
   signal: AbortSignal,
   serverOptions: readonly string[] = [],
@@ -55,14 +57,17 @@ export const startStores = (
     const data = servers.data as Address;
     const variables = databaseVariables(database, data.host, String(data.port));
     const stores = open(new Stores({ servers, variables }, 'single'));
-    const connect = async (): Promise<Query> => open(await connectTo(database, data)).query;
-    return {
-      stores,
-      servers,
-      data,
-      redis,
-      connect,
-      query: await connect(),
-      [Symbol.asyncDispose]: close,
-    };
+    return { stores, servers, data, redis, [Symbol.asyncDispose]: close };
+  });
+
+/** Also connects a session of the application to the SQL database. */
+export const startStores = (
+  database: SqlDatabase,
+  signal: AbortSignal,
+  serverOptions: readonly string[] = [],
+) =>
+  openTogether(async (open, close) => {
+    const bed = open(await startServersAndStores(database, signal, serverOptions));
+    const connect = async (): Promise<Query> => open(await connectTo(database, bed.data)).query;
+    return { ...bed, connect, query: await connect(), [Symbol.asyncDispose]: close };
   });

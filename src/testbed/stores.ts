@@ -76,9 +76,6 @@ export type SavedData = ReadonlyMap<string, unknown>;
  */
 export type Generators = ReadonlyMap<string, readonly string[]>;
 
-/** The databases whose rows are wanted. */
-export type RowScope = 'all' | 'sql';
-
 /** What the servers store at one moment. */
 export interface StoredParts {
   /** A checksum of each key, and of each table by its name without schema and quotes. */
@@ -106,15 +103,23 @@ const readPrimaries = async (servers: readonly DataServer<RedisStore>[]): Promis
 };
 
 export class Stores implements AsyncDisposable {
+  /** The names of the document stores that a command or a compose file of the user starts. */
+  readonly usersDocumentServers: readonly string[];
   readonly #servers: readonly DataServer[];
 
   /** `shell` must reach the servers directly, so that no fault affects the stores. */
   constructor(shell: ServerAccess, on: TopologyKind) {
     this.#servers = dataServersOf(shell, on);
+    this.usersDocumentServers = this.#servers
+      .filter(
+        ({ name, store }) =>
+          store?.holds === 'documents' && !shell.servers.known?.[name]?.isBuiltIn,
+      )
+      .map(({ name }) => name);
   }
 
-  #serversIn(scope: RowScope): DataServer<RowStore>[] {
-    return this.#servers.filter(hasRows).filter((server) => scope === 'all' || isSql(server));
+  #serversWithRows(except: readonly string[]): DataServer<RowStore>[] {
+    return this.#servers.filter(hasRows).filter(({ name }) => !except.includes(name));
   }
 
   get #databases(): RowStore[] {
@@ -215,10 +220,11 @@ export class Stores implements AsyncDisposable {
 
   /**
    * Remembers the committed rows of all databases, so that their changes can be listed.
+   * @param except the names of servers to leave out
    * @throws StoreError, as does a read of the changes
    */
-  async watchRows(scope: RowScope = 'all'): Promise<ReadChanges> {
-    const watches = await Promise.all(this.#serversIn(scope).map(watchServer));
+  async watchRows(except: readonly string[] = []): Promise<ReadChanges> {
+    const watches = await Promise.all(this.#serversWithRows(except).map(watchServer));
     return async () => (await Promise.all(watches.map((readChanges) => readChanges()))).flat();
   }
 
@@ -240,8 +246,8 @@ export class Stores implements AsyncDisposable {
    * The tables and columns that `watchRows` sees.
    * @throws StoreError
    */
-  async columns(scope: RowScope = 'all'): Promise<TableColumns[]> {
-    const lists = this.#serversIn(scope).map((server) =>
+  async columns(except: readonly string[] = []): Promise<TableColumns[]> {
+    const lists = this.#serversWithRows(except).map((server) =>
       withStore(server, 'comparing', () => server.store.columns()),
     );
     return (await Promise.all(lists)).flat();

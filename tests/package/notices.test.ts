@@ -20,7 +20,7 @@ it('lists the packages of both bundles in the SBOM, and has the terms of each', 
     expect(
       sections.find((section) => section.startsWith(`${name} ${version} `)),
       name,
-    ).toMatch(/permission/i);
+    ).toMatch(/permission|are permitted/i);
   }
 });
 

@@ -352,18 +352,16 @@ it.each<[string, Files]>([
   expect(flags.process).toHaveProperty('web');
 });
 
-it('leads a project on MongoDB to written requests, although it has a suite', () => {
-  writeProject({
-    'package.json': packageJson({ start: 'node a.js' }, 'mongoose'),
+it.each([
+  ['mongoose', { on: 'mongodb' }, 'mongodb://{host}:{port}/app?directConnection=true'],
+  ['mongodb ioredis', { on: 'single', data: 'mongodb' }, expect.stringContaining('{data.port}')],
+])('gives a project with %s a MongoDB, and leads it to a recording', (packages, servers, url) => {
+  const { text, flags } = initIn({
+    'package.json': packageJson({ start: 'node a.js' }, ...packages.split(' ')),
     '.env': 'STORE=mongodb://localhost/shop',
-    'cypress.config.js': '',
   });
-  expect(initProject() + readFileSync('redlock-chaos.yaml', 'utf8')).not.toMatch(
-    /--record|client:/,
-  );
-  expect(configuredFlags).toThrow('state is not filled in');
-  fillIn('./dump');
-  expect(configuredFlags().env).toMatchObject({ STORE: 'mongodb://{data}/app' });
+  expect(flags).toMatchObject({ ...servers, env: { STORE: url } });
+  expect(text).toContain('--record');
 });
 
 it('keeps the .env that a release empties, and names its variables that would win', () => {

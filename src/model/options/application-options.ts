@@ -212,7 +212,7 @@ export const APPLICATION_OPTIONS = {
   state: {
     flags: '--state <command>',
     description:
-      'Compare the JSON that this shell command prints, as well as the rows of your SQL database. Use it for data in a store that the test cannot read, or to make a difference in a Redis cache a bug. On MongoDB, it takes the place of the documents.',
+      'Compare the JSON that this shell command prints, as well as the rows of your database. Use it for data in a store that the test cannot read, or to make a difference in a Redis cache a bug. For a MongoDB that your own command or compose file starts, it takes the place of the documents.',
     groups: { test: 'data' },
     api: COMMAND,
     inFile: 'code',

@@ -123,8 +123,7 @@ const uncompared = ({ serial }: DataFacts): Gaps => {
       `${EXACT_VALUES} ${firstNames(names)} (they differ every time, so only what stays the same about them was compared)`,
     keys.length > 0 &&
       `the Redis keys ${firstNames(keys)} (they belong to locks, queues or background jobs, or come and go by themselves)`,
-    databases.length > 0 &&
-      `the ${databases.length > 1 ? 'databases' : 'database'} ${firstNames(databases)}, which the test could not read`,
+    databases.length > 0 && `the data in ${firstNames(databases)}, which the test could not read`,
     tablesOfJobs.length > 0 && `the rows that background jobs write to ${firstNames(tablesOfJobs)}`,
     servers.length > 0 &&
       `the data on ${list(servers)} (to compare it, give --state a command that prints it)`,

@@ -18,6 +18,10 @@ it.each([
     ['*1\r', '\n$7\r\nFLUSHDB\r\n'],
     [undefined, 'Redis'],
   ],
+  [
+    ['\x40\x01\0\0\x01\0\0\0', '\0\0\0\0\xd4\x07\0\0'],
+    [undefined, 'MongoDB'],
+  ],
   [['SET a 1\r\n'], ['Redis']],
   [['set a 0 0 1\r\nx\r\n'], [undefined]],
   [

@@ -13,12 +13,14 @@ const TAGS = {
   redis: `${PREFIX}/redis`,
   postgres: `${PREFIX}/postgres`,
   mysql: `${PREFIX}/mysql`,
+  mongo: `${PREFIX}/mongo`,
 };
 
 /** With these variables, the relays use the stand-in, and the built images get our prefix. */
 export const COMPOSE_ENVIRONMENT = { NODE_IMAGE: TAGS.node, COMPOSE_PROJECT_NAME: PREFIX };
 export const REDIS_STAND_IN = TAGS.redis;
 export const POSTGRES_STAND_IN = TAGS.postgres;
+export const MONGO_STAND_IN = TAGS.mongo;
 
 export type Files = Readonly<Record<string, string>>;
 
@@ -35,7 +37,7 @@ export const withStandIns = (files: Files): Files =>
     Object.entries(files).map(([name, text]) => [
       name,
       text.replaceAll(
-        /(?<=FROM |image: )(node|redis|postgres|mysql):\S+/g,
+        /(?<=FROM |image: )(node|redis|postgres|mysql|mongo):\S+/g,
         (_, image: keyof typeof TAGS) => TAGS[image],
       ),
     ]),

@@ -1,12 +1,13 @@
 /**
- * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15` and `mysql:8` from
- * the programs of this machine, so that tests of compose files need no image registry. A stand-in
- * has the entrypoint, users, ports, volumes and stop signal of its public image, and a shell with
- * the usual tools. The scripts in the images are in `stand-in-scripts/`.
+ * Makes stand-ins for the public images `node:20-slim`, `redis:7`, `postgres:15`, `mysql:8` and
+ * `mongo:8` from the programs of this machine, so that tests of compose files need no image
+ * registry. A stand-in has the entrypoint, users, ports, volumes and stop signal of its public
+ * image, and a shell with the usual tools. The scripts in the images are in `stand-in-scripts/`.
  *
  * They differ from the public images in these ways:
  * - The versions are those that are installed here, and there is no apt.
- * - `npm install` and `npm ci` can install only pg, mysql2 and ioredis, in our own versions.
+ * - `npm install` and `npm ci` can install only pg, mysql2, mongodb and ioredis, in our own versions.
+ * - MongoDB has no shell, and runs no scripts on a new database.
  * - PostgreSQL asks for the password on 127.0.0.1 too, and its locale is C.UTF-8.
  */
 import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
@@ -76,7 +77,7 @@ const node: Recipe = async (files) => {
   files.link('/usr/local/bin/node', process.execPath);
   files.binary(process.execPath);
   files.copy('/usr/local/lib/node_modules/npm', join(realpathSync(findProgram('npm')), '../..'));
-  for (const name of ['pg', 'mysql2', 'ioredis']) {
+  for (const name of ['pg', 'mysql2', 'mongodb', 'ioredis']) {
     for (const folder of packageFolders(name, dirname(NODE_MODULES))) {
       files.copy(join('/usr/local/share/offline-packages', relative(NODE_MODULES, folder)), folder);
     }
@@ -170,7 +171,23 @@ const mysql: Recipe = async (files) => {
   ];
 };
 
-const RECIPES = { node, redis, postgres, mysql };
+/** It has Node.js and the driver in place of `mongosh`, to create the root account. */
+const mongo: Recipe = async (files) => {
+  await node(files);
+  const server = realpathSync(findProgram('mongod'));
+  files.binary(server);
+  files.folder('/data/db');
+  addScript(files, 'docker-entrypoint.sh', 'mongo-entrypoint.sh');
+  return [
+    `ENV PATH=${PATH}:${dirname(server)}`,
+    'ENV NODE_PATH=/usr/local/share/offline-packages',
+    'VOLUME /data/db',
+    'EXPOSE 27017',
+    'CMD ["mongod"]',
+  ];
+};
+
+const RECIPES = { node, redis, postgres, mysql, mongo };
 
 /** The tag for each stand-in that is wanted. */
 export type StandInTags = Readonly<Partial<Record<keyof typeof RECIPES, string>>>;

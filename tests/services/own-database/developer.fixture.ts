@@ -1,4 +1,4 @@
-/** The databases that a developer has running before the test begins, each with one order. */
+/** The databases that a developer has running before the test begins. Each SQL one has an order. */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -6,6 +6,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../../../src/model/deadline.ts';
+import { connectToMongo } from '../../../src/servers/kinds/mongodb/client.fixture.ts';
 import { findProgram } from '../../../src/servers/runtime/programs.ts';
 
 export interface OwnDatabase extends AsyncDisposable {
@@ -132,4 +133,16 @@ export const ownMariadb = async (): Promise<OwnDatabase> => {
     dump: () => query('SHOW CREATE TABLE shop.orders', 'SELECT * FROM shop.orders'),
     [Symbol.asyncDispose]: end,
   };
+};
+
+export const ownMongo = async (): Promise<Omit<OwnDatabase, 'socket' | 'socketUrl'>> => {
+  const folder = mkdtempSync(join(tmpdir(), 'rlc-test-'));
+  const port = await freePort();
+  const dump = async () => {
+    await using session = await connectToMongo({ host: '127.0.0.1', port });
+    return JSON.stringify(await session.client.db().listCollections().toArray());
+  };
+  const options = ['--port', String(port), '--dbpath', folder, '--nounixsocket'];
+  const end = await serve(folder, [findProgram('mongod'), ...options], dump);
+  return { port, url: `mongodb://127.0.0.1:${port}/app`, dump, [Symbol.asyncDispose]: end };
 };

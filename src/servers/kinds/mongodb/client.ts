@@ -1,6 +1,7 @@
 /** The test's own connections to a MongoDB, through the official driver. */
 
 import type { BSON, MongoClient } from 'mongodb';
+import { messageOf } from '../../../model/errors.ts';
 import type { Endpoint } from '../../../model/topology.ts';
 import { STATEMENT_LIMIT } from '../../store.ts';
 
@@ -11,6 +12,8 @@ export interface Session {
 }
 
 const AUTHENTICATION_FAILED = 18;
+/** The driver has no code for a server that has accepted each connection, and then closed it. */
+const HUNG_UP = /^connection .* closed$|ECONNRESET/;
 
 export const hasCode = (error: unknown, code: number): boolean =>
   (error as { code?: unknown }).code === code;
@@ -33,6 +36,11 @@ export const openSession = async (
       ...(username && { auth: { username, password }, authSource }),
     });
   const client = await logIn('admin').catch((error: unknown) => {
+    if (HUNG_UP.test(messageOf(error))) {
+      throw new Error(
+        'it hangs up, as a MongoDB that requires TLS does. Turn TLS off for the test',
+      );
+    }
     if (!database || !hasCode(error, AUTHENTICATION_FAILED)) throw error;
     return logIn(database);
   });

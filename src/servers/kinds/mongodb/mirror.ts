@@ -7,7 +7,7 @@
 import type { Filter, Timestamp } from 'mongodb';
 import { grouped } from '../../../model/grouped.ts';
 import { sum } from '../../../model/sum.ts';
-import { checkSize, UnrestorableData } from '../../store.ts';
+import { checkSize } from '../../store.ts';
 import { helloOf, type Session } from './client.ts';
 import {
   type Collection,
@@ -54,19 +54,18 @@ const areSame = (one: Documents, other: Documents): boolean => {
   return one.size === other.size && [...one.values()].every((text) => text === others.next().value);
 };
 
-const readAll = async (session: Session, earlier: Snapshot): Promise<Snapshot> => {
-  const listed = await listCollections(session);
-  const timeSeries = listed.find(({ type }) => type === 'timeseries');
-  if (timeSeries) throw new UnrestorableData(`the time series ${timeSeries.name}`);
-  const collections = listed
-    .filter(({ type }) => type !== 'view')
-    .map(async ({ database, name }): Promise<[string, Collection]> => {
-      const namespace = `${database}.${name}`;
-      const documents = await fetchDocuments(session, { database, name });
-      const known = earlier.get(namespace);
-      const isUnchanged = known && areSame(known.documents, documents);
-      return [namespace, isUnchanged ? known : { database, name, documents }];
-    });
+const readAll = async (
+  session: Session,
+  names: readonly CollectionName[],
+  earlier: Snapshot,
+): Promise<Snapshot> => {
+  const collections = names.map(async ({ database, name }): Promise<[string, Collection]> => {
+    const namespace = `${database}.${name}`;
+    const documents = await fetchDocuments(session, { database, name });
+    const known = earlier.get(namespace);
+    const isUnchanged = known && areSame(known.documents, documents);
+    return [namespace, isUnchanged ? known : { database, name, documents }];
+  });
   return new Map(await Promise.all(collections));
 };
 
@@ -90,20 +89,26 @@ const withWrites = async (
 };
 
 export class Mirror {
+  /** The namespaces that are left out, since a restore could not replace their documents. */
+  readonly timeSeries = new Set<string>();
   #snapshot: Snapshot = new Map();
   /** The entry of the oplog up to which the snapshot has every write. */
   #position: Timestamp | undefined;
 
   /**
    * The documents as they are now. Reads must not overlap.
-   * @throws UnrestorableData
+   * @throws UnrestorableData if there are too many
    */
   async read(session: Session): Promise<Snapshot> {
     const hello = await helloOf(session);
     // The store of the primary has the same data.
     if (hello['secondary'] || hello['arbiterOnly']) return new Map();
     if (!(await this.#catchUp(session))) {
-      this.#snapshot = await readAll(session, this.#snapshot);
+      const byType = grouped(await listCollections(session), ({ type }) => type);
+      for (const { database, name } of byType.get('timeseries') ?? []) {
+        this.timeSeries.add(`${database}.${name}`);
+      }
+      this.#snapshot = await readAll(session, byType.get('collection') ?? [], this.#snapshot);
       // A later entry may be visible before an earlier one, but not before this one.
       this.#position = hello['lastWrite']?.majorityOpTime?.ts;
     }

@@ -46,7 +46,7 @@ export const mongoStore = (
       const before = await read();
       return async () => changesBetween(before, await read());
     },
-    unreadDatabases: new Set(),
+    unreadDatabases: mirror.timeSeries,
     columns: async () => columnsIn(await read()),
     async indirectNames() {
       // With `--state`, a test can do without a server that refuses us.

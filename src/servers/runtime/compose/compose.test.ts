@@ -82,7 +82,16 @@ describe('readComposeFile', () => {
       ),
     ).toEqual([]);
     expect(new Set(Object.values(services).flatMap(({ profiles }) => profiles))).toEqual(
-      new Set(['etcd', 'postgresql', 'zookeeper', 'consul', 'kubernetes', 'cluster', 'mysql']),
+      new Set([
+        'etcd',
+        'postgresql',
+        'zookeeper',
+        'consul',
+        'kubernetes',
+        'cluster',
+        'mysql',
+        'mongodb',
+      ]),
     );
   });
 

@@ -31,6 +31,13 @@ it.each([
     { username: 'root', password: 'redlock-chaos' },
   ],
   ['centos/mysql', { MYSQL_USER: 'u', MYSQL_PASSWORD: 'p' }, { username: 'u', password: 'p' }],
+  ['mongo', {}, {}],
+  [
+    'mongo',
+    { MONGO_INITDB_ROOT_USERNAME: 'u', MONGO_INITDB_ROOT_PASSWORD: 'p' },
+    { username: 'u', password: 'p' },
+  ],
+  ['bitnami/mongodb', { MONGODB_ROOT_PASSWORD: 'p' }, { username: 'root', password: 'p' }],
   ['bitnami/redis', { REDIS_PASSWORD: 'p' }, { password: 'p' }],
   ['redis:7', { REDIS_PASSWORD: 'ignored by the image' }, {}],
   ['redis/redis-stack', { REDIS_ARGS: '--requirepass p' }, { password: 'p' }],

@@ -87,7 +87,7 @@ it.each([
     `${ALONE}; without faults: login and accounts`,
   ],
   ['MongoDB beside SQL', { mongo: { image: 'mongo' } }, `${ALONE}; without faults: mongo`],
-  ['MongoDB alone', { db: { image: 'mongo:7' } }, 'testing web; faults hit db'],
+  ['MongoDB alone', { db: { image: 'mongo:7' } }, 'testing web; faults hit db:27017'],
   [
     'labels',
     {

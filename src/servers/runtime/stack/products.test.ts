@@ -15,14 +15,12 @@ it.each([
   ],
   ['redis:6379', 'local-redis valkey/valkey:8 redis/redis-stack-server'],
   ['mysql:3306', 'mariadb:11 mysql/mysql-server percona/percona-server'],
+  ['mongodb:27017', 'mongo:7 mongodb/mongodb-community-server percona/percona-server-mongodb'],
   [
     'none',
     'rediscommander/redis-commander prometheuscommunity/postgres-exporter bitnami/pgbouncer',
   ],
-  [
-    'none',
-    'postgrest/postgrest percona/percona-server-mongodb bitnami/redis-sentinel redis/insight',
-  ],
+  ['none', 'postgrest/postgrest mongo-express bitnami/redis-sentinel redis/insight'],
 ])('takes these images for %s: %s', (expected, images) => {
   for (const image of images.split(' ')) expect(recognised({ image }), image).toBe(expected);
 });

@@ -83,6 +83,12 @@ export const checkDatabaseIsUsed = async (bed: DataBed): Promise<void> => {
  */
 export const warnOfOtherDatabases = (bed: DataBed, request?: string): void => {
   for (const remark of [...remarksOnRedis(bed, request), ...remarksOnClient(bed)]) bed.warn(remark);
+  const inState = bed.comparedData.serversInState.map((name) => `"${name}"`);
+  if (inState.length > 0) {
+    bed.warn(
+      `Of the documents on ${list(inState)}, the test compares only what --state prints. Without that option, it compares them all.`,
+    );
+  }
   const used = bed.testbed.databaseGuard?.usedDatabases ?? [];
   if (used.length > 0) {
     bed.warn(

@@ -14,7 +14,7 @@ import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import type { KeyChange, ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Shell } from '../../../testbed/shell.ts';
-import { type RowScope, StoreError, type Stores } from '../../../testbed/stores.ts';
+import { StoreError, type Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
@@ -104,11 +104,12 @@ export class ComparedData {
   }
 
   /**
-   * `--state` takes the place of a store's documents. Its user has chosen what to print, and has
-   * written `--ignore` and baselines for those names.
+   * For a document store of the user, `--state` takes the place of the documents. That was once the
+   * only way to test such a store, so `--ignore` and baselines may have the names that it prints.
    */
-  get #comparedRows(): RowScope {
-    return this.#options.options.state === undefined ? 'all' : 'sql';
+  get serversInState(): readonly string[] {
+    const { options, stores } = this.#options;
+    return options.state === undefined ? [] : stores.usersDocumentServers;
   }
 
   /** The servers whose data is not compared, such as `redis-1`. */
@@ -194,7 +195,7 @@ export class ComparedData {
       columns: [...names],
     }));
     return warningsOnIgnored(options.ignoredData, [
-      ...(await stores.columns(this.#comparedRows)),
+      ...(await stores.columns(this.serversInState)),
       ...ofState,
     ]);
   }
@@ -204,9 +205,9 @@ export class ComparedData {
    * instances use count there.
    * @throws StoreError, and so does the function that it returns
    */
-  async watchRows(scope: RowScope = 'all'): Promise<ReadChanges> {
+  async watchRows(except: readonly string[] = []): Promise<ReadChanges> {
     const { stores, usedTables } = this.#options;
-    const readRows = await stores.watchRows(scope);
+    const readRows = await stores.watchRows(except);
     return async () =>
       (await readRows()).filter(
         ({ table, isInOtherDatabase }) => !isInOtherDatabase || usedTables().has(plainName(table)),
@@ -219,7 +220,7 @@ export class ComparedData {
    */
   async watch(): Promise<ReadChanges> {
     const { options } = this.#options;
-    const readRows = await this.watchRows(this.#comparedRows);
+    const readRows = await this.watchRows(this.serversInState);
     const { state } = options;
     if (state === undefined) return readRows;
     const before = await this.#readState(state);

@@ -20,7 +20,7 @@ esac
 wanted=$(node --print 'Object.keys(require("./package.json").dependencies ?? {}).join(" ")')
 for name in $wanted; do
   if [ ! -d "$packages/$name" ]; then
-    echo "This image can install only pg, mysql2 and ioredis, and package.json asks for $name." >&2
+    echo "This image can install only pg, mysql2, mongodb and ioredis, and package.json asks for $name." >&2
     exit 1
   fi
 done

@@ -1,7 +1,7 @@
 /**
  * Writes the parts of a command as the shell would take them, with `?` in place of each value. For
  * example, a filter becomes `{email: ?, age: {$gt: ?}}`. The fields of an embedded document may be
- * the user's data, so such a document counts as a value.
+ * the user's data, so their names are hidden too.
  */
 
 import type { Document } from 'bson';
@@ -15,11 +15,8 @@ export const isDocument = (value: unknown): value is Document =>
 export const hasOperators = (value: unknown): value is Document =>
   isDocument(value) && Object.keys(value)[0]?.startsWith('$') === true;
 
-/** A position or an id in a path is a value too, as in `items.2.count` or `votes.65f1c0de`. */
-const pathText = (path: string): string =>
-  path.replaceAll(/[^.]+/g, (part) =>
-    /^\d+$/.test(part) || (part.length >= 8 && /\d.*\d/.test(part)) ? '*' : part,
-  );
+/** Such as `votes.*` for `votes.ann`. */
+const pathText = (path: string): string => path.replace(/\..*/s, '.*');
 
 /** Equal members are given once, so that the length of a list does not change the text. */
 const joined = (members: readonly string[]): string => [...new Set(members)].join(', ');

@@ -125,6 +125,11 @@ const ofFindAndModify = ({ query, update, upsert, remove }: Document): Work => {
   };
 };
 
+const ofFind = ({ filter, limit, sort }: Document): Work => {
+  const options = sort ? `, {sort: ${fieldsText(sort)}}` : '';
+  return reading(`${limit === 1 ? 'findOne' : 'find'}(${filterText(filter)}${options})`);
+};
+
 /** The collections that the stages of a pipeline join, also in nested pipelines. */
 const joinedIn = (value: unknown): string[] => {
   if (Array.isArray(value)) return value.flatMap(joinedIn);
@@ -154,8 +159,7 @@ const ofAggregate = (command: Document): Work => {
 };
 
 const WORK: Readonly<Record<string, (command: Document) => Work>> = {
-  find: ({ filter, limit }) =>
-    reading(`${limit === 1 ? 'findOne' : 'find'}(${filterText(filter)})`),
+  find: ofFind,
   getmore: () => reading('getMore()'),
   count: ({ query }) => reading(`count(${filterText(query)})`, { aggregates: true }),
   distinct: ({ query }) => reading(`distinct(?, ${filterText(query)})`),

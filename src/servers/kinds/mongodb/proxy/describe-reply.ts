@@ -62,7 +62,6 @@ const ofSuccess = ({ traits, shape }: Query, reply: Document): Reply => {
   if (traits?.use === 'read') return ofRead(reply);
   if (traits?.use === 'commit' || traits?.use === 'control') return { text: shape };
   const count: number | undefined = reply['lastErrorObject']?.n ?? reply['n'];
-  // With the write concern `w: 0`, the reply has no count.
   if (traits?.use !== 'write' || count === undefined) return { text: 'OK' };
   if (traits.verb === 'UPDATE') return ofUpdate(reply);
   return counted(traits.verb === 'INSERT' ? 'inserted' : 'deleted', count);

@@ -37,7 +37,7 @@ interface Pending {
   readonly query: Query;
   /** Its reply opens a cursor that waits for new data. */
   readonly tails: boolean;
-  /** Only the proxy has asked for the reply, to see when the write is done. */
+  /** Only the proxy has asked for the reply, to see what the write has done. */
   readonly isUnacknowledged: boolean;
   /** The message of the error that the client gets in place of the reply. */
   rejection?: string;

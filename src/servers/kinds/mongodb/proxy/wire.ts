@@ -116,9 +116,6 @@ export const replyWith = (reply: Buffer, body: Document): Buffer =>
     ? joined(reply.subarray(0, DOCUMENT_OF_REPLY), body)
     : inPlaceOf(reply, body, flagsOf(reply) & ~HAS_CHECKSUM);
 
-/** The same command, but one that the server answers. It must have no checksum. */
-export const askingForReply = (message: Buffer): Buffer => {
-  const copy = Buffer.from(message);
-  copy.writeUInt32LE(flagsOf(message) & ~MORE_TO_COME, HEADER);
-  return copy;
-};
+/** The same command, but one whose outcome the server reports. */
+export const askingForReply = (message: Buffer): Buffer =>
+  inPlaceOf(message, { ...bodyOf(message, EXACTLY), writeConcern: { w: 1 } });
