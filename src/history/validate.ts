@@ -320,6 +320,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         sets: optional(list(text)),
         isOnDocuments: optional(isTrue),
         isRelative: optional(isTrue),
+        addsToSets: optional(list(text)),
         returnsRows: optional(isTrue),
       }),
     ),

@@ -61,11 +61,13 @@ export interface QueryTraits {
   readonly updatesOnConflict?: true;
   /**
    * Its tables are collections, and its rows are documents. Its verb is that of SQL, except that a
-   * read has `FIND`. Only such a query has the two traits below.
+   * read has `FIND`. Only such a query has the traits below.
    */
   readonly isOnDocuments?: true;
   /** It is an update that builds on a stored value, as an increment does. */
   readonly isRelative?: true;
+  /** The columns with an array to which it adds a member unless that is there, as to a set. */
+  readonly addsToSets?: readonly string[];
   /** It is a write that also returns its row. */
   readonly returnsRows?: true;
 }

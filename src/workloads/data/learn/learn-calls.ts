@@ -8,6 +8,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { appRequestsOf } from '../../../model/service.ts';
 import type { Nanos } from '../../../model/time.ts';
 import { VICTIM } from '../../../model/trial.ts';
+import { UnrestorableData } from '../../../servers/store.ts';
 import { asStoreError, type SavedData, StoreError } from '../../../testbed/stores.ts';
 import type { Caller } from '../calls/callers.ts';
 import { Calls } from '../calls/calls.ts';
@@ -53,7 +54,10 @@ export const checkData = async (bed: DataBed, step: string): Promise<void> => {
   const watch = bed.options.verifySerial && (await bed.comparedData.watch().catch(asStoreError));
   if (!(watch instanceof StoreError)) return;
   throw new UsageError(`the test cannot read the rows that it must compare: ${watch.message}`, {
-    hint: 'Let --setup leave less data, or use --load with an invariant.',
+    hint:
+      watch.cause instanceof UnrestorableData
+        ? 'Let --setup leave less data, or use --load with an invariant.'
+        : 'If the test cannot get at that data, use --load with an invariant.',
   });
 };
 

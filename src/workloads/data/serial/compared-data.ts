@@ -18,6 +18,7 @@ import { StoreError, type Stores } from '../../../testbed/stores.ts';
 import { readExit } from '../calls/invariants.ts';
 import { warningsOnIgnored } from './ignored-names.ts';
 import { jsonChanges, jsonTablesOf } from './json-tables.ts';
+import { UnorderedColumns } from './unordered-columns.ts';
 
 const STATE_LIMIT: Millis = 60_000;
 /** In characters. */
@@ -83,6 +84,7 @@ const hasOtherCheck = (options: ServiceOptions): boolean =>
 export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
+  readonly unorderedColumns = new UnorderedColumns();
   readonly #options: ComparedDataOptions;
   #hasUnreadKeys = false;
   /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
@@ -209,9 +211,12 @@ export class ComparedData {
     const { stores, usedTables } = this.#options;
     const readRows = await stores.watchRows(except);
     return async () =>
-      (await readRows()).filter(
-        ({ table, isInOtherDatabase }) => !isInOtherDatabase || usedTables().has(plainName(table)),
-      );
+      (await readRows())
+        .filter(
+          ({ table, isInOtherDatabase }) =>
+            !isInOtherDatabase || usedTables().has(plainName(table)),
+        )
+        .map((changes) => this.unorderedColumns.sorted(changes));
   }
 
   /**

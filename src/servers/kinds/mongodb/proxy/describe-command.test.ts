@@ -47,6 +47,7 @@ it.each([
 
 it.each([
   [update({ $set: { 'Cart.total': 1 }, $inc: { __v: 1 } }), { writes: ['users'], sets: ['cart'] }],
+  [update({ $addToSet: { 'Roles.admins': 1 } }), { addsToSets: ['roles'] }],
   [update({ $inc: { posts: 1 } }), { verb: 'UPDATE', isRelative: true }],
   [update({ $set: { a: 1 } }, { upsert: true }), { updatesOnConflict: true }],
   [

@@ -59,12 +59,14 @@ const traitsOfUpdates = (updates: readonly unknown[], isUpsert: boolean): Partia
     ...new Set(withOperators.flatMap((update) => fieldsWrittenBy(update, operators))),
   ];
   const sets = fieldsOf(/^(?!\$setOnInsert$)/);
+  const addsToSets = fieldsOf(/^\$addToSet$/).slice(0, MAX_SET_COLUMNS);
   // An upsert, a replacement, a pipeline and `$rename` may write fields that they do not list.
   const areSetsKnown =
     !isUpsert && withOperators.length === updates.length && fieldsOf(/^\$rename$/).length === 0;
   return {
     ...(areSetsKnown && sets.length > 0 && sets.length <= MAX_SET_COLUMNS && { sets }),
     ...(fieldsOf(RELATIVE).length > 0 && { isRelative: true }),
+    ...(addsToSets.length > 0 && { addsToSets }),
     ...(isUpsert && { updatesOnConflict: true }),
   };
 };
