@@ -9,6 +9,8 @@ import type { RecordingFacts } from './recording.ts';
 export interface EarlierOccurrence
   extends Pick<Occurrence, 'id' | 'alias' | 'level' | 'pair' | 'fault' | 'columns'> {}
 
+export type NamesByPair = Readonly<Record<string, readonly string[]>>;
+
 export interface Recheck extends Pick<RecordingFacts, 'working' | 'hosts'> {
   /** The id or alias that the user has named. */
   readonly id: string;
@@ -16,7 +18,9 @@ export interface Recheck extends Pick<RecordingFacts, 'working' | 'hosts'> {
   /** The other findings of the same pairs. The fix need not have removed them. */
   readonly others: readonly EarlierOccurrence[];
   /** For each pair, the columns, tables and keys that its serial orders changed. */
-  readonly changed?: Readonly<Record<string, readonly string[]>>;
+  readonly changed?: NamesByPair;
+  /** For each request with itself, those that the second of two requests changed again. */
+  readonly changedTwice?: NamesByPair;
 }
 
 export const RECHECK_OUTCOMES = ['fixed', 'remains', 'replaced', 'undecided'] as const;

@@ -9,7 +9,7 @@
 import { isServerFault } from './data.ts';
 import type { AcceptedFinding, Occurrence } from './occurrence.ts';
 import { list } from './phrases.ts';
-import type { Recheck } from './recheck.ts';
+import type { NamesByPair, Recheck } from './recheck.ts';
 import type { RecordingFacts } from './recording.ts';
 import type { RecoveryFacts } from './recovery.ts';
 import type { Millis } from './time.ts';
@@ -244,7 +244,9 @@ export interface SerialFacts {
    */
   readonly withoutData?: readonly string[];
   /** For each pair, the columns, tables and keys that its serial orders change. */
-  readonly changed?: NonNullable<Recheck['changed']>;
+  readonly changed?: NamesByPair;
+  /** For each request with itself, those that the second of two requests changes again. */
+  readonly changedTwice?: NamesByPair;
 }
 
 export const NO_SERIAL_FACTS: SerialFacts = {
@@ -254,16 +256,23 @@ export const NO_SERIAL_FACTS: SerialFacts = {
   unjudged: [],
 };
 
+const joinedNames = (first: NamesByPair = {}, second: NamesByPair = {}): NamesByPair => {
+  const joined = { ...first };
+  for (const [pair, names] of Object.entries(second)) {
+    joined[pair] = [...new Set([...(joined[pair] ?? []), ...names])];
+  }
+  return joined;
+};
+
 export const joinedSerialFacts = (first: SerialFacts, second = NO_SERIAL_FACTS): SerialFacts => {
-  const unionOf = (field: Exclude<keyof SerialFacts, 'changed'>) => [
+  const unionOf = (field: Exclude<keyof SerialFacts, 'changed' | 'changedTwice'>) => [
     ...new Set([...(first[field] ?? []), ...(second[field] ?? [])]),
   ];
-  const changed = { ...first.changed };
-  for (const [pair, names] of Object.entries(second.changed ?? {})) {
-    changed[pair] = [...new Set([...(changed[pair] ?? []), ...names])];
-  }
+  const changed = joinedNames(first.changed, second.changed);
+  const changedTwice = joinedNames(first.changedTwice, second.changedTwice);
   return {
     ...(Object.keys(changed).length > 0 && { changed }),
+    ...(Object.keys(changedTwice).length > 0 && { changedTwice }),
     columns: unionOf('columns'),
     tablesOfJobs: unionOf('tablesOfJobs'),
     servers: unionOf('servers'),

@@ -79,6 +79,7 @@ const withOlder = (newer: EarlierTest, older: EarlierTest, id: string): EarlierT
     ],
     working: { ...older.working, ...newer.working },
     changed: { ...older.changed, ...newer.changed },
+    changedTwice: { ...older.changedTwice, ...newer.changedTwice },
     hosts: { ...newer.hosts, ...older.hosts },
   };
 };
@@ -124,6 +125,7 @@ export const writeEarlierTest = (
     working: data?.recording?.working,
     hosts: data?.recording?.hosts,
     changed: data?.serial?.changed,
+    changedTwice: data?.serial?.changedTwice,
   };
   try {
     for (const found of proved.filter(({ id }) => !known.includes(id))) {

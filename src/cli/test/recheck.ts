@@ -42,7 +42,7 @@ export const withEarlierTest = (typed: Configuration, configured: Flags): Config
     id,
     occurrences,
     others,
-    ...valuesOf(earlier, ['working', 'hosts', 'changed']),
+    ...valuesOf(earlier, ['working', 'hosts', 'changed', 'changedTwice']),
   };
   const { flags, command } = withConfiguration(typed, earlier);
   const { env } = withOptionsOfRun(earlier.folder, flags, configured);

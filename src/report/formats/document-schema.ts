@@ -340,6 +340,7 @@ export const testFactsSchema = z.object({
               databases: z.exactOptional(names('the further databases that could not be read')),
               uncompared: z.exactOptional(names('the requests of which no write was compared')),
               changed: recheckSchema.shape.changed,
+              changedTwice: recheckSchema.shape.changedTwice,
               withoutData: z.exactOptional(
                 names('those of them that were not seen to change any data'),
               ),

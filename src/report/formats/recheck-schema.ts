@@ -28,6 +28,11 @@ export const recheckSchema = recordingSchema
         .record(z.string(), z.array(z.string()).readonly())
         .describe('for each pair, what its requests change one after the other'),
     ),
+    changedTwice: z.exactOptional(
+      z
+        .record(z.string(), z.array(z.string()).readonly())
+        .describe('for each request with itself, what the second of two requests changes again'),
+    ),
     others: earlierOccurrences.describe('the other findings of those pairs'),
   })
   .describe('with `--recheck`: what the earlier test has found');

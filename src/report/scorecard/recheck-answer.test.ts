@@ -32,6 +32,16 @@ const answerTo = ({ found = [] as object[], earlier = {}, data = {}, facts = {},
 
 const SAME_HARM = { ...DOUBLED, columns: ['receipts', 'wallets.sum'] };
 
+const twice = (before: string[] | undefined, now: string[]) => ({
+  earlier: { changedTwice: before && { 'pay with itself': before } },
+  data: {
+    serial: {
+      changed: { 'pay with itself': ['wallets'] },
+      changedTwice: { 'pay with itself': now },
+    },
+  },
+});
+
 it.each([
   ['no finding', {}, 'fixed 0'],
   ['a known neighbour', { found: [DOUBLED] }, 'fixed 0'],
@@ -57,6 +67,10 @@ it.each([
   ['an objection', { usual: { exitCode: 1, objections: [{ exitCode: 3 }] } }, 'undecided 3'],
   ['an untried pair', { data: { searched: { race: PAIRS.slice(1) } } }, 'undecided 3'],
   ['a write that does nothing', { data: { serial: { changed: {} } } }, 'undecided 3'],
+  ['a doubled effect that needs no race any more', twice([], ['wallets.sum']), 'undecided 3'],
+  ['a counter that each request moves', twice(['wallets.sum'], ['wallets.sum']), 'fixed 0'],
+  ['a log of repeated requests', twice([], ['attempts']), 'fixed 0'],
+  ['an earlier test that did not count effects', twice(undefined, ['wallets.sum']), 'fixed 0'],
   ['races that were left out', { data: { leftOut: 4 } }, 'undecided 3'],
   ['a request that no longer works', { data: { recording: recordingWith(1) } }, 'undecided 3'],
 ])('judges a recheck with %s', (_, setting, expected) => {

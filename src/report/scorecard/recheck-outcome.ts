@@ -6,6 +6,7 @@ import { isSamePair, type Occurrence } from '../../model/occurrence.ts';
 import { list, plural } from '../../model/phrases.ts';
 import {
   type EarlierOccurrence,
+  type NamesByPair,
   type Recheck,
   type RecheckOutcome,
   recheckedAmong,
@@ -79,21 +80,34 @@ const lostRequests = (recheck: Recheck, { recording }: DataFacts): string[] =>
     return `${plural(before, 'request')} to ${route} changed data in the earlier test, and ${now || 'none'} did now${why ? ` (${why})` : ''}. If you meant that, run the whole test.`;
   });
 
+const isListed = (byPair: NamesByPair | undefined, pair: string, column: string): boolean =>
+  Object.entries(byPair ?? {})
+    .flatMap(([name, names]) => (isSamePair(name, pair) ? names : []))
+    .some((name) => name === column || column.startsWith(`${name}.`));
+
 /**
  * A conditional UPDATE whose condition is always false has no race either. An upsert turns a changed
  * column into a new row, so any change of the whole table counts for its columns.
  */
 const lostWrites = ({ occurrences, changed }: Recheck, { serial }: DataFacts): string[] =>
   occurrences.flatMap(({ pair, columns }) => {
-    const isChangedIn = (byPair: Recheck['changed'], column: string): boolean =>
-      Object.entries(byPair ?? {})
-        .flatMap(([name, names]) => (isSamePair(name, pair) ? names : []))
-        .some((name) => name === column || column.startsWith(`${name}.`));
     const lost = columns.filter(
-      (column) => isChangedIn(changed, column) && !isChangedIn(serial?.changed, column),
+      (column) => isListed(changed, pair, column) && !isListed(serial?.changed, pair, column),
     );
     if (lost.length === 0) return [];
     return `In ${pair}, the test no longer sees any change of ${list(lost)}, even with one request at a time. If you meant that, run the whole test.`;
+  });
+
+/** Without its check, a request does the same harm in every order, so no race differs from them. */
+const lostChecks = ({ occurrences, changedTwice }: Recheck, { serial }: DataFacts): string[] =>
+  occurrences.flatMap(({ pair, columns }) => {
+    if (!Object.keys(changedTwice ?? {}).some((name) => isSamePair(name, pair))) return [];
+    const doubled = columns.filter(
+      (column) =>
+        !isListed(changedTwice, pair, column) && isListed(serial?.changedTwice, pair, column),
+    );
+    if (doubled.length === 0) return [];
+    return `In ${pair}, the second request now changes ${list(doubled)} even after the first has ended, which it did not before. A check or a unique index may be missing. If you meant that, run the whole test.`;
   });
 
 const unsearchedPairs = ({ occurrences }: Recheck, { searched }: DataFacts): string[] =>
@@ -137,7 +151,7 @@ export const recheckResultOf = (
   if (hasNewBug) return { ...found, outcome: 'replaced', doubts: [] };
   if (!isComplete) return { ...found, outcome: 'undecided', doubts: [] };
   // A lost request also leaves its pairs untried, so only the first kind of gap is named.
-  const gaps = [lostRequests, untriedFaults, unsearchedPairs, lostWrites, racesLeftOut]
+  const gaps = [lostRequests, untriedFaults, unsearchedPairs, lostWrites, lostChecks, racesLeftOut]
     .map((gapsOf) => gapsOf(recheck, data))
     .find(({ length }) => length > 0);
   const doubts = [...new Set(gaps ?? hiddenBehind(found.known, recheck))];

@@ -50,7 +50,12 @@ import {
   warningOn,
 } from './serial-answer.ts';
 import { UNFINISHED } from './serial-words.ts';
-import { fieldsUpdatedBy, namesChangedIn, type UpdatedField } from './updated-fields.ts';
+import {
+  fieldsUpdatedBy,
+  namesChangedIn,
+  namesChangedTwiceIn,
+  type UpdatedField,
+} from './updated-fields.ts';
 
 /** Two repeats may agree by chance, so a fact that a trial lacks must hold in this many samples. */
 const SAMPLES_OF_FACT = 6;
@@ -302,6 +307,14 @@ export class SerialCheck {
   /** What the requests of this pair change when they run one after the other. */
   namesChangedBy(pair: Pair): string[] {
     return namesChangedIn(this.#samples.referenceOf(pair).serial).filter(
+      (name) => !isReplyTable(name),
+    );
+  }
+
+  /** What a request changes again when it is repeated. Undefined for two different requests. */
+  namesChangedTwiceBy(pair: Pair): string[] | undefined {
+    if (pair[0] !== pair[1]) return undefined;
+    return namesChangedTwiceIn(this.#samples.referenceOf(pair).serial)?.filter(
       (name) => !isReplyTable(name),
     );
   }

@@ -6,6 +6,8 @@
 import type { Side } from '../../../model/app-request.ts';
 import { isKeyName } from '../../../model/data-names.ts';
 import { withoutIds } from '../../../model/occurrence.ts';
+import { textOfRow } from '../../../model/table-changes.ts';
+import { without } from '../../../model/without.ts';
 import { splitColumn } from '../facts/fields.ts';
 import { NOW } from '../facts/readings.ts';
 import type { Result } from './comparison.ts';
@@ -51,3 +53,28 @@ export const namesChangedIn = (samples: readonly Result[]): string[] => [
       ),
   ),
 ];
+
+/** New and removed rows are only counted, since their values may vary from sample to sample. */
+const effectsIn = ({ changes }: Result) =>
+  changes.flatMap(({ table, kind, id, values }) =>
+    kind === 'changed'
+      ? Object.entries(values).map(([column, value]) => ({
+          name: nameOf(table, column),
+          text: `${table} ${textOfRow(id)} ${column} ${value}`,
+        }))
+      : { name: table, text: `${table} ${kind}` },
+  );
+
+/**
+ * The columns, tables and keys that the second of two requests changes beyond what the first has
+ * done. Undefined if the samples lack one of these orders.
+ */
+export const namesChangedTwiceIn = (samples: readonly Result[]): string[] | undefined => {
+  const once = samples.find(({ calls }) => calls.length === 1);
+  const twice = samples.find(
+    ({ calls }) => calls.length === 2 && calls[0]?.side === once?.calls[0]?.side,
+  );
+  if (!once || !twice) return undefined;
+  const further = without(effectsIn(twice), effectsIn(once), ({ text }) => text);
+  return [...new Set(further.map(({ name }) => name))];
+};

@@ -357,10 +357,14 @@ export class TrialPlayer {
     { check, data }: ActiveTrial,
     { serial, round }: EndedRound,
   ): TrialOutcome['serial'] {
+    const pair = data.pair ?? ONLY_PAIR;
+    const name = pairOf(round.race?.names);
+    const changedTwice = check?.namesChangedTwiceBy(pair);
     return (
       check && {
-        ...check.factsFor(data.pair ?? ONLY_PAIR),
-        changed: { [pairOf(round.race?.names)]: check.namesChangedBy(data.pair ?? ONLY_PAIR) },
+        ...check.factsFor(pair),
+        changed: { [name]: check.namesChangedBy(pair) },
+        ...(changedTwice && { changedTwice: { [name]: changedTwice } }),
         servers: this.#bed.comparedData.uncomparedServers,
         databases: this.#bed.stores.unreadDatabases,
         unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
