@@ -321,6 +321,7 @@ const BODIES: Readonly<Record<Body['type'], FieldTest>> = {
         isOnDocuments: optional(isTrue),
         isRelative: optional(isTrue),
         addsToSets: optional(list(text)),
+        unreadDatabase: optional(text),
         returnsRows: optional(isTrue),
       }),
     ),

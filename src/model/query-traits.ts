@@ -68,6 +68,8 @@ export interface QueryTraits {
   readonly isRelative?: true;
   /** The columns with an array to which it adds a member unless that is there, as to a set. */
   readonly addsToSets?: readonly string[];
+  /** The database that it writes to, if the test can neither compare nor restore that one. */
+  readonly unreadDatabase?: string;
   /** It is a write that also returns its row. */
   readonly returnsRows?: true;
 }

@@ -22,8 +22,11 @@ export type Snapshot = ReadonlyMap<string, Collection>;
 
 export const NO_DOCUMENTS: Documents = new Map();
 
-export const isSystemDatabase = (name: string): boolean =>
-  ['admin', 'config', 'local'].includes(name);
+/**
+ * The server keeps its own state in these, under names that change with its version, so a restore
+ * must not touch them. In `admin` all its collections begin with `system.`, as everywhere else.
+ */
+export const isSystemDatabase = (name: string): boolean => name === 'config' || name === 'local';
 
 export const textOfBytes = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('latin1');

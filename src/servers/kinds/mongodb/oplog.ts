@@ -48,7 +48,9 @@ export const writesSince = async (
     .limit(MOST_ENTRIES + 1)
     .toArray();
   if (!first?.ts.equals(position) || entries.length === MOST_ENTRIES) return undefined;
-  const operations = entries.flatMap((entry) => (entry.op === 'c' && entry.o?.applyOps) || entry).filter(concernsData);
+  const operations = entries
+    .flatMap((entry) => (entry.op === 'c' && entry.o?.applyOps) || entry)
+    .filter(concernsData);
   if (operations.some(({ op }) => op === 'c')) return undefined;
   return {
     writes: operations.map(({ op, ns, o, o2 }) => ({

@@ -143,3 +143,11 @@ it('names a view, and leaves out a time series', async ({ signal }) => {
   expect(await bed.store.fingerprints()).toEqual(new Map());
   expect([...bed.store.unreadDatabases]).toEqual(['app.readings']);
 });
+
+it("compares the database admin, but not the server's own config", async ({ signal }) => {
+  await using bed = await start('mongodb', signal);
+  await bed.store.save();
+  await bed.client.db('admin').collection('users').insertOne({ count: 1 });
+  await bed.client.db('config').collection('quota').insertOne({ count: 1 });
+  expect([...(await bed.store.fingerprints()).keys()]).toEqual([expect.stringContaining('users')]);
+});

@@ -134,7 +134,7 @@ export class DataBed implements AsyncDisposable {
     });
     history.watch.onEvent((event) => {
       this.#countUpsets(event);
-      if (event.type === 'request') this.comparedData.unorderedColumns.see(event.traits);
+      if (event.type === 'request') this.comparedData.see(event.traits);
       if (event.type === 'rerun' || event.type === 'death') {
         const instance = event.type === 'death' ? event.contender : event.writer;
         this.#ends.set(instance, [...(this.#ends.get(instance) ?? []), event.at]);

@@ -10,6 +10,7 @@ import { UsageError } from '../../../model/errors.ts';
 import { parseExactJson } from '../../../model/exact-json.ts';
 import { isRecord } from '../../../model/is-record.ts';
 import { duration } from '../../../model/phrases.ts';
+import type { QueryTraits } from '../../../model/query-traits.ts';
 import { hasInvariant, type ServiceOptions } from '../../../model/service.ts';
 import type { KeyChange, ReadChanges } from '../../../model/table-changes.ts';
 import type { Millis } from '../../../model/time.ts';
@@ -84,8 +85,9 @@ const hasOtherCheck = (options: ServiceOptions): boolean =>
 export class ComparedData {
   /** Whether the output of `--state` has ever been seen to change. */
   hasStateChanged = false;
-  readonly unorderedColumns = new UnorderedColumns();
   readonly #options: ComparedDataOptions;
+  readonly #unorderedColumns = new UnorderedColumns();
+  readonly #writtenUnread = new Set<string>();
   #hasUnreadKeys = false;
   /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
   readonly #stateColumns = new Map<string, Set<string>>();
@@ -122,6 +124,17 @@ export class ComparedData {
       ...(this.#hasUnreadKeys ? stores.redisServers : []),
     ];
     return options.state === undefined ? unread : [];
+  }
+
+  /** The databases and collections whose changes the comparison has had to leave out. */
+  get unreadDatabases(): string[] {
+    return [...this.#options.stores.unreadDatabases, ...this.#writtenUnread];
+  }
+
+  /** Learns from each of the application's queries how its data has to be compared. */
+  see(traits: QueryTraits | undefined): void {
+    this.#unorderedColumns.see(traits);
+    if (traits?.unreadDatabase) this.#writtenUnread.add(traits.unreadDatabase);
   }
 
   /**
@@ -216,7 +229,7 @@ export class ComparedData {
           ({ table, isInOtherDatabase }) =>
             !isInOtherDatabase || usedTables().has(plainName(table)),
         )
-        .map((changes) => this.unorderedColumns.sorted(changes));
+        .map((changes) => this.#unorderedColumns.sorted(changes));
   }
 
   /**

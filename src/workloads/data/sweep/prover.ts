@@ -81,8 +81,10 @@ export class Prover {
       this.proofsOf(suspicion).length === 0 ||
       (!findUnacceptedProof() && newHarmIn(failure).length > 0);
     if (needsReportWithoutCause) {
-      const { staleRead } = this.occurrences.entryFor(failure) ? {} : failure;
-      const code = staleRead && (await this.#details.codeOf(suspicion.blamed, staleRead, batch));
+      const isAccepted = this.occurrences.entryFor(failure) !== undefined;
+      const code = isAccepted
+        ? undefined
+        : await this.#details.codeWithoutCause(suspicion.blamed, failure.staleRead, batch);
       await this.#report(suspicion, confirmed, failure, { code });
     }
     // A mistake can do other harm when the call is held elsewhere. That harm is added to a bug that

@@ -95,6 +95,24 @@ export class DetailFinder {
     return locateCode(query, { places, locate });
   }
 
+  /**
+   * The code of a failure for which no cause was proved: its stale read, or the statement whose
+   * commit had to be held back, since such a race lies within that statement.
+   */
+  async codeWithoutCause(
+    race: DataCase,
+    staleRead: QueryOfTrial | undefined,
+    batch: PlayedBatch,
+  ): Promise<CodeLocation | undefined> {
+    if (staleRead) return await this.codeOf(race, staleRead, batch);
+    const { data } = race.trial;
+    const { at, beforeCommit, heldSide: side = 1 } = data;
+    if (!beforeCommit || !at) return undefined;
+    const { requests: places } = profilesOfTrial(this.#options.currentProfile(), data).held;
+    const position = places.findIndex((place) => isDeepStrictEqual(place, at));
+    return position === -1 ? undefined : await this.codeOf(race, { side, position }, batch);
+  }
+
   /** With `isProved`, another pair has shown the same mistake, and has tried it in one instance. */
   async ofRace(
     race: DataCase,

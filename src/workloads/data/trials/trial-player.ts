@@ -366,7 +366,7 @@ export class TrialPlayer {
         changed: { [name]: check.namesChangedBy(pair) },
         ...(changedTwice && { changedTwice: { [name]: changedTwice } }),
         servers: this.#bed.comparedData.uncomparedServers,
-        databases: this.#bed.stores.unreadDatabases,
+        databases: this.#bed.comparedData.unreadDatabases,
         unjudged: serial?.unjudged === undefined ? [] : [serial.unjudged],
       }
     );

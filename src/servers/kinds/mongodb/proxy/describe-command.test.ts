@@ -67,6 +67,7 @@ it.each([
   [{ aggregate: 'a', pipeline: [{ $merge: 'b' }] }, { hasUnknownEffects: true }],
   [{ bulkWrite: 1 }, { use: 'unknown', hasUnknownEffects: true }],
   [{ createIndexes: 'users' }, { use: 'chatter' }],
+  [{ insert: 'quota', $db: 'config' }, { unreadDatabase: 'config' }],
 ])('knows what %j does', (command, traits) => {
   expect(describeCommand(command).traits).toMatchObject(traits);
 });

@@ -9,6 +9,7 @@ import type { Document } from 'bson';
 import { plainName } from '../../../../history/queries/sql-names.ts';
 import { MAX_SET_COLUMNS, type QueryTraits } from '../../../../model/query-traits.ts';
 import type { Query } from '../../../links/proxy/protocol.ts';
+import { isSystemDatabase } from '../documents.ts';
 import { VERSION_KEY } from '../rows.ts';
 import {
   fieldsText,
@@ -229,5 +230,10 @@ export const describeCommand = (command: Document): Description => {
     call: named.text,
     traits: { hasUnknownEffects: true },
   };
-  return describeWork(typeof collection === 'string' ? collection : undefined, work);
+  const database = String(command['$db']);
+  const isUnread = work.use === 'write' && isSystemDatabase(database);
+  return describeWork(typeof collection === 'string' ? collection : undefined, {
+    ...work,
+    traits: { ...work.traits, ...(isUnread && { unreadDatabase: database }) },
+  });
 };
