@@ -55,7 +55,7 @@ export const DOCUMENT_REMEDIES = {
   },
   doubledUpsert: {
     problem:
-      'An upsert first looks for its document, and then inserts it. Both requests looked before either had inserted.',
+      'An upsert first looks for its document, and then inserts it. Both requests looked before either insert was visible.',
     fixes: { unique: 'Add a unique index to {table}, on exactly the fields of the filter.' },
   },
   uncheckedUpsert: {

@@ -202,7 +202,10 @@ const ofExposure = (queries: CauseQueries, _: Race, calls: Interleaving): CallMi
   const pattern =
     releaseBeforeCommit(calls.first, calls.rival).find(
       ({ remarks }) => remarks[0]?.[0] === opening,
-    ) ?? announcedBeforeCommit(calls, opening);
+    ) ??
+    announcedBeforeCommit(calls, opening) ??
+    // In a transaction, an upsert hides its new document from the rival's until the commit.
+    (opening.traits.isOnDocuments ? checkInOneStatement(calls, opening) : undefined);
   if (!pattern) {
     const start: Remark = [opening, 'the other request does harm from here on'];
     return {

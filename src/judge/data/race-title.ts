@@ -31,7 +31,7 @@ const COUNT = /^(\d+) (new|removed|call)/;
 const grave = (title: string): Title => ({ title, isGrave: true });
 
 const nounOf = ({ write, ofRival }: RaceFacts): string =>
-  (write ?? ofRival[0])?.traits.isOnDocuments ? 'document' : 'row';
+  [write, ...ofRival].some((query) => query?.traits.isOnDocuments) ? 'document' : 'row';
 
 const lostUpdate = (what: string): Title => grave(`An update of ${what} is lost`);
 

@@ -104,8 +104,8 @@ const closeOneOfTwo = (_id: number, changesOther = false): Handler =>
   });
 
 const raisePrice: Handler = (stores) => update(stores, { $inc: { price: 1 } });
-const countVisit: Handler = ({ tickets }) =>
-  tickets.updateOne({ show: 1 }, { $inc: { visits: 1 } }, { upsert: true });
+const countVisit: Handler = ({ tickets, own }) =>
+  tickets.updateOne({ show: 1 }, { $inc: { visits: 1 } }, { upsert: true, ...own });
 
 const giveFirstTicket =
   (isChecked = false): Handler =>
@@ -168,6 +168,11 @@ export const DOCUMENT_UPDATE_CASES: Record<string, Case> = {
     remedy: remedy({ name: 'doubledUpsert', table: '@tickets' }),
     broken: form(countVisit),
     mended: { unique: { prepare: uniqueShow, routes: [countVisit] } },
+  },
+  upsertInTransaction: {
+    remedy: remedy({ name: 'doubledUpsert', table: '@tickets' }),
+    broken: form(inTransaction(countVisit)),
+    mended: { unique: { prepare: uniqueShow, routes: [inTransaction(countVisit)] } },
   },
   session: {
     remedy: remedy({ name: 'missingSession' }),
