@@ -3,7 +3,7 @@
  * `npm run bench:` in its opening comment, such as `libraries`.
  */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { list } from '../../src/model/phrases.ts';
 import { ROOT } from './product.ts';
 import type { Method, RunConditions } from './results.ts';
@@ -47,13 +47,18 @@ export const methodOf = (results: readonly Conditions[]): string => {
 
 const END = '<!-- end of results -->';
 
+/** By the name of the benchmark, with which the name of each of its sections begins. */
 const OTHER_PAGES: Readonly<Record<string, string>> = {
-  performance: 'performance.md',
-  lesson: 'which-lock.md',
+  performance: 'docs/performance.md',
+  lesson: 'docs/which-lock.md',
+  production: 'bench/real-bugs/README.md',
+  'real-bugs': 'bench/real-bugs/README.md',
 };
 
-const pagePath = (section: string, folder = join(ROOT, 'docs')): string =>
-  join(folder, OTHER_PAGES[section] ?? 'results.md');
+const pagePath = (section: string, folder?: string): string => {
+  const page = OTHER_PAGES[section.replace(/ .*/, '')] ?? 'docs/results.md';
+  return folder === undefined ? join(ROOT, page) : join(folder, basename(page));
+};
 
 /** Reads the whole page that has this section. */
 export const readPage = (section: string): string => readFileSync(pagePath(section), 'utf8');
@@ -66,7 +71,7 @@ export const withResults = (page: string, section: string, results: string): str
   return `${page.slice(0, start)}${opening}\n\n${results}\n\n${page.slice(end)}`;
 };
 
-/** Rewrites one section, in `docs/` or in a copy of its page in `folder`. */
+/** Rewrites one section, in its page or in a copy of that in `folder`. */
 export const writeSection = (section: string, results: string, folder?: string): void => {
   const path = pagePath(section, folder);
   // An existing copy may have the results of another benchmark.

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:real-bugs`: tests the buggy version and the control of each bug, and
- * writes its part of `docs/results.md`.
+ * writes its part of `bench/real-bugs/README.md`.
  */
 import { join } from 'node:path';
 import {

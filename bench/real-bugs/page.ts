@@ -1,4 +1,4 @@
-/** Renders the results for `docs/results.md`. */
+/** Renders the results for `bench/real-bugs/README.md`. */
 import { median } from '../../src/model/median.ts';
 import { plural } from '../../src/model/phrases.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';

@@ -26,6 +26,11 @@ it.each([
   ['does not count a symptom of both', [result('buggy', true), result('control', true)], 0],
   ['does not count a bug without its control', [result('buggy', true)], 0],
   [
+    'does not count a bug whose control gave no full answer',
+    [result('buggy', true), result('control', false, { exitCode: 3 })],
+    0,
+  ],
+  [
     'does not count another failure of the same name',
     [
       result('buggy', true, { subject: 'ioredis-silent-primary.buggy', build: 'f92f4bfa' }),

@@ -1,6 +1,6 @@
 /**
- * Renders the results for `docs/results.md`. The table of a list's first tests always stays on
- * the page, because a later test is of a bug that has been seen.
+ * Renders the results for `bench/real-bugs/README.md`. The table of a list's first tests always
+ * stays on the page, because a later test is of a bug that has been seen.
  */
 import { join } from 'node:path';
 import { code, methodOf, paragraphs, table } from '../../harness/markdown.ts';
@@ -34,12 +34,16 @@ const RECOVERY_ANSWERS = {
   open: 'no answer',
 };
 
-const answerIn = ({ bugs, exitCode, recovery }: ReportResult): string => {
+const hasFullAnswer = ({ bugs, exitCode, recovery }: ReportResult): boolean =>
+  recovery ? recovery.outcome !== 'open' : exitCode === 0 || bugs.length > 0;
+
+const answerIn = (result: ReportResult): string => {
+  const { bugs, recovery } = result;
   if (recovery) return `${RECOVERY_ANSWERS[recovery.outcome]} in \`recovery/${recovery.failover}\``;
   const names = bugs.map(({ name = 'a failure', causeUnknown }) =>
     causeUnknown ? `${code([name])} with an unknown cause` : code([name]),
   );
-  return [...new Set(names)].join(', ') || (exitCode === 0 ? 'no bug' : 'no full answer');
+  return [...new Set(names)].join(', ') || (hasFullAnswer(result) ? 'no bug' : 'no full answer');
 };
 
 const versionOf = (report: Report, side: Side): string => {
@@ -62,6 +66,7 @@ const OTHER_FAILURES = [
 const isFound = ({ buggy, control }: Row): boolean =>
   buggy.hasSymptom &&
   control !== undefined &&
+  hasFullAnswer(control) &&
   isFreeOfSymptom(control) &&
   !OTHER_FAILURES.some(({ subject, build }) => subject === buggy.subject && build === buggy.build);
 
