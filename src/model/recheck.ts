@@ -19,7 +19,10 @@ export interface Recheck extends Pick<RecordingFacts, 'working' | 'hosts'> {
   readonly others: readonly EarlierOccurrence[];
   /** For each pair, the columns, tables and keys that its serial orders changed. */
   readonly changed?: NamesByPair;
-  /** For each request with itself, those that the second of two requests changed again. */
+  /**
+   * For each request that is paired with itself, the columns, tables and keys that its second call
+   * changed again, when the two calls ran one after the other.
+   */
   readonly changedTwice?: NamesByPair;
 }
 

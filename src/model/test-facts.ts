@@ -245,7 +245,10 @@ export interface SerialFacts {
   readonly withoutData?: readonly string[];
   /** For each pair, the columns, tables and keys that its serial orders change. */
   readonly changed?: NamesByPair;
-  /** For each request with itself, those that the second of two requests changes again. */
+  /**
+   * For each request that is paired with itself, the columns, tables and keys that its second call
+   * changes again, when the two calls run one after the other.
+   */
   readonly changedTwice?: NamesByPair;
 }
 

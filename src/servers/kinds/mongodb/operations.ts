@@ -28,8 +28,9 @@ export const blockedStatements = async (session: Session): Promise<string[]> => 
 };
 
 /**
- * Waits until the transactions that are open now have ended, and aborts those that have gone idle.
- * A transaction outlives its connection, and the server would abort it only after a minute.
+ * Waits until each transaction that is open now has ended. It aborts a transaction that has had no
+ * command for `IDLE_LIMIT`, because a transaction outlives the connection of a dead client, and the
+ * server would abort it only after a minute.
  */
 export const endAbandonedTransactions = async (session: Session): Promise<void> => {
   const keyOf = ({ lsid, transaction }: BSON.Document): string =>

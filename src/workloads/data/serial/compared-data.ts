@@ -87,7 +87,8 @@ export class ComparedData {
   hasStateChanged = false;
   readonly #options: ComparedDataOptions;
   readonly #unorderedColumns = new UnorderedColumns();
-  readonly #writtenUnread = new Set<string>();
+  /** The databases that the application writes to, although no store reads them. */
+  readonly #unreadButWritten = new Set<string>();
   #hasUnreadKeys = false;
   /** JSON has no schema, so these are the columns that `--state` has printed so far, by table. */
   readonly #stateColumns = new Map<string, Set<string>>();
@@ -128,13 +129,13 @@ export class ComparedData {
 
   /** The databases and collections whose changes the comparison has had to leave out. */
   get unreadDatabases(): string[] {
-    return [...this.#options.stores.unreadDatabases, ...this.#writtenUnread];
+    return [...this.#options.stores.unreadDatabases, ...this.#unreadButWritten];
   }
 
   /** Learns from each of the application's queries how its data has to be compared. */
   see(traits: QueryTraits | undefined): void {
     this.#unorderedColumns.see(traits);
-    if (traits?.unreadDatabase) this.#writtenUnread.add(traits.unreadDatabase);
+    if (traits?.unreadDatabase) this.#unreadButWritten.add(traits.unreadDatabase);
   }
 
   /**

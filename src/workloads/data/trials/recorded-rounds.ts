@@ -70,7 +70,7 @@ const triesItsWork = (call: AppCall, { recorded }: RecordedProfile): boolean => 
 };
 
 /** Writes to caches and queues are left out, since they vary anyway. */
-const sqlWritesIn = (queries: readonly Exchange[]): string[] =>
+const rowWritesIn = (queries: readonly Exchange[]): string[] =>
   lastingWrites(queries).filter(usesRows).map(signatureOf);
 
 /** Equal for two calls of one request that have sent the same queries, and got the same status. */
@@ -179,7 +179,7 @@ export class RecordedRounds {
       message: request.message,
       now: bed.wallClock(),
     });
-    if (why === undefined) return sqlWritesIn(replay.queries);
+    if (why === undefined) return rowWritesIn(replay.queries);
     if (tries === 1) throw this.#recordBreak(request.route, why);
     return this.#replay(step, pair, side, tries - 1);
   }
@@ -233,7 +233,7 @@ export class RecordedRounds {
       await this.#check(step, pair, (index) => index === requestIndex);
     } else if (isBeforeTrial && !this.#sentAlone.has(`${pair} ${requestIndex}`)) {
       this.#sentAlone.add(`${pair} ${requestIndex}`);
-      for (const write of sqlWritesIn(first.queries())) this.#knownWritesOf(pair).add(write);
+      for (const write of rowWritesIn(first.queries())) this.#knownWritesOf(pair).add(write);
     }
   }
 
@@ -254,7 +254,7 @@ export class RecordedRounds {
     const { courses } = this.#cleared;
     const known = this.#knownWritesOf(pair);
     const hasNewWrite = (call: AppCall): boolean =>
-      sqlWritesIn(call.queries()).some((write) => !known.has(write));
+      rowWritesIn(call.queries()).some((write) => !known.has(write));
     const isSound = (call: AppCall): boolean =>
       courses.has(courseOf(call)) ||
       (hasWorked(call, this.#profileAt(call.requestIndex)) &&

@@ -6,7 +6,7 @@ import type { DataBed } from '../calls/data-bed.ts';
 /**
  * Two upserts of a document can both insert it. The test makes that happen by holding back the
  * commit of one, which takes a transaction.
- * @param query has sprung a trap for its commit
+ * @param query the query whose commit the test has tried to hold back
  */
 export const warnOfWholeUpsert = async (bed: DataBed, query: TrappedQuery): Promise<void> => {
   if (query.hasRun) return;
