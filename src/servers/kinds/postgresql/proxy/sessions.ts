@@ -87,6 +87,8 @@ export class Sessions {
    */
   closed(session: ProxiedSession): void {
     session.isClosed = true;
+    // The session stays in `byBackend`, and this function would keep its whole connection in memory.
+    session.resume = () => {};
     if (session.isHolder) this.onNews();
     if (!session.unsettled.some(({ statement }) => statement.kind === 'work')) {
       this.active.delete(session);
