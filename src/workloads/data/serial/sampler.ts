@@ -40,6 +40,20 @@ export interface Effort {
   readonly period?: Millis;
 }
 
+/** One way to get further samples. */
+type Experiment =
+  /** Plays an order until it has `count` samples. */
+  | {
+      readonly kind: 'play';
+      readonly order: SerialOrder;
+      readonly count: number;
+      readonly variation?: Partial<SerialOrder>;
+    }
+  /** Watches what the background jobs write while no request comes. */
+  | { readonly kind: 'watch'; readonly idleFor: Millis };
+
+const playOnce = (order: SerialOrder): Experiment => ({ kind: 'play', order, count: 1 });
+
 interface SamplerOptions {
   readonly pair: Pair;
   /** The requests of side 1 and side 2. */
@@ -102,8 +116,14 @@ export class Sampler {
     }
   }
 
-  #playAgain(order: SerialOrder): Promise<void> {
-    return this.#playUntil(Math.max(SAMPLES_OF_ORDER, this.#countOf(order) + 1), order);
+  #repeatOf(order: SerialOrder): Experiment {
+    return { kind: 'play', order, count: Math.max(SAMPLES_OF_ORDER, this.#countOf(order) + 1) };
+  }
+
+  #make(experiment: Experiment): Promise<void> {
+    return experiment.kind === 'watch'
+      ? this.#watchJobs(experiment.idleFor)
+      : this.#playUntil(experiment.count, experiment.order, experiment.variation);
   }
 
   async #watchJobs(idleFor: Millis): Promise<void> {
@@ -125,7 +145,7 @@ export class Sampler {
     if (this.#backgroundCycle > 0 && irregularOrder())
       await this.#watchJobs(2 * this.#backgroundCycle);
     for (let order = irregularOrder(); order; order = irregularOrder()) {
-      await this.#playAgain(order);
+      await this.#make(this.#repeatOf(order));
     }
   }
 
@@ -161,29 +181,29 @@ export class Sampler {
     for (const order of this.#ordersOf(calls)) {
       const times = this.#options.samples.timesOf(order);
       if (Math.max(...times) - Math.min(...times) >= ANOTHER_SECOND) continue;
-      for (const repeat of this.#repeatsOf(order, times.length + 1)) await repeat;
+      for (const repeat of this.#repeatsOf(order, times.length + 1)) await this.#make(repeat);
     }
     await this.examineIrregularities();
   }
 
-  /** Plays an order until it has so many samples, of which the last is from a later second. */
-  *#repeatsOf(order: SerialOrder, count: number): Generator<Promise<void>> {
+  /** The repeats that give an order so many samples, of which the last is from a later second. */
+  *#repeatsOf(order: SerialOrder, count: number): Generator<Experiment> {
     const { samples, now } = this.#options;
     for (let next = this.#countOf(order) + 1; next <= count; next += 1) {
       const [firstAt = 0] = samples.timesOf(order);
       const delay = next === count ? firstAt + ANOTHER_SECOND - now() : 0;
-      yield this.#playUntil(next, order, delay > 0 ? { delay } : {});
+      yield { kind: 'play', order, count: next, variation: delay > 0 ? { delay } : {} };
     }
   }
 
-  *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Promise<void>> {
+  *#searchForRareValue(orders: readonly SerialOrder[], total: number): Generator<Experiment> {
     const { now } = this.#options;
     for (const deadline = now() + LONGEST_SAMPLING; now() < deadline; ) {
       const [leastPlayed] = orders.toSorted(
         (one, other) => this.#countOf(one) - this.#countOf(other),
       );
       if (!leastPlayed || this.#countOf(leastPlayed) * orders.length >= total) return;
-      yield this.#playAgain(leastPlayed);
+      yield this.#repeatOf(leastPlayed);
     }
   }
 
@@ -197,7 +217,7 @@ export class Sampler {
     remainingMismatch: () => Mismatch | undefined,
   ): Promise<void> {
     for (const experiment of this.#experimentsOn(mismatch, effort)) {
-      await experiment;
+      await this.#make(experiment);
       if (!remainingMismatch()) return;
     }
     // Repeat the nearest order. One with a late job may write a token that no other order has, and
@@ -206,8 +226,8 @@ export class Sampler {
     if (order && effort.repeats) await this.#playUntil(SAMPLES_OF_ORDER, order);
   }
 
-  /** Starts one experiment at a time, so that the caller can stop when the trial is explained. */
-  *#experimentsOn(mismatch: Mismatch, effort: Effort): Generator<Promise<void>> {
+  /** From the cheapest to the slowest. Each is chosen when the one before has added its samples. */
+  *#experimentsOn(mismatch: Mismatch, effort: Effort): Generator<Experiment> {
     const { pair, profile } = this.#options;
     const { repeats = 0, samples = 0, period = 0 } = effort;
     const { calls } = mismatch.trial;
@@ -219,25 +239,25 @@ export class Sampler {
     const ordersToReplay = orders.filter(
       (order) => order === nearest || this.#countOf(order) <= SAMPLES_OF_ORDER,
     );
-    for (const order of ordersToReplay) yield this.#playAgain(order);
+    for (const order of ordersToReplay) yield this.#repeatOf(order);
 
     const interleavings = calls.some(({ steps }) => steps.length > 1) ? interleavingsOf(calls) : [];
     const interleaved = [
       ...interleavings.slice(0, MOST_ORDERS).map((turns) => ({ pair, calls, turns })),
       ...ordersWithLateJob(pair, orders, profile),
     ];
-    for (const order of interleaved) yield this.#playUntil(1, order);
+    for (const order of interleaved) yield playOnce(order);
 
     yield* this.#repeatsOf(nearest, repeats);
     yield* this.#searchForRareValue(orders, samples);
 
     const idleFor = effort.pauseFor || (mayBeSameSecond(mismatch) ? ANOTHER_SECOND : 0);
     if (idleFor > 0) {
-      for (const order of orders) yield this.#playUntil(1, { ...order, idleFor });
+      for (const order of orders) yield playOnce({ ...order, idleFor });
     }
     if (this.#backgroundCycle + period > 0)
-      yield this.#watchJobs(Math.max(this.#backgroundCycle, period));
+      yield { kind: 'watch', idleFor: Math.max(this.#backgroundCycle, period) };
     // A job may write only when it finds the rows of a request.
-    if (period > 0) yield this.#playUntil(1, { ...nearest, idleFor: period, isIdleAtEnd: true });
+    if (period > 0) yield playOnce({ ...nearest, idleFor: period, isIdleAtEnd: true });
   }
 }
