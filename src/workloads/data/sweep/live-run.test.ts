@@ -143,3 +143,11 @@ it.each([
   expect(handle.judge).toHaveBeenCalledTimes(judgements);
   expect([run.profile, run.startTime]).toEqual([PROFILE, 1]);
 });
+
+it('plays a trial once more if its data has aged, but not for ever', async () => {
+  const aged = { result: 'open', why: 'it has aged', hasAged: true } as const;
+  const outcomes = [aged, HOLDS];
+  const { run } = await start(() => outcomes.shift() ?? aged);
+  expect(await run.play(PLAIN)).toMatchObject({ result: 'holds', step: `${PLAIN.name}-try2` });
+  expect(await run.play(PLAIN)).toMatchObject({ result: 'open', step: `${PLAIN.name}-try4` });
+});

@@ -174,7 +174,13 @@ export class LiveRun {
   }
 
   /** A trial that spoils the run ends it. */
-  async play({ name, trial }: DataCase): Promise<PlayedTrial> {
+  async play(dataCase: DataCase): Promise<PlayedTrial> {
+    const played = await this.#playOnce(dataCase);
+    // Data may age at any moment, and an experiment on a cause gets no further try from the search.
+    return 'hasAged' in played ? this.#playOnce(dataCase) : played;
+  }
+
+  async #playOnce({ name, trial }: DataCase): Promise<PlayedTrial> {
     const tries = (this.#tries.get(name) ?? 0) + 1;
     this.#tries.set(name, tries);
     const step = tries === 1 ? name : `${name}-try${tries}`;

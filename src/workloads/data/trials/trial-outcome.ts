@@ -62,12 +62,14 @@ export type TrialOutcome = {
   | { readonly result: 'unfinished-job'; readonly why: string; readonly job: JobFate }
   /**
    * There is no answer. With `isVacuous`, the checks passed, but the calls have not tested them.
-   * With `spoilsRun`, later trials need fresh servers and instances.
+   * With `spoilsRun`, later trials need fresh servers and instances. With `hasAged`, a recorded
+   * request has begun to make a further write, which the samples lacked.
    */
   | {
       readonly result: 'open';
       readonly why: string;
       readonly isVacuous?: true;
       readonly spoilsRun?: true;
+      readonly hasAged?: true;
     }
 );

@@ -210,7 +210,7 @@ export class TrialPlayer {
         ));
       if (hasAged) {
         this.#check?.forget(pair);
-        return { result: 'open', why: HAS_AGED };
+        return { result: 'open', why: HAS_AGED, hasAged: true };
       }
       recorded?.noteTrial(pair);
       // A background job may act on prepared rows once they are old, so the repeat gets new ones.
