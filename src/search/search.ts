@@ -35,6 +35,8 @@ export interface BatchOutcome<Trial, Suspected> {
   readonly failed: readonly Trial[];
   /** The run ended before these began, so they keep all their tries. */
   readonly unreached: readonly Trial[];
+  /** New trials that the run has discovered. Unlike follow-ups, they go to the end of the queue. */
+  readonly discovered?: readonly Trial[] | undefined;
   /** They are confirmed in this order. */
   readonly suspicions: readonly Suspected[];
   /** Why the `failed` trials have no answer, if that is known. */
@@ -242,10 +244,11 @@ export class Search<
     if (!result) return 'done';
     await using _ = { [Symbol.asyncDispose]: async () => discard(result) };
 
-    const { judged, absent, failed, unreached, suspicions, whyNoAnswer, isOverloaded } =
+    const { judged, absent, failed, unreached, discovered, suspicions, whyNoAnswer, isOverloaded } =
       await this.#rules.outcomeOf(result, batch.taken);
     const dropNeedlessTrials = (): void => queue.drop((trial) => this.isNeedless(trial));
     queue.giveBack(unreached, failed);
+    if (discovered) queue.addLast(discovered);
     dropNeedlessTrials();
     if (!signal.aborted) {
       for (const trial of failed) onNoAnswer(trial, whyNoAnswer);

@@ -137,3 +137,11 @@ it('uses the runs that are still up, however long they took to start', () => {
   for (; queue.needsRun; idleRuns -= 1) open(queue);
   expect(idleRuns).toBe(0);
 });
+
+it('puts discovered trials behind the waiting ones, even one that has had its turn', () => {
+  const trials = trialsOf(3);
+  const queue = queueOf(trials.slice(0, 2));
+  open(queue).end();
+  queue.addLast(trials.filter(({ name }) => name !== 't1'));
+  expect(names(open(queue).planned)).toEqual(['t1', 't0', 't2']);
+});

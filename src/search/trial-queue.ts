@@ -171,6 +171,11 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     this.giveBack(trials, []);
   }
 
+  addLast(trials: readonly Trial[]): void {
+    this.#trials = [...this.#trials.filter((trial) => !trials.includes(trial)), ...trials];
+    this.giveBack(trials, []);
+  }
+
   /** Takes trials back, and gives each of them a run of its own. */
   separate(trials: readonly Trial[]): void {
     const alone = trials.map((trial) => ({ ...trial, isAlone: true }));

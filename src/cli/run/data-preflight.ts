@@ -5,7 +5,6 @@
  * Nothing needs to be known of the service's lock for this.
  */
 
-import { availableParallelism } from 'node:os';
 import { join, relative } from 'node:path';
 import { type Source, serviceOptionsOf } from '../../model/custom-lock.ts';
 import { CALLS_IN_TURN, type CallProfile, profilesIn } from '../../model/data.ts';
@@ -33,6 +32,7 @@ import { scopeOfRecheck, scopeOfShard } from '../../workloads/data/recording/sco
 import type { SerialChecks } from '../../workloads/data/serial/serial-checks.ts';
 import { serialChecksOf } from '../../workloads/data/sweep/fresh-orders.ts';
 import { LiveRun } from '../../workloads/data/sweep/live-run.ts';
+import { mostRunsFor } from '../../workloads/data/sweep/live-runs.ts';
 import { SpareRuns } from '../../workloads/data/sweep/spare-runs.ts';
 import { checkProgram, serversFor } from '../custom-lock/load-lock.ts';
 import { usersServersIn } from '../external-servers/external-servers.ts';
@@ -130,7 +130,7 @@ const learnData = async (
   settings: FirstRunSettings,
   stopClock?: () => Disposable,
   // A person cannot be asked to click again if a spare run spoils the recording.
-  mostSpareRuns = source.service?.record ? 0 : availableParallelism(),
+  mostSpareRuns = source.service?.record ? 0 : mostRunsFor('races') - 1,
 ): Promise<LearnedData> => {
   const { signal, waitsForDisk } = settings;
   const { flags, progress } = context;

@@ -29,7 +29,7 @@ export interface DataSearchOptions extends Omit<ProverOptions, 'racesOf' | 'reco
 
   readonly runs: Pick<
     LiveRuns,
-    'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun' | 'findPairs'
+    'admit' | 'take' | 'giveBack' | 'startTime' | 'hasIdleRun' | 'count' | 'findPairs'
   >;
   readonly serialChecks?: SerialChecks | undefined;
 }
@@ -162,8 +162,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       : suspicion;
   }
 
-  followUpsOf({ outcomes, undecidedProbes, search }: PlayedBatch): readonly DataCase[] {
-    if (search) return search.trials ?? [];
+  followUpsOf({ outcomes, undecidedProbes }: PlayedBatch): readonly DataCase[] {
     const last = [...outcomes.keys()].at(-1);
     if (last) this.#pairs.retire(last);
     const next = last && this.#trialAfter(last);
@@ -181,6 +180,7 @@ export class DataSearchRules implements SearchRules<DataCase, DataSuspicion, Pla
       absent: casesWith('absent', 'unfinished-job'),
       failed: [...casesWith('open'), ...(search && !search.trials ? [search.task] : [])],
       unreached: [],
+      discovered: search?.trials,
       whyNoAnswer: [...outcomes.values()].findLast((outcome) => outcome.result === 'open')?.why,
       suspicions: [...outcomes].flatMap(([blamed, failure]) =>
         failure.result === 'broken' && failure.bug

@@ -237,7 +237,10 @@ export class DataSweep {
   /** The first races of these recorded pairs, and the search for more. Routine writes must wait. */
   #withPairSearch(pairs: readonly PairSweep[]): DataCase[] {
     const races = this.#firstRacesOf(pairs.filter(({ isRoutine }) => !isRoutine));
-    return this.#options.pairSearch?.likelyPairsLeft ? [...races, PAIR_SEARCH] : races;
+    const { pairSearch, runs } = this.#options;
+    if (!pairSearch?.likelyPairsLeft) return races;
+    // The search takes as long as a pair, so it begins while each other run still has one to race.
+    return races.toSpliced(Math.max(0, races.length - (runs.count - 1)), 0, PAIR_SEARCH);
   }
 
   #extend(profile: CallProfile): DataCase[] {

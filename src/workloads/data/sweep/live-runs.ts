@@ -64,6 +64,12 @@ export class LiveRuns implements AsyncDisposable {
     return times.length > 0 ? Math.min(...times) : 0;
   }
 
+  /** How many runs can take trials, or are starting ahead. */
+  get count(): number {
+    const spares = this.#options.spare?.runs.count ?? 0;
+    return spares + this.#all.filter(({ isReusable }) => isReusable).length;
+  }
+
   get hasIdleRun(): boolean {
     return this.#options.spare?.runs.hasRun || this.#idle.some(({ isReusable }) => isReusable);
   }

@@ -27,6 +27,7 @@ const open = async (requests: number, { fails = false } = {}) => {
 it.each([
   [3, 0],
   [4, 1],
+  [6, 2],
   [100, 2],
 ])('for %i requests, starts %i runs ahead, and ends them if unused', async (requests, spares) => {
   const { fakes, runs } = await open(requests);

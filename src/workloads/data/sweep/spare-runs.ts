@@ -5,8 +5,8 @@
 
 import type { LiveRun } from './live-run.ts';
 
-/** The pairs of fewer requests may be done before another run has paid for its start. */
-const REQUESTS_PER_RUN = 4;
+/** Fewer pairs than this may be done before another run has paid for its start. */
+const PAIRS_PER_RUN = 9;
 
 type Start = (number: number, signal: AbortSignal) => Promise<LiveRun>;
 
@@ -28,7 +28,8 @@ export class SpareRuns implements AsyncDisposable {
 
   /** Starts as many runs as this number of requests is worth. Earlier ones count too. */
   startFor(requestCount: number): void {
-    this.startUpTo(Math.floor(requestCount / REQUESTS_PER_RUN));
+    const pairCount = (requestCount * (requestCount + 1)) / 2;
+    this.startUpTo(Math.floor(pairCount / PAIRS_PER_RUN));
   }
 
   startUpTo(count: number): void {
@@ -39,6 +40,10 @@ export class SpareRuns implements AsyncDisposable {
       const run = this.#start(this.#started, unwanted.signal).catch(() => undefined);
       this.#spares.push({ run, unwanted });
     }
+  }
+
+  get count(): number {
+    return this.#spares.length;
   }
 
   get hasRun(): boolean {
