@@ -96,7 +96,10 @@ export const withoutBackground = (
     // Bytes that the proxy cannot parse all look alike, so they are always kept.
     const isParsed = query.topic !== 'burst';
     const isBackground =
-      isParsed && idleSignatures.has(signatureOf(query)) && hasIdleKeyOrNone(query);
+      isParsed &&
+      idleSignatures.size > 0 &&
+      idleSignatures.has(signatureOf(query)) &&
+      hasIdleKeyOrNone(query);
     if (isBackground) return false;
     sessionsWithWork.add(sessionOf(query));
     return true;

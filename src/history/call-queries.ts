@@ -43,9 +43,17 @@ const outcomeOf = ({ reply }: Exchange): QueryOutcome => {
   return reply.refused ? 'empty' : 'done';
 };
 
+/** A trial looks each signature up dozens of times. It is final once the reply has come. */
+const finalSignatures = new WeakMap<Exchange, string>();
+
 /** A text that is equal for queries that do the same thing with the same outcome. */
-export const signatureOf = (exchange: Exchange): string =>
-  formatSignature(useOf(exchange), exchange, outcomeOf(exchange));
+export const signatureOf = (exchange: Exchange): string => {
+  const known = finalSignatures.get(exchange);
+  if (known !== undefined) return known;
+  const signature = formatSignature(useOf(exchange), exchange, outcomeOf(exchange));
+  if (exchange.reply) finalSignatures.set(exchange, signature);
+  return signature;
+};
 
 /**
  * The `signatures` that `available` lacks. Duplicates count: `[a, a]` against `[a]` gives `[a]`.

@@ -8,9 +8,10 @@ export const grouped = <T, Key = string>(
 ): Map<Key, [T, ...T[]]> => {
   const groups = new Map<Key, [T, ...T[]]>();
   for (const item of items) {
-    const group = groups.get(keyOf(item));
+    const key = keyOf(item);
+    const group = groups.get(key);
     if (group) group.push(item);
-    else groups.set(keyOf(item), [item]);
+    else groups.set(key, [item]);
   }
   return groups;
 };

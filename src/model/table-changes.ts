@@ -11,7 +11,11 @@ export type TableRow = Readonly<Record<string, string | null>>;
 
 /** Equal for equal rows, whatever the order of their columns. */
 export const textOfRow = (row: TableRow): string =>
-  JSON.stringify(Object.entries(row).sort(([one], [other]) => (one < other ? -1 : 1)));
+  JSON.stringify(
+    Object.keys(row)
+      .sort()
+      .map((column) => [column, row[column]]),
+  );
 
 export interface TableChanges {
   /** Its name in lower case and without quotes. Its schema is in front only if it is needed. */

@@ -7,6 +7,7 @@ export const without = <Item>(
   others: readonly Item[],
   textOf: (item: Item) => string,
 ): Item[] => {
+  if (items.length === 0 || others.length === 0) return [...items];
   const counts = new Map<string, number>();
   for (const text of others.map(textOf)) counts.set(text, (counts.get(text) ?? 0) + 1);
   return items.filter((item) => {

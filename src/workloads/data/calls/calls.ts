@@ -376,10 +376,16 @@ export class Calls implements Disposable {
    * Waits until the call is over, or until `isCaught` says that a trap has sprung.
    * @returns false if that takes too long
    */
-  untilOver(call: AppCall, isCaught = (): boolean => false): Promise<boolean> {
-    // Only the work after a reply ends without any news.
-    const interval = this.#rhythmOf(call.requestIndex).isAsync ? POLL_INTERVAL : undefined;
-    return this.#bed.news.until(() => isCaught() || call.isOver(), CALL_LIMIT, interval);
+  async untilOver(call: AppCall, isCaught = (): boolean => false): Promise<boolean> {
+    const bed = this.#bed;
+    const began = bed.now;
+    const hasReturned = () => isCaught() || call.returned() !== undefined;
+    if (!(await bed.news.until(hasReturned, CALL_LIMIT))) return false;
+    // The work after a reply ends without any news, and only after a silence longer than `gap`.
+    const { gap } = this.#rhythmOf(call.requestIndex);
+    const interval = Math.min(POLL_INTERVAL + gap / 4, QUIET_AT_KNOWN_END);
+    const isOver = () => isCaught() || call.isOver();
+    return bed.news.until(isOver, CALL_LIMIT - bed.since(began), interval);
   }
 
   /**

@@ -41,6 +41,8 @@ import { Invariants } from './invariants.ts';
 
 /** How often a condition is polled. No event says that queries have stopped. */
 export const POLL_INTERVAL: Millis = 10;
+/** Each look at an instance that is starting opens two connections, and a start takes seconds. */
+const START_INTERVAL: Millis = 40;
 /** One failed start is no error: two instances that migrate at their start may collide. */
 const MAX_FAILED_STARTS = 3;
 const HOLDING_FAULTS = ['late-request', 'late-reply'];
@@ -277,10 +279,15 @@ export class DataBed implements AsyncDisposable {
    */
   queriesOf(instances: readonly string[], from: Nanos): Exchange[] {
     const { traffic } = this.run;
-    return instances
-      .flatMap((instance) => traffic.sentBy(instance, from, this.now))
-      .filter((query) => isWork(query) && !(query.listens && this.workerOf(query.by)))
-      .toSorted((one, other) => one.line - other.line);
+    const { now } = this;
+    // This runs at every look at a call, and `flatMap` would take longer than all the rest.
+    const queries: Exchange[] = [];
+    for (const instance of instances) {
+      for (const query of traffic.sentBy(instance, from, now)) {
+        if (isWork(query) && !(query.listens && this.workerOf(instance))) queries.push(query);
+      }
+    }
+    return queries.sort((one, other) => one.line - other.line);
   }
 
   isConnectionClosed({ by, at, connection }: Exchange): boolean {
@@ -321,7 +328,11 @@ export class DataBed implements AsyncDisposable {
   ): Promise<boolean> {
     this.#failedStarts.delete(instance);
     const keepsEnding = (): boolean => (this.#failedStarts.get(instance) ?? 0) >= MAX_FAILED_STARTS;
-    const isInTime = await this.until(async () => keepsEnding() || (await isReady()), limit);
+    const isInTime = await this.until(
+      async () => keepsEnding() || (await isReady()),
+      limit,
+      START_INTERVAL,
+    );
     if (!keepsEnding()) return isInTime;
     const tail = new OutputTail();
     for (const line of readFileSync(this.outputOf(instance), 'utf8').split('\n')) {

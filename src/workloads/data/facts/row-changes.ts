@@ -69,6 +69,15 @@ const changesOfTable = (changes: TableChanges): RowChange[] => {
   return [...written, ...gone].map((change) => ({ ...change, ...ofTable }));
 };
 
+/** A pair's samples are all read again whenever one is added. */
+const knownChanges = new WeakMap<TableChanges, readonly RowChange[]>();
+
+const cachedChangesOf = (table: TableChanges): readonly RowChange[] => {
+  const changes = knownChanges.get(table) ?? changesOfTable(table);
+  knownChanges.set(table, changes);
+  return changes;
+};
+
 /**
  * Drops the changed rows that have no changed column left, as after `--ignore` has removed them
  * all.
@@ -81,11 +90,12 @@ export const rowChangesOf = (
   tables: readonly TableChanges[],
   ignored: readonly string[] = [],
 ): RowChange[] => {
+  if (ignored.length === 0) return withoutEmpty(tables.flatMap(cachedChangesOf));
   const isIgnored = (name: string): boolean => ignored.includes(name.toLowerCase());
   return withoutEmpty(
     tables
       .filter(({ table }) => !isIgnored(`table:${table}`))
-      .flatMap(changesOfTable)
+      .flatMap(cachedChangesOf)
       .map((change) => ({
         ...change,
         values: columnsOf(change.values, (name) => !isIgnored(`column:${change.table}.${name}`)),

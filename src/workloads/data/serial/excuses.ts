@@ -35,7 +35,8 @@ interface Blur {
   readonly pools: readonly string[];
 }
 
-const blurred = (changes: readonly RowChange[], { columns, pools }: Blur): RowChange[] => {
+const blurred = (changes: readonly RowChange[], { columns, pools }: Blur): readonly RowChange[] => {
+  if (columns.size === 0 && pools.length === 0) return changes;
   const cellsOf = ({ table, values }: RowChange) =>
     Object.entries(values)
       .filter(([column, value]) => value !== null && columns.has(nameOfColumn(table, column)))
@@ -153,7 +154,9 @@ const excuseAgainst = (
     { kind: 'token-gap', columns: new Set([...numbers, ...drawn.tokens]), pools: [] },
     { kind: 'other-rows', columns: new Set([...numbers, ...columns]), pools },
   ] as const;
-  for (const { kind, ...blur } of blurs) {
+  // Most trials have no such numbers and no pool, so that all blurs are the same.
+  const distinct = grouped(blurs, (blur) => `${[...blur.columns]};${blur.pools}`);
+  for (const [{ kind, ...blur }] of distinct.values()) {
     const surplus = surplusOf(trial, sample, blur);
     if (surplus?.length === 0) return { kind };
     const call = surplus && callThatLeft(surplus, trial, samples);

@@ -51,18 +51,21 @@ const comparerOf = (
 };
 
 const targetsOf = ({ writes }: ObservedCall): string[] =>
-  writes.flatMap(({ table, shape, isOfJob }) => (isOfJob ? [] : (table ?? shape)));
+  writes.filter(({ isOfJob }) => !isOfJob).map(({ table, shape }) => table ?? shape);
 
 /**
  * What the serial orders show about the replies to one request.
  * @param firstCalls the calls that came first in their order, and so did their work
  */
 const lessonFrom = (firstCalls: readonly ObservedCall[], allCalls: readonly ObservedCall[]) => {
-  const usualTargets = [...new Set(firstCalls.flatMap(targetsOf))].filter((target) =>
-    firstCalls.every((call) => targetsOf(call).includes(target)),
+  const ofFirstCalls = firstCalls.map(targetsOf);
+  const usualTargets = [...new Set(ofFirstCalls[0])].filter((target) =>
+    ofFirstCalls.every((targets) => targets.includes(target)),
   );
-  const usualWriteCountOf = (call: ObservedCall): number =>
-    usualTargets.filter((target) => targetsOf(call).includes(target)).length;
+  const usualWriteCountOf = (call: ObservedCall): number => {
+    const targets = targetsOf(call);
+    return usualTargets.filter((target) => targets.includes(target)).length;
+  };
   const hasWorked = (call: ObservedCall): boolean =>
     usualWriteCountOf(call) === usualTargets.length;
   const compare = (part: Part) =>
