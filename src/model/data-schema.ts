@@ -71,6 +71,7 @@ const recordedCall = z.object({
   redirect: z.string().optional(),
   writes: names,
   isSticky: flag,
+  agedWrites: names.optional(),
 });
 const recordedPair = z.object({
   pair: z.tuple([position, position]),

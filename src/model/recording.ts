@@ -36,6 +36,8 @@ export interface RecordedCall extends UsualAnswer {
   readonly writes: readonly string[];
   /** Only the instance that has served the client accepts it, as with a session in memory. */
   readonly isSticky?: true;
+  /** The shapes of the writes that it makes only on data that has grown older. They are no places. */
+  readonly agedWrites?: readonly string[];
 }
 
 /** Two recorded requests, and data on which each of them does its work. */

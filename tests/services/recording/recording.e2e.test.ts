@@ -163,3 +163,18 @@ it('goes by the data if a Redis script returns nil', async () => {
     { route: 'POST /copy', why: expect.stringContaining('returns nil'), isBroken: true },
   ]);
 });
+
+it('pairs no requests for the times that they write, and races an aged write once', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'sessions-'));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const notebook = `node '${pathOf('recording/notebook.mjs')}'`;
+  const { failingPairs, pairs, said } = await raced([
+    ...['test', '--json', '--infra', 'local', '--settle', '100ms', '--on', 'postgresql-single'],
+    ...['--setup', `${notebook} migrate`, '--process', `web=${notebook}`, '--jobs', '1'],
+    ...['--env', `OLD_SESSION=${join(folder, 'old')}`],
+    ...['--client', 'curl -fsS -X POST {url}/title {url}/copy {url}/clear'],
+  ]);
+  expect(failingPairs, said).toEqual(['POST /clear with POST /copy']);
+  // The others are each request with itself, and one of those again with the aged write.
+  expect(pairs.raced, said).toBe(5);
+});

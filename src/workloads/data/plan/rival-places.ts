@@ -56,7 +56,10 @@ const placesInLostLock = (overlap: PlayedOverlap): CallQuery[] => {
 
 const placesOfUnusualWrites = (overlap: PlayedOverlap): CallQuery[] => {
   const { at, ofRival, rivalProfile, roles } = overlap;
-  const { unusual } = compareWithUsual(dataWritesIn(ofRival, rivalProfile), rivalProfile);
+  const made = dataWritesIn(ofRival, rivalProfile).filter(
+    ({ shape }) => !rivalProfile.recorded?.agedWrites?.includes(shape),
+  );
+  const { unusual } = compareWithUsual(made, rivalProfile);
   if (unusual.length === 0) return [];
   // A queue in Redis sends other commands whenever it has two jobs.
   const writes = unusual.filter((write) => !at.worker || usesRows(write));

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { EMPTY, recorded, type Sent, sql } from '../../../history/exchanges.fixture.ts';
 import { mayInfluence } from './influence.ts';
 
@@ -9,6 +9,7 @@ const effectsOf = (sent: readonly Sent[], row: string) => ({
   queries: recorded(...sent),
   tables: ['orders'],
   oldRows: new Map([[row, 'orders']]),
+  reply: { inShort: '200', json: '{}' },
 });
 
 const influences = (
@@ -22,6 +23,7 @@ const influences = (
     after: effectsOf([after], row),
     routine,
     views: ['totals'],
+    varying: [],
   });
 
 it('sees no influence on other rows, or in an answer that varies by itself', () => {
@@ -45,4 +47,48 @@ it('leaves out a routine write', () => {
   expect(
     influences(read(1), read(2), { routine: recorded(UPDATE).map(({ shape }) => shape) }),
   ).toBe(false);
+});
+
+describe('an answer that differs in every replay', () => {
+  const returning = (answer: number, rows = 1, text = 'UPDATE orders SET at = ? RETURNING at') =>
+    sql('UPDATE orders', { text, reply: { answer, text: `UPDATE ${rows}` } });
+  const withReadBack = (answer: number) => [returning(answer), read(answer)];
+  const replyAt = (second: number, total = 1) => ({
+    inShort: '200',
+    json: `{"at":"2030-01-01T10:00:0${second}Z","total":${total}}`,
+  });
+  const isInfluenced = (
+    queriesWith: (answer: number) => Sent[],
+    { row = 'other', total = 1, varying = [UPDATE.shape, read(1).shape] } = {},
+  ) =>
+    mayInfluence({
+      writer: effectsOf([UPDATE], 'one'),
+      alone: { ...effectsOf(queriesWith(1), 'other'), reply: replyAt(1) },
+      after: { ...effectsOf(queriesWith(2), row), reply: replyAt(2, total) },
+      routine: [],
+      views: [],
+      varying,
+    });
+
+  it('shows no influence if the same rows are updated, and read back for the same reply', () => {
+    expect(isInfluenced(withReadBack)).toBe(false);
+  });
+
+  it.each([
+    ['the update meets another row', { row: 'third' }],
+    ['the reply differs', { total: 2 }],
+    ['the read was never seen to vary', { varying: [UPDATE.shape] }],
+  ])('counts if %s', (_, change) => {
+    expect(isInfluenced(withReadBack, change)).toBe(true);
+  });
+
+  const WITH_SUBQUERY = 'UPDATE orders SET n = (SELECT max(n) FROM orders) RETURNING n';
+  it.each<[string, (answer: number) => Sent[]]>([
+    ['a write follows the read', (answer) => [read(answer), returning(answer)]],
+    ['two reads differ', (answer) => [...withReadBack(answer), read(answer)]],
+    ['the update also meets a row that it leaves as it is', (answer) => [returning(answer, 2)]],
+    ['the update reads other rows', (answer) => [returning(answer, 1, WITH_SUBQUERY)]],
+  ])('counts if %s', (_, queriesWith) => {
+    expect(isInfluenced(queriesWith)).toBe(true);
+  });
 });

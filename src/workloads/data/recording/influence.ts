@@ -9,9 +9,7 @@ import { locksRows, signatureOf, usesRows } from '../../../history/call-queries.
 import type { Exchange } from '../../../history/traffic.ts';
 import { namesIn } from '../learn/data-access.ts';
 import { onlyAdds } from '../races/dependence.ts';
-import type { Replay } from './replay.ts';
-
-type Effects = Pick<Replay, 'queries' | 'tables' | 'oldRows'>;
+import { type Effects, onlyFillsSameReply, updatesSameRows } from './varying-answers.ts';
 
 export interface Replays {
   /** The request that may have an influence, and the other one, each alone on the same data. */
@@ -23,9 +21,20 @@ export interface Replays {
   readonly routine: readonly string[];
   /** A query on one of these may read any table. */
   readonly views: readonly string[];
+  /** The shapes of the other request's queries whose answers differ even if it is alone. */
+  readonly varying: readonly string[];
 }
 
-export const mayInfluence = ({ writer, alone, after, routine, views }: Replays): boolean => {
+/** Whether these queries, whose answers have changed, can have seen a write of the other request. */
+const mayHaveSeenWriter = (changed: readonly Exchange[], replays: Replays): boolean => {
+  if (changed.some(({ shape }) => !replays.varying.includes(shape))) return true;
+  const rest = changed.filter((query) => !updatesSameRows(query, replays));
+  // The other request could commit between two reads, which no replay shows.
+  return rest.length > 1 || rest.some((query) => !onlyFillsSameReply(query, replays));
+};
+
+export const mayInfluence = (replays: Replays): boolean => {
+  const { writer, alone, after, routine, views } = replays;
   if (alone.queries.map(signatureOf).join() !== after.queries.map(signatureOf).join()) return true;
   const allWrites = lastingWrites(writer.queries);
   const writes = allWrites.filter(({ shape }) => !routine.includes(shape));
@@ -45,20 +54,23 @@ export const mayInfluence = ({ writer, alone, after, routine, views }: Replays):
         .map((write) => effectOf(write, writer.queries)),
     ).size > 1;
   const locked = writer.queries.filter(locksRows).flatMap(namesIn);
-  const isAffected = (query: Exchange, position: number): boolean => {
-    const names = namesIn(query);
-    const usesWrittenData = names.some((name) => written.includes(name));
-    if (usesWrittenData && !usesRows(query)) return true;
-    if (names.some((name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name))))
-      return true;
+  const usesWrittenData = (query: Exchange): boolean =>
+    namesIn(query).some((name) => written.includes(name));
+  const isAffectedUnseen = (query: Exchange): boolean =>
+    (usesWrittenData(query) && !usesRows(query)) ||
+    namesIn(query).some(
+      (name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name)),
+    );
+  const hasChangedAnswer = (query: Exchange, position: number): boolean => {
     const answer = query.reply?.answer;
     const hasSameAnswer = answer !== undefined && answer === after.queries[position]?.reply?.answer;
     const mayUseAnything =
-      query.traits.hasUnknownEffects || names.some((name) => views.includes(name));
-    return !hasSameAnswer && (usesWrittenData || mayUseAnything === true);
+      query.traits.hasUnknownEffects || namesIn(query).some((name) => views.includes(name));
+    return !hasSameAnswer && !onlyAdds(query) && (usesWrittenData(query) || mayUseAnything);
   };
   return (
     hasCommonRow ||
-    alone.queries.some((query, position) => !onlyAdds(query) && isAffected(query, position))
+    alone.queries.some((query) => !onlyAdds(query) && isAffectedUnseen(query)) ||
+    mayHaveSeenWriter(alone.queries.filter(hasChangedAnswer), replays)
   );
 };

@@ -180,6 +180,11 @@ export interface Extension {
   readonly spoilsRun: boolean;
 }
 
+const withAgedWrites = (profile: CallProfile, agedWrites: readonly string[]): CallProfile =>
+  profile.recorded && agedWrites.length > 0
+    ? { ...profile, recorded: { ...profile.recorded, agedWrites } }
+    : profile;
+
 /** Adds the next portion of pairs. Every profile keeps its position. */
 export const withMorePairs = async (
   bed: DataBed,
@@ -188,7 +193,7 @@ export const withMorePairs = async (
   recordings: Recordings,
 ): Promise<Extension> => {
   const known = profilesIn(profile);
-  const { background, idleKeys = [], remembered = [], others = [] } = profile;
+  const { background, idleKeys = [], remembered = [] } = profile;
   using calls = new Calls(bed, caller, [{ background, idleKeys, gap: 0, isAsync: false }]);
   const { recording, busySince } = await recordings.forRun(
     bed,
@@ -203,8 +208,11 @@ export const withMorePairs = async (
   );
   const { variants, pairs } = search.plan;
   const added = profilesOf(variants.slice(known.length), replayer, calls);
+  const [first = profile, ...others] = [...known, ...added].map((one, index) =>
+    withAgedWrites(one, search.plan.agedWritesOf(variants[index] as Variant)),
+  );
   return {
-    profile: { ...profile, others: [...others, ...added], recordedPairs: pairs },
+    profile: { ...first, others, recordedPairs: pairs },
     spoilsRun: !stillReplays,
   };
 };

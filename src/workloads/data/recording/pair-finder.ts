@@ -9,11 +9,12 @@ import { lastingWrites } from '../../../history/call-effects.ts';
 import { missingFrom, signatureOf } from '../../../history/call-queries.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { DataBed } from '../calls/data-bed.ts';
+import { furtherWritesIn, onlyMovesTimes, withoutAgedWrites } from './aged-writes.ts';
 import { type Candidate, lookAlike, type Member } from './candidate-pairs.ts';
 import { mayInfluence } from './influence.ts';
 import { digestOfMeeting } from './meetings.ts';
 import { haveSameItems, type RacePlan } from './race-plan.ts';
-import { locatorOf, type RecordedRequest } from './recording.ts';
+import { distinctShapesOf, locatorOf, type RecordedRequest } from './recording.ts';
 import { hasUsualAnswer, type Replay } from './replay.ts';
 import {
   locatorOfState,
@@ -54,17 +55,39 @@ export class PairFinder {
     this.#plan = plan;
   }
 
+  /**
+   * If a replay has moved a time that its variant does not, this sends the variant on its own data
+   * again. If that write is all that is new there too, only the age of the data can be the cause.
+   * The first variant that shows such a write is raced with it, and stands for all others.
+   */
+  async #learnAgedWrites(variant: Variant, replay: Replay): Promise<void> {
+    const { profile } = variant;
+    const known = this.#plan.agedWritesOf(variant);
+    const mayHaveAged = furtherWritesIn(replay, profile).some(
+      (write) => !known.includes(write.shape) && onlyMovesTimes(write, replay),
+    );
+    if (!mayHaveAged) return;
+    const again = await this.#replayer.replay(variant);
+    const further = furtherWritesIn(again, profile);
+    if (!further.every((write) => onlyMovesTimes(write, again))) return;
+    const shapes = distinctShapesOf(further);
+    if (!this.#plan.hasWrites(shapes)) {
+      const aged = await this.#replayer.learn(variant, again, profile.recorded);
+      if (typeof aged === 'string') return;
+      this.#plan.addWithItself(aged);
+    }
+    this.#plan.addAgedWrites(variant, shapes);
+  }
+
   /** Undefined if the request does not do its work on this data. */
   async #tryOn(state: State, { request, variant }: Member): Promise<Working | undefined> {
-    const working = {
-      request,
-      variant,
-      state,
-      rhythm: variant.rhythm,
-      writesLate: variant.writesLate,
-    };
-    const { recorded } = variant.profile;
-    const replay = await this.#replayer.replay(working);
+    const { rhythm, writesLate, profile } = variant;
+    const { recorded } = profile;
+    const sending = { request, variant, state, rhythm, writesLate };
+    const whole = await this.#replayer.replay(sending);
+    await this.#learnAgedWrites(variant, whole);
+    const working = { ...sending, agedWrites: this.#plan.agedWritesOf(variant) };
+    const replay = withoutAgedWrites(whole, working.agedWrites);
     const ofWork = lastingWrites(replay.sent).filter(
       ({ shape }) => !this.#plan.sideWritesOf(variant).includes(shape),
     );
@@ -157,6 +180,15 @@ export class PairFinder {
     }
   }
 
+  /**
+   * Whether the rows and the reply may not show all that an answer leads to. A trigger may read any
+   * row, and a command of the user may check data outside the servers, such as a file.
+   */
+  #mayHaveUnseenEffects({ profile }: Variant): boolean {
+    const { state, verify = [] } = this.#replayer.bed.options;
+    return profile.access?.isOpen === true || state !== undefined || verify.length > 0;
+  }
+
   async #mayInfluence(writer: Working, other: Working, knownAfter?: Replay): Promise<boolean> {
     const after = knownAfter ?? (await this.#replayer.sendAfter(writer.replay, other));
     // The writer's routine writes do not count here. They are covered by one page view, which is
@@ -169,6 +201,7 @@ export class PairFinder {
       after,
       routine,
       views: this.#views,
+      varying: this.#mayHaveUnseenEffects(other.variant) ? [] : other.variant.varying,
     });
   }
 

@@ -20,6 +20,8 @@ export class RacePlan {
   readonly meetings = new Set<string>();
   readonly #pairs: RecordedPair[] = [];
   readonly #routine: readonly string[];
+  /** By the route, the shapes of the aged writes that it has begun to make. */
+  readonly #agedWrites = new Map<string, readonly string[]>();
 
   /** @param recorded a variant for each group of recorded requests */
   constructor(recorded: readonly Variant[]) {
@@ -83,6 +85,20 @@ export class RacePlan {
   /** The shapes of the routine writes, unless those are all the work that this variant does. */
   sideWritesOf({ writeShapes }: Variant): readonly string[] {
     return missingFrom(this.#routine, writeShapes).length > 0 ? this.#routine : [];
+  }
+
+  /** The shapes of its route's aged writes, unless this variant is there to race them. */
+  agedWritesOf({ request, writeShapes }: Variant): string[] {
+    return missingFrom(writeShapes, this.#agedWrites.get(request.route) ?? []);
+  }
+
+  addAgedWrites({ request: { route } }: Variant, shapes: readonly string[]): void {
+    this.#agedWrites.set(route, [...new Set([...(this.#agedWrites.get(route) ?? []), ...shapes])]);
+  }
+
+  /** Whether some variant makes each of these writes, so that they are raced. */
+  hasWrites(shapes: readonly string[]): boolean {
+    return shapes.every((shape) => this.variants.some((one) => one.writeShapes.includes(shape)));
   }
 
   #add(recorded: RecordedPair): void {

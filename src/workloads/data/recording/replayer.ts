@@ -12,6 +12,7 @@ import { accessOf } from '../learn/data-access.ts';
 import { profileOfWarmCalls } from '../learn/learn-request.ts';
 import { learnRhythm } from '../learn/learn-rhythm.ts';
 import { queriesOfEveryCall } from '../learn/places.ts';
+import { withoutAgedWrites } from './aged-writes.ts';
 import { changesInWords } from './page-views.ts';
 import {
   distinctShapesOf,
@@ -22,6 +23,7 @@ import {
   type Recording,
 } from './recording.ts';
 import { hasUsualAnswer, type Replay, sendAlone, sessionsOf, whyBroken } from './replay.ts';
+import { varyingShapesOf } from './varying-answers.ts';
 import { writtenIn } from './written-names.ts';
 
 /** `calls.rhythms` has the background at position 0, and the replayed request at this position. */
@@ -40,6 +42,8 @@ export interface RequestOnData {
   readonly rhythm?: Rhythm | undefined;
   /** One of its writes was seen to end after its reply, although it may often be quicker. */
   readonly writesLate?: boolean | undefined;
+  /** The shapes of the aged writes that its replays leave out. */
+  readonly agedWrites?: readonly string[];
 }
 
 /** What every replay of a request must repeat. */
@@ -50,6 +54,8 @@ export interface Variant extends RequestOnData {
   readonly writeShapes: readonly string[];
   /** What it does when it is sent twice. Undefined if it writes keys, whose values a replay lacks. */
   readonly effect: string | undefined;
+  /** The shapes of its queries whose answers differ from one replay to the next. */
+  readonly varying: readonly string[];
 }
 
 export interface ReplayedGroup {
@@ -120,7 +126,7 @@ export class Replayer {
     const options = { step, request, state: this.#dataOf(sending), instance, afterReply };
     const replay = await sendAlone(bed, calls, { ...options, side: 1 });
     await afterEach?.();
-    return replay;
+    return withoutAgedWrites(replay, sending.agedWrites);
   }
 
   #restore(data: SavedData): Promise<void> {
@@ -230,6 +236,7 @@ export class Replayer {
           .map(({ reply, changes }) => `${hasUsualAnswer(reply, usual)} ${changesInWords(changes)}`)
           .join()
       : undefined;
-    return { request, state, rhythm, writesLate, profile, writeShapes, effect };
+    const varying = varyingShapesOf(earlier, latest);
+    return { request, state, rhythm, writesLate, profile, writeShapes, effect, varying };
   }
 }

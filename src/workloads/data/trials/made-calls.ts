@@ -157,8 +157,9 @@ export const hasOnlyUsualWrites = (
   made: readonly AppCall[],
   { held, rival }: Readonly<Record<'held' | 'rival', CallProfile>>,
 ): boolean => {
-  const writes = lastingWrites(bed.queriesOf(bed.instances, made[0]?.from ?? 0)).filter((write) =>
-    changesData(write, bed),
+  const aged = [held, rival].flatMap(({ recorded }) => recorded?.agedWrites ?? []);
+  const writes = lastingWrites(bed.queriesOf(bed.instances, made[0]?.from ?? 0)).filter(
+    (write) => changesData(write, bed) && !aged.includes(write.shape),
   );
   const usual = made.flatMap((_, index) => (index === 0 ? held : rival).first);
   return missingFrom(usual, writes.map(signatureOf)).length === 0;
