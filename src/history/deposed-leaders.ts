@@ -23,16 +23,6 @@ export interface DeposedLeader {
 
 export const instanceOf = ({ contender }: Hold): string => processOf(contender);
 
-/**
- * Only self-driven programs count. For a program that takes orders, the test decides how long it
- * works, so it never begins new work on its own.
- */
-const isElection = ({ begin, contract }: RunState): boolean => {
-  const hasLeader =
-    contract.leader || begin.application?.leads || begin.foundLock?.tenure === 'term';
-  return hasLeader && begin.work === true && !contract.oncePer;
-};
-
 export const hasDiedSince = (hold: Hold, until: Nanos, { turns }: RunState): boolean => {
   const death = turns.firstDeathAfter(instanceOf(hold), hold.enterAt);
   return death !== undefined && death.at <= until;
@@ -46,7 +36,7 @@ const deposedBy = (fault: FaultSpan, run: RunState): DeposedLeader[] => {
   if (!run.faults.disturbing(instance, 'servers').includes(fault)) return [];
   // An instance whose work ended at most one work interval ago may still have been active.
   const justBeforeFault =
-    fault.injectAt - millisToNanos(run.begin.application?.interval ?? 0) - BUSY_DELAY;
+    fault.injectAt - millisToNanos(run.subject.timing?.interval ?? 0) - BUSY_DELAY;
   const takeover = run.holds.all.find(
     (hold) =>
       instanceOf(hold) !== instance &&
@@ -62,7 +52,9 @@ const deposedBy = (fault: FaultSpan, run: RunState): DeposedLeader[] => {
 
 /** In the order of their faults. Some of these instances may have died since. */
 export const deposedLeadersIn = (run: RunState): DeposedLeader[] =>
-  isElection(run) ? run.faults.all.flatMap((fault) => deposedBy(fault, run)) : [];
+  run.subject.leadership.mustStepDown
+    ? run.faults.all.flatMap((fault) => deposedBy(fault, run))
+    : [];
 
 /**
  * Whether the election is back to normal although this fault is not healed. A dead primary stays

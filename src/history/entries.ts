@@ -9,10 +9,11 @@
  */
 
 import { PROXY } from '../model/conversation.ts';
-import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
+import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { millisToNanos, type Nanos, nanosToMillis } from '../model/time.ts';
 import { CLOCK_ERROR, RECORDING_LAG } from '../model/tolerances.ts';
 import type { Pauses } from './pauses.ts';
+import type { RunDescription } from './run-description.ts';
 import { SpanIndex } from './span-index.ts';
 import {
   decodeLock,
@@ -180,11 +181,9 @@ export class Entries {
   readonly #openAtWatchEnd = new Map<string, Entry>();
   #lastProxyLine = { seq: 0, at: 0 };
 
-  constructor(
-    { nodes, keys, otherKeys = [], contract, startedAt, foundLock }: Begin,
-    traffic: Traffic,
-    pauses: Pauses,
-  ) {
+  constructor({ begin, subject }: RunDescription, traffic: Traffic, pauses: Pauses) {
+    const { nodes, keys, otherKeys = [], contract, startedAt } = begin;
+    const { foundLock } = subject;
     // If the lock is one field of a hash, only the kinds of query that were seen to acquire it
     // create entries of the lock.
     this.#isData = ({ exchange }) =>

@@ -4,7 +4,7 @@
  * there are only occasional readings of the key.
  */
 
-import type { Begin } from '../model/event.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 import { millisToNanos, type Nanos } from '../model/time.ts';
 import { CLOCK_ERROR } from '../model/tolerances.ts';
 import { type Entries, type Entry, earliestExpiryOf, expiryOf, renewalsOf } from './entries.ts';
@@ -16,7 +16,7 @@ import type { Turns } from './turns.ts';
 
 /** The parts of `RunState` that this file needs. */
 interface KeyRecord {
-  readonly begin: Begin;
+  readonly subject: RunSubject;
   readonly turns: Turns;
   readonly entries: Entries;
   readonly servers: ServerState;
@@ -26,7 +26,7 @@ interface KeyRecord {
  * The entries with which the servers granted this hold, even if they had ended before its `enter`.
  * Empty if the servers were not watched.
  */
-export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecord): Entry[] => {
+export const grantedEntriesOf = (hold: Hold, { turns, entries, subject }: KeyRecord): Entry[] => {
   const turn = turns.of(hold);
   const { earliestGrant, process, key, entered } = turn;
   // A change may be recorded late, but the query behind it never is. So an entry belongs to the
@@ -53,7 +53,7 @@ export const grantedEntriesOf = (hold: Hold, { turns, entries, begin }: KeyRecor
   const granted = entriesRequestedUntil(entered.at);
   // If the hold is known from the service's log, its time comes from the wall clock and may be a
   // little early. So if no entry was alive at that time, look a moment later.
-  const isKnownFromLog = begin.witness === 'log';
+  const isKnownFromLog = subject.witness === 'log';
   return isKnownFromLog && granted.every(({ to }) => to < entered.at)
     ? entriesRequestedUntil(entered.at + CLOCK_ERROR)
     : granted;

@@ -14,7 +14,7 @@
  */
 
 import { blockersOf, type Claim, type Contract, hasOneHolder, MUTEX } from '../model/contract.ts';
-import type { Begin, EventOf, HistoryEvent, Outcome } from '../model/event.ts';
+import type { EventOf, HistoryEvent, Outcome } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { endedIncarnation, incarnationName } from '../model/incarnation.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
@@ -30,10 +30,10 @@ import {
   type Theft,
 } from './grant.ts';
 import { type KeyReading, keysWith } from './key-readings.ts';
-import { lockModelOf } from './lock-model.ts';
 import { LastSign, OpenHold } from './open-hold.ts';
 import { Owners } from './owners.ts';
 import { type InvokedOperation, PendingOperations } from './pending-operations.ts';
+import type { RunDescription } from './run-description.ts';
 import { RunPeriods } from './run-periods.ts';
 import type { ServerState } from './server-state.ts';
 import { type Moment, NEVER } from './time-span.ts';
@@ -135,13 +135,12 @@ export class Holds {
   /** Each hold is a call to the work address, and the lock may end with its connection. */
   readonly #isCallUnderConnectionLock: boolean;
 
-  constructor(begin: Begin, faults: FaultSpans, servers: ServerState) {
-    const areHoldsWorkCalls = begin.witness === 'work';
-    this.#isCallUnderConnectionLock = areHoldsWorkCalls && lockModelOf(begin).mayEndWithConnection;
+  constructor({ begin, subject, lock }: RunDescription, faults: FaultSpans, servers: ServerState) {
+    this.#isCallUnderConnectionLock = subject.holdsAreCalls && lock.mayEndWithConnection;
     this.#ttl = begin.ttl;
     this.#contract = begin.contract ?? MUTEX;
     this.periods = this.#contract.oncePer && new RunPeriods(this.#contract.oncePer, begin);
-    this.#selfDriven = begin.work ?? false;
+    this.#selfDriven = subject.isSelfDriven;
     this.#faults = faults;
     this.#servers = servers;
   }

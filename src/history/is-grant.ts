@@ -1,9 +1,10 @@
 /**
- * Whether a line shows that a process got the lock. A self-driven program (`work`) does not report
- * its acquires, so its `enter` counts instead.
+ * Whether a line shows that a process got the lock. A self-driven program does not report its
+ * acquires, so its `enter` counts instead.
  */
 
-import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 
-export const isGrant = (event: HistoryEvent, { work }: Pick<Begin, 'work'>): boolean =>
-  event.type === 'ok' ? event.f === 'acquire' : event.type === 'enter' && work === true;
+export const isGrant = (event: HistoryEvent, { isSelfDriven }: RunSubject): boolean =>
+  event.type === 'ok' ? event.f === 'acquire' : event.type === 'enter' && isSelfDriven;

@@ -65,7 +65,7 @@ export const dataLossIn = (
  */
 export const mayHaveTimedOut = (
   attempt: JobAttempt,
-  { begin, faults, turns }: RunState,
+  { subject, faults, turns }: RunState,
 ): boolean => {
   const { instance, began, ended, outcome } = attempt;
   if (!ended || outcome !== 'interrupted') return false;
@@ -75,7 +75,7 @@ export const mayHaveTimedOut = (
   // A worker may notice a fault only when it next tries to reach its server.
   const recentFaults = faults.disturbing(instance, 'servers', began.at - BACKOFF, ended.at);
   const isShuttingDown = faults.shutdownOf(instance, ended.at) !== undefined;
-  const timeout = millisToNanos(begin.application?.hangsUpAfter ?? Number.POSITIVE_INFINITY);
+  const timeout = millisToNanos(subject.timing?.hangsUpAfter ?? Number.POSITIVE_INFINITY);
   // A job's timeout starts before its call, and on a busy machine well before it.
   const wasNearTimeout = ended.at - began.at >= Math.max(timeout / 2, timeout - BUSY_DELAY);
   return !hasDied && !isShuttingDown && (recentFaults.length === 0 || wasNearTimeout);

@@ -5,6 +5,7 @@
 
 import { certainLeaseOf } from '../model/application.ts';
 import type { Begin } from '../model/event.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 import { type Millis, millisToNanos, type Nanos } from '../model/time.ts';
 import { BACKOFF, leastRemaining, nearlyAll } from '../model/tolerances.ts';
 import { arrangementOf, isRedis } from './quorum.ts';
@@ -18,8 +19,15 @@ import { arrangementOf, isRedis } from './quorum.ts';
  */
 export type HoldSource = 'grants' | 'unseen' | 'self-driven';
 
+/** The fields of `Begin` that `LockModel` replaces. */
+export type LockFlag = 'unseen' | 'unwatched' | 'renewed' | 'askedTtl' | 'hiddenTtl';
+
 export interface LockModel {
   readonly evidence: HoldSource;
+  /** No server shows who has the lock. Unlike `evidence`, this covers self-driven programs too. */
+  readonly isHolderUnseen: boolean;
+  /** No key on the servers is named after the program's holds, so the holds have no readings. */
+  readonly isUnwatched: boolean;
   /** The length of a lease; undefined if grants do not expire. */
   readonly lease: Nanos | undefined;
   /**
@@ -41,6 +49,8 @@ export interface LockModel {
   readonly outlivesOwner: Nanos;
   /** The lease that a lock keeps in the value of its key, where the server does not enforce it. */
   readonly hiddenLease: Nanos | undefined;
+  /** `timeout`, or else the hidden lease; undefined if the lock does not expire in any way. */
+  readonly expiresAfter: Millis | undefined;
   /** The lock has neither a lease nor a session, and its servers can tie a lock to a connection. */
   readonly mayEndWithConnection: boolean;
   /**
@@ -81,18 +91,16 @@ const outlivesOwner = (begin: Begin): Millis => {
 const inNanos = (length: Millis | undefined): Nanos | undefined =>
   length === undefined ? undefined : millisToNanos(length);
 
-const earliestExpiryOf = (begin: Begin): Nanos => {
+const earliestExpiryOf = (begin: Begin, subject: RunSubject): Nanos => {
   // The lease of an application was measured, and includes a rival's wait for its next attempt.
   // `certainLeaseOf` takes that off.
-  if (begin.application) {
-    return millisToNanos(certainLeaseOf({ ...begin.application, lease: begin.session }));
-  }
+  if (subject.kind === 'measured-application') return millisToNanos(certainLeaseOf(subject.timing));
   const timeout = millisToNanos(begin.ttl ?? begin.session ?? Number.POSITIVE_INFINITY);
   // Half of an estimate, or 90 % of a known timeout, which allows for clock drift.
   return mayBeEstimate(begin) ? leastRemaining(timeout) : nearlyAll(timeout);
 };
 
-const evidenceOf = ({ work: isSelfDriven, unseen }: Begin): HoldSource => {
+const evidenceOf = ({ unseen }: Begin, { isSelfDriven }: RunSubject): HoldSource => {
   if (isSelfDriven) return 'self-driven';
   return unseen ? 'unseen' : 'grants';
 };
@@ -100,14 +108,17 @@ const evidenceOf = ({ work: isSelfDriven, unseen }: Begin): HoldSource => {
 /** Older histories have `hiddenTtl` in place of `askedTtl`. */
 const hiddenLeaseOf = ({ askedTtl, hiddenTtl }: Begin): Millis | undefined => askedTtl ?? hiddenTtl;
 
-export const lockModelOf = (begin: Begin): LockModel => ({
-  evidence: evidenceOf(begin),
+export const lockModelOf = (begin: Begin, subject: RunSubject): LockModel => ({
+  evidence: evidenceOf(begin, subject),
+  isHolderUnseen: begin.unseen === true,
+  isUnwatched: begin.unwatched === true,
   lease: inNanos(begin.ttl),
   session: inNanos(begin.session),
-  earliestExpiry: earliestExpiryOf(begin),
+  earliestExpiry: earliestExpiryOf(begin, subject),
   timeout: begin.ttl ?? begin.session,
   outlivesOwner: millisToNanos(outlivesOwner(begin)),
   hiddenLease: inNanos(hiddenLeaseOf(begin)),
+  expiresAfter: begin.ttl ?? begin.session ?? hiddenLeaseOf(begin),
   mayEndWithConnection: (begin.ttl ?? begin.session) === undefined && !isRedis(begin),
   longestWait: millisToNanos(outlivesOwner(begin) || (hiddenLeaseOf(begin) ?? 0)) + BACKOFF,
   renews: begin.renewed === true,

@@ -260,9 +260,9 @@ const watchedViews = (hold: Hold, run: RunState): View[] => {
  * contender ask for its key.
  */
 const restartOrPromotionViews = (hold: Hold, run: RunState): View[] => {
-  const { begin, entries, servers } = run;
+  const { begin, subject, entries, servers } = run;
   // `witness` would name another source of the holds, such as a log.
-  const usesEventsFile = begin.work && !begin.witness;
+  const usesEventsFile = subject.isSelfDriven && !subject.witness;
   if (!usesEventsFile || !isRedis(begin) || hold.readings.length > 0) return [];
   const [granted] = grantedEntriesOf(hold, run);
   if (!granted) return [];

@@ -34,10 +34,10 @@ const mayAddJob = ({ topic, listens }: Exchange): boolean => topic === 'other' &
 export const resentQueryBefore = (
   firstAt: Nanos,
   secondAt: Nanos,
-  { begin, faults, traffic }: RunState,
+  { begin, subject, faults, traffic }: RunState,
 ): ResentQuery | undefined => {
   const fault = faults.all.findLast(({ injectAt }) => injectAt <= secondAt);
-  if (!begin.jobs || !fault) return undefined;
+  if (!subject.jobs || !fault) return undefined;
   const instances = [...new Set(begin.contenders.map(processOf))];
   const closings = instances
     .flatMap((instance) => traffic.connectionsOf(instance, fault.injectAt, secondAt))

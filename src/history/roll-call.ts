@@ -6,25 +6,23 @@
  * the judge's other checks stop reading at the line `experiment`.
  */
 
-import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
+import type { EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 import { patienceOf } from '../model/takeover-waits.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../model/time.ts';
 import { BACKOFF, BUSY_DELAY } from '../model/tolerances.ts';
 import { hasAbility, TOPOLOGY_KINDS } from '../model/topology.ts';
 import { ageAtChangeOf } from './failover/age-at-change.ts';
 import { FailoverRecord } from './failover/failover-record.ts';
-import { getsStream } from './failover/routine.ts';
 import { isGrant } from './is-grant.ts';
-import type { LockModel } from './lock-model.ts';
+import type { RunDescription, RunSettings } from './run-description.ts';
 import type { RunPeriods } from './run-periods.ts';
 import type { Moment } from './time-span.ts';
 import { Traffic } from './traffic.ts';
 
 /** The parts of a run's state that say what can be expected of its instances. */
-interface RollCallSubject {
-  readonly begin: Begin;
-  readonly lock: LockModel;
+interface RollCallRun extends RunDescription {
   readonly holds: { readonly periods?: RunPeriods | undefined };
 }
 
@@ -36,26 +34,20 @@ export interface SeenWork extends Moment {
 }
 
 /** The length of the period in which the work is due once. It is 0 for other work. */
-export const periodLengthOf = ({ holds: { periods } }: RollCallSubject): Millis =>
+export const periodLengthOf = ({ holds: { periods } }: RollCallRun): Millis =>
   periods?.period.length ?? 0;
 
 /** How soon a healthy instance gets to work after the others were killed. */
-export const takeoverTimeOf = (run: RollCallSubject): Millis => {
-  const { application, session } = run.begin;
-  const waitForLock = application
-    ? patienceOf({ ...application, lease: session })
-    : nanosToMillis(run.lock.longestWait + BUSY_DELAY);
+export const takeoverTimeOf = (run: RollCallRun): Millis => {
+  const { subject } = run;
+  const waitForLock =
+    subject.kind === 'measured-application'
+      ? patienceOf(subject.timing)
+      : nanosToMillis(run.lock.longestWait + BUSY_DELAY);
   return waitForLock + periodLengthOf(run);
 };
 
-/**
- * Whether the holds come from the log of a leader, which reports its election and nothing more
- * while it leads.
- */
-export const showsOnlyElections = ({ begin }: Pick<RollCallSubject, 'begin'>): boolean =>
-  begin.application?.leads === true && begin.witness !== 'work';
-
-const hasRedisFailover = ({ topology }: Begin): boolean =>
+const hasRedisFailover = ({ topology }: RunSettings): boolean =>
   TOPOLOGY_KINDS.some(
     (kind) => kind === topology && hasAbility(kind, 'redis') && hasAbility(kind, 'succession'),
   );
@@ -75,14 +67,15 @@ export class RollCallRecord {
   readonly traffic = new Traffic();
   /** Kept only in a run that may judge the recovery from a failover. */
   readonly failover: FailoverRecord | undefined;
-  readonly #begin: Begin;
+  readonly #subject: RunSubject;
   /** By instance: how many pieces of work its present process did before the experiment. */
   readonly #workCounts = new Map<string, number>();
 
-  constructor(begin: Begin) {
-    this.#begin = begin;
+  constructor(description: RunDescription) {
+    const { begin, subject } = description;
+    this.#subject = subject;
     const mayJudgeFailover = begin.failover || (begin.isOwnScenario && hasRedisFailover(begin));
-    if (mayJudgeFailover) this.failover = new FailoverRecord(begin, showsOnlyElections({ begin }));
+    if (mayJudgeFailover) this.failover = new FailoverRecord(description);
   }
 
   /** The record of the failover, if the roll call follows one. It then decides who has answered. */
@@ -113,11 +106,12 @@ export class RollCallRecord {
    */
   outworks(instance: string, work: readonly Moment[]): boolean {
     const workTime = (work.at(-1)?.at ?? 0) - (work[0]?.at ?? 0);
-    if (this.failover && getsStream(this.#begin)) {
+    if (this.failover && this.#subject.kind === 'data') {
       const overdueAt = this.step('overdue')?.at ?? 0;
       return workTime >= ageAtChangeOf(instance, this.failover, overdueAt) + BACKOFF;
     }
-    const possibleStartupJobs = this.#begin.application ? (this.#workCounts.get(instance) ?? 0) : 0;
+    const possibleStartupJobs =
+      this.#subject.kind === 'measured-application' ? (this.#workCounts.get(instance) ?? 0) : 0;
     // One more job may have been left over by the kill.
     return work.length > possibleStartupJobs + 1 && workTime >= BACKOFF;
   }
@@ -139,7 +133,7 @@ export class RollCallRecord {
 
   #countWork(event: HistoryEvent): void {
     if (event.type === 'death') this.#workCounts.delete(event.contender);
-    if (!isGrant(event, this.#begin)) return;
+    if (!isGrant(event, this.#subject)) return;
     const instance = processOf(event.writer);
     this.#workCounts.set(instance, (this.#workCounts.get(instance) ?? 0) + 1);
   }
@@ -156,7 +150,7 @@ export class RollCallRecord {
 
   #trackIdleInstances(event: HistoryEvent, line: number): void {
     const { at } = event;
-    if (isGrant(event, this.#begin)) {
+    if (isGrant(event, this.#subject)) {
       this.work.push({ instance: processOf(event.writer), at, line });
       this.idle.delete(processOf(event.writer));
     } else if (event.type === 'enter' || event.type === 'rerun') {

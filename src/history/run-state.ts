@@ -11,6 +11,7 @@
 import { type Contract, MUTEX } from '../model/contract.ts';
 import type { Begin, EventOf, HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 import type { Nanos } from '../model/time.ts';
 import { Entries } from './entries.ts';
 import { FaultSpans } from './fault-spans.ts';
@@ -18,11 +19,12 @@ import { rewrittenLeaseEndOf } from './held-key.ts';
 import { type Hold, type HoldChange, Holds } from './holds.ts';
 import { inferTurns } from './inferred/infer-turns.ts';
 import { KeyReadings } from './key-readings.ts';
-import { type LockModel, lockModelOf } from './lock-model.ts';
+import type { LockModel } from './lock-model.ts';
 import { Pauses } from './pauses.ts';
 import { type AcquireWait, PendingAcquires } from './pending-acquires.ts';
 import { RollCallRecord } from './roll-call.ts';
 import { Rounds } from './rounds.ts';
+import { decodeBegin, type RunDescription, type RunSettings } from './run-description.ts';
 import { ServerState } from './server-state.ts';
 import { StallWaits } from './stall-waits.ts';
 import { Traffic } from './traffic.ts';
@@ -32,27 +34,9 @@ import { WorkRecord } from './work-record.ts';
 /** What one line changed. `waited` is set if a contender stopped waiting for a lock. */
 export type StateChange = HoldChange & { readonly waited?: AcquireWait };
 
-/** Stands in for the first line of a history that lacks it. */
-const UNKNOWN_RUN: Begin = {
-  type: 'begin',
-  version: 0,
-  scenario: '',
-  lock: '',
-  topology: '',
-  infra: '',
-  seed: '',
-  keys: [],
-  contenders: [],
-  nodes: [],
-  expectation: { kind: 'violations', required: [], allowed: [] },
-  thresholds: [],
-  coverage: { faultsMeetLiveLock: false },
-  origin: '0',
-  startedAt: '',
-};
-
-export class RunState {
-  readonly begin: Begin;
+export class RunState implements RunDescription {
+  readonly begin: RunSettings;
+  readonly subject: RunSubject;
   readonly lock: LockModel;
   readonly contract: Contract;
   readonly faults: FaultSpans;
@@ -89,22 +73,28 @@ export class RunState {
    */
   readonly answeredBefore = new WeakMap<Hold, Nanos>();
   readonly #lastReplyAtByProcess = new Map<string, Nanos>();
+  readonly #mayHaveJobs: boolean;
 
-  constructor(begin: Begin = UNKNOWN_RUN) {
+  constructor(firstLine?: Begin) {
+    const description = decodeBegin(firstLine);
+    const { begin, subject, lock } = description;
     this.begin = begin;
+    this.subject = subject;
+    this.lock = lock;
+    this.#mayHaveJobs = subject.isSelfDriven || firstLine === undefined;
     // With `longWork`, holders work beyond their lease from the start. An application is the
     // exception: it works normally until the test keeps one of its holders inside (a `kept` line).
-    this.provokedLine = begin.longWork && !begin.application ? 0 : Number.POSITIVE_INFINITY;
-    this.lock = lockModelOf(begin);
+    this.provokedLine =
+      begin.longWork && subject.kind !== 'measured-application' ? 0 : Number.POSITIVE_INFINITY;
     this.contract = begin.contract ?? MUTEX;
     this.faults = new FaultSpans(begin.nodes);
     this.work = new WorkRecord(this.faults);
     this.servers = new ServerState(begin, this.faults);
     this.acquires = new PendingAcquires(begin.ttl);
-    this.entries = new Entries(begin, this.traffic, this.pauses);
-    this.stallWaits = new StallWaits(begin);
-    this.rollCall = new RollCallRecord(begin);
-    this.holds = new Holds(begin, this.faults, this.servers);
+    this.entries = new Entries(description, this.traffic, this.pauses);
+    this.stallWaits = new StallWaits(description);
+    this.rollCall = new RollCallRecord(description);
+    this.holds = new Holds(description, this.faults, this.servers);
   }
 
   /** @param line its number, from 1 */
@@ -124,14 +114,13 @@ export class RunState {
     this.turns.see(event, line);
     this.stallWaits.see(event);
     this.rollCall.see(event, line);
-    const mayHaveJobs = this.begin.work || this.begin === UNKNOWN_RUN;
-    if (mayHaveJobs) this.work.see(event, line);
+    if (this.#mayHaveJobs) this.work.see(event, line);
     // `entries` looks up the query behind each change, so `traffic` comes first.
     this.traffic.see(event, line);
     this.entries.see(event, line);
     if (event.type === 'change' && event.ttl !== undefined) this.#followRenewal(event);
     const change = this.holds.observe(event, line);
-    if (this.begin.application) this.#followAnswers(event, change?.opened);
+    if (this.subject.kind === 'measured-application') this.#followAnswers(event, change?.opened);
     const waited = this.acquires.observe(event);
     return waited ? { ...change, waited } : change;
   }
@@ -151,11 +140,11 @@ export class RunState {
 
   /** Call it after the last line. */
   finish(at: Nanos): void {
-    const { foundLock, contenders } = this.begin;
+    const { foundLock } = this.subject;
     this.entries.finish(at);
     // An application reports no attempts. If the test has detected its lock on the servers, they
     // are reconstructed from its queries.
-    if (foundLock) inferTurns(foundLock, contenders, this);
+    if (foundLock) inferTurns(foundLock, this.begin.contenders, this);
   }
 
   /** Extends the lease of a holder that has renewed it by writing a new value to its key. */

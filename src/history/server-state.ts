@@ -7,13 +7,14 @@
  * neither is set, the history cannot tell.
  */
 
-import type { Begin, EventOf } from '../model/event.ts';
+import type { EventOf } from '../model/event.ts';
 import { effectsOf } from '../model/fault-kinds.ts';
 import { isContenderName } from '../model/scenario.ts';
 import type { Nanos } from '../model/time.ts';
 import type { QuorumRule } from '../model/topology.ts';
 import type { FaultSpan, FaultSpans } from './fault-spans.ts';
 import { decidingOf, grantsNeeded, isReplicatedQuorum } from './quorum.ts';
+import type { RunSettings } from './run-description.ts';
 import { NEVER } from './time-span.ts';
 
 export interface Promotion {
@@ -48,7 +49,7 @@ export class ServerState {
   tooFewSince: Nanos | undefined;
   readonly #faults: FaultSpans;
 
-  constructor(begin: Begin, faults: FaultSpans) {
+  constructor(begin: RunSettings, faults: FaultSpans) {
     this.nodes = begin.nodes;
     this.needs = decidingOf(begin)?.needs ?? 'one';
     this.grantsNeeded = grantsNeeded(begin);

@@ -4,27 +4,31 @@
  * that was only slow, so a rule asks this record before it reports that a lock never recovers.
  */
 
-import type { Begin, HistoryEvent } from '../model/event.ts';
+import type { HistoryEvent } from '../model/event.ts';
 import { processOf } from '../model/incarnation.ts';
+import type { RunSubject } from '../model/run-subject.ts';
 import type { Nanos } from '../model/time.ts';
 import { isGrant } from './is-grant.ts';
+import type { RunDescription } from './run-description.ts';
 import type { TimeSpan } from './time-span.ts';
 
 export class StallWaits {
-  readonly #begin: Pick<Begin, 'overtime' | 'work'>;
+  readonly #subject: RunSubject;
+  readonly #hasOvertime: boolean;
   readonly gaveUpAt: Nanos[] = [];
   /** The test is waiting past a deadline. The next milestone says how that ended. */
   #isOverdue = false;
   /** By process: when it got the lock. Only kept in a run with overtime. */
   readonly #grantedAt = new Map<string, Nanos[]>();
 
-  constructor(begin: Pick<Begin, 'overtime' | 'work'>) {
-    this.#begin = begin;
+  constructor({ begin, subject }: RunDescription) {
+    this.#subject = subject;
+    this.#hasOvertime = begin.overtime !== undefined;
   }
 
   /** Must be called with every event of the history. */
   see(event: HistoryEvent): void {
-    if (this.#begin.overtime === undefined) return;
+    if (!this.#hasOvertime) return;
     if (event.type === 'overtime') {
       this.#isOverdue = true;
     } else if (event.type === 'milestone') {
@@ -33,7 +37,7 @@ export class StallWaits {
       const isFinal = this.#isOverdue || this.gaveUpAt.length > 0;
       if (isFinal && ['missed', 'stuck'].includes(event.what)) this.gaveUpAt.push(event.at);
       this.#isOverdue = false;
-    } else if (isGrant(event, this.#begin)) {
+    } else if (isGrant(event, this.#subject)) {
       const process = processOf(event.writer);
       const times = this.#grantedAt.get(process) ?? [];
       times.push(event.at);
@@ -58,6 +62,6 @@ export class StallWaits {
    * whose deadlines are final.
    */
   mayBeSlow(waiter: string, from: Nanos): boolean {
-    return this.#begin.overtime !== undefined && !this.gaveUpOn(waiter, from);
+    return this.#hasOvertime && !this.gaveUpOn(waiter, from);
   }
 }

@@ -63,11 +63,12 @@ export interface Judged
  * A run that plays trials of the data does not record who holds the lock, and a run of `recovery`
  * does not ask for that.
  */
-const judgesLock = ({ data, failover }: Begin): boolean => !data?.trials && !failover;
+const judgesLock = ({ subject, begin }: RunState): boolean =>
+  subject.kind !== 'data' && !begin.failover;
 
 const checkersOf = (run: RunState): Checker[] => [
-  ...(judgesLock(run.begin) ? createCheckers(run, run.begin.jobs && [new DeliveryCheck(run)]) : []),
-  ...(run.begin.data && !run.begin.failover ? [new DataCheck(run)] : []),
+  ...(judgesLock(run) ? createCheckers(run, run.subject.jobs && [new DeliveryCheck(run)]) : []),
+  ...(run.subject.checkedData !== 'none' && !run.begin.failover ? [new DataCheck(run)] : []),
 ];
 
 /**
@@ -135,7 +136,7 @@ export const checkHistory = async (
   // line (`torn`).
   const isWhole = reader.damage.every(({ kind }) => kind === 'no-end' || kind === 'torn');
   const breaches = blindSpot.keepReliable(
-    isWhole && judgesLock(facts.run.begin) ? breachesIn(facts.run) : [],
+    isWhole && judgesLock(facts.run) ? breachesIn(facts.run) : [],
   );
   const rawResults: CheckResult[] = [];
   for (const checker of checkers) rawResults.push(checker.conclude(dispatcher.lastAt, rawResults));
@@ -187,7 +188,7 @@ export const checkHistory = async (
       .addTo(findings, narrator.start, isExplained)
       .map((finding) => published(finding, narrator));
   return {
-    ...(begin && { begin, subject: subjectOfHistory(begin, profile) }),
+    ...(begin && { begin, subject: subjectOfHistory(facts.run.subject, profile) }),
     ...judged,
     checks: checks.map((check) => ({
       ...check,

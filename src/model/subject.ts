@@ -8,9 +8,9 @@
  */
 
 import { type CallProfile, profilesIn } from './data.ts';
-import type { Begin } from './event.ts';
 import { CHECKS, type Harm, VIOLATIONS } from './failures.ts';
 import { QUESTIONS, type QuestionId } from './question.ts';
+import type { RunSubject } from './run-subject.ts';
 
 /**
  * - `service`: the test sends it requests, and checks its data.
@@ -208,25 +208,15 @@ const subjectOfData = (profile: CallProfile | undefined): Subject => {
 };
 
 export const subjectOfHistory = (
-  begin: Partial<Begin>,
+  subject: RunSubject,
   profile: CallProfile | undefined,
 ): Subject => {
-  const {
-    data,
-    contract,
-    application,
-    jobs,
-    lockPer,
-    foundLock,
-    work: isSelfDriven,
-    notFound: isLockNotFound,
-  } = begin;
-  if (data?.trials) return subjectOfData(profile);
-  if (contract?.oncePer) return 'scheduler';
-  if (contract?.leader || application?.leads) return 'leader';
-  if (jobs || lockPer === 'job' || foundLock?.isQueue) return 'worker';
-  if (!isSelfDriven) return 'lock';
-  return isLockNotFound ? 'application' : 'application-with-lock';
+  if (subject.kind === 'data') return subjectOfData(profile);
+  if (subject.isPeriodic) return 'scheduler';
+  if (subject.leadership.isStated) return 'leader';
+  if (subject.isQueueWorker) return 'worker';
+  if (!subject.isSelfDriven) return 'lock';
+  return subject.isLockNotFound ? 'application' : 'application-with-lock';
 };
 
 /** The part of a `RunResult` that tells its subject. */

@@ -9,7 +9,6 @@
 
 import type { DataTrial } from './data.ts';
 import type { FaultSpec } from './fault-kinds.ts';
-import type { Witness } from './service.ts';
 import type { Millis } from './time.ts';
 import { SERVER_ERRORS, type TrapSpec } from './trap.ts';
 
@@ -151,12 +150,12 @@ export interface Trial {
  * known.
  */
 export const sweptTopics = (
-  begin: { readonly witness?: Witness } | undefined,
+  { holdsAreCalls }: { readonly holdsAreCalls: boolean },
   { phase, probe }: Trial,
 ): TrapSpec['topics'] => {
   // An application's probe aims at a maintenance lock, which may have the shape of a job's lock.
   if (probe && phase === 'working') return ['other'];
-  const hasUnknownPhases = begin?.witness === 'work' && phase === 'working';
+  const hasUnknownPhases = holdsAreCalls && phase === 'working';
   return hasUnknownPhases || phase === 'starting' ? ['lock', 'burst', 'other'] : ['lock', 'burst'];
 };
 

@@ -42,11 +42,12 @@ export class LiveHistory implements Disposable {
     this.watch = new Watch(() => this.#read(), begin);
     this.watch.onEvent((event) => commandMask.observe(event));
     if (workLog === undefined) return;
+    const { subject } = this.watch.run;
     // The witness `events` is the work log. With any other witness, holds arrive through
     // `workLog.record`, and the file is not polled.
-    const hasOtherWitness = (begin?.witness ?? 'events') !== 'events';
+    const hasOtherWitness = (subject.witness ?? 'events') !== 'events';
     // The trials of the data are not judged by any hold, so its exact time does not matter.
-    const hasOnlyTrials = begin?.data?.trials === true && !begin.failover;
+    const hasOnlyTrials = subject.kind === 'data' && !begin?.failover;
     const work = new WorkLog({
       file: workLog,
       history: file,

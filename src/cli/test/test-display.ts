@@ -7,6 +7,7 @@
 import { askedBy } from '../../model/asked-by.ts';
 import { duration } from '../../model/phrases.ts';
 import type { PlannedWork } from '../../model/planned-work.ts';
+import { runSubjectOf } from '../../model/run-subject.ts';
 import { type Subject, subjectOfHistory, subjectOfRuns } from '../../model/subject.ts';
 import type { Millis } from '../../model/time.ts';
 import { shortTitleOf } from '../../report/outcome/run-in-words.ts';
@@ -129,7 +130,7 @@ export class TestDisplay {
     this.follow(part, () => ({ work, isPlanned: isPlanned() }));
     return (plan, usual) => {
       const { scenario, story, topology, workload } = plan;
-      this.#plannedSubject = subjectOfHistory(workload.traitsIn(plan), undefined);
+      this.#plannedSubject = subjectOfHistory(runSubjectOf(workload.traitsIn(plan)), undefined);
       const asked = askedBy(scenario.stories[topology] ?? story, topology);
       const situations = asked ? [asked.question] : [];
       const scenarioWork: (typeof work)[number] = { usual, situations, state: 'waiting' };

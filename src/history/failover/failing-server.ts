@@ -1,12 +1,12 @@
 /** Says which server a run of `recovery` is about. */
 
 import { DATA_NODE } from '../../model/data.ts';
-import type { Begin } from '../../model/event.ts';
 import { list } from '../../model/phrases.ts';
 import { hasAbility, PRODUCT_NAMES, type Product, TOPOLOGY_KINDS } from '../../model/topology.ts';
+import type { RunSettings } from '../run-description.ts';
 import type { Traffic } from '../traffic.ts';
 
-const productOfTopology = ({ topology, failingServer }: Begin): Product | undefined => {
+const productOfTopology = ({ topology, failingServer }: RunSettings): Product | undefined => {
   if (failingServer !== undefined) return undefined;
   if (topology.startsWith('postgresql')) return 'postgresql';
   const isRedis = TOPOLOGY_KINDS.some((kind) => kind === topology && hasAbility(kind, 'redis'));
@@ -14,13 +14,13 @@ const productOfTopology = ({ topology, failingServer }: Begin): Product | undefi
 };
 
 /** Undefined for any other kind of server. */
-export const failingProductOf = (begin: Begin, traffic: Traffic): Product | undefined =>
+export const failingProductOf = (begin: RunSettings, traffic: Traffic): Product | undefined =>
   productOfTopology(begin) ??
   traffic.all.find(({ node, product }) => product && begin.nodes.includes(node))?.product;
 
 export const serverInWords = (node: string): string => (node === DATA_NODE ? 'the database' : node);
 
-export const failingServerInWords = (begin: Begin): string => {
+export const failingServerInWords = (begin: RunSettings): string => {
   const product = productOfTopology(begin);
   return product ? PRODUCT_NAMES[product] : list(begin.nodes.map(serverInWords));
 };

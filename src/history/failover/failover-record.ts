@@ -8,28 +8,22 @@
 
 import { hasOneHolder } from '../../model/contract.ts';
 import { type Blindness, isBlindness } from '../../model/conversation.ts';
-import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { isInterruption } from '../../model/failovers.ts';
 import { processOf } from '../../model/incarnation.ts';
+import type { RunSubject } from '../../model/run-subject.ts';
 import { sum } from '../../model/sum.ts';
 import type { Nanos } from '../../model/time.ts';
 import { STEADY_WORK } from '../../model/tolerances.ts';
 import { instanceInWords } from '../../model/workers.ts';
 import { hasSucceeded } from '../call-queries.ts';
 import { isGrant } from '../is-grant.ts';
+import type { RunDescription, RunSettings } from '../run-description.ts';
 import { type Moment, NEVER, type TimeSpan } from '../time-span.ts';
 import { type Exchange, Traffic } from '../traffic.ts';
 import { Comeback } from './comeback.ts';
 import { failoverErrorOf, isDataCommand, keepsSession, wasServed } from './commands.ts';
-import {
-  type Calm,
-  getsStream,
-  HOLD,
-  MESSAGE,
-  routineOf,
-  SUBSCRIPTION,
-  signOfCommand,
-} from './routine.ts';
+import { type Calm, HOLD, MESSAGE, routineOf, SUBSCRIPTION, signOfCommand } from './routine.ts';
 import { SilencedConnections } from './silenced-connections.ts';
 import { Subscriptions } from './subscriptions.ts';
 
@@ -41,7 +35,8 @@ interface OfInstance extends Moment {
 }
 
 export class FailoverRecord {
-  readonly begin: Begin;
+  readonly begin: RunSettings;
+  readonly subject: RunSubject;
   readonly traffic = new Traffic();
   readonly loads: Load[] = [];
   readonly failedLoads: Load[] = [];
@@ -72,26 +67,25 @@ export class FailoverRecord {
   readyAt: Nanos = NEVER;
   lastAt: Nanos = 0;
   #calmSince: Nanos = 0;
-  readonly #showsOnlyElections: boolean;
   readonly #subscriptions: Subscriptions;
   #subscribers: readonly string[] = [];
   readonly #stalls: TimeSpan[] = [];
   readonly #killed = new Set<string>();
   readonly #lastLoadNumbers = new Map<string, number>();
 
-  constructor(begin: Begin, showsOnlyElections: boolean) {
+  constructor({ begin, subject }: RunDescription) {
     this.begin = begin;
+    this.subject = subject;
     this.silenced = new SilencedConnections(begin.nodes);
     this.#subscriptions = new Subscriptions(begin.nodes, this.silenced);
-    this.#showsOnlyElections = showsOnlyElections;
   }
 
   get calm(): Calm {
-    const { begin, traffic } = this;
+    const { begin, subject, traffic } = this;
     const from = this.#calmSince;
     const to = Math.min(this.faultAt, this.lastAt);
     const loads = this.loads.filter(({ at }) => from <= at && at <= to);
-    return { begin, traffic, loads, from, to, subscribers: this.#subscribers };
+    return { begin, subject, traffic, loads, from, to, subscribers: this.#subscribers };
   }
 
   /** The nodes that have been replaced, and are no primary now. */
@@ -130,7 +124,7 @@ export class FailoverRecord {
 
   /** The name of an instance in a report, such as `worker-1`. */
   shownName(instance: string): string {
-    return instanceInWords(this.begin.data?.roles ?? [], instance);
+    return instanceInWords(this.subject.roles, instance);
   }
 
   wasConnected(instance: string): boolean {
@@ -154,16 +148,16 @@ export class FailoverRecord {
     this.#subscriptions.see(event);
     this.silenced.see(event);
     this.#seeProcess(event, line);
-    if (this.#showsOnlyElections) this.#seeElection(event);
+    if (this.subject.leadership.showsOnlyElections) this.#seeElection(event);
     const instance = instanceIn(event);
     const comeback = this.freshComebacks.get(instance) ?? this.comebacks.get(instance);
     const roundsBefore = comeback?.roundCount;
     const moment = { at: event.at, line };
     if (event.type === 'load') this.#seeLoad({ ...event, line }, comeback);
     if (event.type === 'reply') this.#seeReply(event, moment, comeback);
-    if (isGrant(event, this.begin)) {
+    if (isGrant(event, this.subject)) {
       this.holds.push({ instance, ...moment });
-      comeback?.show(HOLD, moment, this.#showsOnlyElections ? 0 : STEADY_WORK);
+      comeback?.show(HOLD, moment, this.subject.leadership.showsOnlyElections ? 0 : STEADY_WORK);
     }
     return comeback?.roundCount === roundsBefore ? undefined : instance;
   }
@@ -210,7 +204,7 @@ export class FailoverRecord {
       !this.#killed.delete(event.contender) &&
       event.contender === instance;
     // Any other program that is rerun is a command, which ends after each piece of work.
-    const hasServiceEnded = event.type === 'rerun' && getsStream(this.begin);
+    const hasServiceEnded = event.type === 'rerun' && this.subject.kind === 'data';
     if (hasDied || hasServiceEnded) this.exits.push({ instance, at: event.at, line });
   }
 

@@ -1,14 +1,14 @@
 /** The times that follow from `--recover-within`, on which the roll call and the judge agree. */
 
-import type { Begin } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../model/time.ts';
 import { LATELY, STEADY_WORK } from '../../model/tolerances.ts';
+import type { RunSettings } from '../run-description.ts';
 import type { FailoverRecord } from './failover-record.ts';
 import { HOLD, sightingsOf } from './routine.ts';
 
 /** How recent a symptom must be to count as ongoing. It is a third of the wait. */
-export const latelyIn = ({ recoverWithin }: Begin): Nanos =>
+export const latelyIn = ({ recoverWithin }: RunSettings): Nanos =>
   recoverWithin === undefined
     ? LATELY
     : Math.min(LATELY, Math.max(STEADY_WORK, millisToNanos(recoverWithin) / 3));

@@ -8,12 +8,14 @@
  * `LPUSH` and `BRPOP`. If only the first two come back, its worker is stuck.
  */
 
-import type { Begin, EventOf } from '../../model/event.ts';
+import type { EventOf } from '../../model/event.ts';
 import { grouped } from '../../model/grouped.ts';
+import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import { WORK_NODE } from '../../model/work-route.ts';
 import { workerOf } from '../../model/workers.ts';
 import { hasSucceeded, usesRows } from '../call-queries.ts';
+import type { RunSettings } from '../run-description.ts';
 import type { TimeSpan } from '../time-span.ts';
 import type { Exchange, Traffic } from '../traffic.ts';
 import { failoverErrorOf, isDataCommand, wasServed } from './commands.ts';
@@ -39,22 +41,20 @@ export interface Routine {
 
 /** The time before the fault, in which all instances were at work. */
 export interface Calm extends TimeSpan {
-  readonly begin: Begin;
+  readonly begin: RunSettings;
+  readonly subject: RunSubject;
   readonly traffic: Traffic;
   readonly loads: readonly EventOf<'load'>[];
   /** The instances with a lasting subscription. */
   readonly subscribers: readonly string[];
 }
 
-/** Whether the test sends the requests itself, and records no holds. */
-export const getsStream = ({ data }: Pick<Begin, 'data'>): boolean => data?.trials === true;
-
 /** Whether two instances have the same role, and so can take work away from each other. */
-export const arePeers = (one: string, other: string, { data }: Pick<Begin, 'data'>): boolean =>
-  workerOf(data?.roles ?? [], one) === workerOf(data?.roles ?? [], other);
+export const arePeers = (one: string, other: string, { roles }: RunSubject): boolean =>
+  workerOf(roles, one) === workerOf(roles, other);
 
 /** Undefined for a poll that has found nothing, since that shows no work. */
-export const signOfCommand = (command: Exchange, begin: Begin): string | undefined => {
+export const signOfCommand = (command: Exchange, begin: RunSettings): string | undefined => {
   if (command.node === WORK_NODE) return WORK_CALL;
   return isDataCommand(command, begin) && hasSucceeded(command) ? command.shape : undefined;
 };
@@ -104,7 +104,7 @@ interface Sighting {
   readonly at: Nanos;
 }
 
-export const sightingsOf = (commands: readonly Exchange[], begin: Begin): Sighting[] =>
+export const sightingsOf = (commands: readonly Exchange[], begin: RunSettings): Sighting[] =>
   commands.flatMap((command) => {
     const sign = signOfCommand(command, begin);
     return sign === undefined ? [] : { sign, at: command.at };
@@ -137,17 +137,17 @@ const sightingsBetweenRequests = (instance: string, calm: Calm): Sighting[] => {
 
 /** A job may begin as usual, and then fail to store its result. A leader's work is not followed. */
 const signsOfJobs = (calm: Calm): string[] => {
-  const { application, contenders } = calm.begin;
-  if (!application || application.leads) return [];
-  const writes = contenders
+  const { begin, subject } = calm;
+  if (subject.kind !== 'measured-application' || subject.leadership.isLogged) return [];
+  const writes = begin.contenders
     .flatMap((instance) => commandsIn(instance, calm))
     .filter((command) => usesRows(command) && command.traits.use === 'write');
-  return ongoing(sightingsOf(writes, calm.begin), calm);
+  return ongoing(sightingsOf(writes, begin), calm);
 };
 
 /** One worker may have got all jobs so far, so the instances of a role share their routine. */
 const signsUnderStream = (instance: string, calm: Calm): string[] => {
-  const peers = calm.begin.contenders.filter((other) => arePeers(instance, other, calm.begin));
+  const peers = calm.begin.contenders.filter((other) => arePeers(instance, other, calm.subject));
   const requests = directLoadsOf(instance, calm).map(({ request }) => request);
   return [
     ...requests,
@@ -158,10 +158,11 @@ const signsUnderStream = (instance: string, calm: Calm): string[] => {
 };
 
 export const routineOf = (instance: string, calm: Calm): Routine => {
-  const { begin } = calm;
+  const { subject } = calm;
   const commands = commandsIn(instance, calm);
   const commandsOfRequests = commandsOfRequestsOf(instance, calm);
-  const signs = getsStream(begin) ? signsUnderStream(instance, calm) : [HOLD, ...signsOfJobs(calm)];
+  const signs =
+    subject.kind === 'data' ? signsUnderStream(instance, calm) : [HOLD, ...signsOfJobs(calm)];
   return {
     signs: new Set([signs, ...commandsOfRequests.values()].flat()),
     commandsOfRequests,

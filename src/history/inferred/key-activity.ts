@@ -1,7 +1,7 @@
 /** Groups the queries, entries and holds of an application by process and by lock key. */
 
 import { namesKey } from '../../model/conversation.ts';
-import type { Begin } from '../../model/event.ts';
+import type { RunSubject } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Entries, Entry } from '../entries.ts';
 import { countBefore } from '../span-index.ts';
@@ -20,7 +20,7 @@ export interface KeyActivity {
 
 /** The parts of `RunState` from which attempts and releases are inferred. */
 export interface Evidence {
-  readonly begin: Pick<Begin, 'witness'>;
+  readonly subject: RunSubject;
   readonly turns: Turns;
   readonly entries: Entries;
   readonly traffic: Traffic;

@@ -17,7 +17,7 @@ import type { Evidence } from './key-activity.ts';
 export const serverKeysOf = (
   holds: readonly HeldTurn[],
   { keys, pattern }: FoundLock,
-  { begin, entries }: Pick<Evidence, 'begin' | 'entries'>,
+  { subject, entries }: Pick<Evidence, 'subject' | 'entries'>,
 ): ReadonlyMap<HeldTurn, string> => {
   const keysFromPreflight = new Map(keys);
   const recordedKeys = new Set(entries.all.map(({ key }) => key));
@@ -46,7 +46,7 @@ export const serverKeysOf = (
     // Keys that contain the name of the work or of its thread are preferred, as `lock:7` does for
     // `c1/7`. But at the work address, the 2 of `c1/2` only numbers the calls that are open at
     // once, so the thread's name is left out there.
-    const job = { writer: begin.witness === 'work' ? '' : asker, key: workName };
+    const job = { writer: subject.holdsAreCalls ? '' : asker, key: workName };
     const grantsNamingJob = unusedGrants.filter(({ key }) => namingsIn([key], job).length > 0);
     const [key, secondKey] = new Set(
       (grantsNamingJob.length > 0 ? grantsNamingJob : unusedGrants).map((entry) => entry.key),

@@ -128,7 +128,7 @@ export const reconnectionIn = (cause: Cause): Reconnection | undefined =>
   hasHolders(cause) ? cause.reconnection : undefined;
 
 export const causeOf = (finding: OverlapFinding, facts: Facts): Cause => {
-  if (facts.run.lock.evidence === 'self-driven') return { kind: 'self-driven' };
+  if (facts.run.subject.isSelfDriven) return { kind: 'self-driven' };
   const { overlap } = finding;
   const holderIn = (hold: Hold): Holder | undefined => {
     if (!hold.grant) return undefined;

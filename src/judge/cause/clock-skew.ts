@@ -23,8 +23,8 @@ const failureLineOf = (finding: Finding): number =>
  * always false for a job queue, where a third instance with a wrong clock may take a job for
  * abandoned, and put it back for all workers.
  */
-const sharesClock = (finding: Finding, { begin }: Facts['run']): boolean =>
-  !begin.jobs &&
+const sharesClock = (finding: Finding, { subject }: Facts['run']): boolean =>
+  !subject.jobs &&
   isDiagnosed(finding) &&
   processOf(finding.overlap.inside.contender) === processOf(finding.overlap.entering.contender);
 

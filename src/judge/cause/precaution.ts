@@ -31,15 +31,16 @@ export const precautionBehind = (
   if (cause.kind === 'late-entry' || cause.kind === 'expired-grant') return 'no-validity-check';
   // A user's service records no grants, so a late entry shows only in the lease that the test saw
   // on the servers.
-  const { application, witness } = facts.run.begin;
+  const { kind } = facts.run.subject;
+  const isMeasured = kind === 'measured-application';
   const isLeaseSeen = (hold: Hold): boolean =>
-    application ? hasWatchedLease(hold, facts.run) : witness !== undefined;
+    isMeasured ? hasWatchedLease(hold, facts.run) : kind === 'observed-service';
   const enteredAfterLease = (hold: Hold): boolean =>
     isLeaseSeen(hold) && (leaseOf(hold, facts.run)?.end ?? NEVER) <= hold.enterAt;
   if (finding.class === 'overrun' && [overlap.earlier, overlap.later].some(enteredAfterLease)) {
     return 'no-validity-check';
   }
-  if (application) {
+  if (isMeasured) {
     return finding.class === 'overrun' ? precautionOfApplication(finding, facts) : undefined;
   }
   // Self-driven programs report only when they enter and leave, so the start of the later hold

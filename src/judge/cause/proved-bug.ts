@@ -73,7 +73,7 @@ const mayHaveOutlivedLease = (
   { class: overlapClass, overlap: { earlier, later } }: DiagnosedOverlap,
   { run }: Facts,
 ): boolean =>
-  run.begin.application !== undefined &&
+  run.subject.kind === 'measured-application' &&
   overlapClass === 'overrun' &&
   (mayHaveExpired(later.enterAt - earliestGrantOf(earlier, run), run.lock.session ?? NEVER) ||
     holdUpsOf(earlier, later, run).length > 0);
@@ -85,7 +85,9 @@ const mayHaveOutlivedLease = (
 const isUndisturbed = ({ contenders, lines, withoutFault }: Finding, facts: Facts): boolean => {
   // Any instance of an application may have scheduled the work that another one did.
   const concerned =
-    contenders.length > 0 && !facts.run.begin.application ? contenders : facts.run.begin.contenders;
+    contenders.length > 0 && facts.run.subject.kind !== 'measured-application'
+      ? contenders
+      : facts.run.begin.contenders;
   const faults = disturbancesOf(concerned, 0, Number.POSITIVE_INFINITY, facts);
   return (
     withoutFault === true ||
@@ -114,20 +116,21 @@ const mayBeHindered = (
   failures: readonly Finding[],
   { run }: Facts,
 ): boolean => {
-  const { begin, faults, lock } = run;
+  const { subject, faults, lock } = run;
   const lastLine = Math.max(...lines);
   // A fault was still active on the last line of the finding. The kill of a contender hinders no
   // other.
   if (faults.between(lastLine, lastLine).some(({ kind }) => !effectsOf(kind).killsContender))
     return true;
   // The test made some work fail. A scheduler may then wait for minutes, but a job queue
-  // (`begin.jobs`) must go on with its other jobs.
-  if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !begin.jobs;
-  if (begin.jobs && run.turns.deaths.length === 0 && hasIndependentJobs(run)) return false;
+  // (`subject.jobs`) must go on with its other jobs.
+  if (faults.all.some(({ kind }) => effectsOf(kind).failsWork)) return !subject.jobs;
+  if (subject.jobs && run.turns.deaths.length === 0 && hasIndependentJobs(run)) return false;
   // A fault may have left a lock behind. If no server shows it and its lease is unknown, that lease
   // may still be running. That doubt ends if the check `residue` has reported a leftover key.
   const hasUnknownEnd =
-    (lock.evidence === 'unseen' || begin.application !== undefined) && lock.timeout === undefined;
+    (lock.evidence === 'unseen' || subject.kind === 'measured-application') &&
+    lock.timeout === undefined;
   return (
     hasUnknownEnd &&
     faults.between(0, lastLine).length > 0 &&

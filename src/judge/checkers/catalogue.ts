@@ -33,7 +33,7 @@ export const createCheckers = (
   run.contract.permits ? new Headcount(run, run.contract.permits) : new LedgerCheck(run),
   // An application that is observed only by its work reports no grants, so its fencing tokens are
   // read from its calls to the test.
-  run.begin.witness === 'work' ? callTokensCheck(run) : new FencingCheck(),
+  run.subject.holdsAreCalls ? callTokensCheck(run) : new FencingCheck(),
   new GrantCheck(run),
   new ContinuityCheck(run),
   new ReleaseCheck(run),

@@ -90,9 +90,9 @@ const writesOfWork = (queries: readonly Exchange[], faultAt: Nanos): Exchange[] 
  * Whether the instances in a scenario wrote data before its first fault, and none from then on.
  * Perhaps they had run out of work. Correct data then says nothing about that fault.
  */
-const stoppedWritingBeforeFault = ({ begin, faults, traffic }: RunState): boolean => {
+const stoppedWritingBeforeFault = ({ begin, subject, faults, traffic }: RunState): boolean => {
   const [fault] = faults.all;
-  const isRunOfTrials = begin.data?.trials;
+  const isRunOfTrials = subject.kind === 'data';
   if (!fault || isRunOfTrials) return false;
   const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
   const writes = writesOfWork(queries, fault.injectAt);
@@ -257,7 +257,7 @@ export class DataCheck implements Checker {
     // and any run in which an invariant could not be checked. Otherwise the run is a scenario that
     // still has a verdict on its lock, and this check only informs.
     const needsAnswer =
-      this.#run.begin.data?.trials || failures.some(({ result }) => result === 'error');
+      this.#run.subject.kind === 'data' || failures.some(({ result }) => result === 'error');
     return needsAnswer ? 'inconclusive' : 'info';
   }
 
@@ -308,8 +308,8 @@ export class DataCheck implements Checker {
       ({ step, state }) => step === control?.step && state === 'begins',
     );
     if (!control || !call) return [];
-    const { begin, traffic } = this.#run;
-    const workers = begin.contenders.filter((name) => workerOf(begin.data?.roles ?? [], name));
+    const { begin, subject, traffic } = this.#run;
+    const workers = begin.contenders.filter((name) => workerOf(subject.roles, name));
     return [call.copy, ...workers].flatMap((name) => traffic.sentBy(name, call.at, control.at));
   }
 }

@@ -103,9 +103,9 @@ const findingFor = (
 const SCRIPT_WITH_MANY_KEYS = /^(Lua script \w+ \S+ \S+) .+/;
 
 /** With roles, a proof names each instance by its role, as in `worker-1`. */
-const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
-  const roles = begin.data?.roles;
-  if (!roles || !finding.breach) return finding;
+const withRoleNames = (finding: Finding, { subject }: RunState): Finding => {
+  const { roles } = subject;
+  if (roles.length === 0 || !finding.breach) return finding;
   const nameOf = (instance: string): string => instanceInWords(roles, instance);
   const faultTarget = /^((?:[a-zA-Z]+ )+)(c\d+)\b/;
   const proof = finding.breach.proof.map((line) => ({
@@ -124,9 +124,9 @@ const withRoleNames = (finding: Finding, { begin }: RunState): Finding => {
 
 /** The invariant failed although the calls, which began at `from`, ran one after the other. */
 export const inTurnFinding = (answer: Answer, from: Nanos, run: RunState): Finding => {
-  const { begin, traffic } = run;
+  const { begin, subject, traffic } = run;
   const isIdlePoll = (query: Exchange): boolean =>
-    workerOf(begin.data?.roles ?? [], query.by) !== undefined &&
+    workerOf(subject.roles, query.by) !== undefined &&
     !hasSucceeded(query) &&
     (query.listens === true || useOf(query) === 'read');
   const queries = begin.contenders
@@ -304,8 +304,7 @@ export const scenarioFinding = (
     ({ losesKeys, cutsReplication, movesNodeClock }) =>
       losesKeys || cutsReplication || movesNodeClock,
   );
-  // With `isApart`, the data has a server of its own, which no fault hits.
-  const isDataOutOfReach = run.begin.data?.isApart;
+  const isDataOutOfReach = run.subject.checkedData === 'on-own-server';
   if (losesWrites && !(overlap && isDataOutOfReach)) return undefined;
   const lines = faultLines(run, 0, answer.at);
   // A fault, or work that was made to outlast the lease, can end a lock while its holder works.

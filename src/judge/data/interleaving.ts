@@ -105,7 +105,7 @@ const dealAlternately = (
  */
 export const interleavingOf = (
   race: Race,
-  { traffic, begin }: RunState,
+  { traffic, begin, subject }: RunState,
   profile: CallProfile | undefined,
 ): Interleaving => {
   const profiles = profile && profilesOfTrial(profile, race);
@@ -117,7 +117,7 @@ export const interleavingOf = (
       requests: [...profiles.held.requests, ...profiles.rival.requests],
     });
   const held = traffic.exchange(race.request);
-  const roles = begin.data?.roles ?? [];
+  const { roles } = subject;
   const firstInstance = race.home ?? race.first ?? held?.by ?? '';
   // A query is selected by the time of its reply. In an application that works in a loop, the first
   // query of a call was already sent when the previous call ended.

@@ -51,8 +51,8 @@ type DutyResults = Iterable<Accusation | undefined>;
  */
 const recordedDuties = (run: RunState): DutyResults[] => {
   // If the preflight did not find the lock on the servers, the keys that change there are other
-  // data. A self-driven program (`work`) is judged by its recorded keys all the same.
-  const isLockElsewhere = run.begin.notFound && !run.begin.work;
+  // data. A self-driven program is judged by its recorded keys all the same.
+  const isLockElsewhere = run.subject.isLockNotFound && !run.subject.isSelfDriven;
   if (!run.entries.wereWatched || isLockElsewhere) return [];
   const losses = lossesIn(run);
   const stalls = stallsIn(run);

@@ -84,18 +84,18 @@ export const attemptLines = (attempt: JobAttempt, noun = 'job'): ProofLine[] => 
  * waiting for jobs.
  */
 const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] => {
-  const { work, faults, begin } = run;
+  const { work, faults, begin, subject } = run;
   const { key, tries, known } = job;
   // Only a job that never began, or whose attempt was interrupted, has a wait. The wait counts from
   // the end of the last fault at the earliest.
   const wait = work.drained && waitOf(job, work.drained.at, run);
-  if (!wait || !work.drained || !begin.jobs) return [];
+  if (!wait || !work.drained || !subject.jobs) return [];
   const dataLoss = dataLossIn(known.at, wait.to, run);
   // After a loss of data the deadline need not have passed. It is enough that the job had still not
   // run at the end, although a worker had had time to retry (`BACKOFF`).
   const isLostWithServer =
     dataLoss !== undefined && wait.to === work.drained.at && wait.to - wait.from >= BACKOFF;
-  const isWithinDeadline = wait.to - wait.from < millisToNanos(begin.jobs.deadline);
+  const isWithinDeadline = wait.to - wait.from < millisToNanos(subject.jobs.deadline);
   if (isWithinDeadline && !isLostWithServer) return [];
   const lastTry = tries.findLast(({ began }) => began.at < wait.to);
   const fault = faults.all.findLast(
@@ -110,7 +110,7 @@ const overdueViolations = (job: QueuedJob, run: RunState): DeliveryViolation[] =
     : `Job ${key} was accepted, and did not begin`;
   const limit = dataLoss
     ? span(wait.from, wait.to)
-    : `${duration(begin.jobs.deadline)} (--job-deadline)`;
+    : `${duration(subject.jobs.deadline)} (--job-deadline)`;
   return [
     {
       name: 'delivery:overdue',
@@ -209,7 +209,7 @@ const sharedKeyViolations = ({ work }: RunState): DeliveryViolation[] => {
 const findingsFor = (violation: DeliveryViolation, count: number, run: RunState): Finding[] => {
   const { name, harm, dataLoss, isUnanswered, mayHaveFailed } = violation;
   const { caveat, isForbiddenBy, promise: forbiddingPromise } = HARMS[harm];
-  const promise = run.begin.jobs?.promise;
+  const promise = run.subject.jobs?.promise;
   const isAboutIdempotencyKey = name === 'delivery:changing-key' || name === 'delivery:shared-key';
   const finding = findingOf(
     {
@@ -253,7 +253,7 @@ const findingsFor = (violation: DeliveryViolation, count: number, run: RunState)
  */
 const undrainedQueueFindings = (jobs: readonly QueuedJob[], run: RunState): Finding[] => {
   const { drained } = run.work;
-  const { promise, deadline = 0 } = run.begin.jobs ?? {};
+  const { promise, deadline = 0 } = run.subject.jobs ?? {};
   if (!drained || !forbidsLoss(promise)) return [];
   const job = jobs.find(
     ({ tries, known: { at } }) =>
@@ -282,7 +282,7 @@ const verdictOf = (
 ) => {
   if (findings.some(({ counts }) => counts)) return 'fail';
   if (inconclusiveFindings.length > 0) return 'inconclusive';
-  return findings.length === 0 && run.begin.jobs?.promise ? 'pass' : 'info';
+  return findings.length === 0 && run.subject.jobs?.promise ? 'pass' : 'info';
 };
 
 /** It needs no event handlers, because it reads the complete record of the jobs at the end. */

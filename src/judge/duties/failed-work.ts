@@ -13,7 +13,6 @@ import { NEVER } from '../../history/time-span.ts';
 import type { WorkFailure } from '../../history/work-record.ts';
 import type { ProofLine } from '../../model/duty.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { hasPhases } from '../../model/found-lock.ts';
 import { span } from '../../model/phrases.ts';
 import { BACKOFF } from '../../model/tolerances.ts';
 import { entryUnder, LONGEST_RETRY_WAIT } from '../checkers/availability/left-lease.ts';
@@ -48,8 +47,7 @@ const keptEntry = (
   const hasAllWorkStopped = run.work.attempts.every(({ began }) => began.at < at);
   // An application that locks each piece of work separately must give the entry up. Any other, such
   // as a leader, may keep its entry, but must then go on working.
-  const locksEachPieceOfWork = hasPhases(run.begin.foundLock);
-  const isKept = locksEachPieceOfWork
+  const isKept = run.subject.locksEachPieceOfWork
     ? isKeptAlive || neverExpires
     : isKeptAlive && hasAllWorkStopped;
   if (!isKept) return undefined;

@@ -118,10 +118,10 @@ type IsRenewal = (exchange: Exchange) => boolean;
  * that succeeded. If none did in this run, a renewal is a refused query that sets an expiry, and
  * whose shape never created or removed an entry.
  */
-const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
+const renewalRecogniser = ({ entries, subject }: RunState): IsRenewal => {
   // The shapes that acquire the lock are excluded. Such a script may also set an expiry, and
   // another thread of an application may be sending it.
-  const renewalShapes = renewalShapesOf(entries.all, begin.foundLock?.acquires);
+  const renewalShapes = renewalShapesOf(entries.all, subject.foundLock?.acquires);
   if (renewalShapes.size > 0) return ({ shape }) => renewalShapes.has(shape);
   const otherShapes = shapesOf(entries.all.flatMap(({ created, ended }) => [created, ended]));
   return ({ shape, setsExpiry, reply }) =>
@@ -129,16 +129,16 @@ const renewalRecogniser = ({ entries, begin }: RunState): IsRenewal => {
 };
 
 /**
- * Whether the application elects a leader, which takes the lock once for a whole `term` of work.
+ * A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader on a
+ * single store, one refused renewal is enough evidence.
+ * @returns how long it went on leading, if this renewal was refused and it stepped down too late
  */
-const isLeader = ({ begin, contract }: RunState): boolean =>
-  begin.foundLock?.tenure === 'term' && (begin.application?.leads ?? contract.leader) === true;
-
-/** How long a leader on a single store went on leading after this reply. 0 for any other lock. */
-const timeLedAfter = (renewal: Exchange | undefined, turn: HeldTurn, run: RunState): Nanos =>
-  renewal?.reply && run.servers.grantsNeeded === 1 && isLeader(run)
-    ? workedOnAfter(turn, renewal.reply.at, run)
-    : 0;
+const overstayAfter = (renewal: Exchange, turn: HeldTurn, run: RunState): Nanos | undefined => {
+  const isLeaderOnOneStore = run.subject.leadership.isConfirmed && run.servers.grantsNeeded === 1;
+  if (!isLeaderOnOneStore || !renewal.reply || renewal.changes.length > 0) return undefined;
+  const ledOnFor = workedOnAfter(turn, renewal.reply.at, run);
+  return ledOnFor > timeToStepDown(run.lock.session ?? ASSUMED_LEASE) ? ledOnFor : undefined;
+};
 
 /**
  * The holder had lost its key, and worked on although its renewals changed nothing, or succeeded on
@@ -201,15 +201,9 @@ const ignoredRefusal = (
       text: `${asker} had its key on only ${acceptedPairs.length} of ${plural(stores.length, 'server')}. It renewed it there, and worked on.`,
     };
   }
-  // A job ends by itself, but a leader that ignores one refusal leads forever. So for a leader, a
-  // single refused renewal is enough evidence.
   const [renewal] = answeredRenewals;
-  const ledOnFor = timeLedAfter(renewal, turn, run);
-  if (
-    !refusedPairs[0] &&
-    renewal?.changes.length === 0 &&
-    ledOnFor > timeToStepDown(run.lock.session ?? ASSUMED_LEASE)
-  ) {
+  const ledOnFor = renewal && overstayAfter(renewal, turn, run);
+  if (!refusedPairs[0] && renewal && ledOnFor !== undefined) {
     return {
       ...accusationShowing([renewal], 'nothing was renewed'),
       name: 'continuity:ignored-refusal',

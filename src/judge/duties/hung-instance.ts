@@ -12,12 +12,7 @@
  */
 
 import type { FaultSpan } from '../../history/fault-spans.ts';
-import {
-  type RollCallRecord,
-  type RollCallStep,
-  type SeenWork,
-  showsOnlyElections,
-} from '../../history/roll-call.ts';
+import type { RollCallRecord, RollCallStep, SeenWork } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -99,7 +94,8 @@ export const comparisonIn = (run: RunState) => {
   const [firstSuccessorWork] = successorWork;
   if (!firstChance || !secondChance || !otherWork || !firstSuccessorWork) return undefined;
   // A log of elections shows nothing more while an instance leads, so one election is enough.
-  const keepsWorking = showsOnlyElections(run) || record.outworks(instance, successorWork);
+  const keepsWorking =
+    run.subject.leadership.showsOnlyElections || record.outworks(instance, successorWork);
   const hadTimeEnough = otherStart.at - firstChance.at > firstSuccessorWork.at - secondChance.at;
   if (!record.killedIdle.has(instance) || !keepsWorking || !hadTimeEnough) return undefined;
   return { instance, firstChance, otherStart, otherWork, successorStart, firstSuccessorWork };

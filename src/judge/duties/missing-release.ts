@@ -98,7 +98,7 @@ const neverReleased = (
   if (run.faults.shutdownOf(process, exited.at) || run.work.failures.length > 0) return undefined;
   // An application owes a release only if it is known to release its lock after each piece of work.
   // Even then, it may still be busy under the lock after the work that the test sees.
-  const releasesAfterEachHold = run.begin.foundLock?.tenure === 'work';
+  const releasesAfterEachHold = run.subject.foundLock?.tenure === 'work';
   if (turn.isInferred && (turn.release || !releasesAfterEachHold || mayReleaseLater(turn, run))) {
     return undefined;
   }

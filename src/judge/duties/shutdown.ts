@@ -99,7 +99,7 @@ const endByRival = (hold: Hold, run: RunState): LockEnd | undefined => {
  * ended.
  */
 export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
-  const { faults, holds, turns, begin, contract } = run;
+  const { faults, holds, turns, subject, contract } = run;
   const hadSigterm = faults.all.some(({ kind }) => effectsOf(kind).terminates);
   if (!hadSigterm || !hasOneHolder(contract)) return;
   for (const hold of holds.all) {
@@ -114,8 +114,7 @@ export function* keepThroughShutdown(run: RunState): Generator<Accusation> {
     // finished, or do its work as a call to the work address, which sees how long that call is
     // open.
     const hasFinished = exited?.how === 'done';
-    const isWorkAnHttpCall = begin.witness === 'work';
-    if (!hasFinished && !isWorkAnHttpCall) continue;
+    if (!hasFinished && !subject.holdsAreCalls) continue;
     const workedOn = workedOnAfter(turn, end.at, run);
     if (workedOn <= RECORDING_LAG + REACTION_TIME) continue;
     yield {

@@ -13,7 +13,6 @@ import {
   stepDownDeadline,
 } from '../../history/deposed-leaders.ts';
 import type { Hold } from '../../history/holds.ts';
-import { showsOnlyElections } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { Moment } from '../../history/time-span.ts';
 import type { ProofLine } from '../../model/duty.ts';
@@ -30,7 +29,9 @@ const startOf = ({ enterAt, enterLine }: Hold): Moment => ({ at: enterAt, line: 
  * and the instance claims the lead until that hold ends.
  */
 const claimOf = (hold: Hold, run: RunState): Moment =>
-  showsOnlyElections(run) ? { at: hold.certainAt, line: hold.certainLine } : startOf(hold);
+  run.subject.leadership.showsOnlyElections
+    ? { at: hold.certainAt, line: hold.certainLine }
+    : startOf(hold);
 
 /**
  * Whether one hold began well before the other ended, which a handover between them cannot explain.
@@ -50,7 +51,7 @@ const accusationOf = (
   run: RunState,
 ): Accusation => {
   const { at } = claimOf(stale, run);
-  const isHoldWholeTerm = showsOnlyElections(run);
+  const isHoldWholeTerm = run.subject.leadership.showsOnlyElections;
   const claimLine = (hold: Hold): ProofLine => ({
     ...claimOf(hold, run),
     actor: instanceOf(hold),

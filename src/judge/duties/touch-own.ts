@@ -89,9 +89,8 @@ const earliestExpiryAgeOf = ({ stored }: Entry, { ttl }: Change, { lock }: RunSt
 const mayTakeOver = (change: Change, entry: Entry, run: RunState): boolean => {
   const sentAt = change.earliestAt;
   const turns = run.turns.ofOwner({ owner: change.by, key: entry.key }, sentAt);
-  // A `self-driven` program does not report its attempts, so any query may belong to one.
-  const hasUnknownPurpose =
-    run.lock.evidence === 'self-driven' && !turns.some(({ asked }) => asked);
+  // A self-driven program does not report its attempts, so any query may belong to one.
+  const hasUnknownPurpose = run.subject.isSelfDriven && !turns.some(({ asked }) => asked);
   const isAcquiring =
     hasUnknownPurpose || turns.some(({ entered }) => sentAt < (entered?.at ?? NEVER));
   const write = lastWrite(entry, change.at);
@@ -170,10 +169,10 @@ const belongsToOneHolder = (
 const storesResult = (
   change: Change,
   entry: Entry,
-  { begin, turns, traffic }: RunState,
+  { subject, turns, traffic }: RunState,
 ): boolean => {
   const { what, by, at, earliestAt, ttl = Number.POSITIVE_INFINITY } = change;
-  const leavesLockTakenAfterWork = begin.foundLock?.tenure === 'period';
+  const leavesLockTakenAfterWork = subject.foundLock?.tenure === 'period';
   const shortensLife = at + millisToNanos(ttl) < expiryOf(entry);
   if (what !== 'overwritten' || !leavesLockTakenAfterWork || shortensLife) return false;
   // The end of the writer's last hold.
@@ -186,7 +185,7 @@ const storesResult = (
   const beginsNextTurn = (query: Exchange): boolean =>
     query.changes.some(({ key }) => key === entry.key)
       ? query.reply !== undefined
-      : begin.foundLock?.acquires.includes(query.shape) === true && namesKey(query, entry.key);
+      : subject.foundLock?.acquires.includes(query.shape) === true && namesKey(query, entry.key);
   return !traffic
     .lockQueriesOf(by, exited.at, earliestAt)
     .some((query) => query !== change.exchange && beginsNextTurn(query));
@@ -214,7 +213,7 @@ const victimOf = (change: Change, entry: Entry, run: RunState): HeldTurn | undef
  */
 const isLeadersRenewal = (
   { exchange }: Change,
-  { begin: { foundLock }, entries }: RunState,
+  { subject: { foundLock }, entries }: RunState,
 ): boolean =>
   foundLock?.tenure === 'term' &&
   exchange !== undefined &&

@@ -7,7 +7,6 @@ import type { Entry } from '../../history/entries.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { hasOneHolder } from '../../model/contract.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
-import { hasPhases } from '../../model/found-lock.ts';
 import { span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import {
@@ -39,9 +38,9 @@ const wasHindered = ({ owner = '', created, from }: Entry, to: Nanos, run: RunSt
 export const unnoticedGrant = (entry: Entry, run: RunState): Accusation | undefined => {
   const { owner, key, created, from } = entry;
   const { exchange } = created;
-  const { begin, contract, servers, traffic, turns } = run;
+  const { begin, subject, contract, servers, traffic, turns } = run;
   const to = Math.min(entry.to, run.entries.end) - RECORDING_LAG;
-  const locksEachPieceOfWork = !begin.work || hasPhases(begin.foundLock);
+  const locksEachPieceOfWork = !subject.isSelfDriven || subject.locksEachPieceOfWork;
   // Only with a plain lock does one new key mean that its owner should now enter.
   const isPlainLock =
     hasOneHolder(contract) &&

@@ -31,8 +31,8 @@ const ENQUEUES = /^(?:[LR]PUSHX?|XADD|S?PUBLISH)\b/;
 const answeredAt = ({ reply }: Exchange): Nanos => reply?.at ?? Number.POSITIVE_INFINITY;
 
 /** The query that took the lock for this attempt. Empty if the lock is not known. */
-const grantLineOf = ({ began }: JobAttempt, { begin, turns, entries }: RunState): ProofLine[] => {
-  if (!begin.foundLock) return [];
+const grantLineOf = ({ began }: JobAttempt, { subject, turns, entries }: RunState): ProofLine[] => {
+  if (!subject.foundLock) return [];
   const turn = turns.of({ enterLine: began.line });
   const entry = entries
     .ofTurn(turn, turn.from - BUSY_DELAY, began.at + BUSY_DELAY)

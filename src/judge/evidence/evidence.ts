@@ -91,7 +91,7 @@ export class Evidence {
   #withEvidence(finding: Finding, zero: Nanos, isExplained: boolean): Finding {
     const run = this.#run;
     const { breach, check } = finding;
-    const isAboutWork = run.begin.work === true && CHECKS_OF_WORK.includes(check);
+    const isAboutWork = run.subject.isSelfDriven && CHECKS_OF_WORK.includes(check);
     const needsLastSteps = !isExplained && !breach && isFailureOfLock(finding);
     const getsEvidence = isAboutWork || check === 'liveness' || needsLastSteps;
     if (!getsEvidence) return finding;
@@ -100,7 +100,7 @@ export class Evidence {
       : [];
     const [from, to] = this.#timeOf(finding, attempts);
     const repeatedErrors = this.#errors.between(from, to);
-    const noun = run.begin.jobs ? 'job' : 'the work';
+    const noun = run.subject.jobs ? 'job' : 'the work';
     const claims = attempts.flatMap((attempt) => claimOf(attempt, run));
     const circumstances = [
       ...(needsLastSteps ? this.#lastSteps(finding, { from, to }) : []),

@@ -31,16 +31,19 @@ const STOP_THE_WORK =
 const WITHOUT_SIGNAL = 'If your library offers no way to do that, make the work safe to run twice.';
 
 /** Words the advice for a missing precaution so that it fits this kind of lock and program. */
-const precautionAdvice = (precaution: PrecautionName, { run: { lock, begin } }: Facts): string => {
-  const expires = lock.timeout !== undefined || lock.hiddenLease !== undefined;
+const precautionAdvice = (
+  precaution: PrecautionName,
+  { run: { lock, subject } }: Facts,
+): string => {
+  const expires = lock.expiresAfter !== undefined;
   // For an application, `session` only holds its measured lease, so the advice says "lease".
-  const wordForTimer = lock.session === undefined || begin.application ? 'lease' : 'session';
+  const wordForTimer =
+    lock.session === undefined || subject.kind === 'measured-application' ? 'lease' : 'session';
   const advice = PRECAUTIONS[precaution].advice(expires ? wordForTimer : undefined);
   if (precaution !== 'no-lost-signal') return advice;
   // The lock does not tell its holder of a loss. Add what this kind of program can do about that.
-  if (begin.application) return `${advice} ${WITHOUT_SIGNAL}`;
-  const isDirectedByTest = lock.evidence !== 'self-driven';
-  return isDirectedByTest ? `${advice} ${STOP_THE_WORK}` : advice;
+  if (subject.kind === 'measured-application') return `${advice} ${WITHOUT_SIGNAL}`;
+  return subject.isSelfDriven ? advice : `${advice} ${STOP_THE_WORK}`;
 };
 
 const NO_RECONNECTION =

@@ -18,16 +18,15 @@ export const describeApplicationOverlap = (
   { inside, entering }: Overlap,
   narrator: Narrator,
 ): string[] => {
-  const { begin, lock } = narrator.facts.run;
+  const { subject, lock } = narrator.facts.run;
   const first = processOf(inside.contender);
   const second = processOf(entering.contender);
   const delay = span(inside.enterAt, entering.enterAt);
-  const isWorkAnHttpCall = begin.witness === 'work';
-  const evidence = isWorkAnHttpCall
+  const evidence = subject.holdsAreCalls
     ? `${first} was still working: its call to $WORK_URL was open`
     : `By its own lines, ${first} was still inside`;
   return [
-    begin.application?.leads
+    subject.leadership.isLogged
       ? `${second} became the leader ${narrator.at(entering.enterAt)}. By its log, ${first} had not stepped down.`
       : `${first} began work on ${keyInProse(inside.key)} ${narrator.at(inside.enterAt)}, and ${first === second ? 'again' : `${second} began it`} ${delay} later. ${evidence}.`,
     faultsBefore(entering.enterAt, narrator),
@@ -52,7 +51,7 @@ export const describeApplicationPass = (
   { facts }: Narrator,
 ): string[] => {
   const { holder, end, grants, stayMillis, takeoverMillis } = values;
-  const key = facts.run.begin.application?.leads
+  const key = facts.run.subject.leadership.isLogged
     ? 'the leadership'
     : keyInProse(String(values['key']));
   const hold = facts.run.holds.all.find(({ enterLine }) => enterLine === values['line']);

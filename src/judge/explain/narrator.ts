@@ -15,11 +15,10 @@ export class Narrator {
 
   /** Create it after the whole history has been read. */
   constructor(facts: Facts) {
-    const { turns, lock } = facts.run;
+    const { turns, subject } = facts.run;
     this.facts = facts;
     // A self-driven program records no attempts, so its first hold marks the start.
-    const reportsOnlyHolds = lock.evidence === 'self-driven';
-    const firstTurn = turns.all.find(({ asked }) => asked || reportsOnlyHolds);
+    const firstTurn = turns.all.find(({ asked }) => asked || subject.isSelfDriven);
     this.start = firstTurn?.from ?? 0;
   }
 

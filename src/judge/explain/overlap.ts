@@ -391,9 +391,9 @@ const describeWithoutGrants = (
 ): string[] => {
   switch (cause.kind) {
     case 'self-driven': {
-      const { application, witness } = narrator.facts.run.begin;
-      if (application) return describeApplicationOverlap(overlap, narrator);
-      return witness
+      const { kind } = narrator.facts.run.subject;
+      if (kind === 'measured-application') return describeApplicationOverlap(overlap, narrator);
+      return kind === 'observed-service'
         ? describeServiceOverlap(overlap, narrator)
         : describeSelfDriven(overlap, narrator);
     }

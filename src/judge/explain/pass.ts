@@ -66,14 +66,15 @@ export const describePass = (
       `${plural(holds, 'hold')}, and never two at once. The history does not record the attempts of other instances.`,
     ];
   }
-  const isService = facts.run.begin.witness !== undefined;
+  const isService = facts.run.subject.witness !== undefined;
   if (isService) {
-    return describeServicePass(holds, (name) => figureOf('coverage', name), facts.run.begin);
+    return describeServicePass(holds, (name) => figureOf('coverage', name), facts.run);
   }
   // Either each instance chooses its keys, or a queue hands out jobs.
-  if (facts.run.lock.evidence === 'self-driven') {
-    const rivalActivity =
-      facts.run.begin.lockPer === 'key' ? 'was waiting for the key' : 'was at work meanwhile';
+  if (facts.run.subject.isSelfDriven) {
+    const rivalActivity = facts.run.subject.choosesKeys
+      ? 'was waiting for the key'
+      : 'was at work meanwhile';
     return [
       `${plural(holds, 'hold')}, and never two of one key. ${plural(contended, 'time')} another instance ${rivalActivity}.`,
     ];

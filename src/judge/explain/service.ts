@@ -9,8 +9,8 @@
 import { leaseOf } from '../../history/held-key.ts';
 import type { Hold } from '../../history/holds.ts';
 import { lossOf } from '../../history/loss.ts';
+import type { RunDescription } from '../../history/run-description.ts';
 import { NEVER } from '../../history/time-span.ts';
-import type { Begin } from '../../model/event.ts';
 import { duration, plural, span } from '../../model/phrases.ts';
 import type { Nanos } from '../../model/time.ts';
 import { ROUND_TRIP } from '../../model/tolerances.ts';
@@ -51,7 +51,7 @@ export const describeServiceOverlap = (
   const loss = describeLoss(earlier, later.enterAt, narrator);
   const grantSentence = `${earlier.contender} got ${earlier.key} ${narrator.at(gotLockAt)}${loss === undefined ? '' : `, and ${loss}`}.`;
   const faultsSentence = faultsBefore(entering.enterAt, narrator);
-  if (run.begin.witness === 'log') {
+  if (run.subject.witness === 'log') {
     return [
       grantSentence,
       faultsSentence,
@@ -71,7 +71,7 @@ export const describeServiceOverlap = (
 export const describeServicePass = (
   holds: number,
   figureOf: (name: string) => number,
-  { witness, ttl }: Begin,
+  { subject: { witness }, begin: { ttl } }: RunDescription,
 ): string[] => {
   const keys = figureOf('keys');
   const contendedKeys = figureOf('contendedKeys');

@@ -3,7 +3,7 @@
  * fencing token or a transaction may have kept the data right, or it may have been mere luck.
  */
 
-import type { Begin } from '../../model/event.ts';
+import type { RunSettings } from '../../history/run-description.ts';
 import { plural } from '../../model/phrases.ts';
 import type { CheckResult, Finding } from '../../model/verdict.ts';
 
@@ -33,7 +33,7 @@ const describeLostUpdates = (
 export const describeTestData = (
   overlap: Finding,
   checks: readonly CheckResult[],
-  { fenced, stores }: Begin,
+  { fenced, stores }: RunSettings,
 ): string[] => {
   const ledger = checks.find(({ name }) => name === 'ledger');
   const [firstLedgerFinding] = ledger?.findings ?? [];

@@ -123,7 +123,7 @@ export const explainWithoutOverlap = (
     return [...causes, ...effectsShown];
   }
   if (checks.length === 0) return ['Nothing could be checked; the doubts say why.'];
-  if (verdict === 'holds' && narrator.facts.run.begin.data?.trials) {
+  if (verdict === 'holds' && narrator.facts.run.subject.kind === 'data') {
     return ['The data was correct after every request.'];
   }
   if (verdict === 'holds') return describePass(checks, passFacts, narrator);

@@ -1,7 +1,7 @@
 /** Divides the time around a failover into steps, and gives each instance a state in each step. */
 
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
-import { arePeers, getsStream } from '../../history/failover/routine.ts';
+import { arePeers } from '../../history/failover/routine.ts';
 import { frozenNodesAt } from '../../history/failover/symptom.ts';
 import type { RunState } from '../../history/run-state.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
@@ -28,8 +28,8 @@ const provedAt = ({ workedAt = NEVER, reconnectedAt = 0 }: DrawnInstance['comeba
  * are the test's own experiment.
  */
 const stepsOf = ({ rollCall }: RunState, record: FailoverRecord) => {
-  const { faultAt, comebacks, begin, calm } = record;
-  const start = Math.max(faultAt - TIME_BEFORE_FAULT, getsStream(begin) ? calm.from : 0);
+  const { faultAt, comebacks, subject, calm } = record;
+  const start = Math.max(faultAt - TIME_BEFORE_FAULT, subject.kind === 'data' ? calm.from : 0);
   const { waitedUntil } = rollCall;
   const end = Math.min(waitedUntil, Math.max(...[...comebacks.values()].map(provedAt)));
   const length = SHORTEST_STEP * Math.ceil((end - start) / (MOST_STEPS - 2) / SHORTEST_STEP);
@@ -55,7 +55,7 @@ const stateIn = (step: TimeSpan, marks: readonly WorkMark[]): ActivityState => {
 const heldBackAt = ({ name, comeback, record }: DrawnInstance): Nanos => {
   const hasSlowerPeer = [...record.comebacks].some(
     ([other, theirs]) =>
-      arePeers(name, other, record.begin) && provedAt(theirs) > provedAt(comeback),
+      arePeers(name, other, record.subject) && provedAt(theirs) > provedAt(comeback),
   );
   return hasSlowerPeer ? provedAt(comeback) : NEVER;
 };

@@ -2,7 +2,7 @@
 
 import type { Comeback } from '../../history/failover/comeback.ts';
 import type { FailoverRecord } from '../../history/failover/failover-record.ts';
-import { arePeers, getsStream } from '../../history/failover/routine.ts';
+import { arePeers } from '../../history/failover/routine.ts';
 import type { RollCallRecord } from '../../history/roll-call.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list, plural } from '../../model/phrases.ts';
@@ -19,7 +19,7 @@ export const isStandby = (
   { steps }: RollCallRecord,
 ): boolean => {
   const isAlone = (instances: readonly string[]): boolean =>
-    instances.filter((other) => arePeers(name, other, record.begin)).join() === name;
+    instances.filter((other) => arePeers(name, other, record.subject)).join() === name;
   const alone = steps.find(({ step, instances }) => step === 'alone' && isAlone(instances));
   if (!alone || workedAt < alone.at || reconnectedAt > alone.at) return false;
   return !record.failedLoads.some(({ instance, from }) => instance === name && from > alone.at);
@@ -105,6 +105,6 @@ export const recoveryInWords = (
     ...crashesInWords(instances),
     ...(standbys.length > 0 ? [`${namesOf(standbys)} took over as a standby`] : []),
     ...(unjudged.length > 0 ? [`not judged, for lack of work: ${list(unjudged)}`] : []),
-    ...(isUnreadable && getsStream(record.begin) ? [UNREADABLE] : []),
+    ...(isUnreadable && record.subject.kind === 'data' ? [UNREADABLE] : []),
   ].join('; ');
 };

@@ -37,7 +37,7 @@ const delayByTest = (name: string, workedAt: Nanos, record: FailoverRecord): Nan
 
 /** Describes them as they were when the limit passed. Undefined if none was late. */
 export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefined => {
-  const { begin, comebacks, readyAt } = record;
+  const { begin, subject, comebacks, readyAt } = record;
   if (begin.recoverWithin === undefined) return undefined;
   const dueAt = readyAt + millisToNanos(begin.recoverWithin);
   const recovered = laggardsAt(dueAt, [...comebacks.keys()], run).filter(
@@ -49,7 +49,7 @@ export const lateAmong = (record: FailoverRecord, run: RunState): Stuck | undefi
       workedAt - delayByTest(name, workedAt, record) > dueAt + usualPauseOf(name, record),
   );
   const hasPunctualPeer = ({ name }: Laggard): boolean =>
-    recovered.some((other) => !late.includes(other) && arePeers(name, other.name, begin));
+    recovered.some((other) => !late.includes(other) && arePeers(name, other.name, subject));
   // If all were ready and none has worked, as behind a lock that nobody holds, all are late.
   const unready = late.filter((laggard) => !mayLackWork(laggard));
   const blamed = unready.length > 0 ? unready : late.filter((laggard) => !hasPunctualPeer(laggard));

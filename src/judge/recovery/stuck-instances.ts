@@ -9,7 +9,7 @@ import {
   type Symptom,
   symptomOf,
 } from '../../history/failover/symptom.ts';
-import { type RollCallStep, type SeenWork, showsOnlyElections } from '../../history/roll-call.ts';
+import type { RollCallStep, SeenWork } from '../../history/roll-call.ts';
 import type { RunState } from '../../history/run-state.ts';
 import type { PrecautionName } from '../../model/failures.ts';
 import { comparisonIn } from '../duties/hung-instance.ts';
@@ -44,7 +44,7 @@ const curingRestartOf = (laggard: Laggard, run: RunState): Restart | undefined =
   // comparison rules out.
   const hadWork = mayBeKeptOut(laggard)
     ? comparisonIn(run) !== undefined
-    : showsOnlyElections(run) || rollCall.outworks(name, work);
+    : run.subject.leadership.showsOnlyElections || rollCall.outworks(name, work);
   return firstWork && isSteady && hadWork ? { step, firstWork } : undefined;
 };
 

@@ -6,13 +6,7 @@
 import type { Comeback } from '../../history/failover/comeback.ts';
 import { wasServed } from '../../history/failover/commands.ts';
 import type { Load } from '../../history/failover/failover-record.ts';
-import {
-  getsStream,
-  HOLD,
-  MESSAGE,
-  SUBSCRIPTION,
-  signOfCommand,
-} from '../../history/failover/routine.ts';
+import { HOLD, MESSAGE, SUBSCRIPTION, signOfCommand } from '../../history/failover/routine.ts';
 import { NEVER, type TimeSpan } from '../../history/time-span.ts';
 import type { Exchange } from '../../history/traffic.ts';
 import { median } from '../../model/median.ts';
@@ -97,7 +91,7 @@ export const workMarksOf = (
 ): { main: WorkMark[]; background?: WorkMark[] } => {
   const { name, record, comeback } = instance;
   const trouble = troubleOf(instance);
-  if (!getsStream(record.begin)) {
+  if (record.subject.kind !== 'data') {
     const writes = new Set([...comeback.routine.signs].filter((sign) => sign !== HOLD));
     const work = writes.size > 0 ? marksOfRounds(writes, instance) : marksOfHolds(instance);
     return { main: [...work, ...trouble] };

@@ -35,7 +35,7 @@ export class BlindSpot {
   #noteBlindness(event: BlindnessEvent): void {
     if (this.#hidesHolds) return;
     // Without a witness, the lock reports its holds itself, and none can be missed.
-    this.#hidesHolds = hidesHolds(event, this.#run.begin.witness);
+    this.#hidesHolds = hidesHolds(event, this.#run.subject.witness);
     // A full record alone withdraws nothing: the search for bugs in the queries simply stops where
     // the record ends.
     const isHarmless = event.type === 'tap-full' && !this.#hidesHolds;

@@ -123,8 +123,7 @@ const trialOf = (
   if (from === undefined) return undefined;
   const to = race?.at ?? check.at;
   const delayed = race && run.traffic.exchange(race.request);
-  const nameOf = (instance: string): string =>
-    instanceInWords(run.begin.data?.roles ?? [], instance);
+  const nameOf = (instance: string): string => instanceInWords(run.subject.roles, instance);
   const queryOf = (query: Exchange) => ({
     text: query.text,
     line: query.line,
@@ -173,7 +172,7 @@ export const findingTimelineOf = async (
   const history = await readHistory(bytes);
   const { run, landmarks } = history;
   const zero = (finding.breach ?? finding.evidence)?.zero;
-  const trial = run.begin.data?.trials && trialOf(finding, history);
+  const trial = run.subject.kind === 'data' && trialOf(finding, history);
   if (!trial) {
     const window = windowOf(finding);
     const holds = window ? holdsAround(finding, window, run) : [];
@@ -182,7 +181,7 @@ export const findingTimelineOf = async (
   const profile = landmarks.findLast((event) => event.type === 'call-profile')?.profile;
   const holds = holdsInTrial(trial, profile, run).map((hold) => ({
     ...hold,
-    holder: instanceInWords(run.begin.data?.roles ?? [], hold.holder),
+    holder: instanceInWords(run.subject.roles, hold.holder),
   }));
   return { zero: zero ?? trial.from, holds: inOrder(holds), trial };
 };

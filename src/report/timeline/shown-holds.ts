@@ -13,6 +13,7 @@ import type { TimeSpan } from '../../history/time-span.ts';
 import { type CallProfile, profilesIn } from '../../model/data.ts';
 import { grouped } from '../../model/grouped.ts';
 import { processOf } from '../../model/incarnation.ts';
+import { witnessOfWork } from '../../model/run-subject.ts';
 import type { Nanos } from '../../model/time.ts';
 import type { Finding } from '../../model/verdict.ts';
 
@@ -88,10 +89,9 @@ const holdsOfKeys = (entries: readonly Entry[], until: Nanos): ShownHold[] => {
 
 /** The critical sections that a finding is about, or an application's work and its locks. */
 export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): ShownHold[] => {
-  const { witness, work, notFound, foundLock } = run.begin;
   // An application's holds are its pieces of work, and do not show when it had a lock. If the
   // preflight has found its lock, that is added below from the keys on the servers.
-  const seesOnlyWork = witness !== undefined || (work === true && notFound === true);
+  const seesOnlyWork = witnessOfWork(run.subject) !== undefined;
   const actors = (finding.breach ?? finding.evidence)?.proof.map(({ actor }) => actor) ?? [];
   const involved = new Set([...finding.contenders, ...actors].map(processOf));
   const inWindow = run.holds.all.filter(
@@ -102,6 +102,7 @@ export const holdsAround = (finding: Finding, window: TimeSpan, run: RunState): 
   const sections = (ofKey.length > 0 ? ofKey : inWindow).map((hold) =>
     holdOfCriticalSection(hold, seesOnlyWork ? 'work' : 'lock'),
   );
+  const { foundLock } = run.subject;
   if (!seesOnlyWork || !foundLock) return sections;
   // The lock behind a piece of work is the one that its instance had when that work began.
   const entries = sections.flatMap(({ holder, from }) =>

@@ -127,8 +127,8 @@ export const buildTimeline = (
   const nodes = grouped(nodeKeysIn(shownEvents, run.holds.grants), ({ key }) => key);
   // A self-driven program gets a new contender name for each job, so its names are not known in
   // advance.
-  const isSelfDriven = begin?.work;
-  const expectedNames = isSelfDriven ? [] : (begin?.contenders ?? []);
+  const { isSelfDriven } = run.subject;
+  const expectedNames = isSelfDriven ? [] : run.begin.contenders;
   const contenders = [
     ...new Set([...expectedNames, ...activities.map(({ contender }) => contender)]),
   ];

@@ -3,6 +3,7 @@
  * the run, so a history can be judged without any other file.
  */
 
+import { decodeBegin } from '../../history/run-description.ts';
 import { type Begin, HISTORY_VERSION } from '../../model/event.ts';
 import type { Expectation } from '../../model/expectation.ts';
 import { askerNames, isLongWork, type Recovery } from '../../model/scenario.ts';
@@ -72,6 +73,6 @@ export const beginLineOf = (
   // fail the run.
   const hasOvertime = workload.program && story.recovery.mayBeLate && !allowsStall(expectation);
   return hasOvertime
-    ? { ...begin, overtime: Math.max(OVERTIME, orphanedSessionLimit(begin)) }
+    ? { ...begin, overtime: Math.max(OVERTIME, orphanedSessionLimit(decodeBegin(begin).lock)) }
     : begin;
 };

@@ -14,6 +14,7 @@ import { hidesHolds, isBlindness, MOST_PROXY_BYTES_OF_DATA } from '../../model/c
 import { BlindProxyError, BypassError, CrashError, UsageError } from '../../model/errors.ts';
 import { plural } from '../../model/phrases.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
+import { runSubjectOf } from '../../model/run-subject.ts';
 import {
   contenderNames,
   hasTrials,
@@ -133,7 +134,11 @@ export class Conductor implements Disposable {
       : lockNodesOf(this.#servers, this.#keys.proxied);
     const begin = beginLineOf(options, { keys: this.#keys.contended, nodes: keyNodes });
     this.#history = new RunHistory(
-      { file: folder.history, clock, ...(begin.work && { workLog: folder.workLog }) },
+      {
+        file: folder.history,
+        clock,
+        ...(runSubjectOf(begin).isSelfDriven && { workLog: folder.workLog }),
+      },
       progress,
       begin,
     );
@@ -150,7 +155,8 @@ export class Conductor implements Disposable {
       // The proxy reports when it is full, is overloaded or cannot parse the traffic. That ends the
       // run if the test relies on those queries: to tell when the application held its lock, or for
       // the trials of the data.
-      const hasLostHolds = isBlindness(event) && hidesHolds(event, this.#history.begin.witness);
+      const hasLostHolds =
+        isBlindness(event) && hidesHolds(event, this.#history.watch.run.subject.witness);
       const hasLostTrials = event.type === 'tap-full' && this.#keys.proxied.recordsAll;
       if (hasLostHolds || hasLostTrials) {
         this.#earlyEnd.abort(
@@ -276,9 +282,10 @@ export class Conductor implements Disposable {
     const [crash] = contenders.failures;
     const { contenders: count, ttl } = this.#options.plan.story.workload;
     // A run that only tests the data does not follow a lock, and may have none.
-    const lockSummary = this.#history.begin.data?.trials
-      ? ''
-      : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
+    const lockSummary =
+      this.#history.watch.run.subject.kind === 'data'
+        ? ''
+        : `, ${plural(tally.grants, 'grant')}, ttl ${ttl / 1_000} s`;
     const summary = `${count} instances${lockSummary}`;
     this.#recordPhase('workload', crash === undefined, summary, start);
     if (tally.faultPhase) this.#phases.push(tally.faultPhase);
@@ -287,11 +294,10 @@ export class Conductor implements Disposable {
 
   #observeKeys(cluster: Cluster): Observer {
     const { deployment, clock } = this.#options;
-    const { begin, writer, watch } = this.#history;
+    const { writer, watch } = this.#history;
     const observer = new Observer({
       cluster,
-      // An `unseen` lock does not show on the servers, so there is nothing to read.
-      keys: begin.unseen ? [] : this.#keys.contended,
+      keys: watch.run.lock.isHolderUnseen ? [] : this.#keys.contended,
       watchesQueue: this.#keys.watchesQueue && deployment.usersServers?.kind !== 'external',
       writer,
       clock,
@@ -319,13 +325,14 @@ export class Conductor implements Disposable {
     const { begin, writer, watch } = this.#history;
     // An error may quote the values of the user's rows, which a test of the data must not record.
     // After a failover the error is needed, and is recorded without what it quotes.
-    if (!plan.workload.program || (begin.data && !begin.failover)) return undefined;
+    const checksData = watch.run.subject.checkedData !== 'none';
+    if (!plan.workload.program || (checksData && !begin.failover)) return undefined;
     return watchPrintedErrors(
       contenderNames(plan.story.workload.contenders),
       folder.logs,
       watch,
       (instance, error) => {
-        const text = begin.data ? withoutQuotedValues(error) : error;
+        const text = checksData ? withoutQuotedValues(error) : error;
         writer.append({ type: 'printed', instance, text }, clock.now());
       },
     );

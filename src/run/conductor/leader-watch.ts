@@ -24,8 +24,8 @@ import type { StoryContext } from './story-context.ts';
  * of the other one is due.
  */
 const letLeadersMeet = async ({ history, stage, signal }: StoryContext): Promise<void> => {
-  const { watch, begin } = history;
-  const { interval = nanosToMillis(BACKOFF) } = begin.application ?? {};
+  const { watch } = history;
+  const { interval = nanosToMillis(BACKOFF) } = watch.run.subject.timing ?? {};
   const untilNextWork: Millis = interval + nanosToMillis(BUSY_DELAY);
   watch.mark();
   const nextWork = watch.next(({ type }) => type === 'enter', untilNextWork, signal);

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { HistoryBuilder } from '../../history/history-builder.fixture.ts';
+import { decodeBegin } from '../../history/run-description.ts';
 import { Turns } from '../../history/turns.ts';
 import { LiveContention } from './live-contention.ts';
 
 const isMissingAfter = (story: HistoryBuilder): boolean => {
-  const contention = new LiveContention();
+  const contention = new LiveContention(decodeBegin());
   const turns = new Turns();
   for (const [index, event] of story.events.entries()) {
     turns.see(event, index + 1);

@@ -5,11 +5,12 @@
  * recorded events.
  */
 
+import type { RunDescription } from '../../history/run-description.ts';
 import { RunPeriods } from '../../history/run-periods.ts';
 import type { Turns } from '../../history/turns.ts';
 import { Handovers } from '../../judge/checkers/coverage/handovers.ts';
 import { LateInstances } from '../../judge/checkers/coverage/late-instances.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 
 export class LiveContention {
   #hasAsked = false;
@@ -27,12 +28,13 @@ export class LiveContention {
   /** The modes of a read-write lock that have not been granted yet. */
   readonly #unusedModes: Set<'shared' | 'exclusive'>;
 
-  constructor({ lockPer, contract, work, startedAt = '' }: Partial<Begin> = {}) {
+  constructor({ begin, subject }: RunDescription) {
+    const { contract } = begin;
     this.#lateInstances =
       contract?.oncePer &&
-      new LateInstances(new RunPeriods(contract.oncePer, { startedAt }), work === true);
+      new LateInstances(new RunPeriods(contract.oncePer, begin), subject.isSelfDriven);
     this.#unusedModes = new Set(contract?.readWrite ? ['shared', 'exclusive'] : []);
-    this.#handovers = lockPer === 'key' ? new Handovers() : undefined;
+    this.#handovers = subject.choosesKeys ? new Handovers() : undefined;
   }
 
   /** @param turns must already include this event */

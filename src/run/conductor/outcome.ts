@@ -7,6 +7,7 @@
 import type { Judged } from '../../judge/check-history.ts';
 import { combineExitCodes } from '../../judge/verdict/exit-code.ts';
 import { CrashError, EXIT, messageOf, RedlockChaosError } from '../../model/errors.ts';
+import { type RunSubject, runSubjectOf, witnessOfWork } from '../../model/run-subject.ts';
 import type { RunResult } from '../../model/verdict.ts';
 import { machineLimitsIn, withLimitInWords } from './machine-limits.ts';
 
@@ -38,18 +39,18 @@ export const outcomeOf = (
   };
 };
 
+const evidenceFieldsOf = (subject: RunSubject): Pick<RunResult, 'witness' | 'lockNotFound'> => {
+  const witness = witnessOfWork(subject);
+  return { ...(witness && { witness }), ...(subject.isLockNotFound && { lockNotFound: true }) };
+};
+
 /** The fields of a result that the history alone decides. */
 export const judgedOutcome = (judged: Judged) =>
   ({
     ...(judged.begin?.asked && { asked: judged.begin.asked }),
     ...(judged.recovery && { recovery: judged.recovery }),
     ...(judged.subject && { subject: judged.subject }),
-    // If the lock of a self-driven program was not found on the servers, the witness was the file
-    // in which the program reports its holds (`events`). A witness that the history names overrides
-    // this.
-    ...(judged.begin?.notFound && judged.begin.work && { witness: 'events' as const }),
-    ...(judged.begin?.witness && { witness: judged.begin.witness }),
-    ...(judged.begin?.notFound && { lockNotFound: true as const }),
+    ...(judged.begin && evidenceFieldsOf(runSubjectOf(judged.begin))),
     verdict: judged.verdict,
     expected: judged.expected,
     asExpected: judged.asExpected,

@@ -48,7 +48,7 @@ export class RecoveryPhase {
     this.#context = context;
     this.#log = log;
     this.#faults = faults;
-    this.#contention = new LiveContention(begin);
+    this.#contention = new LiveContention(watch.run);
     watch.onEvent((event) => {
       this.#contention.observe(event, watch.run.turns);
       if (['enter', 'exit', 'fault'].includes(event.type)) this.#lastActivityAt = event.at;
@@ -144,11 +144,12 @@ export class RecoveryPhase {
    */
   #timeStalled(): Millis {
     const { story, history } = this.#context;
-    const { begin, clock, schedule, watch } = history;
+    const { clock, schedule, watch } = history;
     watch.look();
     const isStalled =
       schedule.entries.some(({ at }) => 'missed' in at) && watch.run.turns.inside.length === 0;
-    if (!begin.application || !this.overtime.isLeft || !isStalled) return 0;
+    const isMeasured = watch.run.subject.kind === 'measured-application';
+    if (!isMeasured || !this.overtime.isLeft || !isStalled) return 0;
     if (this.#lastActivityAt === undefined) return 0;
     const quietTime = nanosToMillis(clock.now() - this.#lastActivityAt);
     const spareTime = story.recovery.within - takeoverTimeOf(watch.run);
@@ -163,7 +164,7 @@ export class RecoveryPhase {
     if (!permits) return;
     progress(`waiting for ${permits} holders at once`);
     // The test cannot detain the holders of a self-driven program.
-    const directedContenders = begin.work ? undefined : contenders;
+    const directedContenders = watch.run.subject.isSelfDriven ? undefined : contenders;
     await fillPermits({ story, contenders: directedContenders, watch, log: this.#log, signal });
   }
 

@@ -5,9 +5,9 @@
  */
 
 import { isGrant } from '../../history/is-grant.ts';
-import { lockModelOf } from '../../history/lock-model.ts';
+import type { LockModel } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
-import type { Begin } from '../../model/event.ts';
+import type { RunSettings } from '../../history/run-description.ts';
 import type { Story } from '../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
@@ -27,8 +27,7 @@ const HANDOVER_LIMIT: Millis = 8_000;
  * vanished owner may still block the lock. Only a run that outlasts that session can tell this from
  * a lock that is stuck. The result is 0 if no such wait is needed.
  */
-export const orphanedSessionLimit = (begin: Begin): Millis => {
-  const { session, evidence, outlivesOwner } = lockModelOf(begin);
+export const orphanedSessionLimit = ({ session, evidence, outlivesOwner }: LockModel): Millis => {
   // The evidence is `grants` if the servers show the lock, and the attempts are recorded.
   const isVisibleSessionLock = session !== undefined && evidence === 'grants';
   return isVisibleSessionLock ? nanosToMillis(outlivesOwner) + HANDOVER_LIMIT : 0;
@@ -38,7 +37,7 @@ export interface RecoveryOptions {
   readonly recovery: Story['recovery'];
   /** The part of `recovery.within` that has passed during the story's last steps. */
   readonly alreadyWaited: Millis;
-  readonly begin: Begin;
+  readonly begin: RunSettings;
   readonly contenders: Pick<ContenderControl, 'recover'>;
   readonly contention: LiveContention;
   readonly overtime: Overtime;
@@ -71,11 +70,14 @@ export const awaitRecovery = async ({
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
   let grantsSeen = 0;
   const stopCounting = watch.onEvent((event) => {
-    if (isGrant(event, begin)) grantsSeen += 1;
+    if (isGrant(event, watch.run.subject)) grantsSeen += 1;
   });
   // A run with overtime needs no extra wait for an orphaned session, because the overtime is at
   // least as long.
-  const deadline = Math.max(within, unhealed || begin.overtime ? 0 : orphanedSessionLimit(begin));
+  const deadline = Math.max(
+    within,
+    unhealed || begin.overtime ? 0 : orphanedSessionLimit(watch.run.lock),
+  );
   const { hasCome: recovered, waited } = await overtime
     .waitFor(
       (limit) => watch.until(() => grantsSeen >= grants, limit, signal),

@@ -22,7 +22,7 @@ export class RunHistory extends LiveHistory {
     super({ ...options, isReentrant: begin.contract?.reentrant }, begin);
     this.begin = begin;
     this.nemesisWriter = this.writerOf('nemesis');
-    this.tally = new Tally(progress, begin);
+    this.tally = new Tally(progress, this.watch.run.subject);
     this.watch.onEvent((event) => this.tally.observe(event));
     this.watch.onEvent((event) => this.schedule.observe(event));
     this.writer.append(begin, 0); // at time 0 of the run

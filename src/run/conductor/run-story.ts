@@ -56,7 +56,7 @@ export const runStory = async (context: StoryContext): Promise<Nanos> => {
       await recovery.observe();
       // The experiment kills instances. No kill may come before the user's invariants are checked,
       // which happens only after the healing.
-      if (!begin.data) await recovery.examineIdle();
+      if (watch.run.subject.checkedData === 'none') await recovery.examineIdle();
       // Attempts after the healing say nothing about the lock during the fault.
       await contenders.stopAttempts(STOP_ATTEMPTS_LIMIT);
     }

@@ -4,15 +4,16 @@
  */
 
 import { isGrant } from '../../history/is-grant.ts';
-import type { Begin, EventOf, HistoryEvent } from '../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../model/event.ts';
 import { incarnationOf } from '../../model/incarnation.ts';
 import type { RunProgress } from '../../model/run-progress.ts';
+import type { RunSubject } from '../../model/run-subject.ts';
 import { nanosToMillis } from '../../model/time.ts';
 import type { Phase } from '../../model/verdict.ts';
 
 export class Tally {
   readonly #progress: RunProgress;
-  readonly #begin: Begin;
+  readonly #subject: RunSubject;
   /**
    * The highest line number of each writing process, by names such as `c1#2` (c1 after one
    * restart). A process that has died cannot report that number itself.
@@ -23,14 +24,14 @@ export class Tally {
   readonly #faults = { injected: 0, proved: 0, healed: 0, timeToProve: 0 };
   grants = 0;
 
-  constructor(progress: RunProgress, begin: Begin) {
-    this.#begin = begin;
+  constructor(progress: RunProgress, subject: RunSubject) {
+    this.#subject = subject;
     this.#progress = progress;
   }
 
   observe(event: HistoryEvent): void {
     this.lines.set(incarnationOf(event), event.seq);
-    if (isGrant(event, this.#begin)) {
+    if (isGrant(event, this.#subject)) {
       this.grants += 1;
       this.#progress.granted();
     }

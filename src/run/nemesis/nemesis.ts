@@ -20,9 +20,10 @@ import type {
   Proof,
 } from '../../faults/fault.ts';
 import { grantingNodes } from '../../history/grant.ts';
+import type { RunSettings } from '../../history/run-description.ts';
 import { pause, within } from '../../model/deadline.ts';
 import { InfrastructureError, messageOf, UsageError } from '../../model/errors.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import { effectsOf } from '../../model/fault-kinds.ts';
 import { processOf } from '../../model/incarnation.ts';
 import { duration, list } from '../../model/phrases.ts';
@@ -72,7 +73,7 @@ type HealStep = Extract<Step, { readonly heal: unknown }>;
 
 export interface NemesisOptions {
   readonly story: Story;
-  readonly begin: Begin;
+  readonly begin: RunSettings;
   /** The lock's key. */
   readonly key: string;
   readonly cluster: Cluster;
@@ -242,7 +243,9 @@ export class Nemesis {
     // there while the reply to an acquire is held back, so the creation of a key counts too.
     if (
       event.type === 'enter' ||
-      (this.#options.begin.witness && event.type === 'change' && event.what === 'created')
+      (this.#options.watch.run.subject.witness &&
+        event.type === 'change' &&
+        event.what === 'created')
     ) {
       this.#enterCount += 1;
     }
@@ -352,12 +355,12 @@ export class Nemesis {
     step: Step,
     context: TriggerContext,
   ): Promise<HistoryEvent | 'late' | undefined> {
-    const { begin, overtime, signal } = this.#options;
+    const { watch, overtime, signal } = this.#options;
     const waitUpTo = (limit: Millis) =>
       unlessLate(waitFor(step.when, limit, context), 'late', signal);
     let trigger = await waitUpTo(step.atLatest ?? step.limit ?? DEFAULT_LIMIT);
     // A self-driven program gets no overtime here, because its steps have long limits already.
-    if (trigger === 'late' && needsGrant(step) && !begin.work) {
+    if (trigger === 'late' && needsGrant(step) && !watch.run.subject.isSelfDriven) {
       await overtime.extend(async (limit) => {
         trigger = await waitUpTo(limit);
         return trigger !== 'late';

@@ -4,7 +4,8 @@
  */
 
 import type { AimableFault } from '../../faults/fault.ts';
-import type { Begin, HistoryEvent } from '../../model/event.ts';
+import type { RunSettings } from '../../history/run-description.ts';
+import type { HistoryEvent } from '../../model/event.ts';
 import type { ContenderSettings } from '../../model/scenario.ts';
 import type { Clock } from '../../model/time.ts';
 import type { ProxyControl } from '../../model/trap.ts';
@@ -15,7 +16,7 @@ import type { NemesisLog } from './nemesis-log.ts';
 import type { Overtime } from './overtime.ts';
 
 export interface TrialsOptions {
-  readonly begin: Begin;
+  readonly begin: RunSettings;
   readonly settings: ContenderSettings;
   readonly contenders: ContenderControl;
   readonly proxy: ProxyControl;

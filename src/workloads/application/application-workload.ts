@@ -44,7 +44,7 @@ const openRun = async (customLock: CustomLock, context: WorkloadContext): Promis
   const service = await openServiceRun(customLock, context);
   // This process answers and records the calls to the work address. If this process stalls, the
   // times of those calls are wrong, so such pauses go into the history.
-  const callsWork = history.begin.witness === 'work';
+  const callsWork = history.watch.run.subject.holdsAreCalls;
   const ownPauses = callsWork
     ? watchOwnPauses(history.clock, (gap) => history.writer.append(gap, gap.to))
     : undefined;

@@ -16,7 +16,6 @@ import type { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import type { WorkFailure } from '../../../history/work-record.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
-import { hasPhases } from '../../../model/found-lock.ts';
 import { span } from '../../../model/phrases.ts';
 import { millisToNanos, type Nanos } from '../../../model/time.ts';
 import { BACKOFF, CLEANUP_TIME, CLOCK_ERROR, nearlyAll } from '../../../model/tolerances.ts';
@@ -48,8 +47,7 @@ const endOfLeftEntry = (
   run: RunState,
 ): Nanos | undefined => {
   // A lock that is kept beyond its work on purpose need not be released after a failure.
-  const isReleasedAfterWork = hasPhases(run.begin.foundLock);
-  const entry = isReleasedAfterWork ? entryUnder(failure, run) : undefined;
+  const entry = run.subject.locksEachPieceOfWork ? entryUnder(failure, run) : undefined;
   if (!entry) return undefined;
   // An instance that still renews its lock some seconds (`BACKOFF`) after the failure keeps it on
   // purpose.
@@ -73,21 +71,21 @@ const endOfLeftEntry = (
  * it, still renews it, or tried again.
  */
 const leaseLeftBy = (failure: WorkFailure, run: RunState): Nanos | undefined => {
-  const { begin, work, lock } = run;
+  const { subject, work, lock } = run;
   // If the failure names no key, any later work counts.
   const nextWork = work.attempts.find(
     ({ key, began }) => began.at > failure.at && key === (failure.key ?? key),
   );
   const nextWorkAt = nextWork?.began.at ?? NEVER;
-  if (begin.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
+  if (subject.foundLock) return endOfLeftEntry(failure, nextWorkAt, run);
   // If the lock cannot be seen, the only evidence is a break in the work that lasts for a lease.
   // The lease must be too long to be mistaken for the application's usual pause between attempts.
   // In a job queue, a break is not taken as evidence.
-  const { interval = 0, backOff = interval } = begin.application ?? {};
+  const { interval = 0, backOff = interval } = subject.timing ?? {};
   const isLeaseLong =
     lock.session !== undefined && lock.earliestExpiry > 2 * millisToNanos(backOff) + CLEANUP_TIME;
   const waitedForLease = nextWorkAt < NEVER && nextWorkAt - failure.at > lock.earliestExpiry;
-  return isLeaseLong && !begin.jobs && waitedForLease ? nextWorkAt : undefined;
+  return isLeaseLong && !subject.jobs && waitedForLease ? nextWorkAt : undefined;
 };
 
 /** The finding for the first failed work whose lease was left to expire, if there is one. */

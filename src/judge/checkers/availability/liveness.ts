@@ -14,7 +14,6 @@ import type { Hold } from '../../../history/holds.ts';
 import { type MissedRecovery, missedRecovery, RECOVERY } from '../../../history/recovery.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { hasPhases } from '../../../model/found-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { duration, plural } from '../../../model/phrases.ts';
 import { SUBJECT_WORDS, subjectOfHistory } from '../../../model/subject.ts';
@@ -49,17 +48,11 @@ const leasedTime = (holds: readonly Hold[], from: Nanos, to: Nanos): Nanos =>
  * exactly once. After a fault, that is the likelier explanation only if it was working through a
  * backlog, with no pause between its jobs.
  */
-const mayHaveDrained = ({
-  begin: { application, foundLock },
-  turns,
-  holds,
-  faults,
-}: RunState): boolean => {
-  if (!application) return false;
+const mayHaveDrained = ({ subject, turns, holds, faults }: RunState): boolean => {
+  if (subject.kind !== 'measured-application') return false;
   // An application that takes and releases a lock around each piece of work is no job queue.
-  const locksEachPieceOfWork = hasPhases(foundLock);
-  if (locksEachPieceOfWork) return false;
-  const pausesBetweenJobs = millisToNanos(application.interval) > ROUND_TRIP;
+  if (subject.locksEachPieceOfWork) return false;
+  const pausesBetweenJobs = millisToNanos(subject.timing.interval) > ROUND_TRIP;
   if (faults.all.length > 0 && pausesBetweenJobs) return false;
   const jobs = [...grouped(holds.all, ({ key }) => key).values()];
   return (
@@ -174,7 +167,7 @@ export class Liveness implements Checker {
     isExcused: boolean,
   ): string {
     const period = within > 0 ? ` in ${duration(within)}` : '';
-    const { hasLock } = SUBJECT_WORDS[subjectOfHistory(this.#run.begin, undefined)];
+    const { hasLock } = SUBJECT_WORDS[subjectOfHistory(this.#run.subject, undefined)];
     if (!hasLock) {
       const when = this.#hadFaults ? 'after the faults' : 'without any fault';
       return `The work ${isExcused ? 'was not seen to go on' : 'stopped'} ${when}. The test waited for it to begin ${plural(wanted, 'more time')}, and saw ${seen || 'none'}${period}.`;

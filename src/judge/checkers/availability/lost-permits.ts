@@ -34,9 +34,8 @@ export class LostPermits {
   constructor(run: RunState, blockingKeys: BlockingKeys) {
     this.#run = run;
     this.#blockingKeys = blockingKeys;
-    const reportsOnlyEntryAndExit = run.begin.work;
     this.#polls =
-      reportsOnlyEntryAndExit && run.contract.permits ? new PolledRefusals(run) : undefined;
+      run.subject.isSelfDriven && run.contract.permits ? new PolledRefusals(run) : undefined;
   }
 
   readonly on: Handlers = {

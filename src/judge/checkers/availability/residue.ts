@@ -100,7 +100,7 @@ export class Residue implements Checker {
 
   #observed(observed: EventOf<'observed'>, line: number): void {
     // Self-driven programs report no grants and releases, so no key has a known owner.
-    if (this.#staysWhenFree || this.#run.lock.evidence === 'self-driven') return;
+    if (this.#staysWhenFree || this.#run.subject.isSelfDriven) return;
     const { key, from } = observed;
     const copies = copiesIn(observed);
     this.#keyOwners.observed(observed, copies);

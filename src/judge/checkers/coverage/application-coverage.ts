@@ -106,7 +106,7 @@ export class ApplicationCoverage implements CoverageRule {
 
   constructor(run: RunState) {
     this.#run = run;
-    this.#takeoverInterval = millisToNanos(run.begin.application?.interval ?? 0);
+    this.#takeoverInterval = millisToNanos(run.subject.timing?.interval ?? 0);
   }
 
   readonly on: Handlers = {
@@ -150,9 +150,9 @@ export class ApplicationCoverage implements CoverageRule {
     if (outcome === 'failed' || isUnanswered || this.#hasSlowInstance) return undefined;
     if (ownFaults.some(({ kind }) => effectsOf(kind).killsContender)) {
       // After a kill, the question is whether the work goes on. A failed liveness check or a
-      // successor answers it, and so does a run that follows each job (`begin.jobs`).
+      // successor answers it, and so does a run that follows each job (`subject.jobs`).
       const isOutcomeKnown =
-        hasCheckFailed(before, 'liveness') || this.#run.begin.jobs || successors.has(hold);
+        hasCheckFailed(before, 'liveness') || this.#run.subject.jobs || successors.has(hold);
       if (isOutcomeKnown) return undefined;
       return `No other instance took over ${keyInProse(hold.key)}, although other work went on.`;
     }
@@ -191,7 +191,7 @@ export class ApplicationCoverage implements CoverageRule {
    * The test can keep a holder inside only if it calls the work address, by delaying the answer.
    */
   get #callsWorkAddress(): boolean {
-    return this.#run.begin.witness === 'work';
+    return this.#run.subject.holdsAreCalls;
   }
 
   /** Whether the scenario delayed an instance's query on its way to the lock. */
@@ -482,7 +482,7 @@ export class ApplicationCoverage implements CoverageRule {
   #endOf({ end, abandoned }: Hold): 'died' | 'left' | 'finished' {
     if (end === 'death') return 'died';
     const wasAbandoned = abandoned !== undefined;
-    const isLeader = this.#run.begin.application?.leads === true;
+    const isLeader = this.#run.subject.leadership.isLogged;
     return wasAbandoned === isLeader ? 'finished' : 'left';
   }
 }

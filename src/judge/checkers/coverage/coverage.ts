@@ -16,13 +16,12 @@ import { PeriodCoverage } from './period-coverage.ts';
 import { WorkCoverage } from './work-coverage.ts';
 
 const ruleFor = (run: RunState): CoverageRule => {
-  const { begin, holds } = run;
+  const { subject, holds } = run;
   if (holds.periods) return new PeriodCoverage(run, holds.periods);
-  const keepsApplicationInside = begin.application && !begin.application.unkept;
-  if (keepsApplicationInside) return new ApplicationCoverage(run);
-  const recordsOnlyHolds = begin.work;
-  if (recordsOnlyHolds) return new WorkCoverage(run);
-  return new LockCoverage(run);
+  if (subject.kind === 'measured-application' && subject.isKeptInside) {
+    return new ApplicationCoverage(run);
+  }
+  return subject.isSelfDriven ? new WorkCoverage(run) : new LockCoverage(run);
 };
 
 export class Coverage implements Checker {

@@ -179,7 +179,7 @@ export class LockCoverage implements CoverageRule {
   }
 
   #fault(event: EventOf<'fault'>): void {
-    const { begin, faults, servers, holds } = this.#run;
+    const { begin, lock, faults, servers, holds } = this.#run;
     this.#unreadyServers.serversChanged();
     const span = faults.of(event.step);
     if (!span || event.phase !== 'inject' || !mustMeet(begin.coverage, event.step)) return;
@@ -193,10 +193,10 @@ export class LockCoverage implements CoverageRule {
       fault.noteUse(invocation.writer, invocation.at);
     }
     this.#faults.set(span, fault);
-    // `unseen` alone does not mean that the servers hide the lock. It is also set for a key with
-    // several holders, which stays visible unless the servers' protocol is unknown (`other`).
+    // An unseen holder does not mean that the servers hide the lock. A key with several holders
+    // stays visible, unless the servers' protocol is unknown (`other`).
     const isInvisibleOnServers =
-      begin.unseen && (hasOneHolder(begin.contract) || begin.topology === 'other');
+      lock.isHolderUnseen && (hasOneHolder(begin.contract) || begin.topology === 'other');
     if (isInvisibleOnServers) {
       // Nothing shows which server granted a later lock. So if the lock was refused before the
       // fault, later holds say nothing about that fault, and it is not followed any further.

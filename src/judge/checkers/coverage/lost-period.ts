@@ -57,7 +57,7 @@ export class LostPeriod {
     // also sends queries as it starts. To leave those out, a query counts only right after the
     // middle of the period, when the test lets one instance's timer fire.
     request: ({ at, shape }) => {
-      if (!this.#run.begin.work || this.#period === undefined) return;
+      if (!this.#run.subject.isSelfDriven || this.#period === undefined) return;
       const sinceTimer =
         at - this.#periods.startOf(this.#period) - millisToNanos(lateTimerOf(this.#periods.period));
       const isTimerDue = sinceTimer >= 0 && sinceTimer < BUSY_DELAY;

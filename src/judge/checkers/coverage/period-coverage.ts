@@ -36,8 +36,7 @@ export class PeriodCoverage implements CoverageRule {
   constructor(run: RunState, periods: RunPeriods) {
     this.#run = run;
     this.#periods = periods;
-    const isSelfDriven = run.begin.work === true;
-    this.#lateInstances = new LateInstances(periods, isSelfDriven);
+    this.#lateInstances = new LateInstances(periods, run.subject.isSelfDriven);
     this.#lostPeriod = new LostPeriod(run, periods);
     this.on = inOrder(this.#lostPeriod.on, {
       enter: (event) => this.#lateInstances.see(event),
@@ -68,8 +67,8 @@ export class PeriodCoverage implements CoverageRule {
    * follow the calendar, which the caller allows for, so `at` is returned for them.
    */
   #scheduledSince(at: Nanos): Nanos {
-    const { begin, faults } = this.#run;
-    if (!begin.application) return at;
+    const { subject, faults } = this.#run;
+    if (subject.kind !== 'measured-application') return at;
     const holdUp = faults.all.find(
       ({ kind, injectAt, healAt }) => effectsOf(kind).stallsHolder && injectAt <= at && at < healAt,
     );
@@ -105,8 +104,8 @@ export class PeriodCoverage implements CoverageRule {
    * may skip the period.
    */
   #lacksRival({ kind, provedAt }: FaultSpan): boolean {
-    const { begin, traffic, servers } = this.#run;
-    if (!begin.application || !effectsOf(kind).losesKeys) return false;
+    const { begin, subject, traffic, servers } = this.#run;
+    if (subject.kind !== 'measured-application' || !effectsOf(kind).losesKeys) return false;
     const queries = begin.contenders.flatMap((instance) => traffic.sentBy(instance, 0, NEVER));
     return !queries.some(
       ({ reply }) => reply && !reply.error && reply.at > (servers.promotion?.at ?? provedAt),
@@ -114,7 +113,7 @@ export class PeriodCoverage implements CoverageRule {
   }
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
-    const { begin, holds } = this.#run;
+    const { subject, holds } = this.#run;
     const { contendedPeriods } = this.#lateInstances;
     const hasFinished = holds.all.some(({ end }) => end === 'exit');
     // A lock that has failed needs no further proof that it was tested.
@@ -139,7 +138,7 @@ export class PeriodCoverage implements CoverageRule {
       },
       values: {
         grants: holds.all.length,
-        attempts: begin.work ? null : this.#attempts,
+        attempts: subject.isSelfDriven ? null : this.#attempts,
         contended: contendedPeriods,
       },
       gaps: [...gaps, ...faults.gaps, ...faults.neverInjected],

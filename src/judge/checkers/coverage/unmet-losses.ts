@@ -100,7 +100,7 @@ const lossOfWork = (hold: Hold, run: RunState): Finding | undefined => {
   const hasLeftAtOnce = loss.at + ROUND_TRIP >= certainAt;
   if (hasLeftAtOnce) return undefined;
   // For a service that is tested unchanged, the finding also says whether its lease ran out.
-  const isService = Boolean(run.begin.witness);
+  const isService = Boolean(run.subject.witness);
   if (!isService) {
     const text = `${contender} lost the lock of ${key} while it worked: its key was gone after ${span(enterAt, loss.at)}. It worked for another ${span(loss.at, certainAt)}, and only luck kept everybody else out. Treat it as an overlap.`;
     return lossFinding(hold, loss, text);

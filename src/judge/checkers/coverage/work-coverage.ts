@@ -56,7 +56,7 @@ export class WorkCoverage implements CoverageRule {
 
   constructor(run: RunState) {
     this.#run = run;
-    this.#serviceKeys = run.begin.witness && new ServiceKeys(run);
+    this.#serviceKeys = run.subject.witness && new ServiceKeys(run);
     this.#contractUse = new ContractUse(run);
   }
 
@@ -86,11 +86,6 @@ export class WorkCoverage implements CoverageRule {
     },
   };
 
-  /** Each instance decides which key it locks. Otherwise a queue is taken to hand out the jobs. */
-  get #instancesChooseKeys(): boolean {
-    return this.#run.begin.lockPer === 'key';
-  }
-
   #started(contender: string, at: Nanos): void {
     this.#unstarted.delete(contender);
     for (const fault of this.#faults) fault.started(contender, at);
@@ -100,7 +95,7 @@ export class WorkCoverage implements CoverageRule {
     this.#contractUse.opened(hold);
     for (const fault of this.#faults) fault.opened(hold);
     // A new key shows contention only if a queue has handed it out.
-    const isNew = !this.#instancesChooseKeys && !this.#seenKeys.has(hold.key);
+    const isNew = !this.#run.subject.choosesKeys && !this.#seenKeys.has(hold.key);
     if (isNew) {
       this.#seenKeys.add(hold.key);
       this.#newWork.taken(hold);
@@ -109,7 +104,7 @@ export class WorkCoverage implements CoverageRule {
     // takeover of a job that another instance is still doing, or any grant where instances choose
     // their keys.
     const isTakeover = this.#run.holds.rivalsOf(hold).length > 0;
-    if (isNew || isTakeover || this.#instancesChooseKeys) {
+    if (isNew || isTakeover || this.#run.subject.choosesKeys) {
       for (const fault of this.#faults) fault.tookNewWork(hold);
     }
   }
@@ -130,12 +125,12 @@ export class WorkCoverage implements CoverageRule {
     if (!fault || event.phase !== 'inject' || !mustMeet(this.#run.begin.coverage, event.step)) {
       return;
     }
-    const { servers, begin } = this.#run;
-    const isUnwatched = begin.unwatched === true;
+    const { servers, begin, subject, lock } = this.#run;
+    const { isUnwatched } = lock;
     this.#faults.push(
       new FaultOnWork(fault, {
         isOutage: begin.expectation.kind === 'unavailable',
-        needsRival: begin.witness !== undefined && this.#instancesChooseKeys,
+        needsRival: subject.witness !== undefined && subject.choosesKeys,
         hasEnoughServers: servers.enough,
         unstarted: this.#unstarted,
         isUnwatched,
@@ -149,7 +144,7 @@ export class WorkCoverage implements CoverageRule {
    * One hold may be seen by several, so they are not added up.
    */
   get #contendedHoldCount(): number {
-    const besideNewWork = this.#instancesChooseKeys ? 0 : this.#holdsBesideNewWork;
+    const besideNewWork = this.#run.subject.choosesKeys ? 0 : this.#holdsBesideNewWork;
     return Math.max(this.#handovers.contended, this.#serviceKeys?.contended ?? 0, besideNewWork);
   }
 
@@ -161,10 +156,10 @@ export class WorkCoverage implements CoverageRule {
     const { ownKeys } = this.#handovers;
     const hasKeyPerInstance =
       ownKeys.length > 1 && ownKeys.length <= this.#run.begin.contenders.length;
-    if (this.#run.begin.witness && hasKeyPerInstance) {
+    if (this.#run.subject.witness && hasKeyPerInstance) {
       return `Each instance took a key of its own, again and again: ${list(ownKeys)}. If they got the same request, that is probably a bug: the key must not depend on the process.`;
     }
-    return this.#instancesChooseKeys
+    return this.#run.subject.choosesKeys
       ? 'No two instances ever wanted the same key, so nothing was tested. Let them work on fewer keys.'
       : 'Only one instance was at work at a time, and no two had the same lock, so nothing was tested.';
   }
@@ -183,7 +178,7 @@ export class WorkCoverage implements CoverageRule {
     if (this.#finishedHoldCount === 0) return ['Nobody finished any work, so nothing was tested.'];
     if (this.#contendedHoldCount === 0) return [this.#uncontendedInWords()];
     const lateGrantGap =
-      this.#run.begin.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
+      this.#run.subject.witness && !hasCountingOverlap(before) && whyLateGrantIsUntested(this.#run);
     return [
       ...this.#contractUse.missing,
       ...faults.gaps,
@@ -194,7 +189,7 @@ export class WorkCoverage implements CoverageRule {
 
   assess(faults: FaultCoverage, before: readonly CheckResult[]): Assessment {
     const losses = unmetLossesOfWork(this.#run, before);
-    const what = this.#instancesChooseKeys
+    const what = this.#run.subject.choosesKeys
       ? 'holds that another instance waited for'
       : 'holds while another instance took new work';
     return {

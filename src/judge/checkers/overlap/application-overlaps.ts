@@ -100,8 +100,8 @@ export const isOfSlowStart = (
  * covers many holds, so it does not count.
  */
 export const hasWatchedLease = (hold: Hold, run: RunState): boolean =>
-  run.begin.application?.isLeaseSeen === true &&
-  run.begin.foundLock?.tenure !== 'term' &&
+  run.subject.timing?.isLeaseSeen === true &&
+  run.subject.foundLock?.tenure !== 'term' &&
   leaseOf(hold, run) !== undefined;
 
 export const classOfApplication = (earlier: Hold, later: Hold, run: RunState): OverlapClass => {
@@ -142,7 +142,7 @@ export const excuseOfApplication = (
   later: Hold,
   run: RunState,
 ): string | undefined => {
-  const { begin, lock } = run;
+  const { begin, subject, lock } = run;
   const expiredHold = hasWatchedLease(earlier, run)
     ? expiredHoldOf([earlier, later], run)
     : undefined;
@@ -163,7 +163,7 @@ export const excuseOfApplication = (
     : [...holdUpsOf(earlier, later, run), ...holdUpsAt(later, earlier.enterAt, run)];
   // The test prolongs a hold if the work calls the work address. A lease that is not renewed may
   // end meanwhile.
-  const canTestProlongHolds = begin.witness === 'work';
+  const canTestProlongHolds = subject.holdsAreCalls;
   const isKeptTooLong =
     canTestProlongHolds && !begin.longWork && !lock.renews && holdUps.length === 0;
   if (isKeptTooLong) {

@@ -57,10 +57,9 @@ export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
   const isJustBeforeHold = ({ from, to }: TimeSpan): boolean =>
     from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
   // If holds are calls to the work address, a pause of the conductor also makes them begin late.
-  const isRecordedByTest = run.begin.witness === 'work';
   const pauses = [
     ...run.pauses.of(instance),
-    ...(isRecordedByTest ? run.pauses.of('conductor') : []),
+    ...(run.subject.holdsAreCalls ? run.pauses.of('conductor') : []),
   ].filter(isJustBeforeHold);
   const faults = faultsHoldingUp(instance, run).filter((fault) =>
     mayHaveDelayedGrant(fault, hold, run),

@@ -48,14 +48,14 @@ const hitsServer = ({ nodes }: FaultSpan): boolean => nodes.length > 0;
  * server can have ended it.
  */
 const hasRunOut = (hold: Hold, later: Hold, run: RunState): boolean => {
-  const { lock, faults, begin } = run;
+  const { lock, faults } = run;
   const { enterAt, enterLine } = hold;
   // The best evidence first: the expiry at the last reading of the key, then its recorded changes.
-  // If the key is unknown (`unwatched`), one lease from the start of the hold is assumed.
+  // If the key is unknown, one lease from the start of the hold is assumed.
   const end =
     lastSightingOf(hold)?.expiry ??
     leaseOf(hold, run)?.end ??
-    (begin.unwatched
+    (lock.isUnwatched
       ? enterAt + (lock.lease ?? Number.POSITIVE_INFINITY)
       : Number.POSITIVE_INFINITY);
   // A lease is seen up to a round trip late.

@@ -236,7 +236,7 @@ export class MutualExclusion implements Checker {
     const firstLine = Math.min(...holds.map(({ enterLine }) => enterLine));
     return holds.find(
       ({ end, enterLine }) =>
-        end === 'open' && (this.#run.lock.evidence === 'self-driven' || enterLine === firstLine),
+        end === 'open' && (this.#run.subject.isSelfDriven || enterLine === firstLine),
     );
   }
 
@@ -256,8 +256,7 @@ export class MutualExclusion implements Checker {
 
   /** Why it is not certain that both were inside at once. */
   #excuseOfIndeterminate(holds: readonly [Hold, Hold]): string {
-    const { witness } = this.#run.begin;
-    const isSelfDriven = this.#run.lock.evidence === 'self-driven';
+    const { witness, isSelfDriven } = this.#run.subject;
     const unfinished = this.#unfinishedHoldOf(holds);
     if (unfinished) {
       return isSelfDriven

@@ -120,8 +120,8 @@ const classByGrants: Classifier = (earlierHold, laterHold, run) => {
 };
 
 const classOfReportedHolds: Classifier = (earlier, later, run) => {
-  if (run.begin.application) return classOfApplication(earlier, later, run);
-  if (run.begin.witness) return classOfService(earlier, later, run);
+  if (run.subject.kind === 'measured-application') return classOfApplication(earlier, later, run);
+  if (run.subject.kind === 'observed-service') return classOfService(earlier, later, run);
   return classOfSelfDriven(earlier, later, run);
 };
 

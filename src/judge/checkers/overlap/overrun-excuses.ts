@@ -40,11 +40,11 @@ interface Overrun {
 export const excuseOfOverrun = (earlier: Hold, later: Hold, run: RunState): string | undefined => {
   const overlong = overlongFaultExcuse(earlier, later.enterAt, run);
   if (overlong !== undefined) return overlong;
-  if (run.begin.application) return excuseOfApplication(earlier, later, run);
-  if (run.begin.witness) return excuseOfService(earlier, later, run);
+  if (run.subject.kind === 'measured-application') return excuseOfApplication(earlier, later, run);
+  if (run.subject.kind === 'observed-service') return excuseOfService(earlier, later, run);
   // Two cases have no excuse. For a self-driven program, the classification has already ruled out a
   // pause. And a fault that held the holder up is what the scenario tests.
-  if (run.lock.evidence === 'self-driven' || metFault(earlier, run)) return undefined;
+  if (run.subject.isSelfDriven || metFault(earlier, run)) return undefined;
   // A hold ends when its holder reports the loss, and the test reads that report up to
   // `OUTPUT_DELAY` late. So a shorter overlap may not be real.
   if (

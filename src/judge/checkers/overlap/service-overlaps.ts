@@ -38,12 +38,12 @@ const TOLERANCES: Readonly<Partial<Record<Witness, Nanos>>> = { log: OUTPUT_DELA
  */
 export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
   // Jobs of two periods may leave a queue together. The check `once-per` counts them instead.
-  if (run.begin.application && run.contract.oncePer) return false;
+  if (run.subject.kind === 'measured-application' && run.contract.oncePer) return false;
   // Only a witness's lines can feign an overlap. A run of a plain lock has no witness, and calls to
   // the work address are recorded by the test itself.
   if (
-    run.begin.witness === undefined ||
-    run.begin.witness === 'work' ||
+    run.subject.witness === undefined ||
+    run.subject.holdsAreCalls ||
     isCertainOverlap(pair, run)
   ) {
     return true;
@@ -60,7 +60,7 @@ export const isWitnessed = (pair: HoldPair, run: RunState): boolean => {
  */
 export const isCertainOverlap = (
   { inside, entering }: HoldPair,
-  { begin: { witness } }: RunState,
+  { subject: { witness } }: RunState,
 ): boolean => {
   const tolerance = witness && TOLERANCES[witness];
   if (inside.certainLine <= entering.enterLine) return false;
@@ -106,7 +106,8 @@ export const pauseBehindOverrun = (hold: Hold, run: RunState): string | undefine
   const instance = processOf(hold.contender);
   const pausedFor = run.pauses.longestIdle(instance, lease.grantedAt, hold.certainAt);
   // An application has no configured ttl. Its lease was measured before the run, as `session`.
-  const leaseLength = run.lock.lease ?? (run.begin.application && run.lock.session) ?? 0;
+  const measuredLease = run.subject.kind === 'measured-application' ? run.lock.session : undefined;
+  const leaseLength = run.lock.lease ?? measuredLease ?? 0;
   const hasMissedRenewal =
     (lease.renewals.length > 0 || run.lock.renews) && pausedFor > renewalInterval(leaseLength);
   const lateBy = hold.certainAt - lease.end;

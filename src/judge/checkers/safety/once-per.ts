@@ -104,7 +104,7 @@ export class OncePer implements Checker {
    */
   #jobOf(hold: Hold, firstPeriod: number): Job {
     const { enterAt, enterLine, contender, grant } = hold;
-    if (this.#run.begin.application) {
+    if (this.#run.subject.kind === 'measured-application') {
       return { hold, earliest: firstPeriod, latest: this.#periods.numberAt(enterAt) };
     }
     const since = this.#enteredSince.get(enterLine) ?? enterAt;
@@ -117,7 +117,7 @@ export class OncePer implements Checker {
     // The first job of a self-driven program may begin well after its grant, because code has to be
     // loaded. The evidence is a query just before the period began.
     const isColdStart =
-      this.#run.begin.work === true &&
+      this.#run.subject.isSelfDriven &&
       hold === this.#holds[0] &&
       since - start < Math.min(BUSY_DELAY, millisToNanos(this.#periods.period.length) / 2) &&
       this.#run.traffic.sentBy(instance, start - BUSY_DELAY, start).length > 0;
@@ -152,7 +152,8 @@ export class OncePer implements Checker {
       if (!first || !second) return [];
       const ofKey = this.#holds.filter(({ key }) => key === first.key);
       const opening = openingJobsOf(ofKey, this.#run, this.#periods);
-      const isInBacklog = this.#run.begin.application && opening.includes(second);
+      const isInBacklog =
+        this.#run.subject.kind === 'measured-application' && opening.includes(second);
       if (isInBacklog && opening[0] !== first) return this.#surplusFinding(opening, jobs);
       const contenders = [...new Set(jobs.map(({ contender }) => processOf(contender)))];
       const times = jobs.length === 2 ? 'twice' : `${jobs.length} times`;
@@ -203,7 +204,7 @@ export class OncePer implements Checker {
     const [first] = jobs;
     // An application is not checked, since its job may still be waiting in a queue. If its lock
     // stays blocked, the check `liveness` reports that.
-    if (!first || this.#run.begin.application) return [];
+    if (!first || this.#run.subject.kind === 'measured-application') return [];
     // Only a later job or attempt shows that the instances were still running.
     const last = Math.max(jobs.at(-1)?.latest ?? 0, ...this.#refusals.keys());
     const findings: Finding[] = [];
@@ -217,7 +218,7 @@ export class OncePer implements Checker {
       const refusal = this.#refusals.get(period);
       // Some instance must have wanted the work. A self-driven program reports no refusals, so that
       // is assumed for it.
-      const couldHaveWorked = refusal !== undefined || this.#run.lock.evidence === 'self-driven';
+      const couldHaveWorked = refusal !== undefined || this.#run.subject.isSelfDriven;
       const mayHaveBegun = jobs.some(
         ({ earliest, latest }) => earliest <= period && period <= latest,
       );
@@ -290,7 +291,7 @@ export class OncePer implements Checker {
 
   /** The jobs of an application that the test broke off, and for which no later job has made up. */
   #lostJobFindings(jobs: readonly Job[], finishedJobs: readonly Job[]): Finding[] {
-    if (!this.#run.begin.application) return [];
+    if (this.#run.subject.kind !== 'measured-application') return [];
     const lost = jobs.filter(({ hold, latest }) => {
       const periodsDoneSince = finishedJobs
         .filter((other) => other.hold.key === hold.key && other.latest >= latest)
@@ -325,9 +326,9 @@ export class OncePer implements Checker {
       ]),
     );
     // Only a program with a timer of its own can catch up. Otherwise the test makes the attempts.
-    const { work: isSelfDriven, application } = this.#run.begin;
+    const { isSelfDriven, kind } = this.#run.subject;
     const caughtUp = new Map(
-      isSelfDriven && !application
+      isSelfDriven && kind !== 'measured-application'
         ? [...byKey.values()].flatMap((holds) => caughtUpPeriodsOf(holds, this.#periods))
         : [],
     );

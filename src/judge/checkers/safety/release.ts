@@ -26,9 +26,9 @@ export class ReleaseCheck implements Checker {
    */
   readonly #isUnseen: boolean;
 
-  constructor({ begin: { unseen }, holds }: RunState) {
+  constructor({ lock, holds }: RunState) {
     this.#thefts = holds.thefts;
-    this.#isUnseen = unseen ?? false;
+    this.#isUnseen = lock.isHolderUnseen;
   }
 
   readonly on: Handlers = {

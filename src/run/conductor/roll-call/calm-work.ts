@@ -5,7 +5,7 @@
 
 import { failingServerInWords } from '../../../history/failover/failing-server.ts';
 import type { FailoverRecord } from '../../../history/failover/failover-record.ts';
-import { getsStream, usesServer } from '../../../history/failover/routine.ts';
+import { usesServer } from '../../../history/failover/routine.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { WORK_LIMIT } from '../../../model/application.ts';
 import type { RollCallLine } from '../../../model/event.ts';
@@ -21,9 +21,9 @@ const FEWEST_REQUESTS = 16;
 /** A loop that polls every two seconds is then seen to recur. */
 const SHORTEST_STREAM: Nanos = millisToNanos(7_000);
 
-const hasEnoughWork = ({ begin, calm, holds, leaders }: FailoverRecord): boolean => {
+const hasEnoughWork = ({ subject, calm, holds, leaders }: FailoverRecord): boolean => {
   if (leaders.size > 0) return true;
-  if (calm.to - calm.from < (getsStream(begin) ? SHORTEST_STREAM : STEADY_WORK)) return false;
+  if (calm.to - calm.from < (subject.kind === 'data' ? SHORTEST_STREAM : STEADY_WORK)) return false;
   const loadsByRequest = [...grouped(calm.loads, ({ request }) => request).values()];
   return loadsByRequest.length > 0
     ? loadsByRequest.every(({ length }) => length >= FEWEST_REQUESTS)
@@ -39,14 +39,14 @@ export const watchCalmWork = async (
   record: FailoverRecord,
 ): Promise<Obstacle | undefined> => {
   roster.progress('watching the instances work without a fault');
-  const { begin } = record;
+  const { begin, subject } = record;
   const server = failingServerInWords(begin);
   // Every instance needs the server of its lock. Any other server may be unused.
-  const isLockServer = !getsStream(begin) && begin.failingServer === undefined;
+  const isLockServer = subject.kind !== 'data' && begin.failingServer === undefined;
   const hasStarted = (name: string): boolean =>
     isLockServer ? record.wasConnected(name) : record.traffic.sentBy(name, 0, NEVER).length > 0;
   const unstarted = (): string[] =>
-    getsStream(begin) ? [] : roster.alive.filter((name) => !hasStarted(name));
+    subject.kind === 'data' ? [] : roster.alive.filter((name) => !hasStarted(name));
   if (!(await roster.until(() => unstarted().length === 0, WORK_LIMIT))) {
     return { why: `${list(unstarted())} sent nothing to ${server} within ${duration(WORK_LIMIT)}` };
   }
@@ -56,6 +56,6 @@ export const watchCalmWork = async (
   }
   const { calm } = record;
   if (isLockServer || roster.alive.some((name) => usesServer(name, calm))) return undefined;
-  const subject = getsStream(begin) ? 'its requests send' : 'its work sends';
-  return { why: `${subject} no command to ${server}`, isUnused: true };
+  const senderInWords = subject.kind === 'data' ? 'its requests send' : 'its work sends';
+  return { why: `${senderInWords} no command to ${server}`, isUnused: true };
 };

@@ -2,7 +2,7 @@
  * The two comparisons with a fresh instance, which show whether an idle instance had work to do.
  */
 
-import { showsOnlyElections, takeoverTimeOf } from '../../../history/roll-call.ts';
+import { takeoverTimeOf } from '../../../history/roll-call.ts';
 import type { Millis } from '../../../model/time.ts';
 import type { Roster } from './roster.ts';
 
@@ -38,7 +38,7 @@ export const watchSuccessor = async (survivor: string, roster: Roster): Promise<
   const work = await roster.startFresh(survivor);
   if (!(await roster.until(() => work().length > 0, takeoverTime + START_LIMIT))) return;
   // A leader's log shows nothing after the election, so there is no further work to wait for.
-  if (showsOnlyElections(run)) return;
+  if (run.subject.leadership.showsOnlyElections) return;
   while (!run.rollCall.outworks(survivor, work())) {
     const count = work().length;
     if (!(await roster.until(() => work().length > count, takeoverTime))) return;

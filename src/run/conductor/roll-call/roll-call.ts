@@ -24,7 +24,7 @@ import {
   mayBeKeptOut,
   symptomOf,
 } from '../../../history/failover/symptom.ts';
-import { periodLengthOf, showsOnlyElections, takeoverTimeOf } from '../../../history/roll-call.ts';
+import { periodLengthOf, takeoverTimeOf } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { type Turn, wasHeld } from '../../../history/turns.ts';
 import { RARE_WORK } from '../../../model/application.ts';
@@ -166,7 +166,8 @@ export class RollCall {
         .disturbing(name, 'process')
         .some(({ kind }) => effectsOf(kind).movesContenderClock);
       // The log of a leader shows nothing more for as long as it leads.
-      const isLeading = showsOnlyElections(this.#run) && this.#roster.isInside(name);
+      const isLeading =
+        this.#run.subject.leadership.showsOnlyElections && this.#roster.isInside(name);
       return !isFresh && !hasWrongClock && !isLeading;
     });
   }
@@ -178,7 +179,7 @@ export class RollCall {
    */
   async awaitAnswers(): Promise<boolean> {
     const roster = this.#roster;
-    const { begin, contract, rollCall } = this.#run;
+    const { subject, contract, rollCall } = this.#run;
     this.#options.watch.look();
     if (roster.idle.length === 0) return true;
     roster.progress(`waiting for ${list(roster.idle)} to work again`);
@@ -189,7 +190,7 @@ export class RollCall {
         roster.alive.map((name) => roster.askToWork(name, !rivals.includes(name))),
       );
     };
-    const { interval = LONGEST_WAIT, backOff = interval } = begin.application ?? {};
+    const { interval = LONGEST_WAIT, backOff = interval } = subject.timing ?? {};
     const limit = rollCall.afterFailover
       ? LONGEST_WAIT
       : Math.min(LONGEST_WAIT, Math.max(SHORTEST_WAIT, 2 * backOff));
@@ -309,8 +310,8 @@ export class RollCall {
    * overlap, and the judge reads no line after the start of the experiment.
    */
   async #awaitOverlappedWork(): Promise<void> {
-    const { turns, lock } = this.#run;
-    if (lock.evidence !== 'self-driven' || showsOnlyElections(this.#run)) return;
+    const { turns, subject } = this.#run;
+    if (!subject.isSelfDriven || subject.leadership.showsOnlyElections) return;
     const { held } = turns;
     const overlapped: Turn[] = turns.inside
       .filter(wasHeld)

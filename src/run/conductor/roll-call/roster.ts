@@ -1,7 +1,7 @@
 /** The instances of a run, and what the roll call can do to them. */
 
 import { arePeers } from '../../../history/failover/routine.ts';
-import { type SeenWork, showsOnlyElections } from '../../../history/roll-call.ts';
+import type { SeenWork } from '../../../history/roll-call.ts';
 import type { RunState } from '../../../history/run-state.ts';
 import { USUAL_WORK } from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
@@ -51,12 +51,12 @@ export class Roster {
   rivalsOf(names: readonly string[]): string[] {
     return this.alive.filter(
       (other) =>
-        !names.includes(other) && names.some((name) => arePeers(name, other, this.run.begin)),
+        !names.includes(other) && names.some((name) => arePeers(name, other, this.run.subject)),
     );
   }
 
   killedPeerOf(name: string): string | undefined {
-    return [...this.#killed].find((other) => arePeers(name, other, this.run.begin));
+    return [...this.#killed].find((other) => arePeers(name, other, this.run.subject));
   }
 
   isInside(name: string): boolean {
@@ -92,7 +92,7 @@ export class Roster {
   async kill(name: string): Promise<void> {
     const { contenders, signal } = this.#options;
     await this.askToWork(name, false);
-    if (this.isInside(name) && !showsOnlyElections(this.run)) {
+    if (this.isInside(name) && !this.run.subject.leadership.showsOnlyElections) {
       await this.until(() => !this.isInside(name), TIME_TO_FINISH);
     }
     // Let the release arrive, which the instance sends only after its work has ended.

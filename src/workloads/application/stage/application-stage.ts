@@ -78,7 +78,8 @@ export const applicationStage = ({
     doing: showProgress,
     isUnannounced: witness.isUnannounced,
   });
-  const { infra, foundLock } = watch.run.begin;
+  const { infra } = watch.run.begin;
+  const { foundLock } = watch.run.subject;
   const workProgress = new WorkProgress(watch.run, {
     instances,
     worksOnce: application?.worksOnce === true,
@@ -110,7 +111,7 @@ export const applicationStage = ({
         );
       }
       const settle = async (): Promise<void> => {
-        if (watch.run.begin.jobs) showProgress('waiting for unfinished jobs');
+        if (watch.run.subject.jobs) showProgress('waiting for unfinished jobs');
         await settleWork({ history: { watch, clock, writer }, contenders, isTrial, signal });
         // The roll call may kill a leader next, so the history must first record that it has led
         // until now.

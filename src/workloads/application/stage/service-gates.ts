@@ -352,7 +352,7 @@ export class ServiceGates implements Disposable {
       ...ends.filter((end) => end > now).map((end) => nanosToMillis(end - now)),
     );
     // A holder that renews its lease needs only the time to do so, not the time to finish its work.
-    const timeToFinish = begin.renewed ? SPARE_LEASE * lease : usualHold;
+    const timeToFinish = this.watch.run.lock.renews ? SPARE_LEASE * lease : usualHold;
     return Number.isFinite(lease) ? left - SPARE_LEASE * lease - timeToFinish : left;
   }
 

@@ -47,7 +47,7 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
   const mayBeLostByServers = dataLossIn(job.known.at, now, run);
   const limit = mayBeLostByServers
     ? Math.max(BACKOFF, millisToNanos(patience))
-    : millisToNanos(run.begin.jobs?.deadline ?? 0);
+    : millisToNanos(run.subject.jobs?.deadline ?? 0);
   return now - wait.from <= limit;
 };
 
@@ -56,11 +56,11 @@ const isAwaited = (job: QueuedJob, now: Nanos, patience: Millis, run: RunState):
  * If the test has made the work fail (`work.failures`), the worker lives, and gets the time of a
  * back-off to retry. Otherwise the job has until its deadline.
  */
-const mayComeAgain = ({ tries }: QueuedJob, now: Nanos, { work, begin }: RunState): boolean => {
+const mayComeAgain = ({ tries }: QueuedJob, now: Nanos, { work, subject }: RunState): boolean => {
   const unanswered = tries.findLast(({ isUnanswered }) => isUnanswered);
   if (!unanswered?.ended) return false;
   const isDoneAgain = tries.some((attempt) => attempt !== unanswered && attempt.outcome === 'done');
-  const limit = work.failures.length > 0 ? BACKOFF : millisToNanos(begin.jobs?.deadline ?? 0);
+  const limit = work.failures.length > 0 ? BACKOFF : millisToNanos(subject.jobs?.deadline ?? 0);
   return !isDoneAgain && now - unanswered.ended.at <= limit;
 };
 
@@ -71,9 +71,9 @@ export const settleWork = async ({
   signal,
 }: SettleOptions): Promise<void> => {
   const { run } = watch;
-  const { jobs, application, session: lease, foundLock } = run.begin;
+  const { jobs, timing, foundLock } = run.subject;
   // The time within which another instance takes over a lock that has ended.
-  const patience = patienceOf({ interval: 0, ...application, lease });
+  const patience = patienceOf(timing ?? { interval: 0, lease: run.begin.session });
   const failure = run.work.failures.at(-1);
   // No other instance has worked since the failure, although work must have been due by now. The
   // kill is not needed if the servers show the lock, or the work consists of jobs: the judge then

@@ -13,7 +13,6 @@
 import { hasOutcome, jobsOf } from '../../../history/jobs.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { pause } from '../../../model/deadline.ts';
-import { hasPhases } from '../../../model/found-lock.ts';
 import { processOf } from '../../../model/incarnation.ts';
 import type { Millis } from '../../../model/time.ts';
 import { renewalInterval } from '../../../model/tolerances.ts';
@@ -158,8 +157,8 @@ export class ApplicationMoves implements Moves {
    */
   #takesOrEndsJob({ shape }: Trial): boolean {
     const { names, watch } = this.#stage;
-    const { begin, traffic } = watch.run;
-    if (begin.foundLock?.isQueue !== true) return false;
+    const { subject, traffic } = watch.run;
+    if (subject.foundLock?.isQueue !== true) return false;
     return names
       .flatMap((name) => traffic.lockQueriesOf(name, 0, NEVER))
       .some(
@@ -303,8 +302,7 @@ export class ApplicationMoves implements Moves {
     const { cast, detainer, watch, ttl } = this.#stage;
     const instances = this.#instances;
     const nextHold = await instances.keepNext();
-    const showsEachRelease = hasPhases(watch.run.begin.foundLock);
-    if (!showsEachRelease) {
+    if (!watch.run.subject.locksEachPieceOfWork) {
       // The servers show no acquire and release for each hold. So only a rival that enters too can
       // reveal what the fault has left behind.
       await instances.letWork(instances.attemptInterval);

@@ -6,7 +6,6 @@
 import { type Entry, expiryOf, renewalsOf } from '../../../history/entries.ts';
 import { NEVER } from '../../../history/time-span.ts';
 import { takeoverLimitOf } from '../../../model/application.ts';
-import { hasPhases } from '../../../model/found-lock.ts';
 import { duration } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { BUSY_DELAY, renewalInterval } from '../../../model/tolerances.ts';
@@ -48,8 +47,8 @@ export class Instances {
   #timer: NodeJS.Timeout | undefined;
 
   constructor(stage: ApplicationTrialStage) {
-    const { begin, lock } = stage.watch.run;
-    const { interval = 0, backOff = interval } = begin.application ?? {};
+    const { begin, subject, lock } = stage.watch.run;
+    const { interval = 0, backOff = interval } = subject.timing ?? {};
     const measuredLease = begin.session;
     this.#stage = stage;
     this.attemptInterval = backOff + 2 * MOMENT;
@@ -86,8 +85,7 @@ export class Instances {
     await detainer.releaseAll();
     // Some locks stay on the servers by design, such as a leader's. A remaining key is suspect only
     // if the lock is normally released after each piece of work.
-    const isReleasedAfterWork = hasPhases(watch.run.begin.foundLock);
-    const suspectKeys = isReleasedAfterWork ? watch.run.entries.open : [];
+    const suspectKeys = watch.run.subject.locksEachPieceOfWork ? watch.run.entries.open : [];
     // `aftermath.patience` is how long a correct lock may keep a waiter out while nobody holds it.
     // A key that blocks everyone for longer is proof of a bug.
     const proofTime = aftermath.patience + 2 * this.attemptInterval;
@@ -122,11 +120,11 @@ export class Instances {
    */
   async freeFor(instance: string, hold: string): Promise<void> {
     const { proxy, names, watch, detainer, cast, ttl } = this.#stage;
-    const { begin, lock } = watch.run;
+    const { subject, lock } = watch.run;
     const specs = names
       .filter((name) => name !== instance)
       .flatMap(
-        (contender) => begin.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? [],
+        (contender) => subject.foundLock?.acquires.map((shape) => ({ contender, shape })) ?? [],
       );
     await this.admitRivals();
     this.#trapsOnRivals = await Promise.all(

@@ -5,11 +5,12 @@
  */
 
 import { type HistorySource, readEvents } from '../../../history/read-history.ts';
+import { decodeBegin, type RunDescription } from '../../../history/run-description.ts';
 import { type ChangeKind, takesMaintenanceLock } from '../../../model/conversation.ts';
 import { forbidsLoss } from '../../../model/delivery.ts';
-import type { Begin, EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
-import { hasPhases } from '../../../model/found-lock.ts';
+import type { EventOf, HistoryEvent, Milestone } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
+import type { RunSubject } from '../../../model/run-subject.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import { type LockPhase, sweptTopics, type Trial, victimOf } from '../../../model/trial.ts';
 import { byPhase } from './query-phases.ts';
@@ -84,9 +85,6 @@ interface LearningStep {
   readonly isCold?: true;
 }
 
-/** An application shows its holds only by calling the work address. */
-const isApplication = (begin: Begin | undefined): boolean => begin?.witness === 'work';
-
 /**
  * Redis runs a transaction as a whole, so two queries stand for it: its first command, which tells
  * it from other transactions, and its EXEC.
@@ -149,10 +147,10 @@ const indexOfMilestone = (
 const queriesIn = (
   events: readonly HistoryEvent[],
   { name, trial }: LearningStep,
-  begin: Begin | undefined,
+  { begin, subject }: RunDescription,
 ): Query[] => {
   const { phase } = trial;
-  const topics = [...sweptTopics(begin, trial), 'heartbeat'];
+  const topics = [...sweptTopics(subject, trial), 'heartbeat'];
   const from = indexOfMilestone(events, name, 'entered-phase');
   const to = indexOfMilestone(events, name, 'left-phase');
   const sent = events
@@ -166,7 +164,7 @@ const queriesIn = (
   // A job queue with a backlog may fetch each job in the query that finishes the previous one. It
   // has then sent its plain acquire only before this step, so that query is added here.
   const queueAcquires =
-    begin?.foundLock?.isQueue && isApplication(begin) ? begin.foundLock.acquires : [];
+    subject.foundLock?.isQueue && subject.holdsAreCalls ? subject.foundLock.acquires : [];
   for (const shape of queueAcquires) {
     const acquire = events.findLast((event) => event.type === 'request' && event.shape === shape);
     if (acquire?.type === 'request' && !sent.some((query) => query.shape === shape)) {
@@ -180,7 +178,7 @@ const queriesIn = (
   );
   // A Redlock sends each query to all its servers, so those to one server are enough.
   const isToFirstServer = ({ node }: Query): boolean =>
-    begin?.deciding?.grants !== 'majority' || node === sent[0]?.node;
+    begin.deciding?.grants !== 'majority' || node === sent[0]?.node;
   return sent.filter((query) => isToFirstServer(query) && !leftOut.has(query));
 };
 
@@ -236,8 +234,9 @@ const effectsByShape = (
 const learnVictim = (
   events: readonly HistoryEvent[],
   steps: readonly LearningStep[],
-  begin: Begin | undefined,
+  run: RunDescription,
 ) => {
+  const { subject } = run;
   const effects = effectsByShape(events);
   const errors = new Map(
     events.flatMap((event) =>
@@ -246,21 +245,21 @@ const learnVictim = (
   );
   const victim = steps[0]?.trial.victim;
   const queriesByPlayedPhase = new Map(
-    steps.map((step) => [step.trial.phase, queriesIn(events, step, begin)]),
+    steps.map((step) => [step.trial.phase, queriesIn(events, step, run)]),
   );
   // An application is only watched while `working`. If it acquires and releases its lock for each
   // piece of work (`hasPhases`), its queries can be sorted into those phases afterwards.
   const sent =
-    begin && isApplication(begin) && hasPhases(begin.foundLock)
-      ? byPhase(queriesByPlayedPhase.get('working') ?? [], events, begin)
+    subject.holdsAreCalls && subject.locksEachPieceOfWork
+      ? byPhase(queriesByPlayedPhase.get('working') ?? [], events)
       : queriesByPlayedPhase;
   const name = steps[0]?.name ?? '';
   const eventsOfFirstStep = events.slice(
     indexOfMilestone(events, name, 'triggered'),
     indexOfMilestone(events, name, 'left-phase'),
   );
-  const isLockKnown = begin?.foundLock !== undefined;
-  const senders = isApplication(begin)
+  const isLockKnown = subject.foundLock !== undefined;
+  const senders = subject.holdsAreCalls
     ? sendersByShape(eventsOfFirstStep, sent.get('working') ?? [], isLockKnown)
     : undefined;
   const listens = sent.get('waiting')?.some((query) => query.listens) ?? false;
@@ -290,8 +289,10 @@ const learnVictim = (
     const nonHeartbeats = all.filter(({ topic }) => topic !== 'heartbeat');
     // A self-driven program gets the rule of `working` in every phase, so each shape counts only
     // once.
-    const isSelfDriven = begin?.work;
-    const distinctQueries = withoutRepetitions(nonHeartbeats, isSelfDriven ? 'working' : phase);
+    const distinctQueries = withoutRepetitions(
+      nonHeartbeats,
+      subject.isSelfDriven ? 'working' : phase,
+    );
     // A starting process sends the lock's own queries last, so there the last ones are kept.
     const chosenQueries =
       phase === 'starting'
@@ -320,10 +321,12 @@ const learnVictim = (
  * The time until the first trial. For an application it ends with the first hold: its instances
  * then only wait for their turns, which keeps no other run from starting.
  */
-const startTimeIn = (events: readonly HistoryEvent[], begin: Begin | undefined): Millis =>
+const startTimeIn = (events: readonly HistoryEvent[], subject: RunSubject): Millis =>
   nanosToMillis(
-    events.find(({ type }) => type === 'milestone' || (type === 'enter' && begin?.application))
-      ?.at ?? 0,
+    events.find(
+      ({ type }) =>
+        type === 'milestone' || (type === 'enter' && subject.kind === 'measured-application'),
+    )?.at ?? 0,
   );
 
 /** How long the step took, or 0 if it did not finish. */
@@ -339,9 +342,12 @@ const lengthOf = (events: readonly HistoryEvent[], step = ''): Millis => {
  * Discoveries are recorded only for a service or an application, which have a `witness`. For other
  * locks nothing is known, so this is false.
  */
-const usesOneRedis = (events: readonly HistoryEvent[], begin: Begin | undefined): boolean =>
-  (begin?.topology === 'sentinel' || begin?.topology === 'managed') &&
-  begin.witness !== undefined &&
+const usesOneRedis = (
+  events: readonly HistoryEvent[],
+  { begin, subject }: RunDescription,
+): boolean =>
+  (begin.topology === 'sentinel' || begin.topology === 'managed') &&
+  subject.witness !== undefined &&
   !events.some(
     (event) =>
       event.type === 'discovery' || (event.type === 'request' && event.shape.startsWith('WAIT')),
@@ -363,36 +369,35 @@ export const learnFrom = async (
   ttl: Millis,
 ): Promise<LearnedLock> => {
   const events = await readEvents(history);
-  const begin = events.find((event) => event.type === 'begin');
+  const run = decodeBegin(events.find((event) => event.type === 'begin'));
+  const { subject, lock } = run;
   const warmSteps = steps.filter(({ isCold }) => !isCold);
   const victims = [...grouped(warmSteps, ({ trial }) => victimOf(trial)).values()].map(
-    (victimsSteps) => learnVictim(events, victimsSteps, begin),
+    (victimsSteps) => learnVictim(events, victimsSteps, run),
   );
   const queries = victims.flatMap((victim) => victim.queries);
   const firstAcquire = steps
-    .flatMap((step) => (step.isCold ? queriesIn(events, step, begin) : []))
+    .flatMap((step) => (step.isCold ? queriesIn(events, step, run) : []))
     .filter(({ topic }) => topic === 'lock');
   const loads = scriptLoads(events, firstAcquire);
   const isUsual = (query: Query): boolean =>
     loads.has(query) ||
     queries.some(({ phase, shape }) => phase === 'acquiring' && shape === query.shape);
-  // The key's time to live, the length of its session, or a lease that its value may store.
-  const lease = begin?.ttl ?? begin?.session ?? begin?.askedTtl;
   return {
     queries,
     leftOut: victims.reduce((sum, victim) => sum + victim.leftOut, 0),
-    ...(isApplication(begin) &&
-      forbidsLoss(begin?.jobs?.promise) && { maintenanceLocks: maintenanceLocksIn(events) }),
+    ...(subject.holdsAreCalls &&
+      forbidsLoss(subject.jobs?.promise) && { maintenanceLocks: maintenanceLocksIn(events) }),
     // A holder that waits for the test's orders does nothing else, so its queries are taken for
     // renewals.
     renews:
-      begin?.renewed === true || (!begin?.work && queries.some(({ phase }) => phase === 'holding')),
+      lock.renews || (!subject.isSelfDriven && queries.some(({ phase }) => phase === 'holding')),
     ...(!firstAcquire.every(isUsual) && { firstUse: Math.min(firstAcquire.length, MOST_IN_PHASE) }),
-    expires: lease !== undefined,
+    expires: lock.expiresAfter !== undefined,
     listens: victims.some(({ listens }) => listens),
-    ttl: lease ?? ttl,
-    startTime: startTimeIn(events, begin),
+    ttl: lock.expiresAfter ?? ttl,
+    startTime: startTimeIn(events, subject),
     warmUp: lengthOf(events, warmSteps[0]?.name),
-    usesOneRedis: usesOneRedis(events, begin),
+    usesOneRedis: usesOneRedis(events, run),
   };
 };

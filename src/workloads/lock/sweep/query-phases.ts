@@ -6,7 +6,7 @@
 
 import { RunState } from '../../../history/run-state.ts';
 import { NEVER } from '../../../history/time-span.ts';
-import type { Begin, EventOf, HistoryEvent } from '../../../model/event.ts';
+import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { grouped } from '../../../model/grouped.ts';
 import type { LockPhase } from '../../../model/trial.ts';
 
@@ -29,10 +29,9 @@ const phaseOf = ({ by, at }: Query, { turns, entries }: RunState): LockPhase | u
 export const byPhase = (
   queries: readonly Query[],
   events: readonly HistoryEvent[],
-  begin: Begin,
 ): Map<LockPhase, Query[]> => {
   // Replays the history to reconstruct its turns. Its lines are numbered from 1.
-  const run = new RunState(begin);
+  const run = new RunState(events.find((event) => event.type === 'begin'));
   for (const [index, event] of events.entries()) run.observe(event, index + 1);
   run.finish(events.at(-1)?.at ?? 0);
   const phases = grouped(queries, (query) =>
@@ -40,7 +39,7 @@ export const byPhase = (
   );
   // The queries that take the lock always count as acquiring too, since instances that queue may
   // never find the lock free.
-  const acquires = queries.filter(({ shape }) => begin.foundLock?.acquires.includes(shape));
+  const acquires = queries.filter(({ shape }) => run.subject.foundLock?.acquires.includes(shape));
   return new Map(
     (['holding', 'releasing', 'acquiring', 'waiting'] as const).map((phase) => [
       phase,

@@ -7,7 +7,6 @@
  * of how long a correct lock may keep them waiting.
  */
 
-import { lockModelOf } from '../../../history/lock-model.ts';
 import { pause } from '../../../model/deadline.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { patienceAfter } from '../../../model/takeover-waits.ts';
@@ -62,13 +61,14 @@ export class Aftermath {
 
   constructor(
     cast: Cast,
-    { begin, overtime }: Pick<TrialsOptions, 'begin' | 'overtime'>,
+    { watch, overtime }: Pick<TrialsOptions, 'watch' | 'overtime'>,
     { names, companions, ttl, signal }: TrialSettings,
   ) {
+    const { lock } = watch.run;
     // `outlivesOwner` is 0 for a lock that ends with its connection, and for one that never ends.
     // The story's lease then stands in.
-    this.expiry = nanosToMillis(lockModelOf(begin).outlivesOwner) || ttl;
-    this.expires = (begin.ttl ?? begin.session ?? begin.askedTtl) !== undefined;
+    this.expiry = nanosToMillis(lock.outlivesOwner) || ttl;
+    this.expires = lock.expiresAfter !== undefined;
     this.patience = patienceAfter(this.expiry);
     this.overtime = overtime;
     this.#cast = cast;
@@ -76,7 +76,7 @@ export class Aftermath {
     this.#companions = companions;
     this.#ttl = ttl;
     this.#signal = signal;
-    this.#isKnownToRenew = begin.renewed === true;
+    this.#isKnownToRenew = lock.renews;
   }
 
   /**

@@ -242,8 +242,13 @@ export class Trials implements TrialRunner {
   }
 
   #setTraps(trial: Trial): Promise<TrialTraps> {
-    const { proxy, begin } = this.#options;
-    return TrialTraps.set(proxy, this.#moves.victim(), trial, sweptTopics(begin, trial));
+    const { proxy, watch } = this.#options;
+    return TrialTraps.set(
+      proxy,
+      this.#moves.victim(),
+      trial,
+      sweptTopics(watch.run.subject, trial),
+    );
   }
 
   /**
