@@ -14,15 +14,15 @@ import { CommandSupport } from '../servers/kinds/redis/command-support.ts';
 import { makeFirstRun } from '../testbed/first-run.ts';
 import { actsAsApplication } from './application/preflight/choose-witness.ts';
 import { preflightOfApplication } from './application/preflight/preflight.ts';
-import {
-  ApplicationFound,
-  EventsFound,
-  type LockPreflightOptions,
-} from './lock/preflight/application-found.ts';
 import { AbandonedAttemptError } from './lock/preflight/first-instance.ts';
 import { measureOpaqueLock } from './lock/preflight/measure-lease.ts';
-import { type ObservedLock, observeLock } from './lock/preflight/observe-lock.ts';
+import { type Observation, type ObservedLock, observeLock } from './lock/preflight/observe-lock.ts';
 import { observeOnUsedServers } from './lock/preflight/on-used-servers.ts';
+import {
+  APPLICATION,
+  type ApplicationFound,
+  type LockPreflightOptions,
+} from './lock/preflight/outcome.ts';
 import type { PreflightOptions } from './lock/preflight/preflight-bed.ts';
 
 /**
@@ -59,11 +59,14 @@ const observeOnKnownServers = (
 ): Promise<CustomLock> =>
   // The preflight is repeated on fewer servers if the lock uses only some of the servers that it is
   // given.
-  observeOnUsedServers(source, on, detectingApplications(options), (attemptOptions) =>
-    asLockOrApplication(source, on, attemptOptions, () =>
-      observePatiently(source, on, attemptOptions),
-    ),
-  );
+  observeOnUsedServers(source, on, detectingApplications(options), async (attemptOptions) => {
+    const outcome = isStatedApplication(source)
+      ? APPLICATION
+      : await observePatiently(source, on, attemptOptions);
+    return outcome.kind === 'application'
+      ? observeApplication(source, on, attemptOptions, outcome)
+      : outcome;
+  });
 
 const MOST_STARTS = 3;
 
@@ -75,7 +78,7 @@ const observePatiently = async (
   source: Source,
   on: TopologyKind,
   options: LockPreflightOptions,
-): Promise<ObservedLock> => {
+): Promise<Observation> => {
   for (let start = 1; ; start += 1) {
     try {
       return await observeLock(source, on, options);
@@ -97,49 +100,42 @@ export const preflightOnOpaqueServers = async (
   source: Source,
   options: PreflightOptions,
 ): Promise<CustomLock> => {
-  const { customLock } = await asLockOrApplication(source, 'other', options, async () => ({
-    customLock: await measureOpaqueLock(source, detectingApplications(options)),
-  }));
+  const outcome = isStatedApplication(source)
+    ? APPLICATION
+    : await measureOpaqueLock(source, detectingApplications(options));
+  if (outcome.kind === 'measured') return { source, on: 'other', traits: outcome.traits };
+  const { customLock } = await observeApplication(source, 'other', options, outcome);
   return customLock;
 };
 
-/**
- * Gives the lock's preflight the check for an application. If that check holds, the preflight
- * throws ApplicationFound.
- */
+/** Gives the lock's preflight the check for an application, which it may not import. */
 const detectingApplications = (options: PreflightOptions): LockPreflightOptions => ({
   ...options,
   actsAsApplication,
 });
 
-/**
- * Runs the application's preflight if the command line says that the program is an application.
- * Otherwise it runs `preflightAsLock`, and starts the program again as an application if that finds
- * it to be one.
- */
-const asLockOrApplication = async <T>(
+/** Whether the command line says so. The program is then not tried as a lock. */
+const isStatedApplication = (source: Source): boolean =>
+  source.kind === 'program' && source.service !== undefined;
+
+const observeApplication = async (
   source: Source,
   on: TopologyKind,
   options: PreflightOptions,
-  preflightAsLock: () => Promise<T>,
-): Promise<T | ObservedLock> => {
-  if (source.kind !== 'program') return preflightAsLock();
-  // `writesEvents`: the program reports its critical sections in the file REDLOCK_CHAOS_EVENTS.
-  const preflightAsApplication = ({
+  { writesEvents }: ApplicationFound,
+): Promise<ObservedLock> => {
+  const name = sourceInWords(source);
+  if (source.kind !== 'program') throw new Error(`the module ${name} acts as an application`);
+  // On the user's running Redis servers, only the key in LOCK_KEY may be touched.
+  const usesExternalServers = options.confinedOn !== undefined;
+  if (usesExternalServers) throw ownWorkOnExternalServers(name);
+  const observed = await preflightOfApplication({
+    program: source,
+    on,
+    settings: options,
     writesEvents,
-  }: {
-    readonly writesEvents: boolean;
-  }): Promise<ObservedLock> => {
-    // On the user's running Redis servers, only the key in LOCK_KEY may be touched.
-    const usesExternalServers = options.confinedOn !== undefined;
-    if (usesExternalServers) throw ownWorkOnExternalServers(sourceInWords(source));
-    return preflightOfApplication({ program: source, on, settings: options, writesEvents });
-  };
-  if (source.service) return preflightAsApplication({ writesEvents: false });
-  return preflightAsLock().catch((error: unknown) => {
-    if (!(error instanceof ApplicationFound)) throw error;
-    return preflightAsApplication({ writesEvents: error instanceof EventsFound });
   });
+  return { ...observed, kind: 'observed' };
 };
 
 const ownWorkOnExternalServers = (name: string): UsageError =>

@@ -14,7 +14,7 @@ import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
 import { lateStartError, showStart } from '../../../testbed/drivers/slow-start.ts';
-import { unreadableWorkLog } from '../../lock/preflight/application-found.ts';
+import { unreadableWorkLog } from '../../lock/preflight/outcome.ts';
 import { FIRST_INSTANCE, type PreflightBed } from '../../lock/preflight/preflight-bed.ts';
 import {
   type KeyFamily,

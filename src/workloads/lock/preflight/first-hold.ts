@@ -32,8 +32,8 @@ import {
   RELEASE_LIMIT,
   releasedKeys,
   removedKeys,
-  UnseenLock,
 } from './observed-keys.ts';
+import { UNSEEN, type UnseenLock } from './outcome.ts';
 import {
   FIRST_INSTANCE,
   type PreflightBed,
@@ -45,6 +45,7 @@ import { shortLeaseOn } from './seen-lease.ts';
 import type { EventsByNode, Keys } from './server-inspector.ts';
 
 export interface FirstHold {
+  readonly kind: 'seen';
   readonly reported: StatedTraits;
   /** The lock's key on the servers. */
   readonly key: string;
@@ -67,7 +68,7 @@ interface HeldKeys {
 /**
  * Inspects the hold that began with `enter`, and ends it. It also starts the second instance, and
  * checks that the program waits for its orders.
- * @throws UsageError for a mistake in the lock, UnseenLock if no single key shows its holder
+ * @throws UsageError for a mistake in the lock
  */
 export const inspectFirstHold = async (
   bed: PreflightBed,
@@ -76,7 +77,7 @@ export const inspectFirstHold = async (
   keysBefore: Keys,
   enter: EventOf<'enter'>,
   { contract: statedContract, say, ttl }: PreflightOptions,
-): Promise<FirstHold> => {
+): Promise<FirstHold | UnseenLock> => {
   const { servers, contenders } = bed;
   const invokedAt = bed.events.find((event) => event.type === 'invoke')?.at ?? enter.at;
   const acquireTime = nanosToMillis(enter.at - invokedAt);
@@ -86,43 +87,58 @@ export const inspectFirstHold = async (
   await bed.rest(UNGATED_HOLD);
   let reported = await reportedTraits(contenders, name, statedContract);
   const { word: printedName } = reported;
-  const heldKeys = await findCandidates(bed, name, reported, keysBefore, keysAtEntry);
-  const { held, candidates } = heldKeys;
-
+  const heldKeys = await findCandidates(bed, name, printedName, keysBefore, keysAtEntry);
+  const { held, candidates, areRecords } = heldKeys;
+  // Only its removal at the release tells the lock's row from other data.
+  if (areRecords && (candidates.length === 0 || mayKeepKey(reported))) return UNSEEN;
   if (candidates.length === 0) {
-    throw await whyNoKey(bed, name, on, { printedName, invokedAt, acquireTime, keyEventsAtEntry });
+    await checkMissingKey(bed, name, on, { printedName, invokedAt, acquireTime, keyEventsAtEntry });
+    return UNSEEN;
   }
   bed.startSecondInstance(leaseOfSecondInstance(on, printedName, heldKeys, ttl));
   await endHold(bed, name, printedName);
 
   let released = mayKeepKey(reported) ? candidates : await awaitRelease(bed, printedName, heldKeys);
+  if (areRecords && released.length !== 1) return UNSEEN;
+  const hold = { kind: 'seen', keysDuringHold: held, acquireTime } as const;
   if (released.length === 0) {
-    // The release has changed no key, which has three explanations: the lock stays taken, these
-    // keys are not the lock, or it is a leader election, whose winner never releases. An election
-    // is assumed only on the kinds of server where most locks are elections.
-    const hasElections = clientsOf(on)?.hasElections;
-    if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
-      bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
-      // The lock stays taken. That is a bug for a run to prove, so the preflight accepts the lock.
+    const reason = await whyKeysStay(bed, name, on, printedName, candidates);
+    if (reason === 'other-data') return UNSEEN;
+    if (reason === 'kept-lock') {
+      // That is a bug for a run to prove, so the preflight accepts the lock.
       say(keepsLockInWords(name));
-      const key = keyOfLock(printedName, held, candidates);
-      return { reported, key, keysDuringHold: held, acquireTime, keepsLock: true };
+      return { ...hold, reported, key: keyOfLock(printedName, held, candidates), keepsLock: true };
     }
-    // If the second instance got the lock although the keys have stayed, they are other data, such
-    // as a counter. In a database, the real lock may always be some other row.
-    if (servers.hasRecords || (!hasElections && hasReleased(bed))) throw new UnseenLock();
-    if (!hasElections) throw keyStaysError(name, candidates[0]);
     say(`${name} does not release its record, so it is tested as an election (--leader).`);
     reported = { ...reported, contract: { ...reported.contract, leader: true } };
     released = candidates;
   }
   await checkWaitsForOrders(bed, name, printedName, acquireTime);
-  return {
-    reported,
-    key: keyOfLock(printedName, held, released),
-    keysDuringHold: held,
-    acquireTime,
-  };
+  return { ...hold, reported, key: keyOfLock(printedName, held, released) };
+};
+
+/**
+ * Explains a release that has changed no key. The winner of an election never releases, but an
+ * election is assumed only on the kinds of server where most locks are elections.
+ * @throws UsageError if nothing explains it
+ */
+const whyKeysStay = async (
+  bed: PreflightBed,
+  name: string,
+  on: TopologyKind,
+  printedName: string,
+  candidates: readonly string[],
+): Promise<'kept-lock' | 'other-data' | 'election'> => {
+  const hasElections = clientsOf(on)?.hasElections;
+  if (!hasElections && (await blocksSecondInstance(bed, name, printedName))) {
+    bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
+    return 'kept-lock';
+  }
+  // If the second instance got the lock although the keys have stayed, they are other data, such as
+  // a counter. In a database, the real lock may always be some other row.
+  if (bed.servers.hasRecords || (!hasElections && hasReleased(bed))) return 'other-data';
+  if (!hasElections) throw keyStaysError(name, candidates[0]);
+  return 'election';
 };
 
 interface HoldWithoutKey {
@@ -135,23 +151,23 @@ interface HoldWithoutKey {
 
 /**
  * The first instance has the lock, and no key shows that. A lock need not be a key: it can be a
- * subscription, for example. So this ends the hold and returns UnseenLock, unless the program has a
- * mistake that explains the missing key.
+ * subscription, for example. This ends the hold.
+ * @throws UsageError if the program has a mistake that explains the missing key
  */
-const whyNoKey = async (
+const checkMissingKey = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
   { printedName, invokedAt, acquireTime, keyEventsAtEntry }: HoldWithoutKey,
-): Promise<Error> => {
+): Promise<void> => {
   const hasAskedServers = bed.events.some(({ type, at }) => type === 'request' && at >= invokedAt);
   const keyGoneError = keyGoneBeforeEnter(name, printedName, keyEventsAtEntry);
   // A key was removed before the entry. It was the lock only if a second instance can now get in.
   const wasLockLost =
     keyGoneError && (await admitsSecondInstance(bed, name, printedName, acquireTime));
   await endHold(bed, name, printedName);
-  if (wasLockLost) return keyGoneError;
-  return hasAskedServers ? new UnseenLock() : noKeyFound(name, on);
+  if (wasLockLost) throw keyGoneError;
+  if (!hasAskedServers) throw noKeyFound(name, on);
 };
 
 /** Starts the second instance, and tells whether it enters while the first one is inside. */
@@ -198,17 +214,15 @@ const MOST_HOLDS = 3;
 /**
  * Finds the keys that may be the lock, which are the keys that the acquire has changed. The first
  * instance must hold the lock.
- * @throws UnseenLock if only ordinary rows are left to look at, and they cannot show the lock
  */
 const findCandidates = async (
   bed: PreflightBed,
   name: string,
-  reported: StatedTraits,
+  printedName: string,
   keysBefore: Keys,
   keysAtEntry: Keys,
 ): Promise<HeldKeys> => {
   const { servers } = bed;
-  const { word: printedName } = reported;
   let held = keysAtEntry;
   let candidates = changedKeys(keysBefore, held);
   // Servers may report late that a lease has ended, so their events are read anew each time.
@@ -226,27 +240,19 @@ const findCandidates = async (
   const areRecords = candidates.length === 0 && servers.hasRecords && bed.usedServers.size > 0;
   if (!areRecords) return { held, candidates, areRecords };
   // The program has used a database, but nothing there looks like a lock. From now on, `keys` lists
-  // ordinary rows. Only its removal at the release tells the lock's row from other data.
+  // ordinary rows.
   servers.turnToRecords();
   const records = await servers.keys();
-  if (records.size === 0 || mayKeepKey(reported)) throw new UnseenLock();
   return { held: records, candidates: [...records.keys()], areRecords };
 };
 
-/**
- * @returns the candidates that the release has removed or changed
- * @throws UnseenLock if they are records, and the release has not removed exactly one
- */
-const awaitRelease = async (
+/** @returns the candidates that the release has removed or changed */
+const awaitRelease = (
   bed: PreflightBed,
   printedName: string,
   { held, candidates, areRecords }: HeldKeys,
-): Promise<readonly string[]> => {
-  if (!areRecords) return keysOfRelease(bed, printedName, held, candidates);
-  const removed = await removedKeys(bed, candidates);
-  if (removed.length !== 1) throw new UnseenLock();
-  return removed;
-};
+): Promise<readonly string[]> =>
+  areRecords ? removedKeys(bed, candidates) : keysOfRelease(bed, printedName, held, candidates);
 
 const keyStaysError = (name: string, key: string | undefined): UsageError =>
   new UsageError(`${name} still had its key ${key} ${RELEASE_LIMIT / 1_000} s after the hold`, {

@@ -8,16 +8,18 @@ import { type Contract, isMutex } from '../../../model/contract.ts';
 import type { ReportedTraits, Source } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
+import { processOf } from '../../../model/incarnation.ts';
 import { list } from '../../../model/phrases.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { Contenders } from '../../../testbed/contenders.ts';
+import { RELEASE_LIMIT } from './observed-keys.ts';
 import {
-  ApplicationFound,
+  APPLICATION,
+  type ApplicationFound,
   type LockPreflightOptions,
   unreadableWorkLog,
   WAYS_TO_SHOW_WORK,
-} from './application-found.ts';
-import { RELEASE_LIMIT } from './observed-keys.ts';
+} from './outcome.ts';
 import { FIRST_INSTANCE, type PreflightBed } from './preflight-bed.ts';
 import { isRefusedAcquire } from './second-instance.ts';
 import type { Keys } from './server-inspector.ts';
@@ -37,6 +39,10 @@ export class AbandonedAttemptError extends InfrastructureError {}
 
 export const isEnter = ({ type }: HistoryEvent): boolean => type === 'enter';
 export const isExit = ({ type }: HistoryEvent): boolean => type === 'exit';
+
+/** Only a program that writes the events file names its holds after jobs, as in `c1/job-7`. */
+export const isFromEventsFile = ({ writer }: EventOf<'enter'>): boolean =>
+  processOf(writer) !== writer;
 
 /**
  * What the program and the user state about the lock, without the fields that only show mistakes.
@@ -77,26 +83,24 @@ export const reportedTraits = async (
   return { ...reported, ...(!isMutex(contract) && { contract }) };
 };
 
+export interface FirstGrant {
+  readonly kind: 'granted';
+  readonly enter: EventOf<'enter'>;
+}
+
 /**
- * Waits until the first instance has the lock.
- * @throws UsageError or InfrastructureError that says why it did not get it, ApplicationFound if
- *   the program takes no orders
+ * Waits until the first instance has the lock, or shows that it takes no orders.
+ * @throws UsageError or InfrastructureError that says why it did not get the lock
  */
 export const firstEnter = async (
   bed: PreflightBed,
   name: string,
   source: Source,
   { say, actsAsApplication }: LockPreflightOptions,
-): Promise<EventOf<'enter'>> => {
+): Promise<FirstGrant | ApplicationFound> => {
   const mayBeApplication = source.kind === 'program';
   let hasWarned = false;
-  // Runs about once a second during the wait, and ends the wait by throwing.
-  const checkWhileWaiting = async (): Promise<void> => {
-    await checkConfined(bed, name);
-    if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
-    if (mayBeApplication && (await actsAsApplication(bed)) && !bed.events.some(isEnter)) {
-      throw new ApplicationFound();
-    }
+  const warnIfRefused = (): void => {
     const refusal = bed.events.find(isRefusedAcquire);
     if (hasWarned || !refusal || nanosToMillis(bed.now - refusal.at) < SILENT_WAIT) return;
     hasWarned = true;
@@ -105,8 +109,16 @@ export const firstEnter = async (
       `${name} is refused its lock, although no other instance has it.${lastLine ? ` Its last line: ${lastLine}` : ''}`,
     );
   };
-  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_INSTANCE, isEnter, checkWhileWaiting);
-  if (enter?.type === 'enter') return enter;
+  let isApplication = false;
+  const enter = await bed.nextWhileActive(FIRST_GRANT, FIRST_INSTANCE, isEnter, async () => {
+    await checkConfined(bed, name);
+    if (bed.unreadableWorkLine !== undefined) throw unreadableWorkLog(name, bed.unreadableWorkLine);
+    isApplication = mayBeApplication && (await actsAsApplication(bed)) && !bed.events.some(isEnter);
+    if (!isApplication) warnIfRefused();
+    return isApplication;
+  });
+  if (enter?.type === 'enter') return { kind: 'granted', enter };
+  if (isApplication) return APPLICATION;
   throw noGrantError(bed, name, mayBeApplication);
 };
 

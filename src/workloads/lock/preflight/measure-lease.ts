@@ -10,7 +10,6 @@ import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.
 import { sourceInWords } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
-import { processOf } from '../../../model/incarnation.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
@@ -18,13 +17,13 @@ import { type Millis, nanosToMillis } from '../../../model/time.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { READINESS_LIMIT } from '../../../servers/kinds/other/readiness.ts';
 import { serverNamesOf, sharesLinks } from '../../../testbed/users-servers.ts';
-import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';
 import { checkBytesWereSent, checkLinksAreUsed } from './bypass-checks.ts';
 import {
   endHold,
   FIRST_GRANT,
   firstEnter,
   isEnter,
+  isFromEventsFile,
   reportedTraits,
   SILENT_WAIT,
   UNGATED_HOLD,
@@ -36,6 +35,12 @@ import {
   LONGEST_LEASE,
   measureEnd,
 } from './lease-experiments.ts';
+import {
+  APPLICATION,
+  APPLICATION_WITH_EVENTS,
+  type ApplicationFound,
+  type LockPreflightOptions,
+} from './outcome.ts';
 import {
   FIRST_INSTANCE,
   PreflightBed,
@@ -108,17 +113,20 @@ const awaitReadiness = async (
   await bed.next(FIRST_GRANT, showsHold, READINESS_LIMIT - SILENT_WAIT);
 };
 
-/**
- * The preflight for servers whose protocol is unknown.
- * @throws ApplicationFound if the program takes no orders
- */
+export interface MeasuredLock {
+  readonly kind: 'measured';
+  readonly traits: LockTraits;
+  readonly linkUse: LinkUse;
+}
+
+/** The preflight for servers whose protocol is unknown. */
 export const measureOpaqueLock = async (
   source: Source,
   options: LockPreflightOptions,
-): Promise<CustomLock> => {
-  const { traits, linkUse } = await findTraits(source, 'other', options);
-  await checkUnusedLinks(source, linkUse, options);
-  return { source, on: 'other', traits };
+): Promise<MeasuredLock | ApplicationFound> => {
+  const outcome = await findTraits(source, 'other', options);
+  if (outcome.kind === 'measured') await checkUnusedLinks(source, outcome.linkUse, options);
+  return outcome;
 };
 
 /** The preflight for a lock on known servers, after an earlier one could not find it there. */
@@ -130,8 +138,12 @@ export const measureUnseenLock = async (
   options.say(
     `The lock of ${sourceInWords(source)} was not found on its server, so it is tested by its behaviour.`,
   );
+  const outcome = await findTraits(source, on, options);
+  if (outcome.kind === 'application') {
+    throw new Error(`${sourceInWords(source)} took orders in its first preflight only`);
+  }
   // `serverNames` is only for servers that the user supplies, and these are the test's own.
-  const { serverNames: _, ...traits } = (await findTraits(source, on, options)).traits;
+  const { serverNames: _, ...traits } = outcome.traits;
   return { source, on, traits: { ...traits, unseen: true } };
 };
 
@@ -156,7 +168,7 @@ const findTraits = async (
   source: Source,
   on: TopologyKind,
   options: LockPreflightOptions,
-): Promise<{ traits: LockTraits; linkUse: LinkUse }> => {
+): Promise<MeasuredLock | ApplicationFound> => {
   const name = sourceInWords(source);
   const { contract, say } = options;
   const { usersServers } = options.deployment;
@@ -196,13 +208,15 @@ const findTraits = async (
   };
   // A program that has called the work address is an application. It may well have ended as soon as
   // that call was answered.
-  const enter = await firstHold().catch((error: unknown) => {
-    throw bed.hasCalls && !options.signal.aborted ? new ApplicationFound() : error;
+  const start = await firstHold().catch((error: unknown) => {
+    if (bed.hasCalls && !options.signal.aborted) return APPLICATION;
+    throw error;
   });
+  if (start.kind === 'application') return start;
+  const { enter } = start;
   await checkLinksAreUsed(bed, name, say);
   checkBytesWereSent(bed, name, options);
-  // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
-  if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
+  if (isFromEventsFile(enter)) return APPLICATION_WITH_EVENTS;
   // A program that does not wait for the order to release gets the time to show that.
   await bed.rest(UNGATED_HOLD);
   const reported = await reportedTraits(contenders, name, options.contract);
@@ -217,6 +231,7 @@ const findTraits = async (
     ...(sharesLinks(usersServers) && { sharesLinks: true as const }),
   };
   return {
+    kind: 'measured',
     traits: { ...reported, ...servers, key, askedTtl, ...lease, sameValue: false, fenced },
     linkUse: {
       usedServers: bed.usedServers,

@@ -14,10 +14,8 @@ import {
 } from '../../../model/custom-lock.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
-import { processOf } from '../../../model/incarnation.ts';
 import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import { ApplicationFound, EventsFound, type LockPreflightOptions } from './application-found.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
 import { type FirstHold, inspectFirstHold } from './first-hold.ts';
 import {
@@ -25,12 +23,20 @@ import {
   firstEnter,
   HOLD_LIMIT,
   isExit,
+  isFromEventsFile,
   reportedTraits,
   UNGATED_HOLD,
 } from './first-instance.ts';
 import { changedKeys, observedLeaseOf, releasedBeforeEnter } from './observed-keys.ts';
+import {
+  APPLICATION,
+  APPLICATION_WITH_EVENTS,
+  type ApplicationFound,
+  type LockPreflightOptions,
+  type UnseenLock,
+} from './outcome.ts';
 import { FIRST_INSTANCE, PreflightBed, type PreflightOptions } from './preflight-bed.ts';
-import { inspectSecondHold } from './second-hold.ts';
+import { inspectSecondHold, type SeenTraits } from './second-hold.ts';
 import { checkSecondInstanceAsks } from './second-instance.ts';
 import type { Keys, ServersInUse } from './server-inspector.ts';
 
@@ -47,53 +53,65 @@ const CONTENDER_SETTINGS: ContenderSettings = {
 };
 
 export interface ObservedLock {
+  readonly kind: 'observed';
   readonly customLock: CustomLock;
   readonly servers: ServersInUse;
 }
 
-/**
- * @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run,
- *   ApplicationFound if the program takes locks without waiting for the test, UnseenLock if its
- *   servers do not show its lock
- */
+export type Observation = ObservedLock | UnseenLock | ApplicationFound;
+
+/** @throws UsageError naming a mistake in the lock, InfrastructureError if the lock does not run */
 export const observeLock = async (
   source: Source,
   on: TopologyKind,
   options: LockPreflightOptions,
-): Promise<ObservedLock> => {
+): Promise<Observation> => {
   const name = sourceInWords(source);
   await using bed = await PreflightBed.open(options);
-  try {
-    await bed.prepare(source, on, CONTENDER_SETTINGS);
-    const { contenders, servers } = bed;
-    const keysBefore = await servers.keys();
-    await contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
-    contenders.go();
-    const enter = await firstEnter(bed, name, source, options);
-    await checkLinksAreUsed(bed, name, options.say);
-    // Only a program that writes the events file names its holds after jobs, as in `c1/job-7`.
-    if (processOf(enter.writer) !== enter.writer) throw new EventsFound();
-    const traitsIfReleasedEarly =
-      options.contract?.reentrant &&
-      (await inspectInnerRelease(bed, name, keysBefore, enter, options));
-    if (traitsIfReleasedEarly) {
-      return {
-        customLock: { source, on, traits: traitsIfReleasedEarly },
-        servers: await servers.serversInUse(traitsIfReleasedEarly.key),
-      };
-    }
-    const hold = await inspectFirstHold(bed, name, on, keysBefore, enter, options);
-    const traits = await completeTraits(bed, name, on, hold, options);
-    return { customLock: { source, on, traits }, servers: await servers.serversInUse(hold.key) };
-  } catch (error) {
-    const cause = bed.withTlsCause(bed.explained(error));
-    // A program that calls the work address is an application, whatever went wrong.
-    if (bed.hasCalls && !options.signal.aborted) throw new ApplicationFound();
-    // This throws the real cause instead, if the server has refused a confined lock access to a
-    // key.
-    if (!options.signal.aborted) await checkConfined(bed, name);
-    throw withLockName(cause, name);
+  const outcome = await observeOn(bed, source, on, options).catch(
+    (error: unknown) =>
+      ({ kind: 'failed', cause: bed.withTlsCause(bed.explained(error)) }) as const,
+  );
+  if (outcome.kind !== 'observed' && !options.signal.aborted) {
+    // A program that calls the work address is an application, whatever else has happened.
+    if (bed.hasCalls) return APPLICATION;
+    // If the server has refused a confined lock access to a key, that is the real cause.
+    await checkConfined(bed, name);
   }
+  if (outcome.kind === 'failed') throw withLockName(outcome.cause, name);
+  return outcome;
+};
+
+const observeOn = async (
+  bed: PreflightBed,
+  source: Source,
+  on: TopologyKind,
+  options: LockPreflightOptions,
+): Promise<Observation> => {
+  const name = sourceInWords(source);
+  await bed.prepare(source, on, CONTENDER_SETTINGS);
+  const { contenders, servers } = bed;
+  const observed = async (traits: LockTraits): Promise<ObservedLock> => ({
+    kind: 'observed',
+    customLock: { source, on, traits },
+    servers: await servers.serversInUse(traits.key),
+  });
+  const keysBefore = await servers.keys();
+  await contenders.gate(FIRST_INSTANCE, 'exit', 'closed', HOLD_LIMIT);
+  contenders.go();
+  const start = await firstEnter(bed, name, source, options);
+  if (start.kind === 'application') return start;
+  const { enter } = start;
+  await checkLinksAreUsed(bed, name, options.say);
+  if (isFromEventsFile(enter)) return APPLICATION_WITH_EVENTS;
+  const traitsIfReleasedEarly =
+    options.contract?.reentrant &&
+    (await inspectInnerRelease(bed, name, keysBefore, enter, options));
+  if (traitsIfReleasedEarly) return observed(traitsIfReleasedEarly);
+  const hold = await inspectFirstHold(bed, name, on, keysBefore, enter, options);
+  if (hold.kind === 'unseen') return hold;
+  const completed = await completeTraits(bed, name, on, hold, options);
+  return completed.kind === 'unseen' ? completed : observed(completed.traits);
 };
 
 /** Makes sure that the message of an infrastructure error says which lock it is about. */
@@ -117,9 +135,11 @@ const completeTraits = async (
   on: TopologyKind,
   hold: FirstHold,
   options: PreflightOptions,
-): Promise<LockTraits> => {
-  if (hold.keepsLock) return traitsOfKeptLock(hold);
-  if (hold.reported.contract?.oncePer) return inspectPeriodicHold(bed, name, hold);
+): Promise<SeenTraits | UnseenLock> => {
+  if (hold.keepsLock) return { kind: 'seen', traits: traitsOfKeptLock(hold) };
+  if (hold.reported.contract?.oncePer) {
+    return { kind: 'seen', traits: await inspectPeriodicHold(bed, name, hold) };
+  }
   return inspectSecondHold(bed, name, on, hold, options);
 };
 

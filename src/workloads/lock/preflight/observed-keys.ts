@@ -36,12 +36,6 @@ export const remainingTtl = (keys: Keys, key: string): Millis => {
 
 export const expires = (keys: Keys, key: string): boolean => (keys.get(key)?.[0]?.pttl ?? -1) >= 0;
 
-/**
- * The lock uses its servers, but no single key there shows its holder. The preflight then starts
- * again, and measures the lock by its behaviour alone.
- */
-export class UnseenLock extends Error {}
-
 /** The error for a program whose lock is not on the servers that the faults would hit. */
 export const noKeyFound = (name: string, on: TopologyKind): UsageError => {
   const { defaultAddress, variable } = clientsOf(on) ?? {};

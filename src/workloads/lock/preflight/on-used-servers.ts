@@ -11,14 +11,23 @@ import { sourceInWords } from '../../../model/custom-lock.ts';
 import { InfrastructureError, UsageError } from '../../../model/errors.ts';
 import { list } from '../../../model/phrases.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
-import type { LockPreflightOptions } from './application-found.ts';
 import { measureUnseenLock } from './measure-lease.ts';
 import type { ObservedLock } from './observe-lock.ts';
-import { UnseenLock } from './observed-keys.ts';
+import type { LockPreflightOptions, UnseenLock } from './outcome.ts';
 import type { ServersInUse } from './server-inspector.ts';
 
 /** Runs one preflight of the program or module, on fresh servers. */
-type Observe = (options: LockPreflightOptions) => Promise<ObservedLock>;
+type Observe = (options: LockPreflightOptions) => Promise<ObservedLock | UnseenLock>;
+
+/** Repeats a preflight that has seen the lock on its servers. */
+const observeAgain = async (
+  observe: Observe,
+  options: LockPreflightOptions,
+): Promise<ObservedLock> => {
+  const outcome = await observe(options);
+  if (outcome.kind === 'unseen') throw new Error('only the first preflight could see the lock');
+  return outcome;
+};
 
 const majorityOf = (servers: number): number => Math.floor(servers / 2) + 1;
 
@@ -45,11 +54,8 @@ export const observeOnUsedServers = async (
   options: LockPreflightOptions,
   observe: Observe,
 ): Promise<CustomLock> => {
-  const observed = await observe(options).catch((error: unknown) => {
-    if (!(error instanceof UnseenLock)) throw error;
-  });
-  // The servers did not show the lock, so it can only be measured by its behaviour.
-  if (!observed) return measureUnseenLock(source, on, options);
+  const observed = await observe(options);
+  if (observed.kind === 'unseen') return measureUnseenLock(source, on, options);
   const { customLock, servers } = observed;
   const { all, used } = servers;
   if (on !== 'independent' || used.length === 0 || used.length === all.length) return customLock;
@@ -61,7 +67,7 @@ export const observeOnUsedServers = async (
     // The test can start fewer servers only by leaving out the last ones, which does not help this
     // lock. A second preflight shows whether it always picks the same servers. If so, it is
     // refused. Otherwise it just uses whichever answer first, and is tested on all.
-    if (usesSameServers(servers, (await observe(options)).servers)) {
+    if (usesSameServers(servers, (await observeAgain(observe, options)).servers)) {
       throw unusedServersError(name, servers);
     }
     return customLock;
@@ -96,7 +102,7 @@ const observeOnFewerServers = async (
 ): Promise<ObservedLock> => {
   const count = servers.used.length;
   try {
-    return await observe({ ...options, servers: count });
+    return await observeAgain(observe, { ...options, servers: count });
   } catch (cause) {
     options.signal.throwIfAborted();
     if (cause instanceof UsageError || cause instanceof InfrastructureError) {

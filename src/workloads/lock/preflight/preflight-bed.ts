@@ -449,13 +449,13 @@ export class PreflightBed implements AsyncDisposable {
 
   /**
    * Like `next`, but it waits for as long as the instance prints or uses processor time, up to two
-   * minutes. `check` is called about once a second, and may throw to end the wait.
+   * minutes. `shouldStop` is asked about once a second.
    */
   async nextWhileActive(
     what: string,
     instance: string,
     matches: (event: HistoryEvent) => boolean,
-    check = async () => {},
+    shouldStop = async () => false,
   ): Promise<HistoryEvent | undefined> {
     const interval = IDLE_LIMIT / 10;
     // A scheduled job sleeps until its next period, so it may be idle for that much longer. A very
@@ -467,7 +467,7 @@ export class PreflightBed implements AsyncDisposable {
     for (let waited = 0; waited < LONGEST_WAIT && idle < idleLimit; waited += interval) {
       const event = await this.next(what, matches, interval);
       if (event) return event;
-      await check();
+      if (await shouldStop()) return undefined;
       const activityNow = this.#activityOf(instance);
       idle = activityNow - activity > WORKING_SHARE * interval ? 0 : idle + interval;
       activity = activityNow;

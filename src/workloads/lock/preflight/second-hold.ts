@@ -20,9 +20,9 @@ import {
   observedLeaseOf,
   RELEASE_LIMIT,
   remainingTtl,
-  UnseenLock,
   valueIn,
 } from './observed-keys.ts';
+import { UNSEEN, type UnseenLock } from './outcome.ts';
 import { type PreflightBed, type PreflightOptions, SECOND_INSTANCE } from './preflight-bed.ts';
 import { checkSecondInstanceAsks, competeForLock } from './second-instance.ts';
 import { completeLease } from './seen-lease.ts';
@@ -34,18 +34,19 @@ import type { Keys, ServerInspector } from './server-inspector.ts';
  */
 const QUEUE_WATCH_TIME: Millis = 2_500;
 
-/**
- * @returns all traits of the lock
- * @throws UnseenLock if its row in a database turns out not to show who has the lock. The caller
- *   then measures the lock by its behaviour.
- */
+export interface SeenTraits {
+  readonly kind: 'seen';
+  readonly traits: LockTraits;
+}
+
+/** The lock is unseen after all if its row in a database turns out not to show who has it. */
 export const inspectSecondHold = async (
   bed: PreflightBed,
   name: string,
   on: TopologyKind,
   { reported, key, keysDuringHold: keysInFirstHold, acquireTime }: FirstHold,
   options: PreflightOptions,
-): Promise<LockTraits> => {
+): Promise<SeenTraits | UnseenLock> => {
   const { confinedOn, say } = options;
   const { servers } = bed;
   const { contract = MUTEX } = reported;
@@ -59,7 +60,7 @@ export const inspectSecondHold = async (
   // A row is the lock only if the second hold writes it again. Otherwise each hold, or each
   // instance, has a row of its own.
   const isRow = isExclusiveRow(key, contract);
-  if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) throw new UnseenLock();
+  if (isRow && !isTakenAgain(value, valueIn(keysWhenFree, key), contract)) return UNSEEN;
   const repeatsValue = value === valueIn(keysInFirstHold, key);
   const session = await servers.session(key);
   const leaseFromValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
@@ -85,7 +86,7 @@ export const inspectSecondHold = async (
   // The first instance wrote the same value twice, and the second was not seen to write this row.
   // So the row belongs to one instance, and is not the lock.
   if (isRow && repeatsValue && valueOfSecondInstance === undefined && !contract.leader) {
-    throw new UnseenLock();
+    return UNSEEN;
   }
   // A time in the key's value is a lease only if waiters read that value.
   const shownLease =
@@ -107,7 +108,7 @@ export const inspectSecondHold = async (
     : shownLease;
   await checkConfined(bed, name);
   const durability = await durabilityOf(servers);
-  return {
+  const traits: LockTraits = {
     ...reported,
     key,
     ...measuredLease,
@@ -119,6 +120,7 @@ export const inspectSecondHold = async (
     fenced: bed.events.some((event) => event.type === 'ok' && event.fencing !== undefined),
     ...(isConfined && { confined: true }),
   };
+  return { kind: 'seen', traits };
 };
 
 /**

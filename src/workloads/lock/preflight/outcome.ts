@@ -1,7 +1,6 @@
 /**
- * How the lock's preflight gives way to that of an application. When it meets a program that takes
- * no orders, it throws `ApplicationFound`, and src/workloads/preflight.ts starts the program again
- * as an application.
+ * What the lock's preflight can find instead of a lock that it can follow. The program is then
+ * started again, with the preflight that fits it.
  *
  * The hints here appear in the errors of both preflights.
  */
@@ -14,11 +13,25 @@ export interface LockPreflightOptions extends PreflightOptions {
   readonly actsAsApplication: (bed: PreflightBed) => Promise<boolean>;
 }
 
-/** The program takes no orders. This ends the lock's preflight, and is not meant for the user. */
-export class ApplicationFound extends Error {}
+/** The program takes no orders, and needs the preflight of an application. */
+export interface ApplicationFound {
+  readonly kind: 'application';
+  /** It reports its holds in the events file that REDLOCK_CHAOS_EVENTS names. */
+  readonly writesEvents: boolean;
+}
 
-/** The application reports its holds in the events file that REDLOCK_CHAOS_EVENTS names. */
-export class EventsFound extends ApplicationFound {}
+export const APPLICATION: ApplicationFound = { kind: 'application', writesEvents: false };
+export const APPLICATION_WITH_EVENTS: ApplicationFound = { ...APPLICATION, writesEvents: true };
+
+/**
+ * The lock uses its servers, but no single key there shows its holder. It must be measured by its
+ * behaviour alone.
+ */
+export interface UnseenLock {
+  readonly kind: 'unseen';
+}
+
+export const UNSEEN: UnseenLock = { kind: 'unseen' };
 
 /** One line for each kind of program. */
 export const WAYS_TO_SHOW_WORK = [
