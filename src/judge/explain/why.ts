@@ -60,51 +60,74 @@ const describeSkew = (
   ];
 };
 
+/** How the overlap came about, in full and for a list of runs. */
+const accountOf = (
+  overlap: DiagnosedOverlap,
+  causingBreach: Finding | undefined,
+  { checks, causeUnknown }: JudgedChecks,
+  narrator: Narrator,
+): { readonly full: readonly string[]; readonly short: readonly string[] } => {
+  const inBothForms = (sentences: readonly string[]) => ({ full: sentences, short: sentences });
+  if (causeUnknown) return inBothForms(describeUnexplainedOverlap(overlap, narrator));
+  const byBreach = causingBreach && describeBreachedOverlap(overlap, causingBreach, narrator);
+  if (byBreach) return inBothForms(byBreach);
+  const bySkew = describeSkew(overlap, checks, narrator);
+  if (bySkew) return inBothForms(bySkew);
+  return { full: describeOverlap(overlap, narrator), short: summariseOverlap(overlap, narrator) };
+};
+
+/** The texts of the other findings, by their place around the account of the overlap. */
+interface OtherFindings {
+  readonly before: readonly string[];
+  readonly after: readonly string[];
+  /** Set if one of them is the main failure. It is then the short form of the explanation. */
+  readonly main?: string | undefined;
+}
+
+const otherFindingsOf = (
+  overlap: DiagnosedOverlap,
+  causingBreach: Finding | undefined,
+  judged: JudgedChecks,
+): OtherFindings => {
+  const breaches = breachesOf(judged.checks)
+    .filter((breach) => breach !== causingBreach)
+    .map(({ text }) => text);
+  if (causingBreach) return { before: [], after: breaches };
+  if (breaches.length > 0) return { before: breaches, after: [], main: breaches[0] };
+  const worse = worseThan(overlap, judged);
+  const isMainFailure = judged.unexpected.includes(overlap);
+  return { before: worse, after: [], main: isMainFailure ? undefined : worse[0] };
+};
+
+const describeMissedThresholds = (checks: readonly CheckResult[]): string[] =>
+  findingsOf(checks, 'thresholds').flatMap(({ counts, text }) =>
+    counts ? `A threshold was missed: ${text}` : [],
+  );
+
 export const explainOverlap = (
   overlap: DiagnosedOverlap,
   judged: JudgedChecks,
   narrator: Narrator,
 ): Explanation => {
-  const { checks, unexpected } = judged;
-  const breaches = breachesOf(checks);
-  const causingBreach = breachBehind(overlap, breaches, narrator.facts.run.turns);
-  const accountByBreach =
-    causingBreach && describeBreachedOverlap(overlap, causingBreach, narrator);
-  // Undefined in the ordinary case, which `describeOverlap` and `summariseOverlap` cover.
-  const specialAccount = judged.causeUnknown
-    ? describeUnexplainedOverlap(overlap, narrator)
-    : (accountByBreach ?? describeSkew(overlap, checks, narrator));
-  const otherBreaches = breaches
-    .filter((breach) => breach !== causingBreach)
-    .map(({ text }) => text);
-  // The findings that are told before the overlap. If a breach caused the overlap there are none:
-  // its account comes first, and the other breaches follow it.
-  let worseFindings: string[] = [];
-  if (!causingBreach) {
-    worseFindings = otherBreaches.length > 0 ? otherBreaches : worseThan(overlap, judged);
-  }
-  const dataSentences = describeTestData(overlap, checks, narrator.facts.run.begin);
-  // The short form is about the overlap if that is the main failure, and else about the worst
-  // finding.
-  const isMainFailure = unexpected.includes(overlap) && otherBreaches.length === 0;
-  const worstFinding = isMainFailure ? undefined : worseFindings[0];
+  const { checks } = judged;
+  const { turns, begin, contract } = narrator.facts.run;
+  const causingBreach = breachBehind(overlap, breachesOf(checks), turns);
+  const account = accountOf(overlap, causingBreach, judged, narrator);
+  const { before, after, main } = otherFindingsOf(overlap, causingBreach, judged);
+  const dataSentences = describeTestData(overlap, checks, begin);
   // After other findings, the overlap must be stated before it is explained. For a semaphore or the
   // like, its text also says why these holders were too many.
-  const statesOverlap = worseFindings.length > 0 || !hasOneHolder(narrator.facts.run.contract);
+  const statesOverlap = before.length > 0 || !hasOneHolder(contract);
   return {
     outcome: [
-      ...worseFindings,
+      ...before,
       ...(statesOverlap ? [overlap.text] : []),
-      ...(specialAccount ?? describeOverlap(overlap, narrator)),
-      ...dataSentences.filter((sentence) => !worseFindings.includes(sentence)),
-      ...(causingBreach ? otherBreaches : []),
-      ...findingsOf(checks, 'thresholds').flatMap(({ counts, text }) =>
-        counts ? `A threshold was missed: ${text}` : [],
-      ),
+      ...account.full,
+      ...dataSentences.filter((sentence) => !before.includes(sentence)),
+      ...after,
+      ...describeMissedThresholds(checks),
     ],
-    inShort:
-      worstFinding ??
-      [...(specialAccount ?? summariseOverlap(overlap, narrator)), ...dataSentences].join(' '),
+    inShort: main ?? [...account.short, ...dataSentences].join(' '),
   };
 };
 

@@ -20,11 +20,13 @@ const IDEMPOTENCY_ADVICE =
 const UNPROVED_OVERLAP =
   'An overlap has an unknown cause. Its fault can end even a correct lock, so it proves no bug. To fail on it, name its situation with --require.';
 
+const STUCK_INSTANCE = 'To fail the test while an instance stays stuck, add --require recovery.';
+
 /** A job's UUID is shortened to its first part, which is enough to find it in the run's events. */
 const UUID = /\b([\da-f]{8})(?:-[\da-f]{4}){3}-[\da-f]{12}\b/g;
 
 /** Picks one caveat to mention, with its situation. Empty if none is worth a note. */
-const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string => {
+const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string[] => {
   const notes = runs.flatMap((run) =>
     caveatsOf([run]).map((finding) => ({
       finding,
@@ -43,18 +45,31 @@ const jobNoteOf = (runs: readonly ScoredRun[], rows: readonly Answer[]): string 
   // A repeated job that the table does not show, such as one during an overlap of holders, is not
   // worth a note.
   const note = actionable ?? shownInTable ?? limit;
-  if (!note) return '';
-  return `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`;
+  if (!note) return [];
+  return [
+    `${note.row ? `When ${note.row.question}: ` : ''}${caveatInWords(note.finding).replaceAll(UUID, '$1…')}.`,
+  ];
 };
 
-/** Advice on the results that pass but are not perfect, one paragraph for each. */
-export const remediesOf = (
-  runs: readonly ScoredRun[],
-  rows: readonly Answer[],
-  { data, sweep, baseline, refusedCommands }: TestFacts,
-  subject: SubjectWords,
-): string[] => {
-  const tolerated = runs.filter(({ status, isIgnored }) => status === 'passed' && !isIgnored);
+const warningsOf = ({ data, refusedCommands }: TestFacts): string[] => {
+  const isShownWithFinding = (warning: string): boolean =>
+    data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
+  return [
+    ...(refusedCommands === undefined ? [] : [refusedCommands]),
+    ...(data?.warnings ?? []).filter((warning) => !isShownWithFinding(warning)),
+  ].map((warning) => `Warning: ${warning}`);
+};
+
+const baselineNotesOf = ({ baseline, data }: TestFacts): string[] =>
+  obsoleteFindings(baseline?.entries ?? [], data).map(
+    ({ finding, title }) =>
+      `${finding}${title && ` (${title})`} no longer occurs. Remove its entry from ${baseline?.file}, or pass --update-baseline.`,
+  );
+
+const isTolerated = ({ status, isIgnored }: ScoredRun): boolean =>
+  status === 'passed' && !isIgnored;
+
+const precautionNoteOf = (tolerated: readonly ScoredRun[]): string[] => {
   const precautions = new Set(
     tolerated.flatMap(({ failureClass, result: { precaution } }) =>
       failureClass === 'precaution' && precaution
@@ -62,34 +77,49 @@ export const remediesOf = (
         : [],
     ),
   );
-  const staysStuck = tolerated.some(({ result }) => result.recovery?.outcome === 'unprepared');
+  if (precautions.size === 0) return [];
+  return [
+    `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`,
+  ];
+};
+
+const toleratedNotesOf = (tolerated: readonly ScoredRun[], subject: SubjectWords): string[] => {
+  const hasUnprovedOverlap = tolerated.some(({ result }) => isUnprovedOverlap(result));
   const hasLimit = tolerated.some(({ failureClass }) => failureClass === 'limit');
+  const staysStuck = tolerated.some(({ result }) => result.recovery?.outcome === 'unprepared');
+  return [
+    ...(hasUnprovedOverlap ? [UNPROVED_OVERLAP] : []),
+    ...(hasLimit ? [limitInWords(subject)] : []),
+    ...precautionNoteOf(tolerated),
+    ...(staysStuck ? [STUCK_INSTANCE] : []),
+  ];
+};
+
+const idempotencyNoteOf = (runs: readonly ScoredRun[], { data }: TestFacts): string[] => {
+  // If the user gave invariants for their data, only a broken invariant calls for a remedy.
+  if (data) return [];
   const bugsWithoutFix = runs.filter(
     ({ failureClass, mistakes }) =>
       failureClass === 'bug' && mistakes.every(({ advice }) => !advice),
   );
-  // If the user gave invariants for their data, only a broken invariant calls for a remedy.
-  const needsIdempotencyAdvice =
-    !data && risksOf([...tolerated, ...bugsWithoutFix]).includes('run twice');
-  const isShownWithFinding = (warning: string): boolean =>
-    data?.occurrences?.some(({ notes }) => notes.includes(warning)) === true;
+  const risks = risksOf([...runs.filter(isTolerated), ...bugsWithoutFix]);
+  return risks.includes('run twice') ? [IDEMPOTENCY_ADVICE] : [];
+};
+
+/** Advice on the results that pass but are not perfect, one paragraph for each. */
+export const remediesOf = (
+  runs: readonly ScoredRun[],
+  rows: readonly Answer[],
+  facts: TestFacts,
+  subject: SubjectWords,
+): string[] => {
+  const { slowest } = facts.sweep;
   return [
-    refusedCommands === undefined ? '' : `Warning: ${refusedCommands}`,
-    ...(data?.warnings ?? [])
-      .filter((warning) => !isShownWithFinding(warning))
-      .map((warning) => `Warning: ${warning}`),
-    ...obsoleteFindings(baseline?.entries ?? [], data).map(
-      ({ finding, title }) =>
-        `${finding}${title && ` (${title})`} no longer occurs. Remove its entry from ${baseline?.file}, or pass --update-baseline.`,
-    ),
-    jobNoteOf(runs, rows),
-    sweep.slowest ? `Slow, but no bug: ${sweep.slowest.text}` : '',
-    tolerated.some(({ result }) => isUnprovedOverlap(result)) ? UNPROVED_OVERLAP : '',
-    hasLimit ? limitInWords(subject) : '',
-    precautions.size > 0
-      ? `A precaution is missing. That is no bug, and you may accept the risk. To be safer: ${[...precautions].join('; ')}.`
-      : '',
-    staysStuck ? 'To fail the test while an instance stays stuck, add --require recovery.' : '',
-    needsIdempotencyAdvice ? IDEMPOTENCY_ADVICE : '',
-  ].filter(Boolean);
+    ...warningsOf(facts),
+    ...baselineNotesOf(facts),
+    ...jobNoteOf(runs, rows),
+    ...(slowest ? [`Slow, but no bug: ${slowest.text}`] : []),
+    ...toleratedNotesOf(runs.filter(isTolerated), subject),
+    ...idempotencyNoteOf(runs, facts),
+  ];
 };

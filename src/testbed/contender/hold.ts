@@ -50,13 +50,17 @@ export class ActiveHold {
     });
     // The program may still say `lost` or `renewed` after its release.
     holder?.onLateReport?.((said) => recorder.record({ type: 'late-report', key, said }));
-    // The user's code may leave by itself, so an open hold does not prove that it is inside. The
-    // recorder calls this after each pause of this process, and before a kill, to write that proof.
-    if (holder?.program) {
-      recorder.recordIfInside = async () => {
-        if (!(await this.#hasLeft()) && this.#isOpen) recorder.record({ type: 'inside', op, key });
-      };
-    }
+    // The recorder asks for this after each pause of this process, and before a kill.
+    if (holder?.program) recorder.recordIfInside = () => this.#recordIfInside();
+  }
+
+  /**
+   * A program may leave by itself, so an open hold does not prove that it is inside. This looks at
+   * the program, and writes that proof.
+   */
+  async #recordIfInside(): Promise<void> {
+    const hasLeft = await this.#hasLeft();
+    if (!hasLeft && this.#isOpen) this.#recorder.record({ type: 'inside', ...this.#line });
   }
 
   /**
@@ -69,7 +73,7 @@ export class ActiveHold {
       // A program that reports a lost lock waits for our answer, so it can be recorded as still in
       // the critical section. But if this process has just been paused (`standsStill`), the report
       // may be old, and proves nothing.
-      if (!this.#recorder.standsStill) void this.#recorder.recordIfInside?.();
+      if (this.#holder?.program && !this.#recorder.standsStill) void this.#recordIfInside();
       stay.abort();
     };
     signal?.addEventListener('abort', end, { once: true });

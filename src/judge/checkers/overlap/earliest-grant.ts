@@ -15,18 +15,21 @@ import { BUSY_DELAY } from '../../../model/tolerances.ts';
 import { faultsHoldingUp } from '../hold-ups.ts';
 
 /**
- * Whether this fault may have held back the grant of the hold. An instance may reconnect, or do
- * other work, before it uses a delayed grant. So after a fault of 5 s, the hold may begin up to 5 s
- * after the healing.
+ * An instance may reconnect, or do other work, before it uses a delayed grant. So after a fault of
+ * 5 s, the hold may begin up to 5 s after the healing.
  */
-const mayHaveDelayedGrant = (
-  { kind, injectAt, provedAt, healAt, healedAt }: FaultSpan,
+const beginsSoonAfter = ({ enterAt }: Hold, { injectAt, healAt, healedAt }: FaultSpan): boolean =>
+  healAt <= enterAt && enterAt <= healedAt + (healAt - injectAt);
+
+/**
+ * An instance that already held the lock had no further grant on its way, unless one of its queries
+ * was still unanswered when the fault began.
+ */
+const mayHaveAwaitedGrant = (
   hold: Hold,
+  { injectAt, provedAt }: FaultSpan,
   run: RunState,
 ): boolean => {
-  if (!effectsOf(kind).stallsHolder) return false;
-  const faultLength = healAt - injectAt;
-  if (hold.enterAt < healAt || hold.enterAt > healedAt + faultLength) return false;
   const instance = processOf(hold.contender);
   const heldLockAtFault = run.holds.all.some(
     ({ contender, key, enterAt, endAt }) =>
@@ -35,12 +38,30 @@ const mayHaveDelayedGrant = (
       enterAt < injectAt &&
       provedAt <= endAt,
   );
-  // An instance that already held the lock had no further grant on its way, unless one of its
-  // queries was still unanswered when the fault began.
   return (
     !heldLockAtFault ||
     run.traffic.sentBy(instance, 0, injectAt).some(({ reply }) => (reply?.at ?? NEVER) > injectAt)
   );
+};
+
+const faultsDelaying = (hold: Hold, run: RunState): FaultSpan[] =>
+  faultsHoldingUp(processOf(hold.contender), run).filter(
+    (fault) =>
+      effectsOf(fault.kind).stallsHolder &&
+      beginsSoonAfter(hold, fault) &&
+      mayHaveAwaitedGrant(hold, fault, run),
+  );
+
+/** A pause matters if the hold began within its own length after it, and within `BUSY_DELAY`. */
+const pausesDelaying = (
+  { contender, enterAt }: Hold,
+  { pauses, subject }: RunState,
+): TimeSpan[] => {
+  // The conductor records the calls to the work address, so its pauses make those begin late too.
+  const processes = [processOf(contender), ...(subject.holdsAreCalls ? ['conductor'] : [])];
+  return processes
+    .flatMap((name) => pauses.of(name))
+    .filter(({ from, to }) => from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY));
 };
 
 /**
@@ -50,27 +71,14 @@ const mayHaveDelayedGrant = (
  * the acquire.
  */
 export const earliestGrantOf = (hold: Hold, run: RunState): Nanos => {
-  const { contender, enterAt, grant } = hold;
-  const instance = processOf(contender);
-  // A pause matters if the hold began soon after it: within the pause's own length, and within
-  // `BUSY_DELAY`.
-  const isJustBeforeHold = ({ from, to }: TimeSpan): boolean =>
-    from < enterAt && enterAt < to + Math.min(to - from, BUSY_DELAY);
-  // If holds are calls to the work address, a pause of the conductor also makes them begin late.
-  const pauses = [
-    ...run.pauses.of(instance),
-    ...(run.subject.holdsAreCalls ? run.pauses.of('conductor') : []),
-  ].filter(isJustBeforeHold);
-  const faults = faultsHoldingUp(instance, run).filter((fault) =>
-    mayHaveDelayedGrant(fault, hold, run),
-  );
+  const { enterAt, grant } = hold;
   const askedAt = grant?.askedAt ?? Number.NEGATIVE_INFINITY;
   const answeredAt = run.answeredBefore.get(hold) ?? enterAt;
   const earliest = Math.min(
     // A reply from before the acquire cannot have been the grant.
     answeredAt < askedAt ? enterAt : answeredAt,
-    ...pauses.map(({ from }) => from),
-    ...faults.map(({ injectAt }) => injectAt),
+    ...pausesDelaying(hold, run).map(({ from }) => from),
+    ...faultsDelaying(hold, run).map(({ injectAt }) => injectAt),
   );
   return Math.max(earliest, askedAt);
 };
