@@ -43,10 +43,7 @@ export interface ApplicationTraits {
    * includes no wait for the next instance's attempt.
    */
   readonly isLeaseSeen?: true;
-  /**
-   * How soon another instance took over from a killed holder. `null`: none did within the limit.
-   * Absent if it was not measured.
-   */
+  /** The released form of a `Takeover`. Read it through `decodeTakeover`. */
   readonly takeover?: Millis | null;
   /** In the preflight, which runs two instances, each got work without any fault. */
   readonly takesTurns?: true;
@@ -78,8 +75,29 @@ export interface ApplicationTraits {
   readonly approach?: readonly { readonly shape: string; readonly count: number }[];
 }
 
+/** What happened when the preflight killed a holder. */
+export type Takeover =
+  | { readonly kind: 'after'; readonly delay: Millis }
+  /** No other instance took over within the limit. */
+  | { readonly kind: 'never' }
+  /** No holder was killed. */
+  | { readonly kind: 'unmeasured' };
+
+type StoredTakeover = Pick<ApplicationTraits, 'takeover'>;
+
+export const decodeTakeover = ({ takeover }: StoredTakeover): Takeover => {
+  if (takeover === undefined) return { kind: 'unmeasured' };
+  return takeover === null ? { kind: 'never' } : { kind: 'after', delay: takeover };
+};
+
+export const encodeTakeover = (takeover: Takeover): StoredTakeover => {
+  if (takeover.kind === 'unmeasured') return {};
+  return { takeover: takeover.kind === 'after' ? takeover.delay : null };
+};
+
 /** Everything about an application that a story depends on. */
-export interface Application extends ApplicationTraits {
+export interface Application extends Omit<ApplicationTraits, 'takeover'> {
+  readonly takeover: Takeover;
   /** It calls the work address, so those calls show its holds. */
   readonly callsWork: boolean;
   /** The measured lease. Undefined if the lock ends with its holder, or was not seen to end. */
@@ -128,7 +146,7 @@ export const endsWithHolder = ({
   lease,
   takeover,
 }: Pick<Application, 'lease' | 'takeover'>): boolean =>
-  lease === undefined && typeof takeover === 'number';
+  lease === undefined && takeover.kind === 'after';
 
 /**
  * If holds are further apart than this, waiting for another one costs too much time. The roll call
@@ -140,5 +158,8 @@ export const RARE_WORK: Millis = 10_000;
  * Whether the instances start only when the story begins. If their work is rare or happens only
  * once, the story would otherwise miss their first hold.
  */
-export const startsWithStory = ({ worksOnce, interval }: ApplicationTraits): boolean =>
+export const startsWithStory = ({
+  worksOnce,
+  interval,
+}: Pick<ApplicationTraits, 'worksOnce' | 'interval'>): boolean =>
   worksOnce === true || interval > RARE_WORK;

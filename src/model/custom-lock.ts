@@ -4,11 +4,12 @@
  */
 
 import { relative } from 'node:path';
-import { type Application, takeoverLimitOf } from './application.ts';
+import { type Application, decodeTakeover, takeoverLimitOf } from './application.ts';
 import type { Contract } from './contract.ts';
 import type { CallProfile } from './data.ts';
 import { type FoundLock, hasPhases } from './found-lock.ts';
 import type { JobLock } from './job-lock.ts';
+import { fixedLease, hasLease, type StoredLease } from './lease.ts';
 import { list } from './phrases.ts';
 import { lockNameOf } from './postgres-lock.ts';
 import { type Role, roleOf, wordsOfCommand } from './roles.ts';
@@ -111,7 +112,9 @@ export interface ReportedTraits {
  * The traits that a preflight has found. In their comments, "it" is the lock. They are stored with
  * each run, and lock-profile.ts draws the conclusions from them.
  */
-export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
+export interface LockTraits
+  extends StoredLease,
+    Omit<ReportedTraits, 'asks' | 'entersUnasked' | 'unreadable'> {
   /** Its key on the servers. */
   readonly key: string;
   /** The test can read its servers, and has not found the lock there. */
@@ -120,13 +123,6 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
   readonly otherKeys?: readonly string[];
   /** Another contender stayed blocked after its release, so nothing else can be tested. */
   readonly keepsLock?: true;
-  /**
-   * Its lease, unless that is the one in LOCK_TTL_MS. Read it through `hasLease` and `fixedLease`.
-   * - absent: it takes its lease from LOCK_TTL_MS, so each story chooses one.
-   * - a number: its lease is fixed. A server showed it, or the preflight measured it.
-   * - `null`: it has no lease. It ends with its connection, or never.
-   */
-  readonly ownTtl?: Millis | null;
   /**
    * The end of its lease is stored in the key's value, and the next holder overwrites the key after
    * that time. Any time to live of the key is only there to clean up.
@@ -201,12 +197,6 @@ export interface LockTraits extends Omit<ReportedTraits, 'asks' | 'entersUnasked
 export const isLockVisibleOnServers = (on: TopologyKind, traits: LockTraits | undefined): boolean =>
   hasAbility(on, 'protocol') && !traits?.unseen;
 
-/** Whether its lock ends by itself after some time. */
-export const hasLease = ({ ownTtl }: LockTraits): boolean => ownTtl !== null;
-
-/** The lease that it has in every run, whatever the story asks for. */
-export const fixedLease = ({ ownTtl }: LockTraits): Millis | undefined => ownTtl ?? undefined;
-
 /**
  * The value for LOCK_TTL_MS in a run, given the lease that the story wants. A lock with a fixed
  * lease gets the value that it had in the preflight instead, since it may have computed its lease
@@ -235,8 +225,10 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
   const mayReleaseAfterWork = !traits.foundLock || hasPhases(traits.foundLock);
   // The test can prolong work that calls the work address, and a leader stays until it is deposed.
   const canStayInside = callsWork || log?.leader;
+  const takeover = decodeTakeover(application);
   return {
     ...application,
+    takeover,
     callsWork,
     lease: fixedLease(traits),
     takeoverLimit: Math.max(
@@ -254,7 +246,7 @@ export const applicationOf = (traits: LockTraits | undefined): Application | und
     ...(traits.waitsForDisk && { waitsForDisk: true }),
     longestHold: canStayInside ? Number.POSITIVE_INFINITY : (traits.jobDuration ?? 0),
     isQueueWithoutLock:
-      application.jobs !== undefined && application.takeover === null && !traits.foundLock,
+      application.jobs !== undefined && takeover.kind === 'never' && !traits.foundLock,
     isLeader: log?.leader !== undefined || traits.contract?.leader === true,
     period: traits.contract?.oncePer?.length,
   };

@@ -4,14 +4,9 @@
  * experiment measured it.
  */
 
-import {
-  type CustomLock,
-  fixedLease,
-  hasLease,
-  isLockVisibleOnServers,
-  type LockTraits,
-} from './custom-lock.ts';
+import { type CustomLock, isLockVisibleOnServers, type LockTraits } from './custom-lock.ts';
 import { hasPhases } from './found-lock.ts';
+import { fixedLease, hasLease } from './lease.ts';
 import { type Witness, witnessOf } from './service.ts';
 import type { Millis } from './time.ts';
 import { ARRANGEMENTS, hasAbility } from './topology.ts';

@@ -301,6 +301,9 @@ export interface Servers {
   readonly synchronous?: true;
 }
 
+/** The `grants` of a recovery that waits for none, as when the work does not come again. */
+export const NO_FURTHER_GRANTS = 0;
+
 /** After the faults the lock must be seen to work again. */
 export interface Recovery {
   /** The number of further grants that prove it. */

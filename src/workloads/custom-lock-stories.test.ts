@@ -302,7 +302,7 @@ describe('a replay', () => {
       ...scenario,
       stories: { [first.topology]: { ...story, expect: first.expectation } },
     };
-    return [story, planRun(stored, lock, { lockOptions: {}, reference: null }, 's').story];
+    return [story, planRun(stored, lock, { lockOptions: {}, replay: {} }, 's').story];
   };
 
   it.each([
@@ -336,7 +336,7 @@ it('a replay takes another lease if that is asked for', () => {
   const again = planRun(
     stored,
     lock,
-    { lockOptions: {}, reference: null, ttl: 2 * first.story.workload.ttl },
+    { lockOptions: {}, replay: {}, ttl: 2 * first.story.workload.ttl },
     's',
   ).story;
   expect(again.workload.ttl).toBe(2 * first.story.workload.ttl);

@@ -38,7 +38,7 @@ const faultInWords = ({ kind, nodes }: FaultSpec): string => (nodes ? `${kind}($
 const WORKER: Application = {
   callsWork: true,
   lease: 5_000,
-  takeover: 5_000,
+  takeover: { kind: 'after', delay: 5_000 },
   takeoverLimit: 65_000,
   renews: true,
   interval: 500,
@@ -53,8 +53,8 @@ const APPLICATIONS: Readonly<Record<string, Application>> = {
   queue: { ...WORKER, jobs: {} },
   leader: { ...WORKER, isLeader: true, lease: 40_000 },
   'periodic job': { ...WITHOUT_LEASE, interval: 2_000, period: 2_000 },
-  migration: { ...WITHOUT_LEASE, worksOnce: true, takeover: 100 },
-  'endless lock': { ...WITHOUT_LEASE, takeover: null },
+  migration: { ...WITHOUT_LEASE, worksOnce: true, takeover: { kind: 'after', delay: 100 } },
+  'endless lock': { ...WITHOUT_LEASE, takeover: { kind: 'never' } },
 };
 
 const stepInWords = (step: Step): string =>

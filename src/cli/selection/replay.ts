@@ -137,9 +137,7 @@ export const selectReplay = (
   maskAsBefore(recipe.customLock?.source);
   checkAgrees(folder, recipe, flags);
   checkServer(folder, recipe, flags);
-  // `reference` is what the run expected of the built-in lock of the same kind. Older recipes lack
-  // it, and get `null`, because the planner takes `undefined` to mean that the run is no replay.
-  const { scenario, customLock, lockOptions, seed, reference = null, ...recorded } = recipe;
+  const { scenario, customLock, lockOptions, seed, reference, ...recorded } = recipe;
   // A new `--setup` replaces the setup that is stored with the lock. With `--server` or `--stack`,
   // and no stored setup, it prepares those servers instead, and is not given to the lock.
   const setup = flags.setup !== undefined &&
@@ -166,7 +164,7 @@ export const selectReplay = (
   const requestedOverrides = overridesOf(flags, usersServers);
   const overrides = {
     ...requestedOverrides,
-    reference,
+    replay: { reference },
     lockOptions: { ...lockOptions, ...requestedOverrides.lockOptions },
   };
   const plan = planRun(scenario, workload, overrides, seedOf(seed, 1, trialsOf(flags)));

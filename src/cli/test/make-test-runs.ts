@@ -59,8 +59,7 @@ export const makeTestRuns = async (
     }
     const profile = {
       ...huntProfileOf(lock, flags.ttl),
-      // `null`: it was measured, and no instance took over from a killed holder.
-      lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover === null,
+      lacksTakeover: applicationOf(lock.customLock?.traits)?.takeover.kind === 'never',
     };
     using runner = new StoryRunner(
       { workload: workloadOf(lock), topology: profile.topology },

@@ -8,7 +8,7 @@ import { isGrant } from '../../history/is-grant.ts';
 import type { LockModel } from '../../history/lock-model.ts';
 import { missedInWords, RECOVERY } from '../../history/recovery.ts';
 import type { RunSettings } from '../../history/run-description.ts';
-import type { Story } from '../../model/scenario.ts';
+import { NO_FURTHER_GRANTS, type Story } from '../../model/scenario.ts';
 import { type Millis, nanosToMillis } from '../../model/time.ts';
 import type { ContenderControl } from '../../testbed/contender-control.ts';
 import type { Watch } from '../../testbed/watch.ts';
@@ -65,8 +65,7 @@ export const awaitRecovery = async ({
   const { grants, within, unhealed } = recovery;
   watch.mark(); // earlier grants do not count
   contenders.recover(); // lets all compete freely again
-  // A scenario asks for no grants if its work does not come again.
-  if (grants === 0) return true;
+  if (grants === NO_FURTHER_GRANTS) return true;
   const when = unhealed ? 'while the faults last' : 'after everything was healed';
   let grantsSeen = 0;
   const stopCounting = watch.onEvent((event) => {

@@ -29,11 +29,8 @@ export interface Overrides {
   readonly contract?: Contract;
   readonly lockOptions: LockOptions;
   readonly expect?: Expectation;
-  /**
-   * What a replayed run expected of the built-in lock, or `null` if it stored nothing. It is
-   * undefined unless the run is a replay.
-   */
-  readonly reference?: Reference | null;
+  /** Set for a replay. Older runs have not stored what they expected of the built-in lock. */
+  readonly replay?: { readonly reference?: Reference | undefined };
   /** Added to the thresholds of the story. */
   readonly thresholds?: readonly string[];
   readonly externalServers?: number;

@@ -6,7 +6,12 @@
 import type { Failover } from '../../faults/server-failures/failover.ts';
 import { holds } from '../../model/expectation.ts';
 import { type FailoverCase, failoverInWords, failoverNameOf } from '../../model/failovers.ts';
-import type { ContenderSettings, Scenario, Story } from '../../model/scenario.ts';
+import {
+  type ContenderSettings,
+  NO_FURTHER_GRANTS,
+  type Scenario,
+  type Story,
+} from '../../model/scenario.ts';
 import type { Millis } from '../../model/time.ts';
 import { STUCK_AFTER } from '../../model/tolerances.ts';
 import type { TopologyKind } from '../../model/topology.ts';
@@ -17,7 +22,7 @@ import type { Overrides } from './overrides.ts';
 const STEADY_STORY: Story = {
   workload: { contenders: 2, ttl: 3_000, hold: [20, 40], think: [150, 250], retry: [150, 250] },
   steps: [],
-  recovery: { grants: 0, within: STUCK_AFTER, unhealed: true },
+  recovery: { grants: NO_FURTHER_GRANTS, within: STUCK_AFTER, unhealed: true },
   coverage: { faultsMeetLiveLock: false },
   expect: holds('each instance works again'),
 };

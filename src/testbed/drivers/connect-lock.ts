@@ -6,7 +6,8 @@
  */
 
 import { hasOneHolder, MUTEX } from '../../model/contract.ts';
-import { type CustomLockAssignment, hasLease, leaseToRequest } from '../../model/custom-lock.ts';
+import { type CustomLockAssignment, leaseToRequest } from '../../model/custom-lock.ts';
+import { hasLease } from '../../model/lease.ts';
 import type { Lock } from '../../model/lock.ts';
 import { type Open, openTogether } from '../../model/open-together.ts';
 import { askersOf } from '../../model/scenario.ts';

@@ -6,6 +6,7 @@
 import { type ApplicationTraits, WORK_LIMIT } from '../../model/application.ts';
 import { askedBy } from '../../model/asked-by.ts';
 import { applicationOf, isLockVisibleOnServers, type LockTraits } from '../../model/custom-lock.ts';
+import { decodeLease, hasLease } from '../../model/lease.ts';
 import type { LockDefinition } from '../../model/lock.ts';
 import { hasTrials, type Story } from '../../model/scenario.ts';
 import { type ServiceTraits, witnessOf } from '../../model/service.ts';
@@ -65,7 +66,7 @@ const traitsFromExperiments = (
     unseen: true,
     // The judge calls a lease whose end it cannot see a `session`. That applies to every measured
     // lease.
-    ...(typeof traits.ownTtl === 'number' && { session: story.workload.ttl }),
+    ...(decodeLease(traits).kind === 'fixed' && { session: story.workload.ttl }),
     ...(traits.renews && { renewed: true }),
     application: {
       interval,
@@ -101,10 +102,8 @@ const traitsFromServers = (
   plan: ScenarioPlan,
 ): WorkloadTraits => {
   const isUnseen = !isLockVisibleOnServers(plan.topology, traits);
-  // A program that reports its jobs, and whose locks on Redis expire. `ownTtl: null` means that
-  // they do not.
-  const hasLeasedJobs =
-    !traits.service && hasAbility(plan.topology, 'redis') && traits.ownTtl !== null;
+  // A program that reports its jobs, and whose locks on Redis expire.
+  const hasLeasedJobs = !traits.service && hasAbility(plan.topology, 'redis') && hasLease(traits);
   return {
     ...questionOf(lock, plan),
     ...leaseOf(lock, plan, { isUnseen }),

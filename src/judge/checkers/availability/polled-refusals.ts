@@ -19,11 +19,9 @@ const PROMPT_SHARE_OF_WAITERS = 0.75;
 
 export class PolledRefusals {
   readonly #run: RunState;
-  /**
-   * The lock's key. It is undefined before the first hold. It is null if the programs use several
-   * keys: nothing is inferred then, because a query need not show its key.
-   */
-  #key: string | null | undefined;
+  #firstKey: string | undefined;
+  /** With several keys nothing is inferred, because a query need not show its key. */
+  #hasSeveralKeys = false;
   /** By instance: the shape of its latest query. */
   readonly #latestShapes = new Map<string, string>();
   /** By shape: how often it came last before an `enter`. */
@@ -42,7 +40,8 @@ export class PolledRefusals {
 
   opened({ contender, key, enterAt }: Hold): void {
     const instance = processOf(contender);
-    this.#key = this.#key === undefined || this.#key === key ? key : null;
+    this.#firstKey ??= key;
+    if (key !== this.#firstKey) this.#hasSeveralKeys = true;
     this.#attempts.delete(instance);
     this.#holdCount += 1;
     if (enterAt < this.#promptUntil) this.#promptHoldCount += 1;
@@ -63,11 +62,12 @@ export class PolledRefusals {
   /** @returns the key, if this query shows that the instance was refused it */
   queried({ by: instance, shape }: EventOf<'request'>): string | undefined {
     const { holds, contract } = this.#run;
-    const key = this.#key;
+    const key = this.#firstKey;
     if (instance === undefined) return undefined;
     this.#latestShapes.set(instance, shape);
     if (
       !key ||
+      this.#hasSeveralKeys ||
       shape !== this.#acquireShape ||
       holds.open(key).some(({ contender }) => processOf(contender) === instance)
     ) {

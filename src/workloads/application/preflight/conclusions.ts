@@ -6,12 +6,16 @@
 
 import {
   type ApplicationTraits,
+  decodeTakeover,
+  encodeTakeover,
   SHORTEST_LEASE,
+  type Takeover,
   takeoverLimitOf,
   USUAL_WORK,
 } from '../../../model/application.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import type { Tenure } from '../../../model/found-lock.ts';
+import { encodeLease, fixedAt, fixedLease, type Lease, NO_LEASE } from '../../../model/lease.ts';
 import { duration } from '../../../model/phrases.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
 import { type Millis, type Nanos, nanosToMillis } from '../../../model/time.ts';
@@ -62,9 +66,7 @@ export interface ExperimentResults {
   readonly longWork?: LongWork | undefined;
 }
 
-type Lease = Pick<LockTraits, 'ownTtl' | 'renews'>;
-
-export type Measured = Lease & {
+export type Measured = Pick<LockTraits, 'ownTtl' | 'renews'> & {
   readonly jobDuration: Millis;
   readonly application: ApplicationTraits;
 };
@@ -102,43 +104,60 @@ const showsLease = (time: Millis, results: ExperimentResults): boolean => {
 const expiryOf = ({ seenLock }: ExperimentResults): Nanos | undefined =>
   seenLock?.lock.isQueue ? undefined : seenLock?.expiredAt;
 
-const leaseOf = (takeover: Millis, results: ExperimentResults): Lease => {
-  const { seenLock, longWork } = results;
-  const hasExpired = expiryOf(results) !== undefined;
-  const leaseByTakeover =
-    showsLease(takeover, results) && !seenLock?.endsWithConnection ? takeover : null;
+const leaseShownByKill = (takeover: Takeover, results: ExperimentResults): Lease => {
+  const { seenLock } = results;
   // If the key was seen to expire, its time to live is more exact than the time of the takeover.
-  const ownTtl = hasExpired ? (seenLock?.lease ?? null) : leaseByTakeover;
-  // Without long work, renewal is known only of a leader, which has kept its lock all along.
-  if (!longWork) return { ownTtl, ...(isLeader(results) && { renews: true }) };
-  // The holder kept its lock. If it needed no query for that, the lock has no lease, and the
-  // takeover was late only because the heir slept. `renews` is set even then, and means that a
-  // working holder keeps its lock.
-  if ('wasSilent' in longWork) {
-    return { ownTtl: longWork.wasSilent && !hasExpired ? null : ownTtl, renews: true };
+  if (expiryOf(results) !== undefined) {
+    return seenLock?.lease === undefined ? NO_LEASE : fixedAt(seenLock.lease);
   }
-  // A holder that hung up tells nothing about the lease, and a seen expiry needs no correction.
-  if ('hangsUpAfter' in longWork || hasExpired) return { ownTtl };
-  return { ownTtl: leaseAfterLoss(ownTtl, longWork, results) };
+  if (takeover.kind !== 'after' || seenLock?.endsWithConnection) return NO_LEASE;
+  return showsLease(takeover.delay, results) ? fixedAt(takeover.delay) : NO_LEASE;
+};
+
+interface LeaseAndRenewal {
+  readonly lease: Lease;
+  /** A working holder keeps its lock, even if it has no lease to renew. */
+  readonly renews: boolean;
+}
+
+const leaseOf = (takeover: Takeover, results: ExperimentResults): LeaseAndRenewal => {
+  const { longWork } = results;
+  const hasExpired = expiryOf(results) !== undefined;
+  const lease = leaseShownByKill(takeover, results);
+  if (longWork && 'lostAfter' in longWork) {
+    // A seen expiry needs no correction.
+    return { lease: hasExpired ? lease : leaseAfterLoss(lease, longWork, results), renews: false };
+  }
+  // Neither the kill nor any long work has ended the lock.
+  if (takeover.kind === 'never') return { lease: NO_LEASE, renews: true };
+  // Without long work, renewal is known only of a leader, which has kept its lock all along.
+  if (!longWork) return { lease, renews: isLeader(results) };
+  // A holder that hung up tells nothing about the lease.
+  if ('hangsUpAfter' in longWork) return { lease, renews: false };
+  // The holder kept its lock. If it needed no query for that, the lock has no lease, and the
+  // takeover was late only because the heir slept.
+  return { lease: longWork.wasSilent && !hasExpired ? NO_LEASE : lease, renews: true };
 };
 
 /**
  * The lease of a holder that lost its lock during the long work. A rival that entered as soon as it
  * had started shows no lease, unless the takeover did.
- * @param leaseByTakeover the lease that the takeover has shown, if any
  */
 const leaseAfterLoss = (
-  leaseByTakeover: Millis | null,
+  shownByKill: Lease,
   { lostAfter, alone }: Extract<LongWork, { lostAfter: Millis }>,
   results: ExperimentResults,
-): Millis | null => {
-  const keptFor = leaseByTakeover === null ? lostAfter - alone : lostAfter;
+): Lease => {
+  if (shownByKill.kind !== 'fixed') {
+    return showsLease(lostAfter - alone, results) ? fixedAt(lostAfter) : NO_LEASE;
+  }
   // Either time may include a wait for the next attempt, so the shorter one is nearer the lease.
-  return showsLease(keptFor, results) ? Math.min(lostAfter, leaseByTakeover ?? lostAfter) : null;
+  return showsLease(lostAfter, results)
+    ? fixedAt(Math.min(lostAfter, shownByKill.length))
+    : NO_LEASE;
 };
 
-interface Conclusion {
-  readonly lease: Lease;
+interface Conclusion extends LeaseAndRenewal {
   readonly traits: Partial<ApplicationTraits>;
 }
 
@@ -148,17 +167,8 @@ interface Conclusion {
  */
 const concludeWithoutKill = ({ seenLock }: ExperimentResults): Conclusion =>
   seenLock?.lease !== undefined && seenLock.lease <= LONGEST_LEASE
-    ? { lease: { ownTtl: seenLock.lease }, traits: { isLeaseSeen: true } }
-    : { lease: { ownTtl: null }, traits: {} };
-
-/**
- * Nobody took over from the killed holder, so only the long work can show a lease. A takeover time
- * of 0 makes `leaseOf` ignore the kill.
- */
-const leaseWithoutTakeover = (results: ExperimentResults): Lease =>
-  results.longWork && 'lostAfter' in results.longWork
-    ? leaseOf(0, results)
-    : { ownTtl: null, renews: true };
+    ? { lease: fixedAt(seenLock.lease), renews: false, traits: { isLeaseSeen: true } }
+    : { lease: NO_LEASE, renews: false, traits: {} };
 
 const conclusionOf = (results: ExperimentResults): Conclusion => {
   const { seenLock, kill, longWork, longestSleep = 0 } = results;
@@ -166,18 +176,18 @@ const conclusionOf = (results: ExperimentResults): Conclusion => {
   const { victimAt, heirAt } = kill;
   const hangUp = longWork && 'hangsUpAfter' in longWork && longWork;
   if (heirAt === undefined) {
-    // `takeover: null` says that none came. An absent `takeover` says that no holder was killed.
-    return { lease: leaseWithoutTakeover(results), traits: { takeover: null, ...hangUp } };
+    const takeover: Takeover = { kind: 'never' };
+    return { ...leaseOf(takeover, results), traits: { ...encodeTakeover(takeover), ...hangUp } };
   }
-  const takeover = Math.ceil(nanosToMillis(heirAt - victimAt));
+  const takeover: Takeover = { kind: 'after', delay: Math.ceil(nanosToMillis(heirAt - victimAt)) };
   const expiredAt = expiryOf(results);
   // If the lock was free before the heir entered, the heir slept for the difference.
   const freedAt = seenLock?.endsWithConnection ? victimAt : (expiredAt ?? heirAt);
   const backOff = Math.max(longestSleep, Math.ceil(nanosToMillis(heirAt - freedAt)));
   return {
-    lease: leaseOf(takeover, results),
+    ...leaseOf(takeover, results),
     traits: {
-      takeover,
+      ...encodeTakeover(takeover),
       ...(backOff > intervalOf(results) + LEASE_MARGIN && { backOff }),
       ...(expiredAt !== undefined && { isLeaseSeen: true }),
       ...hangUp,
@@ -187,9 +197,10 @@ const conclusionOf = (results: ExperimentResults): Conclusion => {
 
 export const conclude = (results: ExperimentResults): Measured => {
   const { worksOnce, hasRerun, pace } = results;
-  const { lease, traits } = conclusionOf(results);
+  const { lease, renews, traits } = conclusionOf(results);
   return {
-    ...lease,
+    ...encodeLease(lease),
+    ...(renews && { renews }),
     jobDuration: usualHoldOf(results),
     application: {
       interval: intervalOf(results),
@@ -264,15 +275,17 @@ const hangUpInWords = ({ hangsUpAfter }: ApplicationTraits): string =>
   hangsUpAfter === undefined ? '' : ` Its client gives up a call after ${duration(hangsUpAfter)}.`;
 
 const longWorkInWords = (
-  { ownTtl, renews, application }: Measured,
+  measured: Measured,
   { callsWork }: ServiceTraits,
   { keeps, loses }: ClaimWords,
 ): string => {
+  const { renews, application } = measured;
   if (application.hangsUpAfter !== undefined) return hangUpInWords(application);
   if (renews) return ` ${keeps}.`;
   // Without the work address, no holder could be kept inside.
   if (!callsWork) return '';
-  return ` ${loses}${ownTtl ? ` after ${duration(ownTtl)}` : ' too'}.`;
+  const lease = fixedLease(measured);
+  return ` ${loses}${lease ? ` after ${duration(lease)}` : ' too'}.`;
 };
 
 const takeoverInWords = (
@@ -281,17 +294,17 @@ const takeoverInWords = (
   askedTtl: Millis,
   words: ClaimWords,
 ): string[] => {
-  const { ownTtl } = measured;
-  const { takeover } = measured.application;
-  if (takeover === undefined) return [];
-  if (takeover === null) {
-    const sequel = ownTtl ? `${words.loses} after ${duration(ownTtl)}.` : words.longerTakeover;
+  const takeover = decodeTakeover(measured.application);
+  if (takeover.kind === 'unmeasured') return [];
+  if (takeover.kind === 'never') {
+    const lease = fixedLease(measured);
+    const sequel = lease ? `${words.loses} after ${duration(lease)}.` : words.longerTakeover;
     return [
       `No instance took over within ${duration(takeoverLimitOf(askedTtl))} after the working one was killed. ${sequel}${hangUpInWords(measured.application)}`,
     ];
   }
   const longWork = longWorkInWords(measured, service, words);
   return [
-    `Another instance takes over ${duration(takeover)} after the working one is killed.${longWork}`,
+    `Another instance takes over ${duration(takeover.delay)} after the working one is killed.${longWork}`,
   ];
 };

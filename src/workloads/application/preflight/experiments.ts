@@ -14,6 +14,7 @@ import { expiryOf, renewalsOf } from '../../../history/entries.ts';
 import { type LeaseTiming, takeoverLimitOf, WORK_LIMIT } from '../../../model/application.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import { processOf } from '../../../model/incarnation.ts';
+import { fixedLease } from '../../../model/lease.ts';
 import { type ServiceTraits, startLimitOf, timeIn } from '../../../model/service.ts';
 import { longWorkOf, patienceOf } from '../../../model/takeover-waits.ts';
 import { type Millis, millisToNanos, nanosToMillis } from '../../../model/time.ts';
@@ -323,7 +324,8 @@ export class ApplicationExperiments {
    * @returns the lease that the kill suggests, which decides how long the long work must last
    */
   async #restartAsRival(victim: Enter, afterKill: ExperimentResults): Promise<LeaseTiming> {
-    const { ownTtl, application } = conclude(this.#withRerunsAndSleep(afterKill));
+    const measured = conclude(this.#withRerunsAndSleep(afterKill));
+    const { application } = measured;
     await this.#start(instanceOf(victim));
     if (application.takesTurns) {
       await this.#readiness.afterTurns(
@@ -332,7 +334,7 @@ export class ApplicationExperiments {
         this.#options.signal,
       );
     }
-    return { ...application, lease: ownTtl ?? undefined };
+    return { ...application, lease: fixedLease(measured) };
   }
 
   /**

@@ -13,6 +13,7 @@ import { UsageError } from '../../../model/errors.ts';
 import type { EventOf, HistoryEvent } from '../../../model/event.ts';
 import type { FoundLock } from '../../../model/found-lock.ts';
 import { namesOfJob } from '../../../model/job-lock.ts';
+import { AS_REQUESTED, encodeLease, fixedAt, NO_LEASE } from '../../../model/lease.ts';
 import { type Millis, millisToNanos, type Nanos, nanosToMillis } from '../../../model/time.ts';
 import { hasAbility } from '../../../model/topology.ts';
 import { expires, removedKeys, roundedLease } from '../../lock/preflight/observed-keys.ts';
@@ -118,8 +119,6 @@ const longestLeaseOf = (key: string, keys: Keys, events: readonly HistoryEvent[]
 /**
  * A job queue may store other keys that expire. The lock's lease is the one that the preflight
  * asked for, or else the longest.
- * @returns `{}` if the lock uses the lease that it is asked for, `ownTtl: null` if it has no lease,
- *   and otherwise its fixed lease in `ownTtl`
  */
 const leaseIn = async (
   { bed, askedTtl }: ServiceContext,
@@ -131,14 +130,14 @@ const leaseIn = async (
   // leader's key, one with other holders, or one that stays for the rest of its period.
   const isRemovedAtRelease = expiring.length > 0 && hasOneHolder(contract) && !contract.leader;
   const lockKeys = isRemovedAtRelease ? await removedKeys(bed, expiring) : expiring;
-  // `roundedLease` gives undefined for a lease that is about the one that was asked for.
-  const leases = lockKeys.map(
-    (key) => roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl).ownTtl,
+  const leases = lockKeys.map((key) =>
+    roundedLease(longestLeaseOf(key, keys, bed.events), askedTtl),
   );
-  if (leases.length === 0) return { ownTtl: null };
-  if (leases.includes(undefined)) return {};
+  if (leases.length === 0) return encodeLease(NO_LEASE);
+  if (leases.some(({ kind }) => kind === 'requested')) return encodeLease(AS_REQUESTED);
+  const longest = Math.max(...leases.map((lease) => (lease.kind === 'fixed' ? lease.length : 0)));
   return {
-    ownTtl: Math.max(...leases.map((lease) => lease ?? 0)),
+    ...encodeLease(fixedAt(longest)),
     // The program may compute its lease from the one asked for, so later runs must ask for the
     // same.
     ...(askedTtl !== PREFLIGHT_TTL && { askedTtl }),

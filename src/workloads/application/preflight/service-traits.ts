@@ -9,6 +9,16 @@ import { namesKey } from '../../../model/conversation.ts';
 import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { grouped } from '../../../model/grouped.ts';
 import { namingsIn } from '../../../model/job-lock.ts';
+import {
+  AS_REQUESTED,
+  decodeLease,
+  encodeLease,
+  fixedAt,
+  fixedLease,
+  hasLease,
+  NO_LEASE,
+  type StoredLease,
+} from '../../../model/lease.ts';
 import type { Period } from '../../../model/period.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { countParts, type ServiceLog, type ServiceOptions } from '../../../model/service.ts';
@@ -111,11 +121,11 @@ export const hasSeenEnough = ({ uses }: KeyFamily, since: Nanos, now: Nanos): bo
   return now - first.to > limit + 2 * (first.to - first.from);
 };
 
-const leaseOf = ({ uses }: KeyFamily): Pick<LockTraits, 'ownTtl'> => {
+const leaseOf = ({ uses }: KeyFamily): StoredLease => {
   const leases = uses.flatMap(({ lease }) => lease ?? []);
-  if (leases.length === 0) return { ownTtl: null };
-  const ownTtl = Math.max(1, Math.round(Math.max(...leases) / LEASE_STEP)) * LEASE_STEP;
-  return ownTtl === PREFLIGHT_TTL ? {} : { ownTtl };
+  if (leases.length === 0) return encodeLease(NO_LEASE);
+  const length = Math.max(1, Math.round(Math.max(...leases) / LEASE_STEP)) * LEASE_STEP;
+  return encodeLease(length === PREFLIGHT_TTL ? AS_REQUESTED : fixedAt(length));
 };
 
 /** Describes the log, if it is prompt, has exact times, and names the keys of this family. */
@@ -240,12 +250,11 @@ export const locksInWords = (
   traits: LockTraits,
   seen: SeenOnRedis,
 ): string[] => {
-  const { ownTtl = PREFLIGHT_TTL, renews, jobDuration = 0, service, isQueue } = traits;
+  const { renews, jobDuration = 0, service, isQueue } = traits;
   const shape = uses[0]?.acquire.shape.replace(/^script .*/, 'a script');
-  const lease =
-    ownTtl === null
-      ? 'no lease'
-      : `lease ${duration(ownTtl)}, ${renews ? 'renewed' : 'no renewal seen'}`;
+  const lease = hasLease(traits)
+    ? `lease ${duration(fixedLease(traits) ?? PREFLIGHT_TTL)}, ${renews ? 'renewed' : 'no renewal seen'}`
+    : 'no lease';
   const longest = Math.max(...uses.map(({ from, to }) => nanosToMillis(to - from)));
   const held = `held for ${duration(jobDuration)}${longest > 1.5 * jobDuration ? ` (at most ${duration(longest)})` : ''}`;
   const otherPatterns = keyFamiliesOf(
@@ -253,7 +262,7 @@ export const locksInWords = (
   ).map((other) => other.pattern);
   return [
     `${name} takes ${pattern} with ${shape}: ${lease}, ${held}, ${mostAtOnce(uses)} at a time in each instance. ${witnessInWords(traits, seen.log)}`,
-    ...(traits.ownTtl === undefined ? [LEASE_IS_VARIED] : []),
+    ...(decodeLease(traits).kind === 'requested' ? [LEASE_IS_VARIED] : []),
     ...(otherPatterns.length > 0
       ? [
           `It also takes and releases ${list(otherPatterns)}. If that is the lock, add --key '${otherPatterns[0]}'.`,

@@ -4,7 +4,12 @@
  * it waits for unfinished jobs, and records a standstill if there is one.
  */
 
-import { type ApplicationTraits, RARE_WORK, startsWithStory } from '../../../model/application.ts';
+import {
+  type ApplicationTraits,
+  decodeTakeover,
+  RARE_WORK,
+  startsWithStory,
+} from '../../../model/application.ts';
 import { pause } from '../../../model/deadline.ts';
 import type { ServiceTraits } from '../../../model/service.ts';
 import { type Millis, nanosToMillis } from '../../../model/time.ts';
@@ -49,7 +54,7 @@ interface StageOptions {
 const whyNoRollCall = (application: ApplicationTraits, isLeader: boolean): string | undefined => {
   if (application.worksOnce) return 'its work is done only once';
   if (application.interval > RARE_WORK) return 'its work is too rare';
-  return isLeader && application.takeover === null
+  return isLeader && decodeTakeover(application).kind === 'never'
     ? 'no standby takes over from a dead leader'
     : undefined;
 };

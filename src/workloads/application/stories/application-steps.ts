@@ -11,7 +11,12 @@ import { type Application, certainLeaseOf, USUAL_WORK } from '../../../model/app
 import type { Expectation } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import { duration } from '../../../model/phrases.ts';
-import type { FaultSpec, Step, Story } from '../../../model/scenario.ts';
+import {
+  type FaultSpec,
+  NO_FURTHER_GRANTS,
+  type Step,
+  type Story,
+} from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
 
 /**
@@ -136,7 +141,7 @@ export const storyOf = (
     },
     steps,
     recovery: {
-      grants: expectsNoFurtherHold ? 0 : 2,
+      grants: expectsNoFurtherHold ? NO_FURTHER_GRANTS : 2,
       within: takeoverLimit + 2 * interval,
       ...(unhealed && { unhealed }),
     },
@@ -144,6 +149,11 @@ export const storyOf = (
     expect,
   };
 };
+
+export const withoutFurtherGrants = (story: Story): Story => ({
+  ...story,
+  recovery: { ...story.recovery, grants: NO_FURTHER_GRANTS },
+});
 
 type FaultStep = Pick<Step, 'name'> & { readonly inject: FaultSpec; readonly for?: number };
 

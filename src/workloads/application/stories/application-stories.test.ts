@@ -9,7 +9,7 @@ import { slowInstanceStory } from './slow-instance.ts';
 const QUEUE: Application = {
   callsWork: true,
   lease: 5_000,
-  takeover: 5_000,
+  takeover: { kind: 'after', delay: 5_000 },
   takeoverLimit: 65_000,
   renews: true,
   interval: 500,
@@ -61,7 +61,12 @@ it("asks for a failover on the user's own servers", () => {
 });
 
 it('asks a lock without a lease all but one', () => {
-  expect(questionsOf({ ...QUEUE, lease: undefined, takeover: 200 }, 'postgresql').size).toBe(9);
+  expect(
+    questionsOf(
+      { ...QUEUE, lease: undefined, takeover: { kind: 'after', delay: 200 } },
+      'postgresql',
+    ).size,
+  ).toBe(9);
 });
 
 it('keeps the server of a queue down for longer than its clients retry', () => {
@@ -91,7 +96,7 @@ it('writes stories that a replay can read', () => {
     SCHEDULED,
     FREQUENT,
     { ...QUEUE, worksOnce: true as const },
-    { ...QUEUE, renews: false, takeover: null },
+    { ...QUEUE, renews: false, takeover: { kind: 'never' } as const },
   ];
   for (const { name, story } of variants.flatMap((application) =>
     storiesOf(application, 'sentinel'),

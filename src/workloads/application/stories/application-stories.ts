@@ -47,6 +47,7 @@ import {
   watchForRival,
   whyCannotHold,
   withLateInstances,
+  withoutFurtherGrants,
 } from './application-steps.ts';
 import { deployStory } from './deploy-story.ts';
 import { failingWorkStory } from './failing-work-story.ts';
@@ -143,13 +144,12 @@ const killHolder: StoryBuilder = (application) => {
     const steps = [kill, afterHandover(kill.name), { name: 'other', when: NOW, inject: KILL }];
     return storyOf(application, { steps, expect, unhealed: true, meeting: [kill.name] });
   }
-  // `takeover` is null if nobody took over from the holder that the preflight killed. That is
-  // normal for a queue that looks for abandoned jobs only when a worker starts, so the run just
-  // waits for the job.
-  if (takeover === null && application.jobs && !application.worksOnce) {
+  // A queue may look for abandoned jobs only when a worker starts. The lack of a takeover is then
+  // normal, so the run just waits for the job.
+  if (takeover.kind === 'never' && application.jobs && !application.worksOnce) {
     return storyOf(application, { steps: [kill], expect });
   }
-  if (takeover !== null) {
+  if (takeover.kind !== 'never') {
     return storyOf(application, {
       steps: [kill, watchForRival(takeoverLimit + application.interval)],
       expect,
@@ -434,7 +434,7 @@ const failover: StoryBuilder = (application, topology) => {
   const { worksOnce, lease, period } = application;
   // If the lock never expires, replication is cut only after a hold has ended. The replicas would
   // otherwise keep that hold's lock for good.
-  const isEndless = application.takeover === null && !application.isLeader;
+  const isEndless = application.takeover.kind === 'never' && !application.isLeader;
   const when = isEndless ? ({ on: 'event', type: 'exit' } as const) : NOW;
   const before = preparation && !worksOnce ? [{ ...preparation, when, limit: STEP_SLACK }] : [];
   const expect = expectationAfter(failure, application);
@@ -545,12 +545,7 @@ const clockSkew: StoryBuilder = (application) => {
     expect: holds("the servers end a lease, and no instance's clock does"),
     unhealed: true,
   });
-  return (
-    whyCannotHold(application, USEFUL_HOLD) ?? {
-      ...base,
-      recovery: { ...base.recovery, grants: 0 },
-    }
-  );
+  return whyCannotHold(application, USEFUL_HOLD) ?? withoutFurtherGrants(base);
 };
 
 /** The stories by the name of their scenario. */

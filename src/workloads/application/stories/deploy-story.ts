@@ -8,7 +8,7 @@
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
-import type { Step, Story } from '../../../model/scenario.ts';
+import { NO_FURTHER_GRANTS, type Step, type Story } from '../../../model/scenario.ts';
 import type { Millis } from '../../../model/time.ts';
 import {
   NOW,
@@ -26,6 +26,21 @@ import {
 const EXIT_LIMIT: Millis = 10_000;
 const DEFAULT_GRACE: Millis = 2_000;
 
+const whyUnfit = (application: Application): Objection | undefined => {
+  const { deafness, isLeader, callsWork, period, takeover } = application;
+  if (deafness !== undefined) return { why: `needs a service that hears SIGTERM, but ${deafness}` };
+  if (isLeader && !callsWork) {
+    return needsWorkAddress(
+      'must see when the work of a leader ends, and a log need not show that',
+    );
+  }
+  // The preflight kills no holder of periodic work, or of work that overlaps without any fault.
+  const overlapsWithoutFault = takeover.kind === 'unmeasured' && period === undefined;
+  return overlapsWithoutFault
+    ? { why: 'needs a lock that keeps other instances out without a fault' }
+    : undefined;
+};
+
 /**
  * @param end whether the work ends before SIGKILL is due
  * @returns the reason if the application cannot be tested this way
@@ -34,28 +49,9 @@ export const deployStory = (
   application: Application,
   end: 'within-grace' | 'past-grace',
 ): Story | Objection => {
-  const {
-    period,
-    takeover,
-    renews,
-    hangsUpAfter,
-    isLeader,
-    callsWork,
-    grace = DEFAULT_GRACE,
-  } = application;
-  if (application.deafness !== undefined) {
-    return { why: `needs a service that hears SIGTERM, but ${application.deafness}` };
-  }
-  if (isLeader && !callsWork) {
-    return needsWorkAddress(
-      'must see when the work of a leader ends, and a log need not show that',
-    );
-  }
-  // The preflight measures no takeover for periodic work. For other work, `takeover` is missing if
-  // two instances were inside at once without any fault.
-  if (period === undefined && takeover === undefined) {
-    return { why: 'needs a lock that keeps other instances out without a fault' };
-  }
+  const objection = whyUnfit(application);
+  if (objection) return objection;
+  const { period, renews, hangsUpAfter, grace = DEFAULT_GRACE } = application;
   // How long the test may keep the holder at work, by not answering its call.
   const holdTime =
     period === undefined ? safeHoldTimeOf(application) : Math.min(period / 2, 2 * DEFAULT_GRACE);
@@ -90,7 +86,7 @@ export const deployStory = (
   // that is done once, such as a migration, needs none: the run waits for that job instead.
   const recovery = {
     ...base.recovery,
-    grants: application.worksOnce ? 0 : Math.max(1, base.recovery.grants),
+    grants: application.worksOnce ? NO_FURTHER_GRANTS : Math.max(1, base.recovery.grants),
   };
   return {
     ...base,

@@ -12,7 +12,13 @@ import { needsWorkAddress, type Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
 import type { Millis } from '../../../model/time.ts';
-import { onHolder, RIVAL_ENTERS, STEP_SLACK, storyOf } from './application-steps.ts';
+import {
+  onHolder,
+  RIVAL_ENTERS,
+  STEP_SLACK,
+  storyOf,
+  withoutFurtherGrants,
+} from './application-steps.ts';
 
 /** The work keeps failing for this long, so that retries fail too. */
 const FAILING_TIME: Millis = 10_000;
@@ -67,5 +73,5 @@ export const failingWorkStory = (application: Application): Story | Objection =>
   });
   // A story normally ends by demanding further grants of the lock. Here only a job queue must show
   // those, since `next-holder` has already waited for the lock to be taken again.
-  return application.jobs ? base : { ...base, recovery: { ...base.recovery, grants: 0 } };
+  return application.jobs ? base : withoutFurtherGrants(base);
 };

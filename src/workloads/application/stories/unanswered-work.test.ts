@@ -6,6 +6,7 @@ import { unansweredWorkScenarios, unansweredWorkStory } from './unanswered-work.
 const SCHEDULER: Application = {
   callsWork: true,
   lease: 5_000,
+  takeover: { kind: 'unmeasured' },
   takeoverLimit: 65_000,
   renews: true,
   interval: 500,

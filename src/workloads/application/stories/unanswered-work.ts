@@ -10,68 +10,63 @@
 import type { Application } from '../../../model/application.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { Scenario, Step, Story } from '../../../model/scenario.ts';
-import { NOW, onHolder, STEP_SLACK, storyOf } from './application-steps.ts';
+import { NOW, onHolder, STEP_SLACK, storyOf, withoutFurtherGrants } from './application-steps.ts';
 
-const KILL_AFTER_WORK = 'kill-after-work';
-const LOST_ANSWER = 'lost-answer';
+interface UnansweredWork extends Pick<Scenario, 'name' | 'sentence' | 'story'> {
+  /** @param onCall the trigger of a step that begins when a holder calls the work address */
+  readonly stepsFrom: (onCall: ReturnType<typeof onHolder>) => Step[];
+}
+
+/** No step waits for the job to come again, since stage/settle-work.ts does that at the end. */
+const SCENARIOS: readonly UnansweredWork[] = [
+  {
+    name: 'kill-after-work',
+    sentence: 'A worker dies after its call has taken effect.',
+    story:
+      "The work address carries out A's call, and A is killed before it can record that. The job must not take effect again.",
+    stepsFrom: (onCall) => [
+      { ...onCall, inject: { kind: 'kill-contender', contender: 'the holder', afterWork: true } },
+      // It starts again at once, since some queues look for abandoned jobs only at a start.
+      { name: 'back', when: NOW, limit: STEP_SLACK, heal: [onCall.name] },
+    ],
+  },
+  {
+    name: 'lost-answer',
+    sentence: "The answer to a worker's call is lost.",
+    story:
+      "The work address carries out A's call, and the connection breaks before the answer. The job must not take effect again.",
+    stepsFrom: (onCall) => [
+      { ...onCall, inject: { kind: 'fail-work', contender: 'the holder', how: 'lost-answer' } },
+    ],
+  },
+];
 
 /** Work that recurs by itself, such as a report every minute, has no call that must not repeat. */
-const hasJobsThatCall = (application: Application | undefined): boolean =>
-  application?.jobs !== undefined && application.callsWork;
+const scenariosFor = (application: Application | undefined): readonly UnansweredWork[] =>
+  application?.jobs && application.callsWork ? SCENARIOS : [];
 
-/**
- * These scenarios have no `stories`, since `unansweredWorkStory` builds the story from the name.
- */
-export const unansweredWorkScenarios = (application: Application | undefined): Scenario[] => {
-  if (!hasJobsThatCall(application)) return [];
-  const withoutStories = { sources: [], locks: [], stories: {} };
-  return [
-    {
-      name: KILL_AFTER_WORK,
-      sentence: 'A worker dies after its call has taken effect.',
-      story:
-        "The work address carries out A's call, and A is killed before it can record that. The job must not take effect again.",
-      ...withoutStories,
-    },
-    {
-      name: LOST_ANSWER,
-      sentence: "The answer to a worker's call is lost.",
-      story:
-        "The work address carries out A's call, and the connection breaks before the answer. The job must not take effect again.",
-      ...withoutStories,
-    },
-  ];
-};
+/** A scenario's `stories` are for locks. An application gets one from `unansweredWorkStory`. */
+const ONLY_FOR_APPLICATIONS = { sources: [], locks: [], stories: {} };
 
-const stepsOf = (scenario: string, application: Application): Step[] | undefined => {
-  const onCall = onHolder(application, 'unanswered', STEP_SLACK);
-  if (scenario === LOST_ANSWER) {
-    return [
-      { ...onCall, inject: { kind: 'fail-work', contender: 'the holder', how: 'lost-answer' } },
-    ];
-  }
-  if (scenario !== KILL_AFTER_WORK) return undefined;
-  // The instance starts again at once, since some queues look for abandoned jobs only at a start.
-  return [
-    { ...onCall, inject: { kind: 'kill-contender', contender: 'the holder', afterWork: true } },
-    { name: 'back', when: NOW, limit: STEP_SLACK, heal: [onCall.name] },
-  ];
-};
+export const unansweredWorkScenarios = (application: Application | undefined): Scenario[] =>
+  scenariosFor(application).map(({ name, sentence, story }) => ({
+    name,
+    sentence,
+    story,
+    ...ONLY_FOR_APPLICATIONS,
+  }));
 
-/**
- * The steps of such a scenario, and undefined for any other. No step waits for the job to come
- * again, since the end of the run does that (stage/settle-work.ts).
- */
+/** Undefined for any other scenario. */
 export const unansweredWorkStory = (
-  scenario: string,
+  scenarioName: string,
   application: Application,
 ): Story | undefined => {
-  const steps = hasJobsThatCall(application) ? stepsOf(scenario, application) : undefined;
-  if (!steps) return undefined;
+  const scenario = scenariosFor(application).find(({ name }) => name === scenarioName);
+  if (!scenario) return undefined;
   const story = storyOf(application, {
-    steps,
+    steps: scenario.stepsFrom(onHolder(application, 'unanswered', STEP_SLACK)),
     expect: holds('a job that comes again has the same idempotency key'),
   });
   // `kill-holder` and `work-fails` already demand that other work goes on.
-  return { ...story, recovery: { ...story.recovery, grants: 0 } };
+  return withoutFurtherGrants(story);
 };

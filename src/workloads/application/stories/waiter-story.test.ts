@@ -8,7 +8,7 @@ import { waiterStory } from './waiter-story.ts';
 const WORKER: Application = {
   callsWork: true,
   lease: 5_000,
-  takeover: 5_000,
+  takeover: { kind: 'after', delay: 5_000 },
   takeoverLimit: 65_000,
   renews: true,
   interval: 500,
@@ -32,7 +32,11 @@ it.each(['etcd', 'zookeeper-single', 'consul', 'other'] as const)('pauses waiter
 });
 
 it('closes the connection of a waiter that is blocked on the server', () => {
-  const blocked = { lease: undefined, takeover: 200, waitsOnServer: true } as const;
+  const blocked = {
+    lease: undefined,
+    takeover: { kind: 'after', delay: 200 },
+    waitsOnServer: true,
+  } as const;
   expect(faultOfWaiters(blocked, 'postgresql')).toBe('refuse');
 });
 

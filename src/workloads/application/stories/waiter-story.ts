@@ -15,8 +15,9 @@ import {
   takeoverLimitOf,
 } from '../../../model/application.ts';
 import { hasOneHolder } from '../../../model/contract.ts';
-import { applicationOf, type CustomLock, fixedLease } from '../../../model/custom-lock.ts';
+import { applicationOf, type CustomLock } from '../../../model/custom-lock.ts';
 import { holds, mayViolate } from '../../../model/expectation.ts';
+import { fixedLease } from '../../../model/lease.ts';
 import type { Objection } from '../../../model/objection.ts';
 import type { Step, Story } from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
@@ -65,7 +66,7 @@ const whyUnfit = (application: Application, topology: TopologyKind): Objection |
       inShort: 'its waiters keep nothing on the servers',
     };
   }
-  const endsAfterKill = typeof takeover === 'number';
+  const endsAfterKill = takeover.kind === 'after';
   const endsUnderWorkingHolder = callsWork && !renews;
   if (!endsAfterKill || endsUnderWorkingHolder) {
     return {
@@ -166,7 +167,7 @@ export const waiterStoryOfReadLock = (customLock: CustomLock): Story | Objection
     callsWork: false,
     interval: SHORTEST_LEASE,
     lease,
-    takeover: lease,
+    takeover: { kind: 'after', delay: lease },
     takeoverLimit: takeoverLimitOf(lease) + jobDuration,
     renews: true,
     longestHold: jobDuration,

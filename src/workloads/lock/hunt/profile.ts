@@ -4,8 +4,9 @@
  */
 
 import type { Contract } from '../../../model/contract.ts';
-import { fixedLease, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
+import { hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { fixedLease } from '../../../model/lease.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { canChoosePhase, steeringOf } from '../../../model/lock-profile.ts';
 import type { Millis } from '../../../model/time.ts';

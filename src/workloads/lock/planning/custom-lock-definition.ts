@@ -6,11 +6,11 @@
 import {
   applicationOf,
   type CustomLock,
-  hasLease,
   isLockVisibleOnServers,
   sourceInWords,
 } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
+import { hasLease } from '../../../model/lease.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
 import { steeringOf } from '../../../model/lock-profile.ts';
 import { topologiesLike } from '../../../model/topology.ts';

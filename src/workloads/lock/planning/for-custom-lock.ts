@@ -7,6 +7,7 @@
 import { type CustomLock, hasHiddenLease, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { holds } from '../../../model/expectation.ts';
+import { fixedLease } from '../../../model/lease.ts';
 import { type LockProfile, profileOf } from '../../../model/lock-profile.ts';
 import { duration } from '../../../model/phrases.ts';
 import {
@@ -110,7 +111,7 @@ const leaseOf = (
   const shortestLease = MIN_LEASE_UNITS * (clientsOf(on)?.leaseStep ?? 1);
   // The test cannot see whether a hidden lease is fixed, so it keeps asking for the preflight's.
   const lease =
-    traits.ownTtl ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
+    fixedLease(traits) ?? requested ?? (hasHiddenLease(customLock) ? PREFLIGHT_TTL : undefined);
   if (lease !== undefined && lease < shortestLease) {
     throw new UsageError(
       `a lease of ${lease / 1_000} s is too short to observe: ${ARRANGEMENTS[on].words} reports whole seconds`,

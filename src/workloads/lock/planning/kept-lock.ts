@@ -8,7 +8,7 @@
 import { UsageError } from '../../../model/errors.ts';
 import { holds } from '../../../model/expectation.ts';
 import type { LockDefinition } from '../../../model/lock.ts';
-import type { Story } from '../../../model/scenario.ts';
+import { NO_FURTHER_GRANTS, type Story } from '../../../model/scenario.ts';
 import { RIVAL, VICTIM } from '../../../model/trial.ts';
 import type { Overrides } from '../../../run/planning/overrides.ts';
 
@@ -48,7 +48,7 @@ export const forKeptLock = (
     },
     steps: [{ ...RELEASE_TRIAL, when: { on: 'previous' } }],
     // The lock is known to stay taken, so no grant is awaited after the step.
-    recovery: { grants: 0, within: 1_000 },
+    recovery: { grants: NO_FURTHER_GRANTS, within: 1_000 },
     coverage: { faultsMeetLiveLock: false },
     expect: holds('there is no fault'),
   };

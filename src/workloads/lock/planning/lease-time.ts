@@ -5,6 +5,7 @@
  */
 
 import { applicationOf } from '../../../model/custom-lock.ts';
+import { AS_REQUESTED, decodeLease, type Lease } from '../../../model/lease.ts';
 import { duration, list } from '../../../model/phrases.ts';
 import { isLongWork, longestHold } from '../../../model/scenario.ts';
 import { patienceOf } from '../../../model/takeover-waits.ts';
@@ -41,9 +42,12 @@ const timeWaitingForLease = ({ scenario, topology, story, workload }: RunPlan): 
   );
 };
 
+const leaseIn = ({ workload }: RunPlan): Lease =>
+  workload.program ? decodeLease(workload.program.traits) : AS_REQUESTED;
+
 /** How long a run may wait for a lease that the test cannot shorten. */
 export const fixedLeaseTime = (plan: RunPlan): Millis =>
-  typeof plan.workload.program?.traits.ownTtl === 'number' ? timeWaitingForLease(plan) : 0;
+  leaseIn(plan).kind === 'fixed' ? timeWaitingForLease(plan) : 0;
 
 /** Whether the run waits so long that it leaves the machine idle for most of its time. */
 export const waitsForLongLease = (plan: RunPlan): boolean =>
@@ -59,13 +63,11 @@ export const fixedLeaseInWords = (
   requestedTtl: Millis | undefined,
 ): string | undefined => {
   if (!plan || requestedTtl === undefined) return undefined;
-  const { ownTtl, askedTtl } = plan.workload.program?.traits ?? {};
-  // With `askedTtl`, `ownTtl` was only measured while LOCK_TTL_MS had that value. It then does not
-  // show that the lock ignores `--ttl`.
-  if (typeof ownTtl !== 'number' || askedTtl !== undefined || ownTtl === requestedTtl) {
-    return undefined;
-  }
-  return `--ttl ${requestedTtl} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(ownTtl)}.`;
+  const lease = leaseIn(plan);
+  // A lease that was measured with one value of LOCK_TTL_MS may well change with another.
+  const isMeasured = plan.workload.program?.traits.askedTtl !== undefined;
+  if (lease.kind !== 'fixed' || isMeasured || lease.length === requestedTtl) return undefined;
+  return `--ttl ${requestedTtl} changes nothing: ${plan.workload.name} ignores LOCK_TTL_MS, and its lease lasts ${duration(lease.length)}.`;
 };
 
 /** Says which lease `--work` is compared with, if the user has not chosen one. */
@@ -78,8 +80,7 @@ export const comparedLeaseInWords = (
     ({ workload: { lock }, story }) => lock?.customLock && lock.lease && isLongWork(story),
   );
   if (!plan || holdTime === undefined || requestedTtl !== undefined) return undefined;
-  const usesAskedLease = plan.workload.program?.traits.ownTtl === undefined;
-  if (!usesAskedLease) return undefined;
+  if (leaseIn(plan).kind !== 'requested') return undefined;
   const { workload, story } = plan;
   const lease = duration(story.workload.ttl);
   return `${workload.name} takes its lease from LOCK_TTL_MS, which is ${lease} in ${plan.scenario.name}. If your service uses another, set it: --ttl 60000.`;

@@ -48,11 +48,8 @@ export interface LockRunOptions {
 export const lockOn = (topology: TopologyKind, lock: LockDefinition): LockDefinition =>
   lock.customLock ? { ...lock, customLock: { ...lock.customLock, on: topology } } : lock;
 
-/**
- * Whether this repeats a stored run, whose story was already adapted to its lock. Only a replay
- * brings its own `reference`.
- */
-export const isReplay = ({ reference }: Overrides): boolean => reference !== undefined;
+/** Whether this repeats a stored run, whose story was already adapted to its lock. */
+export const isReplay = ({ replay }: Overrides): boolean => replay !== undefined;
 
 /** @throws UsageError if the scenario can never run with this lock */
 export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions): StoryPlan => {
@@ -105,8 +102,8 @@ export const planLockRun = (namedLock: LockDefinition, options: LockRunOptions):
   story = withThresholds(story, overrides.thresholds);
 
   const expectation = overrides.expect ?? expectationOf(scenario, story, lock);
-  const reference = isReplay(overrides)
-    ? overrides.reference
+  const reference = overrides.replay
+    ? overrides.replay.reference
     : referenceOf(baseStory, topology, lock);
   return { topology, story, expectation, ...(reference && { reference }), lockOptions };
 };

@@ -197,7 +197,7 @@ const leaseOfSecondInstance = (
   requested: Millis | undefined,
 ): Millis | undefined => {
   const canUseShortLease =
-    observedLeaseOf([held], keyOfLock(printedName, held, candidates)).ownTtl === undefined &&
+    observedLeaseOf([held], keyOfLock(printedName, held, candidates)).kind === 'requested' &&
     !clientsOf(on)?.sessions;
   return canUseShortLease ? shortLeaseOn(on, requested) : undefined;
 };

@@ -7,6 +7,7 @@
 import { decodeLock, fieldsOf, isLease } from '../../../history/stored-lock.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
+import { encodeLease, fixedAt } from '../../../model/lease.ts';
 import type { Millis } from '../../../model/time.ts';
 import { roundedLease } from './observed-keys.ts';
 
@@ -18,9 +19,8 @@ const BLIND_ATTEMPT = /^SET ?NX$/i;
 
 /**
  * @param now the time in Unix milliseconds
- * @returns the length of the lease as `ownTtl`, which is left out if it is the length that the lock
- *   was asked for. Undefined if the value has no time in the near future, or if the key expires at
- *   about that time anyway
+ * @returns undefined if the value has no time in the near future, or if the key expires at about
+ *   that time anyway
  */
 export const leaseInValue = (
   value: string | undefined,
@@ -32,12 +32,10 @@ export const leaseInValue = (
   if (!end || !isLease(end, timeToLive)) return undefined;
   // If the value is in whole seconds, the lease varies by up to a second. Only its shortest length
   // is certain.
-  return {
-    leaseInValue: true,
-    ...(end.isWholeSeconds
-      ? { ownTtl: Math.floor(end.ahead / 1_000) * 1_000 }
-      : roundedLease(end.ahead)),
-  };
+  const lease = end.isWholeSeconds
+    ? fixedAt(Math.floor(end.ahead / 1_000) * 1_000)
+    : roundedLease(end.ahead);
+  return { leaseInValue: true, ...encodeLease(lease) };
 };
 
 /**

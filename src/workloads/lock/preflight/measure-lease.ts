@@ -10,6 +10,7 @@ import type { CustomLock, LockTraits, Source } from '../../../model/custom-lock.
 import { sourceInWords } from '../../../model/custom-lock.ts';
 import type { HistoryEvent } from '../../../model/event.ts';
 import { effectsOf } from '../../../model/fault-kinds.ts';
+import { encodeLease, fixedAt, NO_LEASE, type StoredLease } from '../../../model/lease.ts';
 import { duration } from '../../../model/phrases.ts';
 import { hasPlaceholder } from '../../../model/placeholder.ts';
 import { type ContenderSettings, faultsOf } from '../../../model/scenario.ts';
@@ -64,15 +65,10 @@ const CONTAINER_RESTART_TTL: Millis = 20_000;
 /** The test keeps a holder in its critical section for at most this long. */
 const HOLD_LIMIT: Millis = 300_000;
 
-/**
- * How the lock ends without its holder. `ownTtl` is its measured lease, or `null` if it has none
- * that a test could wait for.
- */
-type LeaseBehaviour = Pick<LockTraits, 'renews' | 'keepsLock' | 'endsWithConnection'> & {
-  readonly ownTtl: Millis | null;
-};
+/** How the lock ends without its holder. A lease that is too long to wait for counts as none. */
+type LeaseBehaviour = StoredLease & Pick<LockTraits, 'renews' | 'keepsLock' | 'endsWithConnection'>;
 
-const NO_LEASE: LeaseBehaviour = { ownTtl: null };
+const WITHOUT_LEASE: LeaseBehaviour = encodeLease(NO_LEASE);
 
 /** Rounds a measured lease up to 100 ms, since libraries use round numbers. */
 const roundedUp = (time: Millis): Millis => Math.ceil(time / 100) * 100;
@@ -257,17 +253,17 @@ const measureLease = async (
   { word: printedName, contract = MUTEX }: Pick<LockTraits, 'word' | 'contract'>,
   { askedTtl, needsLease, say }: MeasureOptions,
 ): Promise<LeaseBehaviour> => {
-  const sayAndReturn = (line: string, lease = NO_LEASE): LeaseBehaviour => {
+  const sayAndReturn = (line: string, lease = WITHOUT_LEASE): LeaseBehaviour => {
     say(line);
     return lease;
   };
   const assumeAskedLease = () =>
     sayAndReturn(
       `The lease of ${name} cannot be measured. It is taken to be ${duration(askedTtl)}, without renewal.`,
-      { ownTtl: askedTtl },
+      encodeLease(fixedAt(askedTtl)),
     );
   // A lock for periodic work is not granted again before the next period.
-  if (contract.oncePer) return needsLease ? assumeAskedLease() : NO_LEASE;
+  if (contract.oncePer) return needsLease ? assumeAskedLease() : WITHOUT_LEASE;
   await endHold(bed, name, printedName);
   bed.startSecondInstance();
   await checkSecondInstanceAsks(bed, name, printedName);
@@ -275,9 +271,9 @@ const measureLease = async (
   // Only a leader may keep its lock after the release.
   if (!contract.leader && (await handTo(bed, SECOND_INSTANCE, limit)) === undefined) {
     bed.ruleOutRefusals(`${name} has finished its release, and the lock stays taken`);
-    return sayAndReturn(keepsLockInWords(name), { ...NO_LEASE, keepsLock: true });
+    return sayAndReturn(keepsLockInWords(name), { ...WITHOUT_LEASE, keepsLock: true });
   }
-  if (!needsLease) return NO_LEASE;
+  if (!needsLease) return WITHOUT_LEASE;
   const end = await bed.restartingPrograms(() => measureEnd(bed, { name, askedTtl, limit }));
   switch (end.by) {
     case 'unexclusive':
@@ -294,10 +290,10 @@ const measureLease = async (
     case 'connection':
       return sayAndReturn(
         `The lock of ${name} ends when its holder dies, and stays with a holder that is stopped: it belongs to a connection.`,
-        { ...NO_LEASE, endsWithConnection: true },
+        { ...WITHOUT_LEASE, endsWithConnection: true },
       );
     case 'lease': {
-      const ownTtl = roundedUp(end.maxLease);
+      const length = roundedUp(end.maxLease);
       const renewalInWords = end.renews
         ? ' without a sign of its holder, which renews it'
         : ', and its holder does not renew it';
@@ -305,9 +301,9 @@ const measureLease = async (
         ? " It also ends with its holder's connection."
         : '';
       return sayAndReturn(
-        `The lock of ${name} ends within ${duration(ownTtl)}${renewalInWords}.${connectionInWords}`,
+        `The lock of ${name} ends within ${duration(length)}${renewalInWords}.${connectionInWords}`,
         {
-          ownTtl,
+          ...encodeLease(fixedAt(length)),
           ...(end.endsWithConnection && { endsWithConnection: true }),
           ...(end.renews && { renews: true }),
         },

@@ -14,6 +14,7 @@ import {
 } from '../../../model/custom-lock.ts';
 import { InfrastructureError } from '../../../model/errors.ts';
 import type { EventOf } from '../../../model/event.ts';
+import { encodeLease, fixedAt } from '../../../model/lease.ts';
 import type { ContenderSettings } from '../../../model/scenario.ts';
 import type { TopologyKind } from '../../../model/topology.ts';
 import { checkLinksAreUsed } from './bypass-checks.ts';
@@ -171,16 +172,17 @@ const inspectInnerRelease = async (
  * The traits of a lock that stays taken after its release. A run must prove that bug, with a lease
  * that is long enough to show it.
  */
-const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTraits => ({
-  ...reported,
-  key,
-  // The lease is fixed at the preflight's, unless the key has shown a different one.
-  ownTtl: PREFLIGHT_TTL,
-  ...observedLeaseOf([keysDuringHold], key),
-  keepsLock: true,
-  sameValue: false,
-  fenced: false,
-});
+const traitsOfKeptLock = ({ reported, key, keysDuringHold }: FirstHold): LockTraits => {
+  const lease = observedLeaseOf([keysDuringHold], key);
+  return {
+    ...reported,
+    key,
+    ...encodeLease(lease.kind === 'requested' ? fixedAt(PREFLIGHT_TTL) : lease),
+    keepsLock: true,
+    sameValue: false,
+    fenced: false,
+  };
+};
 
 /**
  * With `--once-per`, the lock is not granted again before the next period, so the first hold must
@@ -195,7 +197,7 @@ const inspectPeriodicHold = async (
   return {
     ...reported,
     key,
-    ...observedLeaseOf([keysDuringHold], key),
+    ...encodeLease(observedLeaseOf([keysDuringHold], key)),
     sameValue: false,
     fenced: false,
   };

@@ -7,6 +7,7 @@ import { type LockTraits, PREFLIGHT_TTL } from '../../../model/custom-lock.ts';
 import { pause } from '../../../model/deadline.ts';
 import { UsageError } from '../../../model/errors.ts';
 import { type EventOf, FOR_EVER, type HistoryEvent } from '../../../model/event.ts';
+import { AS_REQUESTED, encodeLease, fixedAt, type Lease, NO_LEASE } from '../../../model/lease.ts';
 import { type Millis, millisToNanos } from '../../../model/time.ts';
 import { ARRANGEMENTS, type TopologyKind } from '../../../model/topology.ts';
 import { clientsOf } from '../../../servers/kinds.ts';
@@ -125,7 +126,7 @@ export const releasedBeforeEnter = (
   const longestTtl = Math.max(
     ...changes.map((change) => (change.key === key ? (change.ttl ?? FOR_EVER) : FOR_EVER)),
   );
-  return { key, ...roundedLease(longestTtl) };
+  return { key, ...encodeLease(roundedLease(longestTtl)) };
 };
 
 /**
@@ -163,26 +164,21 @@ export const removedKeys = (
  * Derives the lease from the longest time to live that was seen, which is negative for a key that
  * never expires. The servers show only what is left a moment after the grant. Libraries use round
  * numbers, so the lease is rounded up to 100 ms, or taken for the requested one if it is just
- * below. For example, if 7,000 ms were asked for, 6,950 gives `{}`, since the lock has no lease of
- * its own, and 2,950 gives `{ ownTtl: 3000 }`.
+ * below. For example, if 7,000 ms were asked for, 6,950 is the requested lease, and 2,950 is a
+ * fixed one of 3,000 ms.
  */
-export const roundedLease = (
-  longestTtl: Millis,
-  asked = PREFLIGHT_TTL,
-): Pick<LockTraits, 'ownTtl'> => {
-  if (longestTtl < 0) return { ownTtl: null };
+export const roundedLease = (longestTtl: Millis, asked = PREFLIGHT_TTL): Lease => {
+  const neverExpires = longestTtl < 0;
+  if (neverExpires) return NO_LEASE;
   const isAsAsked = longestTtl <= asked && longestTtl > asked - Math.min(900, asked / 4);
-  return isAsAsked ? {} : { ownTtl: Math.ceil(longestTtl / 100) * 100 };
+  return isAsAsked ? AS_REQUESTED : fixedAt(Math.ceil(longestTtl / 100) * 100);
 };
 
 /**
  * The lease that these readings show. Some servers report its full length (`lease`), and the others
  * only what is left of it (`pttl`).
  */
-export const observedLeaseOf = (
-  readings: readonly Keys[],
-  key: string,
-): Pick<LockTraits, 'ownTtl'> =>
+export const observedLeaseOf = (readings: readonly Keys[], key: string): Lease =>
   roundedLease(
     Math.max(
       ...readings.flatMap((keys) =>
@@ -206,7 +202,7 @@ export const leaseOfSession = async (
   { ttl, delay, renewals }: LockSession,
 ): Promise<Pick<LockTraits, 'ownTtl' | 'delay' | 'renews'>> => {
   const lockDelay = delay > 0 ? { delay } : {};
-  if (ttl === undefined) return { ownTtl: null, ...lockDelay };
+  if (ttl === undefined) return { ...encodeLease(NO_LEASE), ...lockDelay };
   const isKeptAliveByConnection = renewals === undefined;
   let renews = isKeptAliveByConnection;
   const limit = Math.min(RENEWAL_LIMIT, RENEWAL_SHARE * ttl);
@@ -216,7 +212,8 @@ export const leaseOfSession = async (
     if (!session) break;
     renews = (session.renewals ?? 0) > (renewals ?? 0);
   }
-  return { ...(ttl !== PREFLIGHT_TTL && { ownTtl: ttl }), ...lockDelay, ...(renews && { renews }) };
+  const lease = ttl === PREFLIGHT_TTL ? AS_REQUESTED : fixedAt(ttl);
+  return { ...encodeLease(lease), ...lockDelay, ...(renews && { renews }) };
 };
 
 export const changedKeys = (before: Keys, after: Keys): string[] =>

@@ -449,7 +449,7 @@ export class PreflightBed implements AsyncDisposable {
 
   /**
    * Like `next`, but it waits for as long as the instance prints or uses processor time, up to two
-   * minutes. `shouldStop` is asked about once a second.
+   * minutes. `shouldStop` is called about once a second, and can end the wait.
    */
   async nextWhileActive(
     what: string,

@@ -6,6 +6,7 @@
 
 import { type Contract, hasOneHolder, MUTEX } from '../../../model/contract.ts';
 import type { LockTraits } from '../../../model/custom-lock.ts';
+import { encodeLease } from '../../../model/lease.ts';
 import { lockNameOf } from '../../../model/postgres-lock.ts';
 import type { Millis } from '../../../model/time.ts';
 import { hasAbility, type TopologyKind } from '../../../model/topology.ts';
@@ -66,7 +67,7 @@ export const inspectSecondHold = async (
   const leaseFromValue = leaseStoredIn(keysInSecondHold, key, bed.wall, on, contract);
   const leaseFromServer = session
     ? await leaseOfSession(bed, key, session)
-    : observedLeaseOf([keysInFirstHold, keysInSecondHold], key);
+    : encodeLease(observedLeaseOf([keysInFirstHold, keysInSecondHold], key));
   // With `handOver`, the second instance gets the lock after the first. That shows whether a
   // repeated value is the same for all instances, and whether a confined lock stays within its key
   // there too.

@@ -9,6 +9,7 @@
 
 import { type Contract, hasOneHolder } from '../../../model/contract.ts';
 import { type LockTraits, PREFLIGHT_TTL, RENEWAL_TTL } from '../../../model/custom-lock.ts';
+import { encodeLease, fixedAt, fixedLease, hasLease } from '../../../model/lease.ts';
 import type { Millis } from '../../../model/time.ts';
 import { nanosToMillis } from '../../../model/time.ts';
 import { nearlyAll, SERVER_DELAY } from '../../../model/tolerances.ts';
@@ -22,7 +23,7 @@ import { type PreflightBed, SECOND_INSTANCE } from './preflight-bed.ts';
 import type { Keys } from './server-inspector.ts';
 
 /** `leaseInValue` marks a hidden lease. */
-type Lease = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
+type LeaseTraits = Pick<LockTraits, 'ownTtl' | 'leaseInValue' | 'renews' | 'delay'>;
 
 /** How long the preflight waits for a hidden lease to end. */
 const HIDDEN_LEASE_LIMIT: Millis = 2 * PREFLIGHT_TTL + 1_000;
@@ -73,7 +74,7 @@ const hiddenLeaseOf = async (
   bed: PreflightBed,
   { name, key }: SeenLock,
   limit = HIDDEN_LEASE_LIMIT,
-): Promise<Lease> => {
+): Promise<LeaseTraits> => {
   const end = await measureEnd(bed, { name, askedTtl: PREFLIGHT_TTL, limit, key });
   // There is no lease if the lock ended with its connection, stayed taken, or let both instances
   // in.
@@ -82,7 +83,7 @@ const hiddenLeaseOf = async (
   const isAsAsked = end.minLease <= PREFLIGHT_TTL && end.maxLease >= nearlyAll(PREFLIGHT_TTL);
   return {
     leaseInValue: true,
-    ownTtl: isAsAsked ? PREFLIGHT_TTL : Math.floor(end.minLease / 100) * 100,
+    ...encodeLease(fixedAt(isAsAsked ? PREFLIGHT_TTL : Math.floor(end.minLease / 100) * 100)),
     ...(end.renews && { renews: true }),
   };
 };
@@ -94,10 +95,9 @@ const hiddenLeaseOf = async (
 export const completeLease = async (
   bed: PreflightBed,
   lock: SeenLock,
-  shownLease: Lease,
-): Promise<Lease & Pick<LockTraits, 'otherKeys'>> => {
-  const { on, key, contract, hasSession } = lock;
-  const { ownTtl = PREFLIGHT_TTL, leaseInValue } = shownLease;
+  shownLease: LeaseTraits,
+): Promise<LeaseTraits & Pick<LockTraits, 'otherKeys'>> => {
+  const { key, contract, hasSession } = lock;
   const isExclusive = hasOneHolder(contract);
   // A session has already shown its lease and its renewals. Only a lock with several holders goes
   // on, to show its other keys.
@@ -109,14 +109,31 @@ export const completeLease = async (
     : await otherKeysOf(bed, lock);
   const knownTraits = { ...shownLease, ...(otherKeys.length > 0 && { otherKeys }) };
   if (hasSession) return knownTraits;
+  return { ...knownTraits, ...(await experimentOnLease(bed, lock, shownLease, holderKey)) };
+};
+
+/**
+ * The second instance must have the lock.
+ * @returns the traits that add to the shown lease, or overrule it
+ */
+const experimentOnLease = async (
+  bed: PreflightBed,
+  lock: SeenLock,
+  shownLease: LeaseTraits,
+  holderKey: string,
+): Promise<LeaseTraits> => {
+  const { on, contract } = lock;
+  const { leaseInValue } = shownLease;
+  const length = fixedLease(shownLease) ?? PREFLIGHT_TTL;
+  const isExclusive = hasOneHolder(contract);
   // The key never expires, or too late to wait for. Any real lease is then a hidden one.
-  if (ownTtl === null || ownTtl > LONGEST_LEASE) {
-    return { ...knownTraits, ...(isExclusive && (await hiddenLeaseOf(bed, lock))) };
+  if (!hasLease(shownLease) || length > LONGEST_LEASE) {
+    return isExclusive ? hiddenLeaseOf(bed, lock) : {};
   }
   const renews = await isLeaseRenewed(bed, {
     key: holderKey,
     quorum: await quorumOf(bed, on, holderKey),
-    inValue: leaseInValue && ownTtl,
+    inValue: leaseInValue && length,
     step: clientsOf(on)?.leaseStep ?? 1,
   });
   // A time to live that is longer than the requested lease may only be there to remove abandoned
@@ -125,15 +142,14 @@ export const completeLease = async (
   const mayHaveShorterHiddenLease =
     isExclusive &&
     !leaseInValue &&
-    ownTtl > limit &&
+    length > limit &&
     hasAbility(on, 'redis') &&
     mayReadValue(bed.events, SECOND_INSTANCE);
   const hiddenLease = mayHaveShorterHiddenLease ? await hiddenLeaseOf(bed, lock, limit) : {};
   // The measurement overrules the time to live only if it found exactly the requested lease.
   return {
-    ...knownTraits,
     ...(renews && { renews }),
-    ...(hiddenLease.ownTtl === PREFLIGHT_TTL && hiddenLease),
+    ...(fixedLease(hiddenLease) === PREFLIGHT_TTL && hiddenLease),
   };
 };
 
