@@ -1,6 +1,6 @@
 /**
  * `npm run bench:applications`: tests each application, and writes the results into
- * `docs/results.md`.
+ * `bench/applications.md`.
  */
 import { execFileSync } from 'node:child_process';
 import {

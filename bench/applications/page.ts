@@ -1,4 +1,4 @@
-/** Renders the results for `docs/results.md`. */
+/** Renders the results for `bench/applications.md`. */
 import { PRECAUTIONS } from '../../src/model/failures.ts';
 import { QUESTION_IDS } from '../../src/model/question.ts';
 import { code, methodOf, paragraphs, table } from '../harness/markdown.ts';
