@@ -1,6 +1,7 @@
 /**
  * Runs the jobs of a check: first those without servers, then end-to-end files side by side, then
- * files that need a calm machine, then reruns.
+ * files that need a calm machine. Failed tests are rerun before and after the end-to-end files,
+ * which do not start if a job without servers has failed.
  */
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -39,7 +40,10 @@ export class Check {
   /** A run of named files leaves the record of the last check as it is. */
   readonly #unfinished: Unfinished | undefined;
   readonly #summary = new Summary();
+  /** The tests that wait for their rerun. */
   readonly #failures = new Map<TestJob, readonly Outcome[]>();
+  /** The jobs that no rerun can mend any more. */
+  readonly #failedJobs = new Set<Job>();
   #hasEngine = false;
   #cpu: Millis = 0;
 
@@ -68,14 +72,15 @@ export class Check {
       this.#buildImages(runnable),
       forEach(codeJobs, availableParallelism(), (job) => this.#runJob(job)),
     ]);
-    const alone = runnable.filter(({ file }) => hasTag(file, 'alone'));
-    await this.#runSideBySide(
-      runnable.filter((job) => !alone.includes(job)),
-      preparations,
-    );
-    await preparations.finished;
-    await forEach(alone, 1, (job) => this.#runJob(job));
     await this.#rerunFailures();
+    const isCodeBroken = codeJobs.some((job) => this.#failedJobs.has(job));
+    if (isCodeBroken && runnable.length > 0) {
+      this.#summary.note(
+        'SKIPPED',
+        'the end-to-end tests, since the lint or a unit test has failed',
+      );
+    }
+    await this.#runFiles(isCodeBroken ? [] : runnable, preparations);
     const { setup } = this.#options;
     sayTime(
       setup + elapsed(),
@@ -83,6 +88,17 @@ export class Check {
     );
     this.#summary.print();
     return !this.#summary.hasFailures;
+  }
+
+  async #runFiles(jobs: readonly FileJob[], preparations: Preparations): Promise<void> {
+    const alone = jobs.filter(({ file }) => hasTag(file, 'alone'));
+    await this.#runSideBySide(
+      jobs.filter((job) => !alone.includes(job)),
+      preparations,
+    );
+    await preparations.finished;
+    await forEach(alone, 1, (job) => this.#runJob(job));
+    await this.#rerunFailures();
   }
 
   #lacks(what: string): void {
@@ -155,7 +171,10 @@ export class Check {
       const result = await runCommand(['npm', 'run', '--silent', job.script]);
       this.#report(job.script, result);
       this.#durations.store(job, result);
-      if (!result.ok) this.#summary.note('FAILED', job.script);
+      if (!result.ok) {
+        this.#summary.note('FAILED', job.script);
+        this.#failedJobs.add(job);
+      }
       return this.#unfinished?.update(job, result.ok ? undefined : job);
     }
     this.#recordTests(job, await this.#runTests(job));
@@ -209,7 +228,9 @@ export class Check {
         if (!this.#noteRerun(state, line)) rest.push(outcome);
       }
       this.#recordRest(job, rest);
+      if (rest.length > 0) this.#failedJobs.add(job);
     }
+    this.#failures.clear();
   }
 
   /** @returns whether the test counts as passed */

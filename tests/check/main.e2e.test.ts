@@ -110,6 +110,14 @@ it('runs only what has not passed with --failed', async () => {
   expect(JSON.parse(stored('unfinished.json'))).toEqual([]);
 });
 
+it('starts no end-to-end file after a failed lint, and keeps them for --failed', async () => {
+  const jobs = [{ script: 'lint:missing' }, { project: 'samples', file: sample('other') }];
+  mkdirSync(join(folder, 'check'));
+  writeFileSync(join(folder, 'check/unfinished.json'), JSON.stringify(jobs));
+  expect((await check('--failed')).lines.at(-1)).toBe('0 passed, 1 failed, 1 skipped');
+  expect(JSON.parse(stored('unfinished.json'))).toEqual(jobs);
+});
+
 it('fails for a file that does not exist', async () => {
   const { ok, lines } = await check(sample('nothing'));
   expect(lines.at(-1)).toBe('0 passed, 1 failed, 0 skipped');
