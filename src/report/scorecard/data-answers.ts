@@ -200,8 +200,11 @@ export const dataInWords = ({ data, isRacesOnly }: TestFacts): string[] => {
   if (data.requests === 0)
     return recording ? recorded : ['The data was checked after each scenario.'];
   const unrelated = recording?.pairs.unrelated ?? pairs?.skipped;
+  const shared = recording
+    ? 'data that the other uses, apart from writes that come with any request'
+    : 'a table or key that the other uses';
   const skipped = unrelated
-    ? `, and skipped ${unrelated} in which neither request changes ${recording ? 'data' : 'a table or key'} that the other uses`
+    ? `, and skipped ${unrelated} in which neither request changes ${shared}`
     : '';
   return [
     `${HOW_TRIALS_WORK}${isRacesOnly ? '' : ' or interrupts'} the work at one of its queries. Then the test ${checksInWords(data)}.`,

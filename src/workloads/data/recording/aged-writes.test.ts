@@ -37,10 +37,14 @@ it('leaves out the write, its rows, and a commit that serves it alone', () => {
   expect(stripped([inTransaction('UPDATE sessions'), commit(), ORDER])).toEqual(fresh);
 });
 
-it('keeps a commit and a table that other writes need', () => {
-  const writes = ['UPDATE sessions', 'DELETE sessions'].map((text) => inTransaction(text));
-  expect(stripped([...writes, commit()])).toMatchObject({
-    queries: ['DELETE sessions', 'COMMIT'],
+it('keeps a write whose transaction has other queries', () => {
+  const writes = ['UPDATE orders', 'UPDATE sessions'].map((text) => inTransaction(text));
+  expect(stripped([...writes, commit()]).queries).toContain('UPDATE sessions');
+});
+
+it('keeps a table that another write changes too', () => {
+  expect(stripped([TOUCH, sql('DELETE sessions')])).toMatchObject({
+    queries: ['DELETE sessions'],
     tables: ['sessions', 'orders'],
   });
 });

@@ -4,7 +4,7 @@
  * minute later every replay makes it, so that all requests seem to work on the same row.
  */
 
-import { commitAfter, lastingWrites, transactionOf } from '../../../history/call-effects.ts';
+import { effectOf, lastingWrites, transactionOf } from '../../../history/call-effects.ts';
 import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
@@ -20,8 +20,14 @@ const hasOnlyNewTimes = ({ values, before }: RowChange): boolean =>
     ([column, value]) => withoutTimes(`${value}`) === withoutTimes(`${before?.[column]}`),
   );
 
-/** Whether the write is an update of a table whose changed rows have only got other times. */
-export const onlyMovesTimes = ({ traits }: Exchange, { changes }: Effects): boolean => {
+/**
+ * Whether the write is an update that only gives rows other times. Beside other queries in one
+ * transaction it does more, since its row lock can block or abort those.
+ */
+export const onlyMovesTimes = (write: Exchange, { queries, changes }: Effects): boolean => {
+  const { traits, reply } = write;
+  const statements = transactionOf(write, queries).filter(({ commits }) => !commits);
+  if (reply?.deferred && statements.length > 1) return false;
   if (traits.verb !== 'UPDATE' || traits.hasUnknownEffects) return false;
   const ofTable = changes.filter(({ table }) => plainName(table) === traits.target);
   const updated = rowChangesOf(ofTable).filter(({ kind }) => kind === 'changed');
@@ -34,12 +40,6 @@ export const furtherWritesIn = ({ queries }: Effects, profile: CallProfile): Exc
     profile.requests.every(({ shape, followedBy = shape }) => followedBy !== write.shape),
   );
 
-/** The write, and its commit if the transaction has nothing else. */
-const withOwnCommit = (write: Exchange, queries: readonly Exchange[]): Exchange[] => {
-  const commit = commitAfter(write, queries);
-  return commit && transactionOf(write, queries).length === 2 ? [write, commit] : [write];
-};
-
 /** The replay as it would have been on fresh data. A write stays if it has done more this time. */
 export const withoutAgedWrites = <Whole extends Effects>(
   replay: Whole,
@@ -47,7 +47,7 @@ export const withoutAgedWrites = <Whole extends Effects>(
 ): Whole => {
   const aged = replay.queries
     .filter((query) => shapes.includes(query.shape) && onlyMovesTimes(query, replay))
-    .flatMap((write) => withOwnCommit(write, replay.queries));
+    .flatMap((write) => [write, effectOf(write, replay.queries)]);
   if (aged.length === 0) return replay;
   const queries = replay.queries.filter((query) => !aged.includes(query));
   const stillWritten = namesOfWrites(lastingWrites(queries));

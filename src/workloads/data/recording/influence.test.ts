@@ -43,6 +43,14 @@ it('assumes an influence of what is there only between two commits', () => {
   expect(influences(read(1), read(1), { writes: [UPDATE, UPDATE] })).toBe(true);
 });
 
+it('assumes an influence on a join of tables that two commits change', () => {
+  const text = 'SELECT state FROM orders JOIN stock ON true';
+  const join = { ...read(1), text, tables: ['orders', 'stock'] };
+  const writes = [UPDATE, sql('UPDATE stock')];
+  expect(influences(join, join, { writes })).toBe(true);
+  expect(influences(read(1), read(1), { writes })).toBe(false);
+});
+
 it('leaves out a routine write', () => {
   expect(
     influences(read(1), read(2), { routine: recorded(UPDATE).map(({ shape }) => shape) }),

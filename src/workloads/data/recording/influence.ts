@@ -45,12 +45,12 @@ export const mayInfluence = (replays: Replays): boolean => {
     ([row, table]) => written.includes(table) && alone.oldRows.has(row),
   );
   // Replays one after the other cannot show a state that exists only between two commits, or a wait
-  // for a lock. So a table counts as affected if the writer changes it in several commits, or if
-  // both requests lock its rows.
-  const isWrittenInSteps = (name: string): boolean =>
+  // for a lock. So a query counts as affected if the writer changes its tables in several commits,
+  // or if both requests lock their rows.
+  const areWrittenInSteps = (names: readonly string[]): boolean =>
     new Set(
       writes
-        .filter((write) => namesIn(write).includes(name))
+        .filter((write) => namesIn(write).some((name) => names.includes(name)))
         .map((write) => effectOf(write, writer.queries)),
     ).size > 1;
   const locked = writer.queries.filter(locksRows).flatMap(namesIn);
@@ -58,9 +58,8 @@ export const mayInfluence = (replays: Replays): boolean => {
     namesIn(query).some((name) => written.includes(name));
   const isAffectedUnseen = (query: Exchange): boolean =>
     (usesWrittenData(query) && !usesRows(query)) ||
-    namesIn(query).some(
-      (name) => isWrittenInSteps(name) || (locksRows(query) && locked.includes(name)),
-    );
+    areWrittenInSteps(namesIn(query)) ||
+    (locksRows(query) && namesIn(query).some((name) => locked.includes(name)));
   const hasChangedAnswer = (query: Exchange, position: number): boolean => {
     const answer = query.reply?.answer;
     const hasSameAnswer = answer !== undefined && answer === after.queries[position]?.reply?.answer;

@@ -11,7 +11,7 @@ import { isPlainRead, onlyAdds } from '../races/dependence.ts';
 import type { Replay } from './replay.ts';
 
 export type Effects = Pick<Replay, 'queries' | 'tables' | 'oldRows'> & {
-  readonly reply: Pick<Replay['reply'], 'inShort' | 'json'>;
+  readonly reply: Pick<Replay['reply'], 'inShort' | 'json' | 'looks'>;
 };
 
 /** The same request alone, and after the other one. Both replays have sent the same queries. */
@@ -57,6 +57,7 @@ export const onlyFillsSameReply = (read: Exchange, { alone, after }: Comparison)
     isPlainRead(read) &&
     queries.indexOf(read) > queries.findLastIndex(mayWrite) &&
     lastingWrites(queries).some(({ traits }) => traits.target === read.traits.target);
-  const textOf = ({ reply }: Effects): string => withoutTimes(`${reply.inShort} ${reply.json}`);
+  const textOf = ({ reply }: Effects): string =>
+    withoutTimes(`${reply.inShort} ${reply.looks?.location} ${reply.json}`);
   return isReadBack && alone.reply.json !== undefined && textOf(alone) === textOf(after);
 };
