@@ -21,10 +21,15 @@ const DATE_AND_TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)[\d:.]*(?:([+-]\d\d):?(\
 /** Seconds, milliseconds, microseconds or nanoseconds since 1970. This captures the seconds. */
 const UNIX_TIME = /^(\d{10})(?:\d{3}){0,3}(?:\.\d+)?$/;
 
-/** A date with its time, or the seconds or milliseconds since 1970, anywhere in a text. */
-const TIME_IN_TEXT = /\d{4}-\d\d-\d\d[ T][\d:.]+|\b[12]\d{9}(?:\d{3}|\.\d+)?\b/g;
+const DATE_IN_TEXT = /\d{4}-\d\d-\d\d[ T][\d:.]+/g;
+/** The seconds or milliseconds since 1970. A large amount looks just the same. */
+const UNIX_TIME_IN_TEXT = /\b[12]\d{9}(?:\d{3}|\.\d+)?\b/g;
 
-export const withoutTimes = (text: string): string => text.replaceAll(TIME_IN_TEXT, 'time');
+/** Hides only what is certainly a time: a date with its time of day. */
+export const withoutDates = (text: string): string => text.replaceAll(DATE_IN_TEXT, 'time');
+
+export const withoutTimes = (text: string): string =>
+  withoutDates(text).replaceAll(UNIX_TIME_IN_TEXT, 'time');
 
 /** The time of the test so far. Both ends are in milliseconds since 1970. */
 export interface Period {

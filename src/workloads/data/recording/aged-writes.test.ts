@@ -12,7 +12,7 @@ import { withoutAgedWrites } from './aged-writes.ts';
 
 const TOUCH = sql('UPDATE sessions');
 const ORDER = sql('UPDATE orders');
-const SESSION = { id: '1', uses: '1', used_at: '2030-01-01 10:00:00', ended_at: null };
+const SESSION = { id: '1', uses: '1500000001', used_at: '2030-01-01 10:00:00', ended_at: null };
 const LATER = '2030-01-01 10:01:05';
 
 const stripped = (sent: readonly Sent[], values: TableRow = { used_at: LATER }) => {
@@ -50,7 +50,7 @@ it('keeps a table that another write changes too', () => {
 });
 
 it.each([
-  ['counts too', { used_at: LATER, uses: '2' }],
+  ['counts too', { used_at: LATER, uses: '1500000002' }],
   ['sets a time that was null', { ended_at: LATER }],
 ])('keeps a write that %s', (_, values) => {
   expect(stripped([TOUCH, ORDER], values).queries).toContain('UPDATE sessions');

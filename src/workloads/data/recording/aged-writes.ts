@@ -9,7 +9,7 @@ import { plainName } from '../../../history/queries/sql-names.ts';
 import type { Exchange } from '../../../history/traffic.ts';
 import type { CallProfile } from '../../../model/data.ts';
 import { type RowChange, rowChangesOf } from '../facts/row-changes.ts';
-import { withoutTimes } from '../facts/times.ts';
+import { withoutDates } from '../facts/times.ts';
 import type { Replay } from './replay.ts';
 import { namesOfWrites } from './written-names.ts';
 
@@ -17,7 +17,7 @@ type Effects = Pick<Replay, 'sent' | 'queries' | 'tables' | 'oldRows' | 'changes
 
 const hasOnlyNewTimes = ({ values, before }: RowChange): boolean =>
   Object.entries(values).every(
-    ([column, value]) => withoutTimes(`${value}`) === withoutTimes(`${before?.[column]}`),
+    ([column, value]) => withoutDates(`${value}`) === withoutDates(`${before?.[column]}`),
   );
 
 /**

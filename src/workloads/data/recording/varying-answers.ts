@@ -6,7 +6,7 @@
 
 import { lastingWrites, mayWrite } from '../../../history/call-effects.ts';
 import type { Exchange } from '../../../history/traffic.ts';
-import { withoutTimes } from '../facts/times.ts';
+import { withoutDates } from '../facts/times.ts';
 import { isPlainRead, onlyAdds } from '../races/dependence.ts';
 import type { Replay } from './replay.ts';
 
@@ -58,6 +58,6 @@ export const onlyFillsSameReply = (read: Exchange, { alone, after }: Comparison)
     queries.indexOf(read) > queries.findLastIndex(mayWrite) &&
     lastingWrites(queries).some(({ traits }) => traits.target === read.traits.target);
   const textOf = ({ reply }: Effects): string =>
-    withoutTimes(`${reply.inShort} ${reply.looks?.location} ${reply.json}`);
+    withoutDates(`${reply.inShort} ${reply.looks?.location} ${reply.json}`);
   return isReadBack && alone.reply.json !== undefined && textOf(alone) === textOf(after);
 };
