@@ -15,7 +15,9 @@ import { invoke } from './harness/product.ts';
 
 const REQUESTS = 100;
 const STORES =
-  process.argv.length > 2 ? process.argv.slice(2) : ['postgresql-single', 'mysql', 'single'];
+  process.argv.length > 2
+    ? process.argv.slice(2)
+    : ['postgresql-single', 'mysql', 'mongodb', 'single'];
 const GUEST_BOOK = `node '${fileURLToPath(new URL('requests/guest-book.mjs', import.meta.url))}'`;
 const scratch = mkdtempSync(join(tmpdir(), 'bench-recording-'));
 

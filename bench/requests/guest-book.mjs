@@ -3,16 +3,32 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { Redis } from 'ioredis';
+import { MongoClient } from 'mongodb';
 import mysql from 'mysql2/promise';
 import pg from 'pg';
 
-const { BASE_URL, DATABASE_URL, PORT, REDIS_URL } = process.env;
+const { BASE_URL, DATABASE_URL, MONGODB_URI, PORT, REDIS_URL } = process.env;
 const [command, count] = process.argv.slice(2);
 
 const openDatabase = () =>
   DATABASE_URL.startsWith('mysql')
     ? mysql.createPool(DATABASE_URL)
     : new pg.Pool({ connectionString: DATABASE_URL });
+
+/** Returns the function that adds an entry. */
+const openBook = () => {
+  if (MONGODB_URI) {
+    const entries = new MongoClient(MONGODB_URI).db().collection('entries');
+    return (guest, words) => entries.insertOne({ guest, words });
+  }
+  if (DATABASE_URL) {
+    const database = openDatabase();
+    return (guest, words) =>
+      database.query(`INSERT INTO entries (guest, words) VALUES (${guest}, '${words}')`);
+  }
+  const redis = new Redis(REDIS_URL);
+  return (guest, words) => redis.set(`entry:${guest}`, words);
+};
 
 /** The test is the nearest ancestor that runs Node. */
 const peakOfTest = (pid = process.ppid) => {
@@ -21,16 +37,12 @@ const peakOfTest = (pid = process.ppid) => {
   return field('Name') === 'node' ? field('VmHWM') / 1_024 : peakOfTest(field('PPid'));
 };
 
-if (command === 'migrate' && DATABASE_URL) {
+if (command === 'migrate' && DATABASE_URL && !MONGODB_URI) {
   const database = openDatabase();
   await database.query('CREATE TABLE entries (id serial PRIMARY KEY, guest int, words text)');
   await database.end();
 } else if (command === 'serve') {
-  const store = DATABASE_URL ? openDatabase() : new Redis(REDIS_URL);
-  const add = (guest, words) =>
-    DATABASE_URL
-      ? store.query(`INSERT INTO entries (guest, words) VALUES (${guest}, '${words}')`)
-      : store.set(`entry:${guest}`, words);
+  const add = openBook();
   createServer(async (request, response) => {
     await add(Number(await text(request)), 'Thank you. '.repeat(20));
     response.end();
