@@ -10,7 +10,7 @@ import type { Millis } from '../../src/model/time.ts';
 import type { Boxes } from './box.ts';
 import { forEach } from './for-each.ts';
 import { type FileJob, type Job, type TestJob, titleOf } from './jobs.ts';
-import { imagesFor, missingServers, obstacleToRuns } from './machine.ts';
+import { imagesFor, isIdle, missingServers, obstacleToRuns } from './machine.ts';
 import type { Options } from './options.ts';
 import { countsOf, hasFailed, nameOf, type Outcome, tally } from './outcome.ts';
 import { elapsed, minutes, say, sayTime } from './output.ts';
@@ -21,13 +21,10 @@ import { type CommandResult, runCommand } from './run-command.ts';
 import { runTests, type TestResults } from './run-tests.ts';
 import { sideBySide } from './side-by-side.ts';
 import { Summary } from './summary.ts';
-import { hasConcurrentTests, hasTag, needsEngine } from './test-file.ts';
+import { hasTag, needsEngine } from './test-file.ts';
 
-/**
- * An end-to-end test waits about half of its time. A file whose tests run concurrently counts
- * twice.
- */
-const FILES_AT_ONCE = 2 * availableParallelism();
+const LEAST_FILES_AT_ONCE = availableParallelism() + 1;
+const MOST_FILES_AT_ONCE = 4 * availableParallelism();
 /** More failures than these are not flakes, and their reruns would take too long. */
 const MOST_RERUNS = 20;
 
@@ -140,10 +137,10 @@ export class Check {
     await sideBySide(
       jobs.toSorted((one, other) => secondsOf(other) - secondsOf(one)),
       {
-        capacity: sharesMachine ? 1 : FILES_AT_ONCE,
-        weightOf: ({ file }) => (hasConcurrentTests(file) ? 2 : 1),
+        least: LEAST_FILES_AT_ONCE,
+        most: sharesMachine ? 1 : MOST_FILES_AT_ONCE,
+        isIdle,
         isReady: (job) => preparations.areDoneFor(job),
-        allReady: preparations.finished,
       },
       (job) => this.#runJob(job),
     );
@@ -186,7 +183,7 @@ export class Check {
       ...results,
       ok: failures.length === 0,
     });
-    this.#durations.store(job, results);
+    this.#durations.store(job, results, results.outcomes);
     this.#noteRepeatedRuns(job, results);
     const skipped = results.outcomes.filter(({ state }) => state === 'skipped');
     // The full check promises each of its stories.

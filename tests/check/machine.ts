@@ -3,6 +3,7 @@
  * fails.
  */
 
+import { measureLoad } from '../../src/cli/scheduling/machine-load.ts';
 import { messageOf } from '../../src/model/errors.ts';
 import { MYSQL_SERVERS } from '../../src/servers/kinds/mysql/real-mysql.fixture.ts';
 import { KINDS } from '../../src/servers/kinds.ts';
@@ -33,3 +34,14 @@ export const imagesFor = (full: boolean): readonly string[] => [
   'toxiproxy',
   ...(full ? ['etcd', 'postgres', 'pgbouncer'] : []),
 ];
+
+/** One measurement is so short that it may fall between two commands of a busy test. */
+const MEASUREMENTS = 3;
+
+export const isIdle = async (): Promise<boolean> => {
+  const { signal } = new AbortController();
+  for (let count = 0; count < MEASUREMENTS; count += 1) {
+    if ((await measureLoad(signal)) !== 'idle') return false;
+  }
+  return true;
+};

@@ -4,7 +4,9 @@
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Millis } from '../../src/model/time.ts';
 import { type Job, titleOf } from './jobs.ts';
+import type { Outcome } from './outcome.ts';
 import type { CommandResult } from './run-command.ts';
 
 const read = <T>(path: string, fallback: T): T =>
@@ -16,10 +18,21 @@ const keyOf = (job: Job): string =>
   `${titleOf(job)}${'quick' in job && job.quick ? ' (quick)' : ''}`;
 const seconds = (millis: number): number => Math.round(millis / 100) / 10;
 
-/** The latest wall time and CPU time of each job, in seconds. */
+/** Thousands of quicker tests would bury the ones that are worth a look. */
+const SLOW_TEST: Millis = 1_000;
+
+/** In seconds. */
+interface Duration {
+  readonly wall: number;
+  readonly cpu: number;
+  /** The wall time of each slow test, by its name. */
+  readonly tests: Readonly<Record<string, number>>;
+}
+
+/** The latest duration of each job. */
 export class Durations {
   readonly #path: string;
-  readonly #all: Record<string, { readonly wall: number; readonly cpu: number }>;
+  readonly #all: Record<string, Duration>;
 
   constructor(folder: string) {
     this.#path = join(folder, 'durations.json');
@@ -30,10 +43,12 @@ export class Durations {
     return this.#all[keyOf(job)]?.wall;
   }
 
-  store(job: Job, { wall, cpu }: CommandResult): void {
+  store(job: Job, { wall, cpu }: CommandResult, outcomes: readonly Outcome[] = []): void {
     // A rerun of some tests says nothing about their file.
     if ('tests' in job) return;
-    this.#all[keyOf(job)] = { wall: seconds(wall), cpu: seconds(cpu) };
+    const slow = outcomes.filter(({ took }) => took >= SLOW_TEST);
+    const tests = Object.fromEntries(slow.map(({ test, took }) => [test, seconds(took)]));
+    this.#all[keyOf(job)] = { wall: seconds(wall), cpu: seconds(cpu), tests };
     write(this.#path, this.#all);
   }
 }

@@ -24,6 +24,3 @@ export const needsEngine = (file: string, quick: boolean): boolean =>
 
 export const startersNamedIn = (file: string): readonly string[] =>
   [...sourceOf(file).matchAll(/\bownLock\('([\w-]+)'\)/g)].map(([, name = '']) => name);
-
-export const hasConcurrentTests = (file: string): boolean =>
-  /\.concurrent\b|\btestPairs\(/.test(sourceOf(file));
