@@ -71,7 +71,7 @@ export class PairFinder {
     const further = furtherWritesIn(again, profile);
     if (!further.every((write) => onlyMovesTimes(write, again))) return;
     const shapes = distinctShapesOf(further);
-    if (!this.#plan.hasWrites(shapes)) {
+    if (!this.#plan.hasAgedWrites(shapes)) {
       const aged = await this.#replayer.learn(variant, again, profile.recorded);
       if (typeof aged === 'string') return;
       this.#plan.addWithItself(aged);

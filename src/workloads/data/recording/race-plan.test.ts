@@ -56,3 +56,11 @@ it('races a page by itself if the same statement saves more than a new time', ()
   }));
   expect(racedAmong(...pages)).toEqual(['GET /news, last', 'GET /team, last']);
 });
+
+it('takes no ordinary write with the same statement for the race of an aged write', () => {
+  const post = variantOf('POST /posts', read('users'), write('posts'));
+  const plan = new RacePlan([variantOf('POST /login', write('users')), post]);
+  expect(plan.hasAgedWrites(['UPDATE users'])).toBe(false);
+  plan.addAgedWrites(post, ['UPDATE users']);
+  expect(plan.hasAgedWrites(['UPDATE users'])).toBe(true);
+});

@@ -96,9 +96,12 @@ export class RacePlan {
     this.#agedWrites.set(route, [...new Set([...(this.#agedWrites.get(route) ?? []), ...shapes])]);
   }
 
-  /** Whether some variant makes each of these writes, so that they are raced. */
-  hasWrites(shapes: readonly string[]): boolean {
-    return shapes.every((shape) => this.variants.some((one) => one.writeShapes.includes(shape)));
+  /**
+   * Whether each of these is raced as an aged write already. A variant that always sends the same
+   * statement does not count, since it may write another row, or do so inside a transaction.
+   */
+  hasAgedWrites(shapes: readonly string[]): boolean {
+    return missingFrom([...this.#agedWrites.values()].flat(), shapes).length === 0;
   }
 
   #add(recorded: RecordedPair): void {
