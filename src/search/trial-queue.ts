@@ -159,11 +159,10 @@ export class TrialQueue<Trial extends PlannedTrial = PlannedTrial> {
     const unansweredTries = (this.#unansweredTries.get(failed) ?? 0) + 1;
     this.#unansweredTries.set(failed, unansweredTries);
     if (unansweredTries >= TRIES) return;
-    this.#waiting.add(failed);
     // The trial may make its next run end early too, so it goes last. A series keeps its order.
-    if (failed.series === undefined || !this.#trials.includes(failed)) {
-      this.#trials = [...this.#trials.filter((trial) => trial !== failed), failed];
-    }
+    const keepsItsPlace = failed.series !== undefined && this.#trials.includes(failed);
+    if (keepsItsPlace) this.#waiting.add(failed);
+    else this.addLast([failed]);
   }
 
   addFirst(trials: readonly Trial[]): void {

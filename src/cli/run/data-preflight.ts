@@ -215,7 +215,7 @@ const learnData = async (
     await using _spare = spareRuns;
     await firstRun.discard();
   };
-  if (spareRuns.hasRun && mayBeSpoiled(recordings)) {
+  if (spareRuns.count > 0 && mayBeSpoiled(recordings)) {
     await close();
     context.say(RECORDS_AGAIN);
     return await learnData(source, context, settings, stopClock, 0);

@@ -280,7 +280,7 @@ export class DataBed implements AsyncDisposable {
   queriesOf(instances: readonly string[], from: Nanos): Exchange[] {
     const { traffic } = this.run;
     const { now } = this;
-    // This runs at every look at a call, and `flatMap` would take longer than all the rest.
+    // This runs at every look at a call, so it builds no lists in between.
     const queries: Exchange[] = [];
     for (const instance of instances) {
       for (const query of traffic.sentBy(instance, from, now)) {

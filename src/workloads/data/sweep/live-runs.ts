@@ -71,7 +71,8 @@ export class LiveRuns implements AsyncDisposable {
   }
 
   get hasIdleRun(): boolean {
-    return this.#options.spare?.runs.hasRun || this.#idle.some(({ isReusable }) => isReusable);
+    const spareCount = this.#options.spare?.runs.count ?? 0;
+    return spareCount > 0 || this.#idle.some(({ isReusable }) => isReusable);
   }
 
   /** Waits for a slot for a batch: the slot of an idle run, or else a new one. */

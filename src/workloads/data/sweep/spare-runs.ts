@@ -46,10 +46,6 @@ export class SpareRuns implements AsyncDisposable {
     return this.#spares.length;
   }
 
-  get hasRun(): boolean {
-    return this.#spares.length > 0;
-  }
-
   /** Waits until the next run is up. The caller then owns it, and must give it the profile. */
   async take(): Promise<LiveRun | undefined> {
     return await this.#spares.shift()?.run;
