@@ -35,12 +35,12 @@ export default defineConfig({
           tags: [
             {
               name: 'quick',
-              description: 'Runs in the default check. All other tests run only with --full.',
+              description: 'Runs in the default check. Tests without a tag run with --full.',
             },
             {
               name: 'nightly',
               description:
-                'Repeats a mechanism that another test covers, so it runs only with --nightly.',
+                'Runs only with --nightly, except for the quick tests and the samples of its file.',
             },
             { name: 'docker', description: 'Gets a Docker engine, in the default check too.' },
             { name: 'alone', description: 'Measures time, so nothing runs beside it.' },

@@ -87,15 +87,3 @@ export const ownLock = (language: StarterName): StarterLock => {
     env: { PYTHONPATH: pathIn(language, 'lib') },
   };
 };
-
-/**
- * These starters take long to build, and another starter covers their servers. Their tests need the
- * tag `nightly`.
- */
-export const NIGHTLY_STARTERS: readonly string[] = [
-  'leader-election',
-  'go',
-  'java',
-  'php',
-  'predis',
-];

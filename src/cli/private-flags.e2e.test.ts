@@ -1,3 +1,5 @@
+// @module-tag nightly
+// @sample stores no secret of a lock
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';

@@ -1,3 +1,5 @@
+// @module-tag nightly
+// @sample gives a lock with WAITAOF
 import { realpathSync } from 'node:fs';
 import { delimiter, dirname } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,9 @@
 /** Bad input: one clear line on standard error, the right exit code, nothing started. */
+// @module-tag nightly
+// @sample an unknown scenario
+// @sample with escape codes
+// @sample asks for code to be run
+// @sample no Docker engine
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,6 +3,10 @@
  * made not to.
  */
 
+// @module-tag nightly
+// @sample kill-contender: gone
+// @sample block-loop: proved
+// @sample step-contender-clock: its wall clock
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -2,6 +2,8 @@
  * Every fault that ZooKeepers, Consuls and a Redis Cluster can show, on real ones: it is proved,
  * and healed.
  */
+// @module-tag nightly
+// @sample on cluster, in local mode
 import { it } from 'vitest';
 import { hasServersFor } from '../locks/built-in/has-servers.fixture.ts';
 import type { FaultSpec } from '../model/scenario.ts';

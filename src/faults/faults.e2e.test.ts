@@ -3,6 +3,10 @@
  * healed.
  */
 // @module-tag long
+// @module-tag nightly
+// @sample in docker mode each is proved
+// @sample local mode isolate-primary
+// @sample cut: not proved
 
 import { once } from 'node:events';
 import { connect } from 'node:net';

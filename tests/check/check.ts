@@ -98,13 +98,17 @@ export class Check {
     await this.#rerunFailures();
   }
 
+  get #isAtLeastFull(): boolean {
+    return this.#options.breadth !== 'default';
+  }
+
   #lacks(what: string): void {
-    this.#summary.note(this.#options.full ? 'FAILED' : 'SKIPPED', what);
+    this.#summary.note(this.#isAtLeastFull ? 'FAILED' : 'SKIPPED', what);
   }
 
   async #runnableOf(jobs: readonly FileJob[]): Promise<readonly FileJob[]> {
     if (jobs.length === 0 || this.#options.project !== 'e2e') return jobs;
-    for (const server of missingServers(this.#options.full)) {
+    for (const server of missingServers(this.#isAtLeastFull)) {
       this.#lacks(`tests that need ${server}, which is not installed`);
     }
     const obstacle = await obstacleToRuns();
@@ -187,7 +191,7 @@ export class Check {
     this.#noteRepeatedRuns(job, results);
     const skipped = results.outcomes.filter(({ state }) => state === 'skipped');
     // The full check promises each of its stories.
-    const mustRun = this.#options.full && job.file?.startsWith('tests/scenarios/') === true;
+    const mustRun = this.#isAtLeastFull && job.file?.startsWith('tests/scenarios/') === true;
     for (const outcome of skipped) {
       this.#summary.note(
         mustRun ? 'FAILED' : 'SKIPPED',

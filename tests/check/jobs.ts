@@ -1,6 +1,6 @@
 /** What a check runs, in named parts. Each job is one process. */
 import { runCommand } from './run-command.ts';
-import { hasQuickTests, hasTag } from './test-file.ts';
+import { hasQuickTests, hasTag, samplesIn } from './test-file.ts';
 
 export interface LintJob {
   /** Of package.json. */
@@ -13,6 +13,8 @@ export interface TestJob {
   readonly file?: string;
   /** Full names. Default: all tests. */
   readonly tests?: readonly string[];
+  /** Only tests whose full name contains one of these texts. See `samplesIn`. */
+  readonly samples?: readonly string[];
   /** Only tests with the tag `quick`. */
   readonly quick?: boolean;
   /** All tests but those with this tag. */
@@ -23,8 +25,14 @@ export type FileJob = TestJob & { readonly file: string };
 
 export type Job = LintJob | TestJob;
 
-export const titleOf = (job: Job): string =>
-  'script' in job ? job.script : (job.file ?? job.project);
+export const titleOf = (job: Job): string => {
+  if ('script' in job) return job.script;
+  if (job.quick) return `${job.file} (quick)`;
+  return job.samples ? `${job.file} (samples)` : (job.file ?? job.project);
+};
+
+/** Each of the three checks includes the one before it. */
+export type Breadth = 'default' | 'full' | 'nightly';
 
 export const VITEST = [process.execPath, 'node_modules/vitest/vitest.mjs'];
 
@@ -44,8 +52,8 @@ const partOf = (file: string): string | undefined =>
   Object.entries(END_TO_END).find(([, pattern]) => pattern.test(file))?.[0];
 
 /** The slowest first. */
-const codeJobs = (full: boolean): Job[] => [
-  { project: 'unit', ...(!full && { without: 'full' as const }) },
+const codeJobs = (breadth: Breadth): Job[] => [
+  { project: 'unit', ...(breadth === 'default' && { without: 'full' as const }) },
   ...['lint:types', 'lint:imports', 'lint:unused', 'lint:style'].map((script) => ({ script })),
 ];
 
@@ -56,21 +64,20 @@ const endToEndFiles = async (): Promise<readonly string[]> => {
   return files.sort();
 };
 
-export const jobsOf = async (
-  parts: readonly string[],
-  full: boolean,
-  nightly: boolean,
-): Promise<Job[]> => [
-  ...(parts.includes('code') ? codeJobs(full) : []),
+export const jobsOfFile = (file: string, breadth: Breadth): FileJob[] => {
+  const whole = { project: 'e2e', file };
+  if (breadth === 'nightly') return [whole];
+  const quickJobs = hasQuickTests(file) ? [{ ...whole, quick: true }] : [];
+  if (breadth === 'default') return quickJobs;
+  if (!hasTag(file, 'nightly')) return [{ ...whole, without: 'nightly' }];
+  // One vitest process cannot select tests by either their tag or their name.
+  const samples = samplesIn(file);
+  return samples.length > 0 ? [...quickJobs, { ...whole, samples }] : quickJobs;
+};
+
+export const jobsOf = async (parts: readonly string[], breadth: Breadth): Promise<Job[]> => [
+  ...(parts.includes('code') ? codeJobs(breadth) : []),
   ...(await endToEndFiles())
-    .filter((file) => parts.includes(partOf(file) ?? '') && (full || hasQuickTests(file)))
-    .filter((file) => nightly || !hasTag(file, 'nightly'))
-    .map(
-      (file): Job => ({
-        project: 'e2e',
-        file,
-        quick: !full,
-        ...(full && !nightly && { without: 'nightly' }),
-      }),
-    ),
+    .filter((file) => parts.includes(partOf(file) ?? ''))
+    .flatMap((file) => jobsOfFile(file, breadth)),
 ];

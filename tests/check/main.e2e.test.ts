@@ -1,4 +1,8 @@
 /** How the check treats each kind of failure. */
+// @module-tag nightly
+// @sample fails for a test that fails its rerun
+// @sample starts no end-to-end file
+// @sample runs only the samples
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
@@ -116,6 +120,18 @@ it('starts no end-to-end file after a failed lint, and keeps them for --failed',
   writeFileSync(join(folder, 'check/unfinished.json'), JSON.stringify(jobs));
   expect((await check('--failed')).lines.at(-1)).toBe('0 passed, 1 failed, 1 skipped');
   expect(JSON.parse(stored('unfinished.json'))).toEqual(jobs);
+});
+
+it('runs only the samples of a file, and fails for a sample that names no test', async () => {
+  const job = { project: 'samples', file: sample('inconclusive') };
+  const samples = ['its second rerun', 'a renamed test'];
+  // With these files, the first sample passes at once.
+  for (const name of ['first', 'second']) writeFileSync(join(folder, name), '');
+  mkdirSync(join(folder, 'check'));
+  writeFileSync(join(folder, 'check/unfinished.json'), JSON.stringify([{ ...job, samples }]));
+  const { lines, output } = await check('--failed');
+  expect(lines.at(-1), output).toBe('1 passed, 1 failed, 0 skipped');
+  expect(output).toContain('No test has run whose name matches /a renamed test/.');
 });
 
 it('fails for a file that does not exist', async () => {

@@ -16,13 +16,10 @@ const chooseJobs = async ({
   files,
   project,
   parts,
-  full,
-  nightly,
+  breadth,
 }: Options): Promise<readonly Job[]> => {
   if (failed) return Unfinished.of(folder) ?? refuse('--failed needs an earlier check');
-  return files.length > 0
-    ? files.map((file) => ({ project, file }))
-    : await jobsOf(parts, full, nightly);
+  return files.length > 0 ? files.map((file) => ({ project, file })) : await jobsOf(parts, breadth);
 };
 
 const options = readOptions();

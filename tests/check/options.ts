@@ -2,12 +2,10 @@
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/model/errors.ts';
 import type { Millis } from '../../src/model/time.ts';
-import { PARTS } from './jobs.ts';
+import { type Breadth, PARTS } from './jobs.ts';
 
 export interface Options {
-  readonly full: boolean;
-  /** The full check, and the tests with the tag `nightly`. */
-  readonly nightly: boolean;
+  readonly breadth: Breadth;
   /** Only what has not passed in the last check. */
   readonly failed: boolean;
   /** A flaky test fails the check. */
@@ -49,7 +47,7 @@ const parse = (): Options => {
   }
   return {
     ...values,
-    full: values.full || values.nightly,
+    breadth: (['nightly', 'full'] as const).find((name) => values[name]) ?? 'default',
     files,
     parts: parts.length > 0 ? parts : PARTS,
     setup: Number(values.setup) * 1_000,

@@ -5,7 +5,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { STARTERS } from '../../src/cli/commands/starters.ts';
-import { NIGHTLY_STARTERS, ownLocks } from '../../src/cli/own-locks.fixture.ts';
+import { ownLocks } from '../../src/cli/own-locks.fixture.ts';
 import { forEach } from './for-each.ts';
 import type { FileJob } from './jobs.ts';
 import { say } from './output.ts';
@@ -35,6 +35,9 @@ const LANGUAGES = [
 
 /** The starters that tests with the tag `quick` run. */
 const QUICK_LANGUAGES = ['python', 'module', 'wallet'];
+
+/** The starters of the full check. Some of the others take minutes to build. */
+const FULL_LANGUAGES = [...QUICK_LANGUAGES, 'queue', 'postgres', 'leader-election-python'];
 
 /** Go builds client-go faster without optimisation and debug information. */
 const QUICK_BUILD = {
@@ -109,15 +112,16 @@ const INSTALLS: Readonly<Record<string, () => Promise<void>>> = {
 };
 
 /** Folders of `INSTALLS`, and starters. A file that does not name its starters needs them all. */
-const needsOf = ({ file, quick, without }: FileJob): readonly string[] => {
+const needsOf = ({ file, quick, samples, without }: FileJob): readonly string[] => {
   if (!hasTag(file, 'prepared')) return [];
   const folders = Object.keys(INSTALLS).filter((folder) => file.startsWith(folder));
   const named = startersNamedIn(file);
   const starters = named.length + folders.length > 0 ? named : LANGUAGES;
+  const hasNightlyTests = without !== 'nightly' && samples === undefined;
   const isUsed = (language: string): boolean =>
     quick
       ? QUICK_LANGUAGES.includes(language)
-      : without !== 'nightly' || !NIGHTLY_STARTERS.includes(language);
+      : hasNightlyTests || FULL_LANGUAGES.includes(language);
   return [...folders, ...starters.filter(isUsed)];
 };
 

@@ -14,8 +14,6 @@ const read = <T>(path: string, fallback: T): T =>
 const write = (path: string, value: unknown): void =>
   writeFileSync(path, `${JSON.stringify(value, undefined, 2)}\n`);
 
-const keyOf = (job: Job): string =>
-  `${titleOf(job)}${'quick' in job && job.quick ? ' (quick)' : ''}`;
 const seconds = (millis: number): number => Math.round(millis / 100) / 10;
 
 /** Thousands of quicker tests would bury the ones that are worth a look. */
@@ -40,7 +38,7 @@ export class Durations {
   }
 
   wallOf(job: Job): number | undefined {
-    return this.#all[keyOf(job)]?.wall;
+    return this.#all[titleOf(job)]?.wall;
   }
 
   store(job: Job, { wall, cpu }: CommandResult, outcomes: readonly Outcome[] = []): void {
@@ -48,7 +46,7 @@ export class Durations {
     if ('tests' in job) return;
     const slow = outcomes.filter(({ took }) => took >= SLOW_TEST);
     const tests = Object.fromEntries(slow.map(({ test, took }) => [test, seconds(took)]));
-    this.#all[keyOf(job)] = { wall: seconds(wall), cpu: seconds(cpu), tests };
+    this.#all[titleOf(job)] = { wall: seconds(wall), cpu: seconds(cpu), tests };
     write(this.#path, this.#all);
   }
 }

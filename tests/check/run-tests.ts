@@ -43,12 +43,26 @@ const repeatedRunsIn = (folder: string): string[] =>
         : [];
     });
 
+/** The patterns for the names of the job's tests. Each must match a test. */
+const namePatternsOf = ({ tests, samples = [] }: TestJob): string[] =>
+  tests?.map((test) => `^${escaped(test)}$`) ?? samples.map(escaped);
+
 /** vitest reports the tests that a filter excludes as skipped. */
-const isSelected = ({ test, tags }: Outcome, { tests, quick, without }: TestJob): boolean =>
+const isSelected = ({ test, tags }: Outcome, job: TestJob): boolean =>
   test === '' ||
-  ((tests?.includes(test) ?? true) &&
-    (!quick || tags.includes('quick')) &&
-    !(without && tags.includes(without)));
+  (new RegExp(namePatternsOf(job).join('|')).test(test) &&
+    (!job.quick || tags.includes('quick')) &&
+    !(job.without && tags.includes(job.without)));
+
+const vitestWordsOf = (job: TestJob, config: string): string[] => {
+  const words = [...VITEST, 'run', '--config', config, '--project', job.project];
+  const patterns = namePatternsOf(job);
+  if (job.file) words.push(job.file);
+  if (patterns.length > 0) words.push('--testNamePattern', `(${patterns.join('|')})`);
+  if (job.quick) words.push('--tagsFilter', 'quick');
+  if (job.without) words.push('--tagsFilter', `!${job.without}`);
+  return words;
+};
 
 let count = 0;
 
@@ -56,25 +70,22 @@ export const runTests = async (
   job: TestJob,
   { boxes, hasEngine, config, failures }: TestSetting,
 ): Promise<TestResults> => {
-  const { project, file = '', tests, quick = false } = job;
+  const { project, file = '', quick = false } = job;
   count += 1;
   const name = `runs-${count}`;
   const report = join(boxes.folder, `${name}.json`);
   const runs = join(boxes.folder, name);
-  const words = [...VITEST, 'run', '--config', config, '--project', project];
-  if (file !== '') words.push(file);
-  if (tests) words.push('--testNamePattern', `^(${tests.map(escaped).join('|')})$`);
-  if (quick) words.push('--tagsFilter', 'quick');
-  if (job.without) words.push('--tagsFilter', `!${job.without}`);
+  const words = vitestWordsOf(job, config);
   const env = { REDLOCK_CHAOS_OUTCOMES: report, REDLOCK_CHAOS_TEST_RUNS: runs };
   const needs = { outside: hasTag(file, 'outside'), engine: hasEngine && needsEngine(file, quick) };
   const result = await (project === 'e2e' ? boxes.run(words, env, needs) : runCommand(words, env));
   const reported: Outcome[] = existsSync(report) ? JSON.parse(readFileSync(report, 'utf8')) : [];
   const outcomes = reported.filter((outcome) => isSelected(outcome, job));
-  // Neither a crash of vitest nor a test that did not run again may look like a pass.
-  const hasRun = (test: string): boolean =>
-    outcomes.some((outcome) => outcome.test === test && outcome.state !== 'skipped');
-  const isComplete = result.ok && outcomes.length > 0 && (tests ?? []).every(hasRun);
+  // Neither a crash of vitest nor a named test that did not run may look like a pass.
+  const unmatched = namePatternsOf(job).filter(
+    (pattern) => !outcomes.some(({ test, state }) => state !== 'skipped' && test.match(pattern)),
+  );
+  const isComplete = result.ok && outcomes.length > 0 && unmatched.length === 0;
   if (!isComplete && !outcomes.some(hasFailed)) {
     outcomes.push({ project, file, test: '', state: 'failed', took: 0, tags: [], errors: [] });
   }
@@ -82,8 +93,10 @@ export const runTests = async (
   const isKept = existsSync(runs) && (outcomes.some(hasFailed) || repeatedRuns.length > 0);
   if (isKept) cpSync(runs, join(failures, name), { recursive: true });
   rmSync(runs, { recursive: true, force: true });
-  const output = isKept
-    ? `${result.output}\nThe run folders are in ${join(failures, name)}.\n`
-    : result.output;
+  const output = [
+    result.output,
+    ...unmatched.map((pattern) => `No test has run whose name matches /${pattern}/.\n`),
+    ...(isKept ? [`The run folders are in ${join(failures, name)}.\n`] : []),
+  ].join('\n');
   return { ...result, output, outcomes, repeatedRuns };
 };

@@ -15,6 +15,14 @@ export const hasQuickTests = (file: string): boolean =>
   hasTag(file, 'quick') || /\btags:.*'quick'/.test(sourceOf(file));
 
 /**
+ * The samples of a nightly file are the tests that stand for it in the full check. The file's head
+ * names each by a part of its name, as in `// @sample finds a lost update`, because vitest cannot
+ * tag one row of a table.
+ */
+export const samplesIn = (file: string): readonly string[] =>
+  [...sourceOf(file).matchAll(/^\/\/ @sample (.+)$/gm)].map(([, text = '']) => text);
+
+/**
  * A file that asks for an engine gets one without the tag: otherwise its Docker tests would vanish
  * unnoticed. The default check goes by the tag.
  */

@@ -3,6 +3,7 @@
  * public images are replaced by stand-ins, so that no registry is needed.
  */
 // @module-tag long
+// @module-tag nightly
 import { join } from 'node:path';
 import { it } from 'vitest';
 import { engineAnswers } from '../../src/servers/runtime/docker/engine.ts';

@@ -1,6 +1,8 @@
 /** The guides that need no Docker lead from an empty folder to the answers that they show. */
 // @module-tag long
 // @module-tag outside
+// @module-tag nightly
+// @sample guide-failover.md
 import { it } from 'vitest';
 import { registryAnswers } from '../package/installed.fixture.ts';
 import { expectStepsToWork, WALKTHROUGH_LIMIT } from './reader.fixture.ts';

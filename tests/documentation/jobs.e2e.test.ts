@@ -4,6 +4,8 @@
  * project's own nightly job, of which two machines are lost. Each part is a `run` of two short
  * scenarios, in place of a whole `test` or catalogue. All else is run as it is written there.
  */
+// @module-tag nightly
+// @sample four parts are one night
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -3,6 +3,8 @@
  * ships twice.
  */
 // @module-tag long
+// @module-tag nightly
+// @sample vitest: a lock that fails is red
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { ROOT } from './pages.fixture.ts';

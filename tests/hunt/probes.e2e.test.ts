@@ -2,6 +2,8 @@
  * Each probe and race finds the bug that behaviour.py plants for it, and none in the correct lock.
  */
 // @module-tag prepared
+// @module-tag nightly
+// @sample finds residue:revived-key
 
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../../src/cli/command.fixture.ts';

@@ -3,6 +3,8 @@
  */
 // @module-tag long
 // @module-tag prepared
+// @module-tag nightly
+// @sample a key in NATS KV
 import { existsSync } from 'node:fs';
 import { delimiter } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -49,24 +51,16 @@ const replicaSet = (writeConcern: string): string[] => [
   ...['--env', `MONGODB_URI=mongodb://{a},{b},{c}/?replicaSet=rs&w=${writeConcern}`],
 ];
 
-testWith('mongod')(
-  'MongoDB loses a lock that was written with w=1',
-  { tags: ['nightly'] },
-  async () => {
-    const options = [...replicaSet('1'), '--trials', '5', '--until-violation', '--jobs', '1'];
-    const { stderr, expectLast } = await run(
-      'last-one-standing',
-      options,
-      python('mongodb_lock.py'),
-    );
-    expect(stderr).toMatch(/ends within 2\d s without a sign of its holder, which renews it/);
-    expectLast(
-      'last-one-standing',
-      'violated',
-      /Only [abc] ran when c1 got the lock\. .* came back without that lock/,
-    );
-  },
-);
+testWith('mongod')('MongoDB loses a lock that was written with w=1', async () => {
+  const options = [...replicaSet('1'), '--trials', '5', '--until-violation', '--jobs', '1'];
+  const { stderr, expectLast } = await run('last-one-standing', options, python('mongodb_lock.py'));
+  expect(stderr).toMatch(/ends within 2\d s without a sign of its holder, which renews it/);
+  expectLast(
+    'last-one-standing',
+    'violated',
+    /Only [abc] ran when c1 got the lock\. .* came back without that lock/,
+  );
+});
 
 testWith('mongod')('MongoDB grants no lock that it could lose with w=majority', async () => {
   const { expectLast } = await run(
@@ -99,18 +93,14 @@ testWith('mariadbd')(
   },
 );
 
-testWith('mariadbd')(
-  'a client of MariaDB that does not reconnect leaves in time',
-  { tags: ['nightly'] },
-  async () => {
-    const { expectLast } = await run(
-      'crash-restart',
-      [...servers(MARIADBD, 'db'), ...ON_DB],
-      python('mariadb_lock.py'),
-    );
-    expectLast('crash-restart', 'holds', /c1's lock reported a possible loss/);
-  },
-);
+testWith('mariadbd')('a client of MariaDB that does not reconnect leaves in time', async () => {
+  const { expectLast } = await run(
+    'crash-restart',
+    [...servers(MARIADBD, 'db'), ...ON_DB],
+    python('mariadb_lock.py'),
+  );
+  expectLast('crash-restart', 'holds', /c1's lock reported a possible loss/);
+});
 
 testWith('nats-server')(
   'a key in NATS KV expires under a stopped holder, and its revision protects the data',

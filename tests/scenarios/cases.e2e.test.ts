@@ -1,5 +1,8 @@
 /** Situations from public bug reports that no built-in scenario covers in full. */
 // @module-tag long
+// @module-tag nightly
+// @sample a replica that goes around its proxy
+// @sample a run without any grant
 import { readFileSync } from 'node:fs';
 import type { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';

@@ -3,6 +3,10 @@
  * clocks and cut links.
  */
 // @module-tag long
+// @module-tag nightly
+// @sample crash-restart-torn on redlock
+// @sample clock-jump on etcd
+// @sample failover on postgres-lease
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';
 import { hasServersFor } from '../../src/locks/built-in/has-servers.fixture.ts';
@@ -28,9 +32,7 @@ const PAIRS = [
 ] as const;
 
 for (const [scenario, lock] of PAIRS) {
-  it(`${scenario} on ${lock}`, { tags: LARGE_IMAGES.includes(lock) ? ['nightly'] : [] }, async ({
-    skip,
-  }) => {
+  it(`${scenario} on ${lock}`, async ({ skip }) => {
     skip(!MODES.includes('docker') || !hasServersFor(lock));
     if (LARGE_IMAGES.includes(lock)) {
       expect(await redlockChaos('images', 'build', lock)).toMatchObject({ code: 0 });

@@ -2,6 +2,8 @@
  * The cells of the table of classic bugs whose bug needs no fault, and so spoils most runs.
  * `npm run bench:classic-bugs` runs all cells.
  */
+// @module-tag nightly
+// @sample application
 import { expect, it } from 'vitest';
 import { answerIn, CELLS } from '../../bench/classic-bugs/table.ts';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 /** SIGTERM and failing work reach a real program. The table of classic bugs has the other locks. */
+// @module-tag nightly
+// @sample names a program that releases its lock
 import { expect, it } from 'vitest';
 import { CELLS } from '../../bench/classic-bugs/table.ts';
 import { redlockChaos } from '../../src/cli/command.fixture.ts';

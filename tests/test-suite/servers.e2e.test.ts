@@ -2,6 +2,9 @@
  * Servers for tests: they can be broken and are gone afterwards, also if the test's process is
  * killed.
  */
+// @module-tag nightly
+// @sample sentinel: another server
+// @sample up leaves servers for tests
 import { connect } from 'node:net';
 import { expect, it } from 'vitest';
 import { startServers } from '../../src/cli/api/start-servers.ts';

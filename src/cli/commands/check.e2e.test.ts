@@ -1,4 +1,8 @@
 /** `check` as a user runs it on files of any origin. No servers. */
+// @module-tag nightly
+// @sample tells a damaged history
+// @sample come through pipes
+// @sample large logs in threads
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

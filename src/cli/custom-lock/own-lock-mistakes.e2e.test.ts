@@ -1,4 +1,7 @@
 /** Common mistakes in custom locks: the verdict names each of them. */
+// @module-tag nightly
+// @sample releases the lock of another holder
+// @sample past its link is refused in the preflight
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';

@@ -2,6 +2,10 @@
  * Custom locks that fail in the preflight: the error names the mistake in one line, and nothing is
  * left behind.
  */
+// @module-tag nightly
+// @sample a program that ends at once
+// @sample ignores SIGTERM
+// @sample a module without a lock
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
 import { type Finished, leftBehind, RunningCommand } from '../command.fixture.ts';

@@ -3,12 +3,16 @@
  */
 // @module-tag long
 // @module-tag prepared
+// @module-tag nightly
+// @sample python on sentinel, in docker mode
+// @sample queue on sentinel
+// @sample postgres on postgresql-single
 import { afterAll, expect, it } from 'vitest';
 import type { RunResult } from '../../model/verdict.ts';
 import { MODES } from '../../servers/cluster.fixture.ts';
 import { leftBehind, RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';
-import { NIGHTLY_STARTERS, ownLock } from '../own-locks.fixture.ts';
+import { ownLock } from '../own-locks.fixture.ts';
 
 const SAFE = { verdict: 'holds', asExpected: true } as const;
 const NOT_SAFE = { verdict: 'violated', asExpected: false } as const;
@@ -81,15 +85,9 @@ for (const mode of MODES) {
     }
     const { isBuilt, words, env } = ownLock(language);
     const isQuick = mode === 'local' && QUICK.includes(`${language} on ${on}`);
-    const isNightly =
-      mode === 'docker'
-        ? language !== 'python'
-        : NIGHTLY_STARTERS.includes(language) ||
-          LOCKS.some(([, other]) => other === `${on}-single`);
-    const slowTags = isNightly ? ['nightly'] : [];
     it.runIf(isBuilt).concurrent(
       `${language} on ${on}, in ${mode} mode`,
-      { tags: isQuick ? ['quick'] : slowTags },
+      { tags: isQuick ? ['quick'] : [] },
       async () => {
         const scenarios = expected.map(([scenario]) => scenario).join();
         // On a busy machine it takes a while to kill a server, and a hold must not end before that.

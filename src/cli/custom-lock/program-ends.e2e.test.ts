@@ -1,4 +1,6 @@
 /** A program that ends after a fault is started again. All that it has left running is killed. */
+// @module-tag nightly
+// @sample leaves a process behind
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

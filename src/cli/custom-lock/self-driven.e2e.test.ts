@@ -2,6 +2,8 @@
  * A program that chooses its own keys passes only if its instances competed for a key, and if each
  * job kept its lock.
  */
+// @module-tag nightly
+// @sample passes a service whose instances wait
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';

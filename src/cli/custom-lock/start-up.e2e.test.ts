@@ -1,5 +1,7 @@
 /** A program that needs a setup, placeholders and a daemon. */
 
+// @module-tag nightly
+// @sample daemon of an instance after SIGKILL
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

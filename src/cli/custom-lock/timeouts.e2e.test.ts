@@ -1,4 +1,6 @@
 /** A setup or a service that takes longer than its option allows. */
+// @module-tag nightly
+// @sample ends a setup for --on
 import { expect, it } from 'vitest';
 import { type Finished, RunningCommand } from '../command.fixture.ts';
 

@@ -1,4 +1,6 @@
 /** Locks on a server whose protocol is not known: only its address is given. */
+// @module-tag nightly
+// @sample finds a store that lets two in
 import { expect, it } from 'vitest';
 import { RunningCommand } from '../command.fixture.ts';
 import { expectRuns } from '../expect-run.fixture.ts';

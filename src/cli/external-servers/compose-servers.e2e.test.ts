@@ -1,4 +1,6 @@
 /** `--stack`: an ordinary compose file, with Redis as the unknown server. */
+// @module-tag nightly
+// @sample serves a lock that dials the name
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -2,6 +2,10 @@
  * Runs on servers that the user already has: what was there stays as it was, nothing of ours is
  * left, and no password gets out.
  */
+// @module-tag nightly
+// @sample local mode a server that holds other data keeps it
+// @sample TLS passes the proxy
+// @sample where there is nobody to ask
 import { execFileSync, spawn } from 'node:child_process';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

@@ -2,6 +2,8 @@
  * A run's copy of a compose file, beside the user's own stack. Every address that the copy tries is
  * a server of this test.
  */
+// @module-tag nightly
+// @sample reaches the user's running stack
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

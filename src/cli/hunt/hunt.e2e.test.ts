@@ -2,6 +2,8 @@
  * `hunt` and `shrink` from the command line. Each test waits for what the command says, so that
  * none depends on the speed of the machine.
  */
+// @module-tag nightly
+// @sample hands back what it has found
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

@@ -1,4 +1,6 @@
 /** `--open`, with a program in the place of the desktop's. */
+// @module-tag nightly
+// @sample opens the page
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';

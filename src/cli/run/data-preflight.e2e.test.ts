@@ -1,4 +1,6 @@
 /** What a test of the data records and says if it cannot do something, or discounts a failure. */
+// @module-tag nightly
+// @sample says why the data cannot be restored
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';

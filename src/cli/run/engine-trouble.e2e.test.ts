@@ -2,6 +2,8 @@
  * A Docker engine that hangs, is restarted, or has no room for a network: exit 4, named, and never
  * a pass.
  */
+// @module-tag nightly
+// @sample restarted in the middle of a run
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { removeProject } from '../../servers/runtime/docker/leftovers.ts';
 import { NO_OWN_ENGINE, OwnEngine } from '../../servers/runtime/docker/own-engine.fixture.ts';

@@ -2,6 +2,8 @@
  * What the run itself stands on hangs, ends or is restarted in the middle of it: exit 4, named,
  * never held against the lock.
  */
+// @module-tag nightly
+// @sample a Toxiproxy that ends
 import { execFileSync } from 'node:child_process';
 import { afterAll, describe, expect, it } from 'vitest';
 import { pause } from '../../model/deadline.ts';

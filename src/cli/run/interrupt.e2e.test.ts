@@ -2,6 +2,8 @@
  * A command that is interrupted, or whose output is closed: the right exit code, a partial report,
  * nothing left.
  */
+// @module-tag nightly
+// @sample when several runs are under way
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

@@ -2,6 +2,8 @@
  * Faults that overlap, healed in either order: each takes away what is its own, and none ends the
  * run.
  */
+// @module-tag nightly
+// @sample in local mode two on one node
 import { describe, expect, it } from 'vitest';
 import { checkFault } from '../../faults/catalogue.ts';
 import type { AimedFault } from '../../faults/fault.ts';

@@ -2,6 +2,8 @@
  * Engines on another machine (another network namespace here): over tcp with TLS by a context, and
  * over ssh through tunnels.
  */
+// @module-tag nightly
+// @sample over ssh: the ports stay on its loopback
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { createConnection } from 'node:net';

@@ -1,4 +1,6 @@
 /** `run --replay`: what a run folder holds, again. */
+// @module-tag nightly
+// @sample takes what the run was
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';

@@ -1,6 +1,9 @@
 /** The command as a user runs it, on real servers, in both modes. */
 // @module-tag long
 // @module-tag docker
+// @module-tag nightly
+// @sample local mode --keep leaves the servers
+// @sample docker mode SIGTERM leaves nothing
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

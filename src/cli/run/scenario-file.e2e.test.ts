@@ -2,6 +2,10 @@
  * A scenario of the user's own, as YAML and as a module; the same run again from its folder;
  * trials.
  */
+// @module-tag nightly
+// @sample in YAML runs as any other
+// @sample as a TypeScript module
+// @sample --threshold that is missed
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';

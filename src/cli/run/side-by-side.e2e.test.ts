@@ -2,6 +2,8 @@
  * Several commands at once, with the usual ports of Redis, Sentinel and Toxiproxy taken by other
  * programs: each has the verdict it has alone.
  */
+// @module-tag nightly
+// @sample in local mode
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';

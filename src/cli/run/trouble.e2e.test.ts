@@ -2,6 +2,10 @@
  * What goes wrong in the middle of a run: the right exit code, what happened in words, a partial
  * report, nothing left.
  */
+// @module-tag nightly
+// @sample a full disk, of 96 kB
+// @sample an internal error
+// @sample nothing of our environment
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,6 @@
 /** `test` from the command to its exit code. A shard keeps each command short. */
+// @module-tag nightly
+// @sample passes a correct lock without a baseline
 import { spawnSync } from 'node:child_process';
 import { afterAll, expect, it } from 'vitest';
 import type { JsonDocument } from '../../report/formats/json.ts';

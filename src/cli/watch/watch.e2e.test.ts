@@ -1,4 +1,6 @@
 /** `run --watch` in a terminal: a lock is mended while it is tested. */
+// @module-tag nightly
+// @sample runs again after a change
 import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

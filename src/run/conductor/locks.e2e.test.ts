@@ -2,6 +2,8 @@
  * Locks on real servers: what each sound one must be able to do, and the one thing that each broken
  * one does wrong.
  */
+// @module-tag nightly
+// @sample one holder, extended and released
 import { describe, expect, it } from 'vitest';
 import { BROKEN_LOCKS, LOCKS, SOUND_LOCKS } from '../../locks/built-in/catalogue.ts';
 import { hasServersFor } from '../../locks/built-in/has-servers.fixture.ts';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the race with a Playwright suite
 /** A real Chromium is the recorded client of vouchers.mjs, which has a login and a CSRF token. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -3,6 +3,8 @@
  * same Redis.
  */
 // @module-tag prepared
+// @module-tag nightly
+// @sample has its lock found
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, pythonOf, runService } from '../service.fixture.ts';

@@ -1,5 +1,8 @@
 /** An application in the containers of its own compose file. */
 // @module-tag long
+// @module-tag nightly
+// @sample finds the same race from a recorded client
+// @sample leaves nothing after SIGKILL
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';

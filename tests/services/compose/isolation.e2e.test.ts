@@ -1,5 +1,7 @@
 /** What the containers of a test share with each other and with this machine, and what they do not. */
 // @module-tag long
+// @module-tag nightly
+// @sample reaches no database on this machine
 import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,8 @@
 /** The commands of a test, while the user's own containers of the same project are running. */
 // @module-tag long
+// @module-tag nightly
+// @sample leads every way to name a service
+// @sample docker-compose down -v
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 /** Services and invariants that could mislead the test of the data. */
+// @module-tag nightly
+// @sample a failure that was seen once
 import { basename } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';

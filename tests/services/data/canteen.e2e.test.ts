@@ -1,4 +1,6 @@
 /** The bugs that show only if both requests are held, or if two requests that look alike meet. */
+// @module-tag nightly
+// @sample a fence that only the write checks
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind } from '../../../src/cli/command.fixture.ts';
 import { pathOf } from '../service.fixture.ts';

@@ -1,4 +1,5 @@
 /** Each race of the library gets the marks and the remedy of its true cause. */
+// @module-tag nightly
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind } from '../../../src/cli/command.fixture.ts';
 import { RACES, raced } from './library.fixture.ts';

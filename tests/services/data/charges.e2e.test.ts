@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the second charge
 /** Calls to a payment API count as effects, from the command line, on the routes of billing.mjs. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
 /** A race gets the line of its stale read, whatever the service does when that query fails. */
+// @module-tag nightly
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';

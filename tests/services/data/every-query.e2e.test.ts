@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the same bugs in "quota"
 /** The search that skips queries finds the same as one that holds a request at each of them. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds a lost update in Redis
 /** What the serial check compares, on the routes of club.mjs. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample makes one finding of a mistake in three pairs
 /** Findings, their ids and their baseline, on the routes of club.mjs. */
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';

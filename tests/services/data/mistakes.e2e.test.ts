@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the mistake repeated-write
 /** Each mistake of the hotel's service is found and named, and its remedy passes. */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 /** A login is repeated only if a restore of the data does not bring its session back. */
+// @module-tag nightly
+// @sample sessions expire during the test
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
 /** One test of cinema.mjs, and then the check of several attempts to fix one of its findings. */
+// @module-tag nightly
+// @sample tells apart three mistakes
+// @sample judges the fix "atomic"
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the one pair that races
 /**
  * The serial check, from the command line, on the routes of front-desk.mjs and without an
  * invariant.

@@ -1,4 +1,6 @@
 /** The test of the data, from the command line: a racy, a stale and a correct service. */
+// @module-tag nightly
+// @sample passes a service that locks the row
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { answerOf, proofOf, stopAtProof, testOf } from './hotel.fixture.ts';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample passes a pool
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';

@@ -1,3 +1,5 @@
+// @module-tag nightly
+// @sample passes lock.mjs on sentinel
 import { expect, it } from 'vitest';
 import { ORDER, testRecovery } from './test-recovery.fixture.ts';
 

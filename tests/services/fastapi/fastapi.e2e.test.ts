@@ -1,5 +1,6 @@
 /** FastAPI with threads and redis-py, judged from its log. */
 // @module-tag prepared
+// @module-tag nightly
 import { describe, expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { isPrepared, MISTAKE, pathOf, pythonOf, runService, SHIP } from '../service.fixture.ts';

@@ -1,5 +1,8 @@
 /** A service on MongoDB, with each way in which the test can get that server. */
 // @module-tag long
+// @module-tag nightly
+// @sample finds a lost update with its line
+// @sample the developer's own MongoDB
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';

@@ -1,5 +1,11 @@
 /** A test must leave the developer's own database as it was, whatever the project's settings say. */
 // @module-tag prepared
+// @module-tag nightly
+// @sample through a Unix socket
+// @sample static Go program
+// @sample if that is a MySQL
+// @sample a SQLite file of the project
+// @sample keeps the test from starting
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

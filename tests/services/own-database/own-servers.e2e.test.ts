@@ -1,5 +1,8 @@
 /** A test must leave the developer's own Redis and web server alone. */
 // @module-tag prepared
+// @module-tag nightly
+// @sample gets no command if the test has a Redis
+// @sample gets no write from a client
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample races an aged write once
 /** `test --client`, with the habits of applications that make a recording hard. */
 import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';

@@ -1,4 +1,6 @@
 /** The roll call tells a hung instance from a standby. tests/net/roll-call.test.ts has its rules. */
+// @module-tag nightly
+// @sample names the hung instance of ends-its-loop
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 /** Each broken form gets its remedy, and each fix of that remedy makes the test pass. */
+// @module-tag nightly
+// @sample the cases on redis
 import { afterAll, describe, expect, it } from 'vitest';
 import { leftBehind, RunningCommand } from '../../../src/cli/command.fixture.ts';
 import { remedyInWords } from '../../../src/judge/data/remedies.ts';

@@ -1,4 +1,6 @@
 // @module-tag long
+// @module-tag nightly
+// @sample finds the bugs of each role
 /** The test of a web process and its worker, on the forms of the bicycle rental (stores.mjs). */
 import { afterAll, expect, it } from 'vitest';
 import { leftBehind, RunningCommand, redlockChaos } from '../../../src/cli/command.fixture.ts';

@@ -1,4 +1,6 @@
 /** A program that insists on TLS, which the test's servers do not offer. */
+// @module-tag nightly
+// @sample a client of postgresql
 import { expect, it } from 'vitest';
 import { redlockChaos } from '../../../src/cli/command.fixture.ts';
 import { pathOf } from '../service.fixture.ts';

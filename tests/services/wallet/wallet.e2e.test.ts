@@ -1,5 +1,4 @@
 /** The starter `wallet` in a real failover under Sentinel. `bench/lesson` has all its defences. */
-// @module-tag quick
 // @module-tag prepared
 import { join } from 'node:path';
 import { it } from 'vitest';
@@ -16,10 +15,7 @@ const FOLDERS = {
 const WITH_STARTER = ['sh', '-c', 'cp "$STARTER"/* . && ln -s "$PACKAGES" . && exec "$@"', 'sh'];
 const TEST = ['test', '--json', '--retries', '0', '--infra', 'local', '--only', 'failover'];
 
-it.runIf(ownLock('wallet').isBuilt).concurrent.for([
-  { defence: 'lock', outcome: 'bug', exitCode: 1 },
-  { defence: 'version', outcome: 'survives', exitCode: 0 },
-])('answers $outcome for the defence $defence', async ({ defence, outcome, exitCode }) => {
+const expectAnswer = async (defence: string, outcome: string, exitCode: number): Promise<void> => {
   const args = [...TEST, '--env', `DEFENCE=${defence}`];
   using command = new RunningCommand(args, FOLDERS, {}, WITH_STARTER);
   const { code, stdout, stderr } = await command.finished;
@@ -31,4 +27,14 @@ it.runIf(ownLock('wallet').isBuilt).concurrent.for([
   const report = `exit code ${code}: ${answer?.headline}\nfailover: ${failover?.text}`;
   if (code === 3) throw new InconclusiveRun(report);
   if (code !== exitCode || failover?.outcome !== outcome) throw new WrongVerdict(report);
-});
+};
+
+const { isBuilt } = ownLock('wallet');
+
+it.runIf(isBuilt)('finds the bug of a balance that only a lock guards', { tags: ['quick'] }, () =>
+  expectAnswer('lock', 'bug', 1),
+);
+
+it.runIf(isBuilt)('passes a balance with a version column', () =>
+  expectAnswer('version', 'survives', 0),
+);

@@ -1,4 +1,5 @@
 /** A worker whose only witness is the work address. */
+// @module-tag nightly
 import { expect, it } from 'vitest';
 import { expectRuns } from '../../../src/cli/expect-run.fixture.ts';
 import { MISTAKE, pathOf, runService } from '../service.fixture.ts';
